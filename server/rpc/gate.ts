@@ -3,7 +3,7 @@
 // server/etcdserver/api/v3rpc/interceptor.go.
 
 import { EtcdError, type EtcdErrorCode } from '../base/errors.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
+import type { Counter, MetricRegistry } from '../base/metrics.ts';
 import { decodeRangeRequest } from '../proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
 import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX } from './limits.ts';
@@ -53,7 +53,8 @@ export function createGate(deps: GateDeps): Gate {
   };
 }
 
-type CountRequest = (kind: string, version: string) => void;
+type CountedKind = 'unary' | 'stream';
+type CountRequest = (kind: CountedKind, version: string) => void;
 
 function refusalOf(deps: GateDeps, call: AnyCall, count: CountRequest): EtcdErrorCode | undefined {
   if (deps.isLearner() && !isServedByLearner(call, deps.learnerServesReads)) {
@@ -92,12 +93,14 @@ const LEARNER_READS: ReadonlySet<string> = new Set([
 ]);
 
 function createRequestCounter(registry: MetricRegistry): CountRequest {
-  const known = new Map<string, { inc(): void }>();
-  const counterOf = (kind: string, version: string): { inc(): void } => {
-    const key = `${kind} ${version}`;
-    const found = known.get(key);
+  // By kind, then by version: one key of both would be a new string to hash for every call.
+  const unary = new Map<string, Counter>();
+  const stream = new Map<string, Counter>();
+  const counterOf = (kind: CountedKind, version: string): Counter => {
+    const known = kind === 'unary' ? unary : stream;
+    const found = known.get(version);
     if (found !== undefined) return found;
-    if (known.size >= COUNTED_VERSIONS_MAX && version !== OTHER_VERSIONS) {
+    if (unary.size + stream.size >= COUNTED_VERSIONS_MAX && version !== OTHER_VERSIONS) {
       return counterOf(kind, OTHER_VERSIONS);
     }
     const counter = registry.counter(
@@ -105,7 +108,7 @@ function createRequestCounter(registry: MetricRegistry): CountRequest {
       'Requests by kind and version of the client.',
       { type: kind, client_api_version: version },
     );
-    known.set(key, counter);
+    known.set(version, counter);
     return counter;
   };
   return (kind, version) => counterOf(kind, version).inc();
