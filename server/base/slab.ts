@@ -24,3 +24,10 @@ export function allocateBytes(sizeBytes: number): Uint8Array {
   used += sizeBytes;
   return bytes;
 }
+
+/** A copy that does not live long, in memory of `allocateBytes`. */
+export function copyToSlab(bytes: Uint8Array): Uint8Array {
+  const copy = allocateBytes(bytes.length);
+  copy.set(bytes);
+  return copy;
+}

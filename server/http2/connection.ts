@@ -118,13 +118,18 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
-   * The next bytes for the socket, never written again by the engine; undefined when there are
+   * The next bytes for the socket, unchanged until `outputWritten`; undefined when there are
    * none.
    */
   takeOutput(): Uint8Array | undefined {
     const bytes = this.#sender.take();
     if (this.outputBytes === 0) this.#controlQueued = 0;
     return bytes;
+  }
+
+  /** The socket has written all that was taken, so the engine may use that memory again. */
+  outputWritten(): void {
+    this.#sender.frames.output.reuse();
   }
 
   /**

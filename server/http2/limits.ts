@@ -166,3 +166,9 @@ export const DEBUG_TEXT_CHARACTERS_MAX = 256;
  * arithmetic stays exact.
  */
 export const HPACK_INTEGER_MAX: number = 1 << 24;
+
+/**
+ * A unary response up to this size is copied before `sendUnary` returns, so that one buffer serves
+ * them all. That covers writes and the reads of most single keys.
+ */
+export const BORROWED_BODY_BYTES_MAX = 2048;

@@ -1,7 +1,7 @@
 // Owns the bytes waiting to be written to the socket. Frames are written straight into a slab; a
-// turn's output is handed out as one view of it. Handed-out parts are never written again, so the
-// socket may keep them. Large payloads are not copied: the slab's part so far and the payload
-// become pieces of a list. Only the writer's offset moves in the fast case.
+// turn's output is handed out as one view of it. Handed-out parts are not written again before
+// `reuse`, so the socket may keep them. Large payloads are not copied: the slab's part so far and
+// the payload become pieces of a list. Only the writer's offset moves in the fast case.
 //
 //   slab:  [ handed out | pending | free ]      pieces: older pending parts, taken first
 //          0            start     at     length
@@ -55,6 +55,16 @@ export class OutputBuffer {
     const view = this.slab.subarray(this.#start, this.at);
     this.#start = this.at;
     return view;
+  }
+
+  /**
+   * Nobody needs what was handed out any more. V8 counts every new slab towards its next full
+   * collection: without this, 100,000 events a second caused four collections a second.
+   */
+  reuse(): void {
+    if (this.pendingBytes > 0) return;
+    this.#start = 0;
+    this.at = 0;
   }
 
   /** Forgets an idle slab, for connections that say nothing for long. */

@@ -6,6 +6,7 @@
 import { AnswerRoom, type ConnectionRoom } from '../base/answer-room.ts';
 import { assert } from '../base/assert.ts';
 import { EMPTY_BYTES } from '../base/bytes.ts';
+import { copyToSlab } from '../base/slab.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
   copyBytes,
@@ -16,6 +17,7 @@ import {
 } from './frames.ts';
 import { HpackEncoder } from './hpack-encoder.ts';
 import {
+  BORROWED_BODY_BYTES_MAX,
   OUTPUT_BYTES_MAX,
   OUTPUT_HIGH_BYTES,
   PUMPED_FRAMES_MAX,
@@ -204,8 +206,9 @@ export class Sender implements StreamSender {
     if (stream.closed || stream.endQueued) return;
     const sizeBytes = prefix.length + bytes.length;
     if (!this.#fitsNow(stream, sizeBytes)) {
+      const kept = bytes.length > BORROWED_BODY_BYTES_MAX ? bytes : copyToSlab(bytes);
       this.sendHeaders(stream, headers, false);
-      this.sendPrefixed(stream, prefix, bytes, false);
+      this.sendPrefixed(stream, prefix, kept, false);
       this.sendTrailers(stream, trailers);
       return;
     }

@@ -86,7 +86,7 @@ export interface ServerStream {
   /**
    * A whole response at once: headers, `prefix` followed by `bytes` as body, trailers. The fast
    * path of unary calls; the same as sendHeaders, sendPrefixed and sendTrailers where flow control
-   * does not allow more.
+   * does not allow more. A body of up to BORROWED_BODY_BYTES_MAX is not kept after the call.
    */
   sendUnary(
     headers: readonly HeaderField[],

@@ -122,6 +122,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
       else this.#writeAll(first, second);
     }
     this.#flushing = false;
+    this.#reuseOutput();
     this.#session.onSent();
     if (this.#heldBack && engine.outputBytes <= OUTPUT_HIGH_BYTES) {
       this.#heldBack = false;
@@ -144,6 +145,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
 
   #receive(chunk: Buffer): void {
     if (this.#closing) return;
+    this.#reuseOutput();
     this.#session.onReceived();
     this.#engine.receive(chunk);
     // A peer that does not read its answers is not read from either.
@@ -151,6 +153,11 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
       this.#heldBack = true;
       this.#socket.pause();
     }
+  }
+
+  // A plain socket has mostly written when `write` returns, a TLS socket a moment later.
+  #reuseOutput(): void {
+    if (this.#socket.writableLength === 0) this.#engine.outputWritten();
   }
 
   // Several pieces go out as one vectored write.

@@ -6,8 +6,8 @@ import type { ApplyOutcome, ApplyResult, RangeResult, TxnResult } from '../apply
 import type { Identity } from '../auth/types.ts';
 import type { RoomWaiter } from '../base/answer-room.ts';
 import { assert } from '../base/assert.ts';
-import { copyBytes } from '../base/bytes.ts';
 import { EtcdError } from '../base/errors.ts';
+import { copyToSlab } from '../base/slab.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ProposalListener } from '../node/proposals.ts';
 import type { ReadListener } from '../node/read-index.ts';
@@ -281,7 +281,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
 function range(deps: KvServiceDeps, call: UnaryCall): void {
   try {
     // Copied: the request outlives the read buffer its bytes are in.
-    const request = decodeRangeRequest(copyBytes(call.message));
+    const request = decodeRangeRequest(copyToSlab(call.message));
     const refusal = checkRange(request);
     if (refusal !== undefined) {
       failWith(call, refusal);

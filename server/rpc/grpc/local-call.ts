@@ -9,6 +9,8 @@ import type { ConnectionRoom } from '../../base/answer-room.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { copyToSlab } from '../../base/slab.ts';
+import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
@@ -143,7 +145,7 @@ export class LocalCall implements ServerStream, CallHost {
 
   sendUnary(_headers: readonly HeaderField[], _prefix: Uint8Array, bytes: Uint8Array): void {
     if (this.closed) return;
-    this.#tell(bytes);
+    this.#tell(bytes.length > BORROWED_BODY_BYTES_MAX ? bytes : copyToSlab(bytes));
     this.#finish(GrpcStatus.ok, '');
   }
 

@@ -10,6 +10,7 @@ import { AssertionError } from '../../base/assert.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../base/errors.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
+import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../../http2/types.ts';
 import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
@@ -224,6 +225,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     try {
       const sizeBytes = encoder.sizeBytes(value);
       if (!this.isSendable(sizeBytes)) return undefined;
+      if (this.kind === 'unary' && sizeBytes <= BORROWED_BODY_BYTES_MAX) {
+        return encodeBorrowed(encoder, value, sizeBytes);
+      }
       const pieces =
         sizeBytes < PIECED_ANSWER_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
       if (pieces === undefined) return encodeMessage(encoder, value, sizeBytes);
@@ -371,6 +375,18 @@ export function encodeMessage<T>(
   sizeBytes: number = encoder.sizeBytes(value),
 ): Uint8Array {
   const bytes = Buffer.allocUnsafe(sizeBytes);
+  encoder.write(value, bytes, 0);
+  return bytes;
+}
+
+const borrowed = Buffer.alloc(BORROWED_BODY_BYTES_MAX);
+/** By their length: a new view costs as much as encoding the response to a put. */
+const borrowedViews = new Array<Uint8Array | undefined>(BORROWED_BODY_BYTES_MAX + 1);
+
+/** The bytes of one short message; valid until the next call. */
+function encodeBorrowed<T>(encoder: MessageEncoder<T>, value: T, sizeBytes: number): Uint8Array {
+  borrowedViews[sizeBytes] ??= borrowed.subarray(0, sizeBytes);
+  const bytes = borrowedViews[sizeBytes];
   encoder.write(value, bytes, 0);
   return bytes;
 }

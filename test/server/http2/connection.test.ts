@@ -518,6 +518,30 @@ describe('output', () => {
     }
     expect(taken).toEqual(copies);
   });
+
+  it('uses its memory again once the socket has written it, but not while output waits', () => {
+    const peer = Peer.opened();
+    peer.onRequest = (seen) => seen.stream.sendUnary(RESPONSE_HEADERS, EMPTY, BODY, TRAILERS_OK);
+    const buffers = new Set<ArrayBufferLike | undefined>();
+    for (let id = 1; id < 2000; id += 2) {
+      peer.connection.outputWritten();
+      peer.request(id, true);
+      peer.connection.outputWritten();
+      buffers.add(peer.connection.takeOutput()?.buffer);
+    }
+    expect([...buffers]).toEqual([expect.any(ArrayBuffer)]);
+  });
+
+  it('copies a short unary response that has to wait for its window', () => {
+    const peer = Peer.opened({}, setting(4, 0));
+    peer.request(1, true);
+    const body = Uint8Array.of(1, 2, 3);
+    peer.seen.get(1)?.stream.sendUnary(RESPONSE_HEADERS, EMPTY, body, TRAILERS_OK);
+    body.fill(9);
+    peer.send(frame(FrameType.windowUpdate, 0, 1, uint32(3)));
+    const data = peer.takeAll().find((sent) => sent.type === FrameType.data);
+    expect([...(data?.payload ?? [])]).toEqual([1, 2, 3]);
+  });
 });
 
 describe('the end', () => {
