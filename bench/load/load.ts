@@ -42,6 +42,7 @@ export interface LoadReport {
   readonly firstError: string;
   /** Of the processes named by --pids, per operation. */
   readonly serverCpuUs: number;
+  readonly serverMainThreadUs: number;
   readonly serverPeakRssBytes: number;
   readonly serverRssBytes: number;
   /** Of this process, per operation. */
@@ -142,6 +143,7 @@ class UsageWindow {
   #server: Usage;
   #client: NodeJS.CpuUsage;
   cpuSeconds: number;
+  mainThreadSeconds = 0;
   clientCpuUs: number;
   after: Usage;
 
@@ -162,6 +164,7 @@ class UsageWindow {
   onCounted(): void {
     this.after = usageOf(this.#pids);
     this.cpuSeconds = this.after.cpuSeconds - this.#server.cpuSeconds;
+    this.mainThreadSeconds = this.after.mainThreadSeconds - this.#server.mainThreadSeconds;
     const { user, system } = process.cpuUsage(this.#client);
     this.clientCpuUs = user + system;
   }
@@ -183,6 +186,7 @@ function reportOf(workload: string, result: DriverResult, window: UsageWindow): 
     errorCount,
     firstError,
     serverCpuUs: (window.cpuSeconds * 1e6) / divisor,
+    serverMainThreadUs: (window.mainThreadSeconds * 1e6) / divisor,
     serverPeakRssBytes: window.after.peakRssBytes,
     serverRssBytes: window.after.rssBytes,
     clientCpuUs: window.clientCpuUs / divisor,

@@ -8,6 +8,8 @@ const TICKS_PER_SECOND = 100;
 export interface Usage {
   /** User and system time of all the processes together. */
   readonly cpuSeconds: number;
+  /** Of their first threads alone: the event loop, in our server. */
+  readonly mainThreadSeconds: number;
   /** Largest resident size so far, summed. */
   readonly peakRssBytes: number;
   readonly rssBytes: number;
@@ -15,22 +17,34 @@ export interface Usage {
 
 export function usageOf(pids: readonly number[]): Usage {
   let cpuSeconds = 0;
+  let mainThreadSeconds = 0;
   let peakRssBytes = 0;
   let rssBytes = 0;
   for (const pid of pids) {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name, in parentheses, may hold anything; the fields after it are numbers. utime and stime
-    // are 14 and 15.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    cpuSeconds += (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+    cpuSeconds += cpuSecondsIn(`/proc/${pid}/stat`);
+    mainThreadSeconds += cpuSecondsIn(`/proc/${pid}/task/${pid}/stat`);
     const status = readFileSync(`/proc/${pid}/status`, 'latin1');
-    peakRssBytes += kibibytesOf(status, 'VmHWM') * 1024;
-    rssBytes += kibibytesOf(status, 'VmRSS') * 1024;
+    peakRssBytes += numberIn(status, 'VmHWM') * 1024;
+    rssBytes += numberIn(status, 'VmRSS') * 1024;
   }
-  return { cpuSeconds, peakRssBytes, rssBytes };
+  return { cpuSeconds, mainThreadSeconds, peakRssBytes, rssBytes };
 }
 
-function kibibytesOf(status: string, name: string): number {
+/** Bytes that the processes have sent towards a disk so far. */
+export function writtenBytesOf(pids: readonly number[]): number {
+  const counts = pids.map((pid) => readFileSync(`/proc/${pid}/io`, 'latin1'));
+  return counts.reduce((sum, text) => sum + numberIn(text, 'write_bytes'), 0);
+}
+
+function cpuSecondsIn(file: string): number {
+  const stat = readFileSync(file, 'latin1');
+  // The name, in parentheses, may hold anything; the fields after it are numbers. utime and stime
+  // are 14 and 15.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+}
+
+function numberIn(status: string, name: string): number {
   const line = status.split('\n').find((text) => text.startsWith(`${name}:`));
   return Number.parseInt(line?.slice(name.length + 1) ?? '0', 10);
 }

@@ -4,8 +4,11 @@
 import {
   createCompactionRequest,
   createDefragmentRequest,
+  createHashKVRequest,
   createMemberAddRequest,
   createMemberPromoteRequest,
+  createMemberRemoveRequest,
+  createMoveLeaderRequest,
   createPutRequest,
   createRangeRequest,
   createSnapshotRequest,
@@ -14,8 +17,11 @@ import {
   decodeStatusResponse,
   encodeCompactionRequest,
   encodeDefragmentRequest,
+  encodeHashKVRequest,
   encodeMemberAddRequest,
   encodeMemberPromoteRequest,
+  encodeMemberRemoveRequest,
+  encodeMoveLeaderRequest,
   encodePutRequest,
   encodeRangeRequest,
   encodeSnapshotRequest,
@@ -36,9 +42,10 @@ export async function statusOf(connection: Connection): Promise<StatusResponse> 
   return decodeStatusResponse(await call(connection, `${MAINTENANCE}/Status`, request));
 }
 
-export async function compact(connection: Connection): Promise<void> {
+/** `physical`: resolves only when the old revisions are deleted. */
+export async function compact(connection: Connection, physical = false): Promise<void> {
   const revision = (await statusOf(connection)).header?.revision ?? 0;
-  const request = encodeCompactionRequest(createCompactionRequest({ revision }));
+  const request = encodeCompactionRequest(createCompactionRequest({ revision, physical }));
   await call(connection, '/etcdserverpb.KV/Compact', request);
 }
 
@@ -75,6 +82,20 @@ export async function addLearner(connection: Connection, peerUrl: string): Promi
 export async function promote(connection: Connection, id: bigint): Promise<void> {
   const request = encodeMemberPromoteRequest(createMemberPromoteRequest({ id }));
   await call(connection, `${CLUSTER}/MemberPromote`, request);
+}
+
+export async function removeMember(connection: Connection, id: bigint): Promise<void> {
+  const request = encodeMemberRemoveRequest(createMemberRemoveRequest({ id }));
+  await call(connection, `${CLUSTER}/MemberRemove`, request);
+}
+
+export async function moveLeader(leader: Connection, targetId: bigint): Promise<void> {
+  const request = encodeMoveLeaderRequest(createMoveLeaderRequest({ targetId }));
+  await call(leader, `${MAINTENANCE}/MoveLeader`, request);
+}
+
+export async function hashKv(connection: Connection): Promise<void> {
+  await call(connection, `${MAINTENANCE}/HashKV`, encodeHashKVRequest(createHashKVRequest()));
 }
 
 /** One read of a key that does not exist, which waits for nothing but the server's attention. */

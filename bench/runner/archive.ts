@@ -9,8 +9,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { figureIn } from '../../operator/member/metrics-text.ts';
 import type { LoadReport } from '../load/load.ts';
-import type { Emit } from './large.ts';
 import { fill, runLoad } from './load-process.ts';
+import type { Emit } from './samples.ts';
 import { Cluster } from './server-processes.ts';
 
 const PUT_RATE = 5_000;
@@ -22,11 +22,6 @@ const BASE_VALUE_BYTES = 1_024;
 const POLL_MS = 250;
 const VERIFIED_MS_MAX = 600_000;
 const PUTS = ['put', '--val-size', '256', '--conns', '10', '--clients', '500'];
-
-export const ARCHIVE_FIGURES: readonly string[] = [
-  ...['lag seconds', 'rate lost, %', 'CPU per put, with to without', 'p99, with to without'],
-  ...['base and verification seconds', 'restore seconds'],
-];
 
 /** Three members at a fixed rate, without an archive and with one. */
 export async function runArchiveCost(binary: string, emit: Emit): Promise<void> {
@@ -65,8 +60,8 @@ export async function runArchiveCost(binary: string, emit: Emit): Promise<void> 
 /** From `etcdutl restore` of a base and its log until the restored member serves. */
 export async function runArchiveRestore(
   binary: string,
-  mebibytes: number,
   emit: Emit,
+  mebibytes: number,
 ): Promise<void> {
   const cluster = await Cluster.start(binary, 1);
   try {

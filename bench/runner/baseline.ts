@@ -5,18 +5,20 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Samples } from './samples.ts';
-import { outcomeOf, TARGETS, type Target } from './targets.ts';
+import { isRatio, outcomeOf, TARGETS, type Target } from './targets.ts';
 
 /** A ratio may fall to this share of the stored one before it counts as worse. */
 const KEPT_SHARE_MIN = 0.85;
+
+const RATIO_TARGETS = TARGETS.filter(isRatio);
 
 export type Ratios = Readonly<Record<string, number>>;
 
 export function ratiosOf(samples: Samples, ours: string, theirs: string): Ratios {
   const ratios: Record<string, number> = {};
-  for (const target of TARGETS) {
+  for (const target of RATIO_TARGETS) {
     const { ratio } = outcomeOf(target, samples, ours, theirs);
-    if (ratio !== undefined && target.kind !== 'value') {
+    if (ratio !== undefined) {
       ratios[keyOf(target)] = Number(ratio.toFixed(3));
     }
   }
@@ -26,8 +28,7 @@ export function ratiosOf(samples: Samples, ours: string, theirs: string): Ratios
 /** The best ratio of a round, ours and etcd's figure of the same round side by side. */
 export function bestRatiosOf(samples: Samples, ours: string, theirs: string): Ratios {
   const ratios: Record<string, number> = {};
-  for (const target of TARGETS) {
-    if (target.kind === 'value') continue;
+  for (const target of RATIO_TARGETS) {
     const { row, figure, kind } = target;
     const theirValues = samples.values(theirs, row, figure);
     const rounds = samples.values(ours, row, figure).flatMap((value, round) => {
@@ -59,7 +60,7 @@ export function findFailures(samples: Samples, ours: string): string[] {
  */
 export function findRegressions(stored: Ratios, best: Ratios): string[] {
   const lines: string[] = [];
-  for (const target of TARGETS) {
+  for (const target of RATIO_TARGETS) {
     const [before, now] = [stored[keyOf(target)], best[keyOf(target)]];
     if (before === undefined || now === undefined) continue;
     const kept = target.kind === 'rate' ? now / before : before / now;

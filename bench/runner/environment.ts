@@ -1,26 +1,43 @@
 // Owns what a result must be read with: machine, versions, commit.
 
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
+import path from 'node:path';
+import type { Run } from './results.ts';
+import type { System } from './systems.ts';
 
-const [LOAD_AT_START = 0] = loadavg();
+/** The repository: this file may run from the sources or from dist. */
+export function rootDirectory(): string {
+  for (let directory = import.meta.dirname; ; directory = path.dirname(directory)) {
+    if (existsSync(path.join(directory, 'bin/etcd'))) return directory;
+    if (directory === path.dirname(directory)) return process.cwd();
+  }
+}
 
-export function machineText(): string {
+/** To be asked before the first round, when the load average is that of other work. */
+export function describeRun(root: string, systems: readonly System[], command: string): Run {
+  const versions = systems.map(({ name, binary }) => `${name} ${versionText(binary)}`);
+  return {
+    date: new Date().toISOString().slice(0, 10),
+    commit: commitText(root),
+    machine: machineText(),
+    programs: [...versions, `Node.js ${process.versions.node}`].join(', '),
+    command,
+  };
+}
+
+function machineText(): string {
   const list = cpus();
-  const gibibytes = Math.round(totalmem() / 1024 ** 3);
-  return `${list.length} processors, ${list[0]?.model.trim() ?? 'unknown'}, ${gibibytes} GiB of memory`;
+  return [
+    `${list.length} x ${list[0]?.model.trim() ?? 'unknown'}`,
+    `${Math.round(totalmem() / 1024 ** 3)} GiB`,
+    `${process.platform} ${release().split('-')[0]}`,
+    `load ${loadavg()[0]?.toFixed(1)} before`,
+  ].join(', ');
 }
 
-/** Runnable tasks before the comparison began: what else the machine was doing. */
-export function otherWorkText(): string {
-  return `load average ${LOAD_AT_START.toFixed(1)} before the first round`;
-}
-
-export function kernelText(): string {
-  return `${process.platform} ${release()} ${process.arch}`;
-}
-
-export function commitText(directory: string): string {
+function commitText(directory: string): string {
   const head = firstLine('git', ['-C', directory, 'rev-parse', '--short', 'HEAD']);
   const changes = firstLine('git', [
     '-C',
@@ -28,13 +45,13 @@ export function commitText(directory: string): string {
     'status',
     '--porcelain',
     '--untracked-files=no',
+    ':!docs',
   ]);
   return changes === '' ? head : `${head} with local changes`;
 }
 
-/** What `<binary> --version` says first. */
-export function versionText(binary: string): string {
-  return firstLine(binary, ['--version']);
+function versionText(binary: string): string {
+  return firstLine(binary, ['--version']).replace('etcd Version: ', '');
 }
 
 function firstLine(command: string, argv: readonly string[]): string {

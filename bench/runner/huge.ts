@@ -3,9 +3,10 @@
 // program is enough.
 
 import { usageOf } from '../load/process-usage.ts';
-import { type Emit, putRate, SIZES } from './large.ts';
+import { putRate, restartKilled, SIZES } from './large.ts';
 import { fill } from './load-process.ts';
-import { Cluster } from './server-processes.ts';
+import type { Emit } from './samples.ts';
+import { type Cluster, withCluster } from './server-processes.ts';
 
 /**
  * Rates of the full and of an empty store are taken in turn, so that what else the machine does
@@ -18,22 +19,26 @@ const HANDFUL = ['--key-space-size', '10000', ...SIZES];
 /** The keys of the small store, as a share of all. */
 const FEW = 0.1;
 
-export async function runHuge(binary: string, keyCount: number, emit: Emit): Promise<void> {
+export async function runHuge(binary: string, emit: Emit, keyCount: number): Promise<void> {
   const few = Math.floor(FEW * keyCount);
-  const fewBytes = await withEmpty(binary, async (cluster) => {
+  const fewBytes = await withCluster(binary, 1, async (cluster) => {
     const before = rssBytes(cluster);
     await fill(cluster, few, SIZES);
-    return bytesPerKey(cluster, before, few);
+    await restart(cluster);
+    return (rssBytes(cluster) - before) / few;
   });
   emit('bytes per key, a tenth of the keys', fewBytes);
-  const manyBytes = await withEmpty(binary, async (cluster) => {
+  const manyBytes = await withCluster(binary, 1, async (cluster) => {
     const before = rssBytes(cluster);
     const startedAt = performance.now();
     await fill(cluster, keyCount, SIZES);
-    emit('fill seconds', (performance.now() - startedAt) / 1000);
+    emit('fill rate', (1000 * keyCount) / (performance.now() - startedAt));
     emit('memory after fill', rssBytes(cluster) / 1e6);
     await compareRates(binary, cluster, keyCount, emit);
-    return bytesPerKey(cluster, before, keyCount);
+    emit('restart ms', await restart(cluster));
+    const grownBytes = rssBytes(cluster) - before;
+    emit('restart after a kill ms', await restartKilled(cluster, HANDFUL));
+    return grownBytes / keyCount;
   });
   emit('bytes per key', manyBytes);
   emit('bytes per key, growth', manyBytes / fewBytes);
@@ -52,7 +57,7 @@ async function compareRates(
   const all = ['--key-space-size', String(keyCount), ...SIZES];
   for (let round = 0; round < ROUNDS; round++) {
     const fullRate = await putRate(full, all, RATE_SECONDS);
-    const emptyRate = await withEmpty(binary, async (empty) => {
+    const emptyRate = await withCluster(binary, 1, async (empty) => {
       // Uncounted: the full store's code was compiled long ago, and its keys are there.
       await putRate(empty, HANDFUL, RATE_SECONDS);
       return putRate(empty, HANDFUL, RATE_SECONDS);
@@ -64,29 +69,15 @@ async function compareRates(
 }
 
 /**
- * What a member just started has more than one without keys, which had `beforeBytes`. Single puts
- * first: a member holds thousands of log entries, and those of the fill are of a hundred puts each.
+ * Milliseconds of a planned restart, after which memory is looked at. Single puts first: a member
+ * holds thousands of log entries, and those of the fill are of a hundred puts each.
  */
-async function bytesPerKey(
-  cluster: Cluster,
-  beforeBytes: number,
-  keyCount: number,
-): Promise<number> {
+async function restart(cluster: Cluster): Promise<number> {
   await putRate(cluster, HANDFUL, RATE_SECONDS);
   await cluster.stopMembers();
-  await cluster.startMembers();
-  return (rssBytes(cluster) - beforeBytes) / keyCount;
+  return cluster.startMembers();
 }
 
 function rssBytes(cluster: Cluster): number {
   return usageOf(cluster.pids).rssBytes;
-}
-
-async function withEmpty<T>(binary: string, use: (cluster: Cluster) => Promise<T>): Promise<T> {
-  const cluster = await Cluster.start(binary, 1);
-  try {
-    return await use(cluster);
-  } finally {
-    await cluster.remove();
-  }
 }

@@ -7,6 +7,7 @@ import { Connection } from '../load/connection.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { compact, defragment, snapshot } from './admin.ts';
 import { fill, runLoad, runProber } from './load-process.ts';
+import type { Emit } from './samples.ts';
 import { Cluster } from './server-processes.ts';
 
 export const SIZES: readonly string[] = ['--key-size', '40', '--val-size', '256'];
@@ -16,21 +17,16 @@ const RATE_SECONDS = 3;
  */
 const MIXED_RATE = 2000;
 
-export interface LargeOptions {
-  readonly keyCount: number;
-  readonly stallSeconds: number;
-}
+const KEY_COUNT = 1_000_000;
 
-export type Emit = (figure: string, value: number) => void;
-
-export async function runLarge(binary: string, options: LargeOptions, emit: Emit): Promise<void> {
+export async function runLarge(binary: string, emit: Emit, stallSeconds: number): Promise<void> {
   const cluster = await Cluster.start(binary, 1);
-  const space = ['--key-space-size', String(options.keyCount), ...SIZES];
+  const space = ['--key-space-size', String(KEY_COUNT), ...SIZES];
   try {
     const emptyRate = await putRate(cluster, space, RATE_SECONDS);
     emit('put rate, empty', emptyRate);
     const startedAt = performance.now();
-    await fill(cluster, options.keyCount, SIZES);
+    await fill(cluster, KEY_COUNT, SIZES);
     emit('fill seconds', (performance.now() - startedAt) / 1000);
     const fullRate = await putRate(cluster, space, RATE_SECONDS);
     emit('put rate, full', fullRate);
@@ -39,17 +35,20 @@ export async function runLarge(binary: string, options: LargeOptions, emit: Emit
     await cluster.stopMembers();
     emit('restart ms', await cluster.startMembers());
     emit('memory after restart', usageOf(cluster.pids).rssBytes / 1e6);
-    // A planned end may leave more for the next start than a crash does.
-    await cluster.kill(0);
-    const killedAt = performance.now();
-    await cluster.restart(0);
-    emit('restart after a kill ms', performance.now() - killedAt);
-    if (options.stallSeconds > 0) await runStall(cluster, space, options.stallSeconds, emit);
+    emit('restart after a kill ms', await restartKilled(cluster, space));
+    if (stallSeconds > 0) await runStall(cluster, space, stallSeconds, emit);
     emit('memory after churn', usageOf(cluster.pids).rssBytes / 1e6);
     emit('disk', (await directoryBytes(cluster.directory)) / 1e6);
   } finally {
     await cluster.remove();
   }
+}
+
+/** Milliseconds until a member serves again that was killed right after a second of puts. */
+export async function restartKilled(cluster: Cluster, space: readonly string[]): Promise<number> {
+  await putRate(cluster, space, 0.5);
+  await cluster.kill(0);
+  return cluster.startMembers();
 }
 
 /** Puts per second of 1000 clients. */
@@ -94,7 +93,7 @@ async function runStall(
   worker.close();
 }
 
-async function directoryBytes(directory: string): Promise<number> {
+export async function directoryBytes(directory: string): Promise<number> {
   let sizeBytes = 0;
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { type CpuProfile, LAYERS, timeByLayer } from './cpu-profile.ts';
-import type { Emit } from './large.ts';
 import { runLoad } from './load-process.ts';
+import type { Emit } from './samples.ts';
 import { Cluster } from './server-processes.ts';
 
 const WARMUP_SECONDS = 2;
@@ -22,17 +22,6 @@ interface Counts {
   readonly writtenBytes: number;
   readonly syncs: number;
 }
-
-/** The figures of the table, one per layer and then the kernel's. */
-export const LAYER_FIGURES: readonly string[] = [
-  ...LAYERS.map((layer) => `${layer}, us`),
-  'main thread, us',
-  'all threads, us',
-  'read calls',
-  'write calls',
-  'bytes written',
-  'log syncs per second',
-];
 
 export async function runLayers(
   binary: string,

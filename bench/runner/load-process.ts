@@ -1,7 +1,7 @@
 // Owns running the load generator and the prober in processes of their own, so that no one's pauses
 // are another's.
 
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -22,6 +22,13 @@ export async function runLoad(
 ): Promise<LoadReport> {
   // The load generator prints one line, which is a LoadReport.
   return JSON.parse(await runGenerator(cluster, argv, endpoints)) as LoadReport;
+}
+
+/** Starts a load that is not measured, for a minute at most; the function returned ends it. */
+export function startLoad(endpoints: readonly string[], argv: readonly string[]): () => void {
+  const command = [SCRIPT, ...argv, '--seconds', '60', '--endpoints', endpoints.join(',')];
+  const child = spawn(process.execPath, [...process.execArgv, ...command], { stdio: 'ignore' });
+  return () => child.kill();
 }
 
 /** Asks the first member for its attention, a hundred times per second for so long. */

@@ -3,144 +3,110 @@
 
 import { KNOWN_LIMITS } from './known-limits.ts';
 import { type Alignment, tableLines } from './markdown-table.ts';
-import type { Samples } from './samples.ts';
-import { type Figure, figureOf } from './statistics.ts';
-import { isMissed, limitText, type Outcome, outcomeOf, TARGETS } from './targets.ts';
+import { type RowResult, samplesOf } from './results.ts';
+import type { RowSamples } from './samples.ts';
+import { figureOf, short } from './statistics.ts';
+import { NEWEST_ETCD, OURS, STABLE_ETCD, SYSTEM_NAMES } from './systems.ts';
+import { isMissed, limitText, outcomeOf, TARGETS, type Target } from './targets.ts';
 
-export interface Environment {
-  readonly date: string;
-  readonly commit: string;
-  readonly machine: string;
-  readonly otherWork: string;
-  readonly kernel: string;
-  readonly node: string;
-  /** Ours first. */
-  readonly systems: readonly { readonly name: string; readonly version: string }[];
-  readonly command: string;
-  readonly rounds: number;
-  readonly seconds: number;
-}
+const FIGURES: readonly Alignment[] = [...SYSTEM_NAMES, 'ratio'].map(() => 'right');
 
-/** A table of detail: rows of `samples`, and what to call them. */
-export interface Section {
-  readonly title: string;
-  readonly rows: readonly { readonly row: string; readonly about: string }[];
-  readonly figures: readonly string[];
-}
-
-export function renderReport(
-  environment: Environment,
-  samples: Samples,
-  sections: readonly Section[],
-): string {
-  const outcomes = outcomesOf(environment, samples);
+/** The whole page, with every target, measured or not. `pictures` are lines of Markdown. */
+export function renderPage(results: readonly RowResult[], pictures: readonly string[]): string {
   const lines = [
     '# Benchmarks',
     '',
-    'Written by `npm run bench`; bench/README.md says how. Medians over the rounds, in parentheses the smallest and the',
-    'largest round. The ratio is ours to etcd: for rates more is better, for everything else less.',
+    'Written by `npm run bench -- --publish` from `benchmarks/results.jsonl`; [bench/README.md](../bench/README.md) says how.',
+    'Medians over the rounds, with the smallest and the largest in parentheses. "etcd" is that of Debian\'s stable suite. The',
+    'ratio is ours to the newest etcd measured in the same [run](#runs): for rates more is better, for everything else less.',
     '',
-    ...environmentLines(environment),
-    '',
-    '## Targets',
-    '',
-    ...targetLines(environment, outcomes),
-    ...missedLines(outcomes),
+    ...pictures.flatMap((picture) => [picture, '']),
+    ...bodyLines(results, TARGETS),
   ];
-  for (const section of sections) {
-    lines.push('', `## ${section.title}`, '', ...sectionLines(environment, samples, section));
-  }
   return `${lines.join('\n')}\n`;
 }
 
-function environmentLines(environment: Environment): string[] {
-  const rounds = `${environment.rounds} per program, the programs in turn, ${environment.seconds} s each`;
-  const rows: [string, string][] = [
-    ['date', environment.date],
-    ['commit', environment.commit],
-    ['machine', environment.machine],
-    ['other work', environment.otherWork],
-    ['kernel', environment.kernel],
-    ['node', environment.node],
-    ...environment.systems.map(({ name, version }): [string, string] => [name, version]),
-    ['rounds', rounds],
-    ['command', `\`${environment.command}\``],
-  ];
-  return tableLines(['left', 'left'], ['', ''], rows);
+/** The tables of these rows alone. */
+export function renderMeasured(results: readonly RowResult[]): string {
+  const targets = TARGETS.filter((target) => results.some(({ row }) => row === target.row));
+  return bodyLines(results, targets).join('\n');
 }
 
-function outcomesOf({ systems }: Environment, samples: Samples): readonly Outcome[] {
-  const [ours, theirs] = [systems[0]?.name ?? '', systems[1]?.name ?? ''];
-  return TARGETS.map((target) => outcomeOf(target, samples, ours, theirs));
+function bodyLines(results: readonly RowResult[], targets: readonly Target[]): string[] {
+  const runs = [...new Set(results.map(runText))];
+  const lines = ['## Targets', '', ...targetLines(results, targets, runs)];
+  lines.push('', '## Runs', '', ...runs.map((run, i) => `${i + 1}. ${run}`));
+  for (const title of new Set(results.map(({ section }) => section))) {
+    const rows = results.filter(({ section }) => section === title).flatMap(detailRows);
+    const head = ['load', 'figure', ...SYSTEM_NAMES, 'ratio'];
+    lines.push('', `## ${title}`, '', ...tableLines(['left', 'left', ...FIGURES], head, rows));
+  }
+  return lines;
 }
 
-function targetLines({ systems }: Environment, outcomes: readonly Outcome[]): string[] {
-  const rows = outcomes.map(({ target, ours, theirs, ratio, verdict }) => [
-    target.work,
-    cell(ours, target.unit),
-    cell(theirs, target.unit),
-    ratio?.toFixed(2) ?? '',
-    limitText(target),
-    verdict,
-  ]);
-  const names = [systems[0]?.name ?? '', systems[1]?.name ?? ''];
-  const head = ['work', ...names, 'ratio', 'target', 'result'];
-  return tableLines(['left', 'right', 'right', 'right', 'left', 'left'], head, rows);
+function runText({ run }: RowResult): string {
+  return `${run.date}, commit ${run.commit}: \`${run.command}\`. ${run.programs}. ${run.machine}.`;
 }
 
-/** What is known about the targets that this run missed. */
-function missedLines(outcomes: readonly Outcome[]): string[] {
-  const missed = outcomes.filter(({ verdict }) => isMissed(verdict));
-  const lines = missed.map(
-    ({ target: { work } }) => `- ${work}: ${KNOWN_LIMITS.get(work) ?? 'not looked into yet.'}`,
+/** The etcd that a row is judged against. */
+function barOf(samples: RowSamples): string {
+  return NEWEST_ETCD in samples ? NEWEST_ETCD : STABLE_ETCD;
+}
+
+function targetLines(
+  results: readonly RowResult[],
+  targets: readonly Target[],
+  runs: readonly string[],
+): string[] {
+  const all = samplesOf(results);
+  const missed: string[] = [];
+  const rows = targets.map((target) => {
+    const result = results.find(({ row }) => row === target.row);
+    const samples = result?.samples ?? {};
+    const { verdict } = outcomeOf(target, all, OURS, barOf(samples));
+    if (isMissed(verdict)) missed.push(target.work);
+    const run = result === undefined ? '' : String(runs.indexOf(runText(result)) + 1);
+    const figures = figureCells(samples, target.figure, target.unit);
+    return [target.work, ...figures, limitText(target), verdict, run];
+  });
+  const head = ['work', ...SYSTEM_NAMES, 'ratio', 'target', 'result', 'run'];
+  const table = tableLines(['left', ...FIGURES, 'left', 'left', 'right'], head, rows);
+  return [...table, ...missedLines(missed)];
+}
+
+/** What is known about missed targets; those with one cause share a line. */
+function missedLines(works: readonly string[]): string[] {
+  const causeOf = (work: string): string => KNOWN_LIMITS.get(work) ?? 'Not looked into yet.';
+  const lines = [...new Set(works.map(causeOf))].map(
+    (cause) => `- **${works.filter((work) => causeOf(work) === cause).join('; ')}.** ${cause}`,
   );
   return lines.length === 0 ? [] : ['', '### Missed', '', ...lines];
 }
 
-function sectionLines({ systems }: Environment, samples: Samples, section: Section): string[] {
-  const head = ['load', 'figure', ...systems.map(({ name }) => name)];
-  if (systems.length === 2) head.push('ratio');
-  const alignments: Alignment[] = head.map((_, i) => (i < 2 ? 'left' : 'right'));
-  const rows: string[][] = [];
-  for (const { row, about } of section.rows) {
-    let first = about;
-    for (const figure of section.figures) {
-      const figures = systems.map(({ name }) => {
-        const values = samples.values(name, row, figure);
-        return values.length === 0 ? undefined : figureOf(values);
-      });
-      if (figures.every((one) => one === undefined)) continue;
-      // Errors and elections are worth a line only where there were some.
-      if (figure === 'errors' && figures.every((one) => one === undefined || one.max === 0))
-        continue;
-      const [ours, theirs] = figures;
-      const isComparable = ours !== undefined && theirs !== undefined && theirs.median > 0;
-      const ratio = isComparable ? (ours.median / theirs.median).toFixed(2) : '';
-      const cells = figures.map((one) => cell(one, ''));
-      rows.push([first, figure, ...cells, ...(systems.length === 2 ? [ratio] : [])]);
-      first = '';
-    }
-    for (const { name } of systems) {
-      const failure = samples.failure(name, row);
-      if (failure === undefined) continue;
-      const cells = systems.map((system) => (system.name === name ? `failed: ${failure}` : ''));
-      rows.push([first, 'failed', ...cells, ...(systems.length === 2 ? [''] : [])]);
-      first = '';
-    }
+function detailRows({ about, samples }: RowResult): string[][] {
+  const measured = Object.values(samples);
+  const hasErrors = measured.some(({ figures }) => figures['errors']?.some((count) => count > 0));
+  const rows = [...new Set(measured.flatMap(({ figures }) => Object.keys(figures)))]
+    .filter((figure) => figure !== 'errors' || hasErrors)
+    .map((figure) => [figure, ...figureCells(samples, figure, '')]);
+  if (measured.some(({ failure }) => failure !== undefined)) {
+    rows.push(['failed', ...SYSTEM_NAMES.map((name) => samples[name]?.failure ?? ''), '']);
   }
-  return tableLines(alignments, head, rows);
+  return rows.map((cells, i) => [i === 0 ? about : '', ...cells]);
 }
 
-function cell(figure: Figure | undefined, unit: string): string {
-  if (figure === undefined) return '';
-  const suffix = unit === '' ? '' : ` ${unit}`;
-  return `${short(figure.median)}${suffix} (${short(figure.min)}–${short(figure.max)})`;
+/** One cell for each program, and the ratio. */
+function figureCells(samples: RowSamples, figure: string, unit: string): string[] {
+  const valuesOf = (name: string): readonly number[] => samples[name]?.figures[figure] ?? [];
+  const theirs = figureOf(valuesOf(barOf(samples))).median;
+  const isComparable = valuesOf(OURS).length > 0 && theirs > 0;
+  const ratio = isComparable ? (figureOf(valuesOf(OURS)).median / theirs).toFixed(2) : '';
+  return [...SYSTEM_NAMES.map((name) => cell(valuesOf(name), unit)), ratio];
 }
 
-/** Three digits that matter. */
-function short(value: number): string {
-  if (value >= 1000) return Math.round(value).toLocaleString('en-US').replaceAll(',', ' ');
-  if (value >= 100) return value.toFixed(0);
-  if (value >= 10) return value.toFixed(1);
-  return Number.isInteger(value) ? String(value) : value.toFixed(2);
+function cell(values: readonly number[], unit: string): string {
+  if (values.length === 0) return '';
+  const { median, min, max } = figureOf(values);
+  const spread = values.length === 1 ? 'once' : `${short(min)}–${short(max)}`;
+  return `${`${short(median)} ${unit}`.trim()} (${spread})`;
 }

@@ -1,8 +1,20 @@
-// Owns what the experiments measured: numbers by program, row and figure, one per round, and the
+// Owns what the experiments measured: numbers by row, program and figure, one per round, and the
 // rows that failed.
 import { printErrorLine } from '../../process/output.ts';
 
+/** Takes one number of one round. */
+export type Emit = (figure: string, value: number) => void;
+
+export interface Measured {
+  readonly figures: Record<string, number[]>;
+  failure?: string;
+}
+
+/** By program. */
+export type RowSamples = Record<string, Measured>;
+
 export interface Samples {
+  readonly rows: Readonly<Record<string, RowSamples>>;
   /** One number of one round. */
   add(system: string, row: string, figure: string, value: number): void;
   fail(system: string, row: string, reason: string): void;
@@ -10,19 +22,23 @@ export interface Samples {
   failure(system: string, row: string): string | undefined;
 }
 
-export function createSamples(): Samples {
-  const numbers = new Map<string, number[]>();
-  const failures = new Map<string, string>();
+export function createSamples(rows: Record<string, RowSamples> = {}): Samples {
+  const measured = (system: string, row: string): Measured => {
+    rows[row] ??= {};
+    rows[row][system] ??= { figures: {} };
+    return rows[row][system];
+  };
   return {
+    rows,
     add: (system, row, figure, value) => {
-      const key = `${system}|${row}|${figure}`;
-      numbers.set(key, [...(numbers.get(key) ?? []), value]);
+      const { figures } = measured(system, row);
+      figures[figure] = [...(figures[figure] ?? []), Number(value.toPrecision(6))];
     },
     fail: (system, row, reason) => {
       printErrorLine(`${system}, ${row} failed: ${reason}`);
-      failures.set(`${system}|${row}`, reason.split('\n')[0] ?? reason);
+      measured(system, row).failure = reason.split('\n')[0] ?? reason;
     },
-    values: (system, row, figure) => numbers.get(`${system}|${row}|${figure}`) ?? [],
-    failure: (system, row) => failures.get(`${system}|${row}`),
+    values: (system, row, figure) => rows[row]?.[system]?.figures[figure] ?? [],
+    failure: (system, row) => rows[row]?.[system]?.failure,
   };
 }

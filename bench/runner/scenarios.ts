@@ -17,7 +17,7 @@ export interface Scenario {
   readonly plain?: string;
 }
 
-const MANY = ['--conns', '100', '--clients', '1000'];
+export const MANY: readonly string[] = ['--conns', '100', '--clients', '1000'];
 const ONE = ['--conns', '1', '--clients', '1'];
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -35,6 +35,7 @@ export const SCENARIOS: readonly Scenario[] = [
     load: ['put', ...MANY],
     isSingleOnly: true,
     isTls: true,
+    plain: 'put',
   },
   { name: 'put-1', about: 'put, 1 client', load: ['put', ...ONE] },
   { name: 'range', about: 'linearizable read of one key, 1000 clients', load: ['range', ...MANY] },
@@ -44,6 +45,7 @@ export const SCENARIOS: readonly Scenario[] = [
     load: ['range', ...MANY],
     isSingleOnly: true,
     isTls: true,
+    plain: 'range',
   },
   {
     name: 'range-1',
@@ -70,6 +72,22 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'txn-kube',
     about: 'put if the revision is the one last seen, else read',
     load: ['txn-kube', ...MANY],
+  },
+  {
+    name: 'put-1-changed',
+    about: 'put, 1 client at 500 a second, in the first two seconds after 1000 clients left',
+    load: ['put', ...ONE, '--rate', '500', '--warmup', '0', '--seconds', '2'],
+  },
+  {
+    name: 'txn-kube-paced',
+    about: "an API server's transactions, 80 000 a second offered",
+    load: ['txn-kube', ...MANY, '--rate', '80000', '--warmup', '0'],
+    isSingleOnly: true,
+  },
+  {
+    name: 'put-paced',
+    about: 'put, 10 000 a second offered',
+    load: ['put', ...MANY, '--rate', '10000'],
   },
   {
     name: 'put-json',
@@ -122,6 +140,3 @@ export const SCENARIOS: readonly Scenario[] = [
 export const LAYER_SCENARIOS: readonly Scenario[] = SCENARIOS.filter(({ name }) =>
   ['put', 'put-1', 'range', 'range-serializable', 'txn-kube', 'lease-keepalive'].includes(name),
 );
-
-/** The data sets of the memory and restart figures. */
-export const LARGE_KEYS = 1_000_000;

@@ -4,12 +4,13 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { openSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { get } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const READY_MS = 180_000;
 const STOP_MS = 20_000;
@@ -22,7 +23,7 @@ const QUOTA_BYTES = 8 * 1024 ** 3;
 interface Member {
   readonly name: string;
   readonly clientPort: number;
-  /** Has TLS. */
+  /** Has TLS; open with `--auto-tls` among the flags. */
   readonly securePort: number;
   readonly peerPort: number;
   readonly dataDir: string;
@@ -121,13 +122,21 @@ export class Cluster {
     };
   }
 
+  /** Ends the member that `prepareMember` made last, and removes its data. */
+  async dropLastMember(): Promise<void> {
+    const member = this.#members.pop();
+    if (member === undefined) return;
+    await stopProcess(member, 'SIGKILL');
+    await rm(member.dataDir, { recursive: true, force: true });
+  }
+
   /** Ends all members as an operator would. */
   async stopMembers(): Promise<void> {
-    await Promise.all(this.#members.map((member) => stopProcess(member)));
+    await Promise.all(this.#members.map((member) => stopProcess(member, 'SIGTERM')));
   }
 
   async remove(): Promise<void> {
-    await this.stopMembers();
+    await Promise.all(this.#members.map((member) => stopProcess(member, 'SIGKILL')));
     await rm(this.#directory, { recursive: true, force: true });
   }
 
@@ -138,10 +147,11 @@ export class Cluster {
     const initialCluster = this.#members
       .map(({ name, peerPort }) => `${name}=http://127.0.0.1:${peerPort}`)
       .join(',');
+    const hasTls = this.#flags.includes('--auto-tls');
     const log = openSync(`${member.dataDir}.log`, 'a');
     const argv = [
       ...['--name', member.name, '--data-dir', member.dataDir],
-      ...['--listen-client-urls', `${clientUrl},${secureUrl}`, '--auto-tls'],
+      ...['--listen-client-urls', hasTls ? `${clientUrl},${secureUrl}` : clientUrl],
       ...['--advertise-client-urls', clientUrl],
       ...['--listen-peer-urls', peerUrl, '--initial-advertise-peer-urls', peerUrl],
       ...['--initial-cluster', initialCluster, '--initial-cluster-token', this.#directory],
@@ -150,6 +160,7 @@ export class Cluster {
       ...more,
     ];
     member.process = spawn(this.#binary, argv, { stdio: ['ignore', log, log] });
+    closeSync(log);
   }
 
   async #waitUntilServing(member: Member): Promise<void> {
@@ -164,6 +175,21 @@ export class Cluster {
   }
 }
 
+/** Runs `use` on a new cluster, which is removed afterwards. */
+export async function withCluster<T>(
+  binary: string,
+  memberCount: number,
+  use: (cluster: Cluster) => T | Promise<T>,
+  flags: readonly string[] = [],
+): Promise<T> {
+  const cluster = await Cluster.start(binary, memberCount, flags);
+  try {
+    return await use(cluster);
+  } finally {
+    await cluster.remove();
+  }
+}
+
 function memberOf(directory: string, i: number, ports: readonly number[]): Member {
   const name = `m${i}`;
   const [clientPort = 0, peerPort = 0, securePort = 0] = ports;
@@ -171,11 +197,11 @@ function memberOf(directory: string, i: number, ports: readonly number[]): Membe
   return { name, clientPort, peerPort, securePort, dataDir, process: undefined };
 }
 
-async function stopProcess(member: Member): Promise<void> {
+async function stopProcess(member: Member, signal: NodeJS.Signals): Promise<void> {
   const child = member.process;
   if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
   const exited = once(child, 'exit');
-  child.kill('SIGTERM');
+  child.kill(signal);
   const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
   await exited;
   clearTimeout(timer);
@@ -201,10 +227,4 @@ async function freePorts(count: number): Promise<number[]> {
   });
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
   return ports;
-}
-
-function sleep(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, milliseconds);
-  });
 }

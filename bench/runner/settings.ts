@@ -3,35 +3,25 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { EXPERIMENTS, type Experiment } from './experiments.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
+import { NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
-  --full            everything, about 20 minutes: --members 1,3 --seconds 1.5 --warmup 0.5 --large 2 --stall 20
-                    --learner 256 --kills 20 --layers 3; single options still override
-  --rounds N        rounds per program (5)
-  --seconds N       counted time of a load (5), after --warmup seconds (1)
-  --workloads a,b   only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
-  --members 1,3     cluster sizes, one after another (1); "none" leaves the loads out
-  --large N         rounds with a million keys, for memory and restart (0)
-  --stall N         seconds of mixed load, compaction, snapshot and defrag in each of them (0)
-  --huge N          keys of one more experiment, of ours alone: put rate to that of an empty store, memory per key to
-                    that of a tenth of the keys (0)
-  --learner N       megabytes that a learner takes over under load (0: not at all)
-  --archive N       MiB of a base that is restored with ten minutes of log; also the archive's lag and cost (0)
-  --kills N         how often the leader of three is killed (0)
-  --layers N        rounds that profile ours, to say where the time of an operation goes (0)
-  --etcd PATH       the etcd to compare with; else ETCD_BIN, else what test/compat/fetch-etcd.sh brings
-  --ours PATH       our launcher (bin/etcd); "none" leaves us out, as "none" for --etcd leaves etcd out
-  --out FILE        where the page goes (docs/benchmarks.md); "-" prints it
-  --compare         fail when a ratio to etcd is in every round under 0.85 of the one in bench/baseline.json
-  --save-baseline   write the ratios there`;
+  --rounds N          rounds per program (5)
+  --seconds N         counted time of a load (5), after --warmup seconds (1)
+  --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
+  --members 1,3       cluster sizes of the loads (1; none if only experiments are named)
+  --experiments a,b=N these experiments, N being another SIZE; "all" takes hours
+${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : ''}: ${about}`).join('\n')}
+  --etcd PATH         the etcd to compare with; else ETCD_BIN, else that of test/compat/fetch-etcd.sh
+  --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
+  --ours PATH         our launcher (bin/etcd); "none" for a program leaves it out
+  --publish           put the measured rows into docs/benchmarks.md instead of printing them
+  --compare           fail when a ratio to etcd is in every round under 0.85 of bench/baseline.json's
+  --save-baseline     write the ratios there`;
 
-const PATH_OPTIONS = ['--etcd', '--ours', '--out'];
-
-export interface System {
-  readonly name: string;
-  readonly binary: string;
-}
+const PATH_OPTIONS = ['--etcd', '--newest', '--ours'];
 
 export interface Settings {
   readonly root: string;
@@ -40,16 +30,10 @@ export interface Settings {
   readonly warmup: number;
   readonly scenarios: readonly Scenario[];
   readonly memberCounts: readonly number[];
-  readonly largeRounds: number;
-  readonly stallSeconds: number;
-  readonly hugeKeys: number;
-  readonly learnerMegabytes: number;
-  readonly archiveMebibytes: number;
-  readonly leaderKills: number;
-  readonly layerRounds: number;
-  /** Ours first, where both are there. */
+  /** With the sizes that were asked for. */
+  readonly experiments: readonly Experiment[];
   readonly systems: readonly System[];
-  readonly out: string;
+  readonly isPublishing: boolean;
   readonly isComparing: boolean;
   readonly isSavingBaseline: boolean;
 }
@@ -61,38 +45,44 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   const { values } = parseArgs({
     args: [...argv],
     options: {
-      ...{ full: flag, compare: flag, 'save-baseline': flag },
+      ...{ help: flag, publish: flag, compare: flag, 'save-baseline': flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
-      ...{ large: text, stall: text, huge: text, learner: text, kills: text },
-      ...{ layers: text, archive: text },
-      ...{ etcd: text, ours: text, out: text },
+      ...{ experiments: text, etcd: text, newest: text, ours: text },
     },
   });
-  const number = (given: string | undefined, full: number, usual: number): number => {
-    const value = given === undefined ? (values.full ? full : usual) : Number(given);
-    if (!Number.isFinite(value) || value < 0) throw new Error(`no number: ${given}\n\n${USAGE}`);
-    return value;
-  };
-  const members = values.members ?? (values.full ? '1,3' : '1');
+  if (values.help) throw new Error(USAGE);
+  const hasLoads = values.experiments === undefined || values.workloads !== undefined;
+  const members = values.members ?? (hasLoads ? '1' : 'none');
   return {
     root,
-    rounds: number(values.rounds, 5, 5),
-    seconds: number(values.seconds, 1.5, 5),
-    warmup: number(values.warmup, 0.5, 1),
+    rounds: numberOf(values.rounds ?? '5'),
+    seconds: numberOf(values.seconds ?? '5'),
+    warmup: numberOf(values.warmup ?? '1'),
     scenarios: scenariosOf(values.workloads),
-    memberCounts: members === 'none' ? [] : members.split(',').map(Number),
-    largeRounds: number(values.large, 2, 0),
-    stallSeconds: number(values.stall, 20, 0),
-    hugeKeys: number(values.huge, 0, 0),
-    learnerMegabytes: number(values.learner, 256, 0),
-    archiveMebibytes: number(values.archive, 0, 0),
-    leaderKills: number(values.kills, 20, 0),
-    layerRounds: number(values.layers, 3, 0),
-    systems: systemsOf(root, values.ours, values.etcd),
-    out: values.out ?? path.join(root, 'docs/benchmarks.md'),
+    memberCounts: members === 'none' ? [] : members.split(',').map(numberOf),
+    experiments: experimentsOf(values.experiments),
+    systems: systemsOf(root, values),
+    isPublishing: values.publish,
     isComparing: values.compare,
     isSavingBaseline: values['save-baseline'],
   };
+}
+
+function numberOf(given: string): number {
+  const value = Number(given);
+  if (!Number.isFinite(value) || value < 0) throw new Error(`no number: ${given}\n\n${USAGE}`);
+  return value;
+}
+
+function experimentsOf(names: string | undefined): Experiment[] {
+  const wanted = names === 'all' ? EXPERIMENTS.map(({ row }) => row) : (names?.split(',') ?? []);
+  return wanted.map((word) => {
+    const [name, given] = word.split('=');
+    const found = EXPERIMENTS.find(({ row }) => row === name);
+    if (found === undefined) throw new Error(`no experiment ${name}\n\n${USAGE}`);
+    const size = given === undefined ? (found.size ?? 0) : numberOf(given);
+    return { ...found, size, about: found.about.replace('SIZE', String(size)) };
+  });
 }
 
 function scenariosOf(names: string | undefined): readonly Scenario[] {
@@ -102,11 +92,16 @@ function scenariosOf(names: string | undefined): readonly Scenario[] {
   return SCENARIOS.filter(({ name }) => wanted?.includes(name) ?? true);
 }
 
-function systemsOf(root: string, ours: string | undefined, etcd: string | undefined): System[] {
+function systemsOf(
+  root: string,
+  { ours, etcd, newest }: { ours?: string; etcd?: string; newest?: string },
+): System[] {
   const fetched = path.join(root, '.cache/etcd-debian/root/usr/bin/etcd');
+  const fetchedNewest = path.join(root, '.cache/etcd-newest/root/usr/bin/etcd');
   const systems = [
-    { name: 'etcd-ts', binary: ours ?? path.join(root, 'bin/etcd') },
-    { name: 'etcd', binary: etcd ?? process.env['ETCD_BIN'] ?? fetched },
+    { name: OURS, binary: ours ?? path.join(root, 'bin/etcd') },
+    { name: STABLE_ETCD, binary: etcd ?? process.env['ETCD_BIN'] ?? fetched },
+    { name: NEWEST_ETCD, binary: newest ?? (existsSync(fetchedNewest) ? fetchedNewest : 'none') },
   ].filter(({ binary }) => binary !== 'none');
   const missing = systems.find(({ binary }) => !existsSync(binary));
   if (missing !== undefined) throw new Error(`${missing.binary} is not there\n\n${USAGE}`);

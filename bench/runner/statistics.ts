@@ -14,3 +14,11 @@ export function figureOf(values: readonly number[]): Figure {
   const lower = sorted.length % 2 === 1 ? upper : (sorted[middle - 1] ?? 0);
   return { median: (upper + lower) / 2, min: sorted[0] ?? 0, max: sorted.at(-1) ?? 0 };
 }
+
+/** Three digits that matter. */
+export function short(value: number): string {
+  if (value >= 1000) return Math.round(value).toLocaleString('en-US').replaceAll(',', ' ');
+  if (value >= 100) return value.toFixed(0);
+  if (value >= 10) return value.toFixed(1);
+  return Number.isInteger(value) ? String(value) : value.toFixed(2);
+}

@@ -11,14 +11,17 @@ export interface Target {
   readonly unit: string;
   /**
    * 'rate': ours to etcd's at least the limit; 'cost': at most; 'value': ours alone at most,
-   * whatever etcd's.
+   * whatever etcd's; 'floor': ours alone at least.
    */
-  readonly kind: 'rate' | 'cost' | 'value';
+  readonly kind: 'rate' | 'cost' | 'value' | 'floor';
   readonly limit: number;
+  /** Judged by the largest sample instead of the median. */
+  readonly isWorst?: true;
 }
 
 const RATE = 'rate';
 const P99 = 'p99 ms';
+const CPU = 'CPU us per operation';
 const IDLE = 'put-idle-watchers/1';
 
 function rate(work: string, row: string, limit: number): Target {
@@ -27,6 +30,23 @@ function rate(work: string, row: string, limit: number): Target {
 
 function cost(work: string, row: string, figure: string, unit: string): Target {
   return { work, row, figure, unit, kind: 'cost', limit: 1 };
+}
+
+function atMost(work: string, row: string, figure: string, limit: number, unit: string): Target {
+  return { work, row, figure, unit, kind: 'value', limit };
+}
+
+function atLeast(work: string, row: string, figure: string, limit: number, unit: string): Target {
+  return { work, row, figure, unit, kind: 'floor', limit };
+}
+
+function manyKeys(keys: string, row: string): Target[] {
+  return [
+    atLeast(`${keys}: fill`, row, 'fill rate', 60_000, '/s'),
+    atMost(`${keys}: memory per key`, row, 'bytes per key', 60, 'B'),
+    atMost(`${keys}: restart`, row, 'restart ms', 10_000, 'ms'),
+    atMost(`${keys}: restart after kill -9`, row, 'restart after a kill ms', 10_000, 'ms'),
+  ];
 }
 
 /** Rows that clusters of one and of three members both have. */
@@ -38,24 +58,32 @@ function both(work: string, name: string, limit: number): Target[] {
 }
 
 export const TARGETS: readonly Target[] = [
-  ...both('put', 'put', 1.5),
+  rate('put, 1 member', 'put/1', 3.5),
+  rate('put, 3 members', 'put/3', 3),
+  atMost('put: processor time', 'put/1', CPU, 7, 'us'),
+  atMost('range of one key: processor time', 'range/1', CPU, 3.5, 'us'),
+  atMost('put rate, plain to TLS', 'put-tls/1', 'slowdown', 1.25, 'x'),
+  atMost('range rate, plain to TLS', 'range-tls/1', 'slowdown', 1.25, 'x'),
   rate('put with authentication enabled, 1 member', 'put-auth/1', 1.5),
-  {
-    work: 'put rate, authentication disabled to enabled',
-    row: 'put-auth/1',
-    figure: 'slowdown',
-    unit: 'x',
-    kind: 'value',
-    limit: 1.1,
-  },
+  atMost('put rate, authentication disabled to enabled', 'put-auth/1', 'slowdown', 1.1, 'x'),
   rate('put over TLS, 1 member', 'put-tls/1', 1.5),
   ...both('range of one key, linearizable', 'range', 1.5),
   rate('range of one key over TLS, 1 member', 'range-tls/1', 1.5),
   ...both('range of one key, serializable', 'range-serializable', 1.5),
-  ...both('range of 1000 keys', 'range-many', 1.5),
+  rate('range of 1000 keys, 1 member', 'range-many/1', 5),
+  rate('range of 1000 keys, 3 members', 'range-many/3', 1.5),
   ...both('list of 100 000 keys in pages of 500', 'list', 1.5),
   ...both("txn-mixed, etcd's benchmark", 'txn-mixed', 1.5),
   ...both("txn-mixed, an API server's", 'txn-kube', 1.5),
+  atLeast("an API server's transactions, 1 member", 'txn-kube/1', RATE, 100_000, '/s'),
+  atMost(
+    "an API server's transactions at 80 000/s: p99.9",
+    'txn-kube-paced/1',
+    'p99.9 ms',
+    20,
+    'ms',
+  ),
+  atLeast('puts as JSON a second', 'put-json/1', RATE, 30_000, '/s'),
   rate('put as JSON, 1 member', 'put-json/1', 1.5),
   rate('range of one key as JSON, 1 member', 'range-json/1', 1.5),
   ...both('lease keep-alive', 'lease-keepalive', 1.5),
@@ -65,6 +93,9 @@ export const TARGETS: readonly Target[] = [
   cost('put, one client, 1 member: p99', 'put-1/1', P99, 'ms'),
   rate('put, one client, 3 members', 'put-1/3', 1),
   cost('put, one client, 3 members: p99', 'put-1/3', P99, 'ms'),
+  cost('put, one client, 3 members: p99 after a change of load', 'put-1-changed/3', P99, 'ms'),
+  cost('put at 10 000/s, 1 member: p99', 'put-paced/1', P99, 'ms'),
+  cost('put at 10 000/s, 3 members: p99', 'put-paced/3', P99, 'ms'),
   cost('put, 1000 clients, 1 member: p99', 'put/1', P99, 'ms'),
   cost('put, 1000 clients, 1 member: p99.9', 'put/1', 'p99.9 ms', 'ms'),
   cost('put, 1000 clients, 3 members: p99', 'put/3', P99, 'ms'),
@@ -72,74 +103,52 @@ export const TARGETS: readonly Target[] = [
   cost('100 watchers x 1000 puts/s: put to event, p99', 'watch-latency/1', P99, 'ms'),
   cost('10 000 idle watchers on one prefix: memory of the server', IDLE, 'memory MB', 'MB'),
   rate('10 000 idle watchers on one prefix: put', IDLE, 1),
+  atMost('a new member: memory', 'fresh', 'memory MB', 70, 'MB'),
+  atMost('a new member: ready', 'fresh', 'ready ms', 400, 'ms'),
+  atMost('bytes written per user byte', 'written', 'bytes written per user byte', 4, 'x'),
+  atMost('1 M keys: restart', 'large', 'restart ms', 400, 'ms'),
+  atMost('1 M keys: restart after kill -9', 'large', 'restart after a kill ms', 400, 'ms'),
   cost('1 M keys: memory after restart', 'large', 'memory after restart', 'MB'),
   cost('1 M keys: memory after churn', 'large', 'memory after churn', 'MB'),
   cost('1 M keys: restart to ready', 'large', 'restart ms', 'ms'),
-  {
-    work: '1 M keys: worst answer under load, compaction, snapshot and defrag',
-    row: 'large',
-    figure: 'stall ms',
-    unit: 'ms',
-    kind: 'value',
-    limit: 50,
-  },
-  {
-    work: '10 M keys: put rate, empty to full (1 / ratio)',
-    row: 'huge',
-    figure: 'slowdown',
-    unit: 'x',
-    kind: 'value',
-    limit: 1.25,
-  },
-  {
-    work: '10 M keys: memory per key, to that of 1 M',
-    row: 'huge',
-    figure: 'bytes per key, growth',
-    unit: 'x',
-    kind: 'value',
-    limit: 1.1,
-  },
-  {
-    work: "a learner joins under load: writers' p99, during to before",
-    row: 'learner',
-    figure: 'p99 during to before',
-    unit: 'x',
-    kind: 'value',
-    limit: 2,
-  },
-  {
-    work: 'a learner joins under load: elections',
-    row: 'learner',
-    figure: 'elections',
-    unit: '',
-    kind: 'value',
-    limit: 0,
-  },
+  atMost(
+    '1 M keys: worst answer under load, compaction, snapshot and defrag',
+    'large',
+    'stall ms',
+    50,
+    'ms',
+  ),
+  atMost('10 M keys: put rate, empty to full (1 / ratio)', 'huge', 'slowdown', 1.25, 'x'),
+  atMost('10 M keys: memory per key, to that of 1 M', 'huge', 'bytes per key, growth', 1.1, 'x'),
+  ...manyKeys('10 M keys', 'huge'),
+  ...manyKeys('100 M keys', 'vast'),
+  atMost('maintenance at half load: p99.9', 'maintenance', 'p99.9 ms', 20, 'ms'),
+  atMost('maintenance at half load: worst answer', 'maintenance', 'worst ms', 40, 'ms'),
+  atMost(
+    "a learner joins under load: writers' p99, during to before",
+    'learner',
+    'p99 during to before',
+    2,
+    'x',
+  ),
+  atMost('a learner joins under load: elections', 'learner', 'elections', 0, ''),
   cost('leader killed: first write accepted', 'leader-kill', 'first write ms', 'ms'),
-  {
-    work: 'archive at 5000 puts/s: lag',
-    row: 'archive',
-    figure: 'lag seconds',
-    unit: 's',
-    kind: 'value',
-    limit: 10,
-  },
-  {
-    work: 'archive at 5000 puts/s: rate lost',
-    row: 'archive',
-    figure: 'rate lost, %',
-    unit: '%',
-    kind: 'value',
-    limit: 5,
-  },
-  {
-    work: 'restore of a base and ten minutes of log, until the member serves',
-    row: 'restore',
-    figure: 'restore seconds',
-    unit: 's',
-    kind: 'value',
-    limit: 180,
-  },
+  atMost('leader killed: median', 'leader-kill', 'first write ms', 120, 'ms'),
+  { ...atMost('leader killed: worst', 'leader-kill', 'first write ms', 400, 'ms'), isWorst: true },
+  atMost('leadership transferred: first write accepted', 'hand-over', 'first write ms', 20, 'ms'),
+  atMost('archive at 5000 puts/s: lag', 'archive', 'lag seconds', 10, 's'),
+  atMost('archive at 5000 puts/s: rate lost', 'archive', 'rate lost, %', 5, '%'),
+  atMost(
+    'restore of a base and ten minutes of log, until the member serves',
+    'restore',
+    'restore seconds',
+    180,
+    's',
+  ),
+  atMost('soak: memory after the first eighth', 'soak', 'memory drift, %', 5, '%'),
+  atMost('soak: p99.9, last eighth to first', 'soak', 'p99.9, last to first', 1.1, 'x'),
+  atMost('soak: disk, last eighth to second', 'soak', 'disk, last to second', 1.1, 'x'),
+  { ...atMost('soak: longest stall', 'soak', 'stall ms', 50, 'ms'), isWorst: true },
 ];
 
 /** How one target came out. */
@@ -164,14 +173,20 @@ export function outcomeOf(target: Target, samples: Samples, ours: string, theirs
   const base = { target, ours: mine, theirs: other, ratio };
   if (failure !== undefined) return { ...base, verdict: `**failed**: ${failure}` };
   if (mine === undefined) return { ...base, verdict: 'not measured' };
-  if (target.kind === 'value') return { ...base, verdict: verdictOf(mine.median, target) };
+  if (!isRatio(target)) {
+    return { ...base, verdict: verdictOf(target.isWorst ? mine.max : mine.median, target) };
+  }
   if (ratio !== undefined) return { ...base, verdict: verdictOf(ratio, target) };
   const reason = theirFailure === undefined ? 'etcd not measured' : `etcd failed: ${theirFailure}`;
   return { ...base, verdict: reason };
 }
 
+export function isRatio({ kind }: Target): boolean {
+  return kind === 'rate' || kind === 'cost';
+}
+
 function verdictOf(value: number, { kind, limit }: Target): string {
-  const isMet = kind === 'rate' ? value >= limit : value <= limit;
+  const isMet = kind === 'rate' || kind === 'floor' ? value >= limit : value <= limit;
   if (isMet) return 'met';
   if (limit === 0) return `**missed**: ${value}`;
   return `**missed** by ${(100 * Math.abs(value / limit - 1)).toFixed(0)} %`;
@@ -183,5 +198,6 @@ export function isMissed(verdict: string): boolean {
 
 export function limitText({ kind, limit, unit }: Target): string {
   if (kind === 'rate') return `ratio >= ${limit}`;
+  if (kind === 'floor') return `>= ${limit} ${unit}`;
   return kind === 'cost' ? `ratio <= ${limit}` : `<= ${limit} ${unit}`.trim();
 }

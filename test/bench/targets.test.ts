@@ -30,8 +30,8 @@ function withPuts(ours: number, theirs: number): Samples {
 }
 
 it('tells how targets came out', () => {
-  expect(verdict(withPuts(150, 100), 'put, 1 member')).toBe('met');
-  expect(verdict(withPuts(120, 100), 'put, 1 member')).toBe('**missed** by 20 %');
+  expect(verdict(withPuts(350, 100), 'put, 1 member')).toBe('met');
+  expect(verdict(withPuts(280, 100), 'put, 1 member')).toBe('**missed** by 20 %');
   const samples = withPuts(150, 100);
   expect(verdict(samples, 'put, 3 members')).toBe('not measured');
   samples.fail('ours', 'put/3', 'no leader\nmore');
@@ -41,6 +41,15 @@ it('tells how targets came out', () => {
   samples.add('ours', 'put/1', 'p99 ms', 2);
   samples.fail('etcd', 'put/1', 'gone');
   expect(verdict(samples, 'put, 1000 clients, 1 member: p99')).toBe('etcd failed: gone');
+});
+
+it('judges a floor from below, and the worst case by the largest sample', () => {
+  const samples = createSamples();
+  samples.add('ours', 'put-json/1', 'rate', 15_000);
+  for (const ms of [50, 60, 600]) samples.add('ours', 'leader-kill', 'first write ms', ms);
+  expect(verdict(samples, 'puts as JSON a second')).toBe('**missed** by 50 %');
+  expect(verdict(samples, 'leader killed: median')).toBe('met');
+  expect(verdict(samples, 'leader killed: worst')).toBe('**missed** by 50 %');
 });
 
 it('knows limits of targets only', () => {

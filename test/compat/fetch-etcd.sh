@@ -5,8 +5,8 @@ set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 cache=${ETCD_DEBIAN_CACHE:-$here/../../.cache/etcd-debian}
-suite=trixie
-packages="etcd-client etcd-server golang-1.24-go golang-etcd-server-dev"
+suite=${ETCD_DEBIAN_SUITE:-trixie}
+packages=${ETCD_DEBIAN_PACKAGES:-etcd-client etcd-server golang-1.24-go golang-etcd-server-dev}
 
 mkdir -p "$cache"
 cache=$(CDPATH='' cd -- "$cache" && pwd -P)

@@ -1,0 +1,115 @@
+// Owns the table of experiments: measurements that need a cluster of their own. `--experiments`
+// chooses among them by name.
+
+import { runArchiveCost, runArchiveRestore } from './archive.ts';
+import { runFailovers, runHandOvers } from './failover.ts';
+import { runFresh, runWrittenBytes } from './footprint.ts';
+import { runHuge } from './huge.ts';
+import { runLarge } from './large.ts';
+import { runLayers } from './layers.ts';
+import { runLearner } from './learner.ts';
+import { runMaintenance } from './maintenance.ts';
+import type { Emit } from './samples.ts';
+import { LAYER_SCENARIOS } from './scenarios.ts';
+
+export interface Experiment {
+  readonly row: string;
+  readonly section: string;
+  /** "SIZE" stands for the size. */
+  readonly about: string;
+  /** The size that its targets are meant for; `--experiments name=N` gives another. */
+  readonly size?: number;
+  readonly isOursOnly?: true;
+  /** One round. */
+  readonly run: (binary: string, emit: Emit, size: number) => Promise<void>;
+}
+
+const SIZE = 'Size';
+const CHANGES = 'Changes under load';
+const ARCHIVE = 'Archive of the log';
+
+export const EXPERIMENTS: readonly Experiment[] = [
+  { row: 'fresh', section: SIZE, about: 'a new member', run: runFresh },
+  {
+    row: 'written',
+    section: SIZE,
+    about: 'SIZE puts of 256 bytes and one compaction',
+    size: 500_000,
+    run: runWrittenBytes,
+  },
+  {
+    row: 'large',
+    section: SIZE,
+    about: '1 M keys of 40 bytes, values of 256, SIZE s of churn; MB',
+    size: 20,
+    run: runLarge,
+  },
+  {
+    row: 'huge',
+    section: SIZE,
+    about: 'SIZE keys of 40 bytes, values of 256; MB',
+    size: 10_000_000,
+    isOursOnly: true,
+    run: runHuge,
+  },
+  {
+    row: 'vast',
+    section: SIZE,
+    about: 'SIZE keys of 40 bytes, values of 256; MB',
+    size: 100_000_000,
+    isOursOnly: true,
+    run: runHuge,
+  },
+  {
+    row: 'maintenance',
+    section: CHANGES,
+    about: 'compaction, snapshot, hash, defragmentation and a learner in turn for SIZE s',
+    size: 600,
+    run: runMaintenance,
+  },
+  {
+    row: 'learner',
+    section: CHANGES,
+    about: 'a learner joins three members with SIZE MiB',
+    size: 1024,
+    run: runLearner,
+  },
+  {
+    row: 'leader-kill',
+    section: CHANGES,
+    about: 'leader of three killed at 20 000 puts/s, SIZE times a round',
+    size: 20,
+    run: runFailovers,
+  },
+  {
+    row: 'hand-over',
+    section: CHANGES,
+    about: 'leadership of three transferred, SIZE times a round',
+    size: 10,
+    run: runHandOvers,
+  },
+  {
+    row: 'archive',
+    section: ARCHIVE,
+    about: 'three members at 5000 puts/s, archived in a folder',
+    isOursOnly: true,
+    run: runArchiveCost,
+  },
+  {
+    row: 'restore',
+    section: ARCHIVE,
+    about: 'a base of SIZE MiB and 3 M puts of log',
+    size: 1024,
+    isOursOnly: true,
+    run: runArchiveRestore,
+  },
+  ...LAYER_SCENARIOS.map(
+    ({ name, about, load }): Experiment => ({
+      row: `layers-${name}`,
+      section: 'Where the time of an operation goes',
+      about,
+      isOursOnly: true,
+      run: (binary, emit) => runLayers(binary, load, emit),
+    }),
+  ),
+];

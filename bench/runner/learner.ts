@@ -1,0 +1,62 @@
+// Owns the experiment in which a learner joins a cluster under load.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Connection } from '../load/connection.ts';
+import { addLearner, promote, statusOf } from './admin.ts';
+import { fill, runLoad } from './load-process.ts';
+import type { Emit } from './samples.ts';
+import { Cluster } from './server-processes.ts';
+
+const MEMBERS = 3;
+const VALUE_BYTES = 4096;
+const WRITE_RATE = 500;
+const BEFORE_SECONDS = 5;
+const JOIN_SECONDS = 15;
+const POLL_MS = 200;
+
+/** Writers' latency before and while a learner takes over all the data; elections meanwhile. */
+export async function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
+  const cluster = await Cluster.start(binary, MEMBERS);
+  try {
+    const keyCount = Math.round((mebibytes * 2 ** 20) / VALUE_BYTES);
+    const sizes = ['--val-size', String(VALUE_BYTES)];
+    await fill(cluster, keyCount, sizes);
+    const load = (seconds: number): readonly string[] => [
+      ...['put', '--val-size', '256', '--conns', '10', '--clients', '100'],
+      ...['--rate', String(WRITE_RATE), '--seconds', String(seconds)],
+    ];
+    const connection = await Connection.open(cluster.endpoints[0] ?? '');
+    const before = await runLoad(cluster, load(BEFORE_SECONDS));
+    const termBefore = (await statusOf(connection)).raftTerm;
+    // The load reaches the voters only: its endpoints are taken before the learner is there.
+    const writers = runLoad(cluster, load(JOIN_SECONDS));
+    const { peerUrl, start } = await cluster.prepareMember();
+    const startedAt = performance.now();
+    const id = await addLearner(connection, peerUrl);
+    start();
+    const joined = waitForPromotion(connection, id).then(() => performance.now());
+    const [during, joinedAt] = await Promise.all([writers, joined]);
+    emit('joined after seconds', (joinedAt - startedAt) / 1000);
+    emit('p99 before, ms', before.p99Us / 1000);
+    emit('p99 during, ms', during.p99Us / 1000);
+    emit('p99 during to before', during.p99Us / before.p99Us);
+    emit('elections', (await statusOf(connection)).raftTerm - termBefore);
+    emit('write errors', during.errorCount);
+    connection.close();
+  } finally {
+    await cluster.remove();
+  }
+}
+
+async function waitForPromotion(connection: Connection, id: bigint): Promise<void> {
+  const deadline = performance.now() + 4 * JOIN_SECONDS * 1000;
+  for (;;) {
+    try {
+      await promote(connection, id);
+      return;
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+    await sleep(POLL_MS);
+  }
+}

@@ -1,0 +1,93 @@
+// Owns the experiment on the tail of latency during maintenance: a member with a million keys at
+// half of its own highest rate, while one task follows another.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Connection } from '../load/connection.ts';
+import {
+  addLearner,
+  compact,
+  defragment,
+  hashKv,
+  removeMember,
+  snapshot,
+  statusOf,
+} from './admin.ts';
+import { SIZES } from './large.ts';
+import { fill, runLoad } from './load-process.ts';
+import type { Emit } from './samples.ts';
+import { MANY } from './scenarios.ts';
+import { type Cluster, withCluster } from './server-processes.ts';
+
+const KEY_COUNT = 1_000_000;
+const LOAD = [
+  'txn-mixed',
+  ...MANY,
+  ...SIZES,
+  '--key-space-size',
+  `${KEY_COUNT}`,
+  '--fill',
+  'never',
+];
+const PAUSE_MS = 2000;
+const POLL_MS = 200;
+const JOIN_MS_MAX = 300_000;
+
+type Task = (connection: Connection, cluster: Cluster) => Promise<unknown>;
+
+const TASKS: readonly Task[] = [
+  (connection) => compact(connection, true),
+  snapshot,
+  hashKv,
+  defragment,
+  joinAndLeave,
+];
+
+export function runMaintenance(binary: string, emit: Emit, seconds: number): Promise<void> {
+  return withCluster(binary, 1, async (cluster) => {
+    await fill(cluster, KEY_COUNT, SIZES);
+    const rate = (await runLoad(cluster, [...LOAD, '--seconds', '3'])).operationsPerSecond / 2;
+    const [report, taskCount] = await Promise.all([
+      runLoad(cluster, [...LOAD, '--rate', String(rate), '--seconds', String(seconds)]),
+      runTasks(cluster, performance.now() + 1000 * seconds),
+    ]);
+    emit('offered rate', rate);
+    emit('p99 ms', report.p99Us / 1000);
+    emit('p99.9 ms', report.p999Us / 1000);
+    emit('worst ms', report.maxUs / 1000);
+    emit('tasks', taskCount);
+    emit('errors', report.errorCount);
+  });
+}
+
+async function runTasks(cluster: Cluster, endAt: number): Promise<number> {
+  const connection = await Connection.open(cluster.endpoints[0] ?? '');
+  let count = 0;
+  for (; performance.now() + PAUSE_MS < endAt; count++) {
+    await sleep(PAUSE_MS);
+    await TASKS[count % TASKS.length]?.(connection, cluster);
+  }
+  connection.close();
+  return count;
+}
+
+/** A learner receives all that the member had when it was added, and is removed again. */
+async function joinAndLeave(connection: Connection, cluster: Cluster): Promise<void> {
+  const { peerUrl, start } = await cluster.prepareMember();
+  const id = await addLearner(connection, peerUrl);
+  const { raftAppliedIndex } = await statusOf(connection);
+  start();
+  const deadline = performance.now() + JOIN_MS_MAX;
+  const endpoint = cluster.endpoints.at(-1) ?? '';
+  // The learner refuses connections until it has started.
+  while ((await appliedIndexOf(endpoint).catch(() => 0)) < raftAppliedIndex) {
+    if (performance.now() > deadline) throw new Error('the learner did not catch up');
+    await sleep(POLL_MS);
+  }
+  await removeMember(connection, id);
+  await cluster.dropLastMember();
+}
+
+async function appliedIndexOf(endpoint: string): Promise<number> {
+  const connection = await Connection.open(endpoint);
+  return (await statusOf(connection).finally(() => connection.close())).raftAppliedIndex;
+}

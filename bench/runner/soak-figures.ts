@@ -1,0 +1,42 @@
+// Owns what the curves of a soak say. A run is cut in eighths, which are hours in a run of eight.
+
+import { curveChart } from './charts.ts';
+import { figureOf } from './statistics.ts';
+
+export const SOAK_PARTS = 8;
+
+const CURVES = ['memory MB', 'disk MB', 'p99.9 ms', 'stall ms'] as const;
+
+export type SoakCurve = (typeof CURVES)[number];
+
+/** The values of a figure, one for each window of the run. */
+type CurveOf = (figure: SoakCurve) => readonly number[];
+
+/** Memory and disk fill up during the first eighth, so they are compared from the second on. */
+export function soakTrends(curveOf: CurveOf): Record<string, number> {
+  const memory = partsOf(curveOf('memory MB')).slice(1);
+  const [settled = 0] = memory;
+  return {
+    'memory drift, %': 100 * Math.max(...memory.map((value) => Math.abs(value / settled - 1))),
+    'p99.9, last to first': growthOf(partsOf(curveOf('p99.9 ms'))),
+    'disk, last to second': growthOf(partsOf(curveOf('disk MB')).slice(1)),
+  };
+}
+
+export function soakChart(title: string, curveOf: CurveOf): string {
+  return curveChart(
+    title,
+    CURVES.map((label) => ({ label, values: curveOf(label) })),
+  );
+}
+
+/** The median of each eighth. */
+function partsOf(values: readonly number[]): number[] {
+  const size = values.length / SOAK_PARTS;
+  const part = (i: number): number[] => values.slice(i * size, (i + 1) * size);
+  return Array.from({ length: SOAK_PARTS }, (_, i) => figureOf(part(i)).median);
+}
+
+function growthOf(values: readonly number[]): number {
+  return (values.at(-1) ?? 0) / (values[0] ?? 1);
+}

@@ -1,0 +1,14 @@
+// Owns the names of the programs that are compared.
+
+export const OURS = 'etcd-ts';
+/** Of Debian's stable suite; the baseline of `bench:compare` has ratios to it. */
+export const STABLE_ETCD = 'etcd';
+/** Of Debian's newest suite; targets are judged against it where it was measured. */
+export const NEWEST_ETCD = 'newest etcd';
+
+export const SYSTEM_NAMES: readonly string[] = [OURS, STABLE_ETCD, NEWEST_ETCD];
+
+export interface System {
+  readonly name: string;
+  readonly binary: string;
+}
