@@ -44,7 +44,7 @@ export interface StreamOptions extends CallOptions {
  * Answers that say the token is missing or too old, not that the user may not. Nothing was done:
  * the call can be repeated, whatever it is.
  */
-const TOKEN_REFUSALS: ReadonlySet<EtcdErrorCode> = new Set([
+export const TOKEN_REFUSALS: ReadonlySet<EtcdErrorCode> = new Set([
   'invalidAuthToken',
   'authOldRevision',
   'userEmpty',
@@ -210,7 +210,8 @@ export class Caller {
     const token = options.token ?? (await this.tokens?.token());
     if (token !== undefined && token !== '') metadata.set('token', token);
     const isTokenGiven = options.token !== undefined;
-    return { metadata, deadlineMs, signal: options.signal, token, isTokenGiven };
+    const { signal, grpcOptions } = options;
+    return { metadata, deadlineMs, signal, token, isTokenGiven, grpcOptions };
   }
 
   /**

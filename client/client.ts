@@ -34,6 +34,8 @@ export interface ClientOptions {
   readonly keepAliveWithoutCalls?: boolean;
   readonly sendBytesMax?: number;
   readonly receiveBytesMax?: number;
+  /** Channel options of @grpc/grpc-js; they override those that the client sets. */
+  readonly grpcOptions?: object;
   /** Told why a member cannot be reached, again and again while calls and watches wait for it. */
   readonly onDialFailure?: (failure: DialFailure) => void;
 }
@@ -63,6 +65,7 @@ export class EtcdClient implements AsyncDisposable {
       keepAliveWithoutCalls,
       sendBytesMax,
       receiveBytesMax,
+      grpcOptions: options.grpcOptions,
       onDialFailure,
     });
     const timeouts = {

@@ -36,6 +36,7 @@ export interface ConnectionOptions {
   readonly keepAliveWithoutCalls?: boolean | undefined;
   readonly sendBytesMax: number;
   readonly receiveBytesMax?: number | undefined;
+  readonly grpcOptions?: object | undefined;
   /** Told why a member cannot be reached, each time that is found out. */
   readonly onDialFailure?: ((failure: DialFailure) => void) | undefined;
 }
@@ -50,6 +51,7 @@ export interface CallContext {
   readonly token?: string | undefined;
   /** The call came with it: only who made the call can renew it. */
   readonly isTokenGiven?: boolean;
+  readonly grpcOptions?: object | undefined;
 }
 
 export class Connection {
@@ -130,7 +132,7 @@ export class Connection {
         method.decode,
         message,
         context.metadata,
-        { deadline: context.deadlineMs },
+        { ...context.grpcOptions, deadline: context.deadlineMs },
         (error, response) => {
           context.signal?.removeEventListener('abort', onAbort);
           if (response !== undefined) this.#dialFailure = undefined;
@@ -156,7 +158,7 @@ export class Connection {
       method.decode,
       this.#encoded(method, request),
       context.metadata,
-      { deadline: context.deadlineMs },
+      { ...context.grpcOptions, deadline: context.deadlineMs },
     );
     cancelOnAbort(call, context.signal);
     return call;
@@ -171,7 +173,7 @@ export class Connection {
       (request) => asBuffer(method.encode(request)),
       method.decode,
       context.metadata,
-      { deadline: context.deadlineMs },
+      { ...context.grpcOptions, deadline: context.deadlineMs },
     );
     cancelOnAbort(call, context.signal);
     // The transport lets calls run to their end when it is closed, and these have none.
@@ -253,6 +255,7 @@ function channelOptions(endpoint: Endpoint, options: ConnectionOptions): ClientO
     ...(options.tls?.serverName === undefined
       ? {}
       : { 'grpc.ssl_target_name_override': options.tls.serverName }),
+    ...options.grpcOptions,
   };
 }
 

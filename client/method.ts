@@ -19,6 +19,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /** The token of another user, for whom the call is made; the client's own is not sent. */
   readonly token?: string;
+  /** Call options of @grpc/grpc-js other than the deadline, such as `interceptors`. */
+  readonly grpcOptions?: object;
 }
 
 /** A key or value: bytes, or a text that stands for its UTF-8. */
