@@ -148,6 +148,8 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'fast-check': ['test'],
   '@marcbachmann/cel-js': ['test'],
   'dns-packet': ['test'],
+  etcd3: ['test'],
+  cockatiel: ['test'],
 };
 
 const PURE = [

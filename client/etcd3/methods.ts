@@ -1,0 +1,58 @@
+// Owns the table of etcd's RPCs under etcd3's names, each as a method that our client can call.
+import { messageOf } from '../../process/message-of.ts';
+import { GrpcStatus } from '../../server/base/errors.ts';
+import { METHODS } from '../../server/proto/gen/json-table.ts';
+import { type JsonMessage, jsonMessage } from '../../server/proto/json/descriptor.ts';
+import type { MethodText } from '../../server/proto/json/table-types.ts';
+import { ClientError } from '../client-error.ts';
+import { type Method, writing } from '../method.ts';
+import { decodeMessage, encodeMessage } from './wire.ts';
+
+export interface Rpc {
+  /** "KV". */
+  readonly service: string;
+  /** "deleteRange"; no two services share one. */
+  readonly name: string;
+  readonly kind: MethodText['kind'];
+  readonly request: JsonMessage;
+  readonly response: JsonMessage;
+  /** A second run does no harm. etcd: client/v3/retry.go. */
+  readonly isRepeatable: boolean;
+  /** Our client sends it once: retries belong to the fault policies. */
+  readonly method: Method<unknown, unknown>;
+}
+
+const PACKAGE = '/etcdserverpb.';
+const REPEATABLE = /^(?:Range|Lease.*|Hash.*|.*Status|.*List|.*Get)$/;
+
+export const RPCS: readonly Rpc[] = METHODS.filter(({ path }) => path.startsWith(PACKAGE)).map(
+  rpcOf,
+);
+
+function rpcOf(text: MethodText): Rpc {
+  const [service = '', name = ''] = text.path.slice(PACKAGE.length).split('/');
+  const request = jsonMessage(text.request);
+  const response = jsonMessage(text.response);
+  return {
+    service,
+    name: name.charAt(0).toLowerCase() + name.slice(1),
+    kind: text.kind,
+    request,
+    response,
+    isRepeatable: REPEATABLE.test(name),
+    method: writing(
+      text.path,
+      (message) => encodeRequest(request, message),
+      (bytes) => decodeMessage(response, bytes),
+    ),
+  };
+}
+
+function encodeRequest(type: JsonMessage, message: unknown): Uint8Array {
+  try {
+    return encodeMessage(type, message);
+  } catch (cause) {
+    const text = `cannot encode ${type.name}: ${messageOf(cause)}`;
+    throw new ClientError(GrpcStatus.internal, text, { cause });
+  }
+}

@@ -1,0 +1,121 @@
+// Owns renewing one lease on a stream of its own, on etcd3's schedule and with its events. Our
+// client's keeper shares a stream, tells nothing of it, and gives up a lease sooner.
+import type { EventEmitter } from 'node:events';
+import { KEEP_ALIVE_PARTS, TIMER_MS_MAX } from '../limits.ts';
+import type { IDuplexStream } from './calls.ts';
+import { castGrpcError } from './cast-error.ts';
+import { EtcdLeaseInvalidError, GRPCCancelledError } from './errors.ts';
+import type { ILeaseKeepAliveRequest, ILeaseKeepAliveResponse, LeaseClient } from './gen/rpc.ts';
+import { RENEWAL_RETRY_MS, UNRENEWED_TTLS_MAX } from './limits.ts';
+
+/** The events of a lease. */
+export interface LeaseEvents {
+  /** It was not granted, no longer exists, or went unrenewed for twice its TTL. Emitted once. */
+  lost: [error: Error];
+  /** A keep-alive stream was opened. */
+  keepaliveEstablished: [];
+  /** A renewal is being sent. */
+  keepaliveFired: [];
+  keepaliveSucceeded: [response: ILeaseKeepAliveResponse];
+  /** The argument is an Error. etcd3 declares a response, so handlers for either compile. */
+  keepaliveFailed: [error: Error & ILeaseKeepAliveResponse];
+}
+
+export interface RenewedLease {
+  readonly id: string;
+  readonly ttlMs: number;
+  readonly events: EventEmitter<LeaseEvents>;
+  readonly onLost: (error: Error) => void;
+}
+
+type Stream = IDuplexStream<ILeaseKeepAliveRequest, ILeaseKeepAliveResponse>;
+
+export class Renewal {
+  readonly #client: LeaseClient;
+  readonly #lease: RenewedLease;
+  readonly #timers: Partial<Record<'next' | 'silence' | 'loss', NodeJS.Timeout>> = {};
+  #stream: Stream | undefined;
+  #renewedMs = performance.now();
+  #isStopped = false;
+
+  constructor(client: LeaseClient, lease: RenewedLease) {
+    this.#client = client;
+    this.#lease = lease;
+    this.#open();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timers.loss);
+    this.#dropStream();
+  }
+
+  #open(): void {
+    this.#client.leaseKeepAlive().then(
+      (stream) => this.#adopt(stream),
+      (error) => this.#fail(castGrpcError(error)),
+    );
+  }
+
+  #adopt(stream: Stream): void {
+    if (this.#isStopped) {
+      stream.cancel();
+      return;
+    }
+    this.#stream = stream;
+    stream.on('data', (response) => stream === this.#stream && this.#take(response));
+    stream.on('error', (error) => stream === this.#stream && this.#fail(castGrpcError(error)));
+    this.#expectAnswer();
+    this.#lease.events.emit('keepaliveEstablished');
+    this.#send();
+  }
+
+  #send(): void {
+    if (this.#stream === undefined) return;
+    this.#schedule('next', this.#lease.ttlMs / KEEP_ALIVE_PARTS, () => this.#send());
+    this.#stream.write({ ID: this.#lease.id });
+    this.#lease.events.emit('keepaliveFired');
+  }
+
+  #take(response: ILeaseKeepAliveResponse): void {
+    if (Number(response.TTL) <= 0) {
+      this.#fail(new EtcdLeaseInvalidError(response.ID));
+      return;
+    }
+    this.#renewedMs = performance.now();
+    clearTimeout(this.#timers.loss);
+    this.#expectAnswer();
+    this.#lease.events.emit('keepaliveSucceeded', response);
+  }
+
+  #expectAnswer(): void {
+    this.#schedule('silence', this.#lease.ttlMs, () =>
+      this.#fail(new GRPCCancelledError('the keep-alive stream has timed out')),
+    );
+  }
+
+  #fail(error: Error): void {
+    if (this.#isStopped) return;
+    const { id, ttlMs, events, onLost } = this.#lease;
+    this.#dropStream();
+    this.#schedule('next', RENEWAL_RETRY_MS, () => this.#open());
+    this.#schedule('loss', this.#renewedMs + UNRENEWED_TTLS_MAX * ttlMs - performance.now(), () =>
+      onLost(new EtcdLeaseInvalidError(`${id} (etcd is unreachable and our lease has expired)`)),
+    );
+    events.emit('keepaliveFailed', error as LeaseEvents['keepaliveFailed'][0]);
+    if (error instanceof EtcdLeaseInvalidError) onLost(error);
+  }
+
+  #dropStream(): void {
+    const stream = this.#stream;
+    this.#stream = undefined;
+    clearTimeout(this.#timers.next);
+    clearTimeout(this.#timers.silence);
+    stream?.cancel();
+  }
+
+  #schedule(name: 'next' | 'silence' | 'loss', delayMs: number, run: () => void): void {
+    clearTimeout(this.#timers[name]);
+    this.#timers[name] = setTimeout(run, Math.min(Math.max(delayMs, 0), TIMER_MS_MAX));
+  }
+}
