@@ -11,6 +11,7 @@ import { type LoadOutcome, loadConfig } from '../config/config-load.ts';
 import { CONFIG_FILE_BYTES_MAX } from '../config/limits.ts';
 import { versionText } from '../config/usage.ts';
 import { type Logging, LogOutputError, openLogging } from '../log/logging.ts';
+import { explainMissingStore } from '../member/start-error.ts';
 import { setCollectorFlag } from './collector-flag.ts';
 import { findDefaultHost } from './default-host.ts';
 
@@ -46,20 +47,11 @@ async function main(): Promise<void> {
   try {
     setCollectorFlag();
     // Loaded only now: --version and a bad flag answer without the server and its native code.
-    const { serve } = await import('../member/serve.ts').catch(explainMissingStore);
+    const { serve } = await import('../member/serve-process.ts').catch(explainMissingStore);
     await serve(outcome.config, logging);
   } catch (error) {
     fail(logger, 'failed to start etcd', error);
   }
-}
-
-/** RocksDB is optional at installation: the client library does without. */
-function explainMissingStore(error: unknown): never {
-  if (!messageOf(error).includes('@nxtedition/rocksdb')) throw error;
-  throw new Error(
-    `the package @nxtedition/rocksdb is not installed: it has no build for ${process.platform}-${process.arch}, or none could be made`,
-    { cause: error },
-  );
 }
 
 /**

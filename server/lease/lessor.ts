@@ -303,6 +303,13 @@ export class Lessor {
     return ids;
   }
 
+  /** Whether a lease's time is over and it is not revoked yet. Looks at all of them. */
+  hasExpired(nowMs: number): boolean {
+    this.#startFresh(nowMs);
+    for (const lease of this.#leases) if (lease.expiryMs <= nowMs) return true;
+    return false;
+  }
+
   /** What is left of long leases, at most `limit`, for the caller to propose as a checkpoint. */
   dueCheckpoints(nowMs: number, limit: number): LeaseCheckpoint[] {
     const due: LeaseCheckpoint[] = [];

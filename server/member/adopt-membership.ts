@@ -11,17 +11,16 @@ import type { Membership } from '../node/node.ts';
 import { decodeConfChange, EntryType } from '../proto/gen/raft.ts';
 import type { Entry } from '../raft/types.ts';
 import { V2Store } from '../v2/store.ts';
-import type { OpenStorage } from './open-storage.ts';
-import { finishTakeover } from './prepare-database.ts';
+import type { MemberStorage } from './member-storage.ts';
 import { createRaftMembership } from './raft-membership.ts';
 
 /** Does nothing for a store that this member wrote itself. */
 export async function adoptMembership(
   book: MembershipBook,
-  storage: OpenStorage,
+  storage: MemberStorage,
   logger: Logger,
 ): Promise<void> {
-  const { snapshotIndex, position, backend, memberDirectory, isTakenOver } = storage;
+  const { snapshotIndex, position, backend, isTakenOver } = storage;
   // The end may have come between installing a snapshot and taking over its membership.
   const isInstalled = snapshotIndex > 0 && position.index === snapshotIndex;
   if (!isInstalled && !isTakenOver) return;
@@ -38,7 +37,7 @@ export async function adoptMembership(
   backend.commit();
   if (!isTakenOver) return;
   await backend.sync();
-  finishTakeover(memberDirectory, logger);
+  storage.finishTakeover(logger);
 }
 
 const nothing = (): void => undefined;

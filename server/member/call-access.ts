@@ -10,18 +10,18 @@ import { openTokens } from '../identity/open-tokens.ts';
 import { Passwords } from '../identity/passwords.ts';
 import type { Tokens } from '../identity/tokens.ts';
 import { WaitingCalls } from '../identity/waiting-calls.ts';
-import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { CallAccess } from '../rpc/access.ts';
 import type { TokenWait } from '../rpc/await-tokens.ts';
 import { PASSWORD_THREADS_MAX } from './limits.ts';
+import type { MemberHost } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
 import { StartError } from './start-error.ts';
 
 /** Before anything is opened: bad options are told first. Throws StartError. */
-export function openMemberTokens(config: ServerConfig, logger: Logger): Tokens {
+export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {
   const { kind, options } = config.authToken;
-  const time = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER };
+  const time = { clock: host.expiryClock, scheduler: host.scheduler };
   try {
     const ttlSeconds = config.authTokenTtlSeconds;
     return openTokens({ kind, options, ttlSeconds }, { ...time, logger });
@@ -37,7 +37,7 @@ export interface MemberAccess extends CallAccess, TokenWait {
 }
 
 export function createCallAccess(
-  { node, config, tokens }: Pick<MemberParts, 'node' | 'config' | 'tokens'>,
+  { node, config, tokens, host }: Pick<MemberParts, 'host' | 'node' | 'config' | 'tokens'>,
   logger: Logger,
 ): MemberAccess {
   const rules = node.applier.access;
@@ -45,7 +45,7 @@ export function createCallAccess(
   const callers = new Callers({ rules, tokens, clientCertAuth, logger });
   const waiting = new WaitingCalls(
     () => node.appliedIndex,
-    PROCESS_SCHEDULER,
+    host.scheduler,
     () => SYSTEM_CLOCK.monotonicMs(),
   );
   return {

@@ -35,6 +35,7 @@ function findLeader(
   const { node, book } = member;
   const leader = book.member(node.leader);
   if (leader === undefined || leader.id === book.localId) return undefined;
+  if (member.host.reaches?.(leader.id) === false) return undefined;
   return {
     asker: network.asker,
     renewals: network.transport.renewals,

@@ -6,7 +6,7 @@ import { type EtcdError, isEtcdError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import type { PeerTransport } from '../cluster/transport/peer-transport.ts';
 import { type LearnerDecision, LearnerKeeper } from '../node/learner-keeper.ts';
-import { type Cancel, PROCESS_SCHEDULER } from '../node/scheduler.ts';
+import type { Cancel } from '../node/scheduler.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import { LEARNER_LOOK_INTERVAL_MS } from './limits.ts';
 import type { MemberParts } from './member-parts.ts';
@@ -20,7 +20,7 @@ export function startLearnerDuties(
   const keeper = new LearnerKeeper(member.config.learners);
   if (keeper.isOff) return () => undefined;
   let isBusy = false;
-  return PROCESS_SCHEDULER.every(LEARNER_LOOK_INTERVAL_MS, () => {
+  return member.host.scheduler.every(LEARNER_LOOK_INTERVAL_MS, () => {
     if (!member.node.isLeader) {
       keeper.reset();
       return;

@@ -16,7 +16,7 @@ import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import { dataPaths } from '../storage/data-dir.ts';
 import { freeBytesOf } from '../storage/snapshot-export.ts';
 import type { MemberParts } from './member-parts.ts';
-import type { OpenStorage } from './open-storage.ts';
+import type { MemberStorage } from './member-storage.ts';
 
 /**
  * The log that a member keeps for the archive. What was applied before this start begins it, as far
@@ -24,7 +24,7 @@ import type { OpenStorage } from './open-storage.ts';
  */
 export function openRecentLog(
   { features }: ServerConfig,
-  { log, position }: Pick<OpenStorage, 'log' | 'position'>,
+  { log, position }: Pick<MemberStorage, 'log' | 'position'>,
   minTtlSeconds: number,
 ): RecentLog {
   const before = log.firstIndex - 1;

@@ -16,18 +16,19 @@ import type { Node } from '../node/node.ts';
 import type { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import type { WatchPump } from '../node/watch-pump.ts';
 import type { RawNode } from '../raft/raw-node.ts';
-import type { SnapshotExports } from '../storage/snapshot-export.ts';
 import type { V2Store } from '../v2/store.ts';
 import type { V2Traffic } from '../v2/traffic.ts';
 import type { MemberAccess } from './call-access.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
 import type { IndexKeeper } from './index-keeper.ts';
-import type { OpenStorage } from './open-storage.ts';
+import type { MemberHost } from './member-host.ts';
+import type { DatabaseExports, MemberStorage } from './member-storage.ts';
 
 /** A member without its network. */
 export interface MemberParts {
+  readonly host: MemberHost;
   readonly config: ServerConfig;
-  readonly storage: OpenStorage;
+  readonly storage: MemberStorage;
   readonly store: MvccStore;
   readonly lessor: Lessor;
   readonly alarms: AlarmStore;
@@ -44,7 +45,7 @@ export interface MemberParts {
   readonly watchPump: WatchPump;
   readonly indexKeeper: IndexKeeper;
   readonly snapshots: SnapshotKeeper;
-  readonly exports: SnapshotExports;
+  readonly exports: DatabaseExports;
   readonly changes: ClusterChanges;
   /** Undefined without --archive-url. */
   readonly recentLog: RecentLog | undefined;

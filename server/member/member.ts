@@ -20,23 +20,21 @@ import { createAutoCompactor } from '../node/auto-compactor.ts';
 import { ClusterDuties } from '../node/cluster-duties.ts';
 import { countFailedPromotion, createNodeMetrics, type NodeMetrics } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
-import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { VersionMonitorDeps } from '../node/version-monitor.ts';
 import { WatchPump } from '../node/watch-pump.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { Message, SoftState } from '../raft/types.ts';
-import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
-import { SnapshotExports } from '../storage/snapshot-export.ts';
 import { V2Traffic } from '../v2/traffic.ts';
 import { adoptMembership } from './adopt-membership.ts';
 import { createCallAccess, openMemberTokens } from './call-access.ts';
 import { ClusterChanges, type ClusterPortDeps } from './cluster-changes.ts';
 import { foundCluster } from './found-cluster.ts';
 import { IndexKeeper } from './index-keeper.ts';
+import { type MemberHost, timeOf } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
-import { type OpenStorage, openStorage } from './open-storage.ts';
+import type { MemberStorage } from './member-storage.ts';
 import { createRaftMembership, type MembershipListener } from './raft-membership.ts';
 import { createSnapshotInstaller } from './snapshot-installer.ts';
 import { StartError } from './start-error.ts';
@@ -53,6 +51,7 @@ export interface NetworkHooks {
 }
 
 export interface MemberHooks {
+  readonly host: MemberHost;
   readonly network: NetworkHooks;
   readonly onLeaderChanged: (state: SoftState) => void;
   readonly registry: MetricRegistry;
@@ -70,7 +69,7 @@ export function electionTicks(config: ServerConfig): number {
 /** Members without an archive load nothing of it. */
 async function maybeRecentLog(
   config: ServerConfig,
-  storage: OpenStorage,
+  storage: MemberStorage,
 ): Promise<RecentLog | undefined> {
   if (config.archive === undefined) return undefined;
   const { openRecentLog } = await import('./log-archive.ts');
@@ -87,9 +86,9 @@ export async function createMember(
   logging: Logging,
   hooks: MemberHooks,
 ): Promise<MemberParts> {
-  const { registry } = hooks;
+  const { registry, host } = hooks;
   const metrics = createNodeMetrics(registry);
-  const tokens = openMemberTokens(config, logging.logger('identity/open-tokens.ts'));
+  const tokens = openMemberTokens(config, host, logging.logger('identity/open-tokens.ts'));
   const storage = await openMemberStorage(config, logging, hooks, metrics);
   const { backend, metadata } = storage;
   const lessor = new Lessor(backend, {
@@ -113,16 +112,12 @@ export async function createMember(
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
   const replicated = { store, lessor, alarms, auth, book, v2, v2Traffic };
-  const opened = { config, storage, tokens, ...replicated, registry, metrics };
+  const opened = { host, config, storage, tokens, ...replicated, registry, metrics };
   const raft = createRaft(config, storage, book, logging.logger('raft/raw-node.ts'));
   const snapshots = createSnapshotKeeper({ ...opened, raft }, logging, hooks);
   // The end may have come between lowering the version and forgetting what was before.
   if (book.downgrade.enabled) snapshots.forgetHistory();
-  const exports = new SnapshotExports({
-    store: backend,
-    directory: storage.snapshots.path,
-    logger: logging.logger('storage/snapshot-export.ts'),
-  });
+  const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
   const recentLog = await maybeRecentLog(config, storage);
   const base = { ...opened, raft, snapshots, exports, recentLog };
   const node = createNode(base, logging, hooks);
@@ -131,7 +126,7 @@ export async function createMember(
     node,
     access: createCallAccess({ ...base, node }, logging.logger('identity/callers.ts')),
     duties: createDuties(base, node, logging, hooks),
-    watchPump: new WatchPump(store.watchHub, TIME, hooks.flush),
+    watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.flush),
     indexKeeper: createIndexKeeper(opened, restored, logging, hooks),
     changes: new ClusterChanges({
       ...hooks.network,
@@ -161,7 +156,7 @@ function refuseNewerCluster(clusterVersion: string | undefined): void {
 
 /** Rebuilds the index from what is kept of it and the records after that, or from all records. */
 function restoreIndex(
-  backend: RocksBackend,
+  backend: MemberStorage['backend'],
   store: MvccStore,
   lessor: Lessor,
   logger: Logger,
@@ -188,34 +183,32 @@ function createIndexKeeper(
   { store, storage, lessor }: Pick<MemberParts, 'store' | 'storage' | 'lessor'>,
   restored: RestoreJob,
   logging: Logging,
-  { onFatal }: MemberHooks,
+  hooks: MemberHooks,
 ): IndexKeeper {
   return new IndexKeeper(
     {
-      ...TIME,
+      ...timeOf(hooks.host),
       store,
       backend: storage.backend,
       leaseOf: (key) => (lessor.attachedCount > 0 ? lessor.leaseOf(key) : 0n),
       logger: logging.logger('member/index-keeper.ts'),
-      onFatal,
+      onFatal: hooks.onFatal,
     },
     restored,
   );
 }
-
-const TIME = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER };
 
 function openMemberStorage(
   config: ServerConfig,
   logging: Logging,
   hooks: MemberHooks,
   metrics: NodeMetrics,
-): Promise<OpenStorage> {
+): Promise<MemberStorage> {
   const written = hooks.registry.gauge(
     'etcd_disk_wal_write_bytes_total',
     'Bytes written to the WAL.',
   );
-  return openStorage({
+  return hooks.host.openStorage({
     dataDir: config.dataDir,
     walDir: config.walDir,
     logger: logging.logger('member/open-storage.ts'),
@@ -250,7 +243,7 @@ function openMemberStorage(
 
 function createRaft(
   config: ServerConfig,
-  storage: OpenStorage,
+  storage: MemberStorage,
   book: MembershipBook,
   logger: Logger,
 ): RawNode {
@@ -284,8 +277,9 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
   return new Node(
     {
       ...base,
-      ...TIME,
+      ...timeOf(hooks.host),
       memberId: storage.metadata.nodeId,
+      leaseClock: hooks.host.expiryClock,
       log: storage.wal,
       backend: storage.backend,
       membership: createRaftMembership(
@@ -343,7 +337,7 @@ function createDuties(
 ): ClusterDuties {
   const { config, storage, book, store } = base;
   return new ClusterDuties({
-    ...TIME,
+    ...timeOf(hooks.host),
     node,
     memberId: storage.metadata.nodeId,
     name: config.name,

@@ -10,7 +10,7 @@ import { must } from '../base/assert.ts';
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import type { Logger } from '../base/logger.ts';
 import { effectiveMemberIds, forceNewEntries } from '../cluster/force-new.ts';
-import { type Member, newMember } from '../cluster/member.ts';
+import { newMember } from '../cluster/member.ts';
 import { readPosition } from '../node/entry-applier.ts';
 import { MemoryLog } from '../raft/memory-log.ts';
 import { EMPTY_HARD_STATE } from '../raft/restart.ts';
@@ -32,32 +32,19 @@ import { setLogAside } from '../storage/wal/set-log-aside.ts';
 import { Wal, type WalOptions } from '../storage/wal/wal.ts';
 import { WalError } from '../storage/wal/wal-error.ts';
 import type { WalMetadata } from '../storage/wal/wal-messages.ts';
+import { databaseFiles } from './database-files.ts';
 import type { FoundCluster } from './found-cluster.ts';
 import { createLogOfStore, type LoneMember } from './lone-store.ts';
-import { adoptDatabase, hasDatabase, maybeDefragment } from './prepare-database.ts';
+import type { MemberStorage } from './member-storage.ts';
+import { adoptDatabase, finishTakeover, hasDatabase, maybeDefragment } from './prepare-database.ts';
 import { type FoundLog, findLog } from './raft-log.ts';
 import { StartError } from './start-error.ts';
 
 /** A member's disk, open and locked, with what it says. */
-export interface OpenStorage {
-  readonly memberDirectory: string;
-  readonly walDirectory: string;
+export interface OpenStorage extends MemberStorage {
   readonly backend: RocksBackend;
-  /** The store came from a bbolt database; finishTakeover is still to be called. */
-  readonly isTakenOver: boolean;
   readonly wal: Wal;
   readonly snapshots: SnapDirectory;
-  readonly metadata: WalMetadata;
-  readonly hardState: HardState;
-  readonly log: MemoryLog;
-  /** Index of the snapshot the log starts from; 0 without one. */
-  readonly snapshotIndex: number;
-  /** What that snapshot carries beside the database; empty without one. */
-  readonly snapshotData: Uint8Array;
-  /** How far the store has come. */
-  readonly position: { readonly index: number; readonly term: number };
-  /** Members of the cluster that is being joined, until the log tells who they are. */
-  readonly others: readonly Member[];
 }
 
 export interface StorageOptions {
@@ -238,7 +225,9 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
   await backend.removeLeftovers();
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
   return {
-    ...{ memberDirectory: paths.member, walDirectory: paths.wal, isTakenOver },
+    isTakenOver,
+    finishTakeover: (told) => finishTakeover(paths.member, told),
+    databases: databaseFiles(backend, snapshots),
     ...{ backend, snapshots, position: readPosition(backend) },
     ...onDisk,
   };

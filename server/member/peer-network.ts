@@ -24,10 +24,8 @@ import type {
 import type { FirstLook } from '../listen/types.ts';
 import type { Logging } from '../log/logging.ts';
 import type { LeaseAccess } from '../node/lease-access.ts';
-import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import { type Message, MessageType, type SnapshotMetadata } from '../raft/types.ts';
-import { receiveDatabase } from '../storage/snapshot-receive.ts';
 import { checkPromotion } from './call-access.ts';
 import { APPLY_POLL_MS, APPLY_WAIT_MS, SNAPSHOT_CATCH_UP_MS, SNAPSHOT_LOOK_MS } from './limits.ts';
 import { findLocalAddress } from './local-address.ts';
@@ -173,12 +171,11 @@ function createSnapshotPort(member: MemberParts, logging: Logging): SnapshotPort
     openForSend: (message, cancel) => openForSend(member, message, cancel),
     receive: async (message, body): Promise<StepOutcome> => {
       const index = message.snapshot?.metadata.index ?? 0;
-      const path = member.storage.snapshots.databasePath(index);
       const { snapDbSaveSeconds, snapDbFsyncSeconds } = member.metrics;
       const startMs = performance.now();
-      const sizeBytes = await receiveDatabase(
+      const sizeBytes = await member.storage.databases.receive(
         body,
-        path,
+        index,
         () => isDispensable(member.book),
         (seconds) => snapDbFsyncSeconds.observe(seconds),
       );
@@ -240,9 +237,9 @@ async function openForSend(
  * on the log is not cut off under it anyway. etcd: releaseDelayAfterSnapshot, always the longest
  * time.
  */
-function releaseOnceFollowed({ raft, snapshots }: MemberParts, id: bigint): void {
+function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint): void {
   const endMs = SYSTEM_CLOCK.monotonicMs() + SNAPSHOT_CATCH_UP_MS;
-  const cancel = PROCESS_SCHEDULER.every(SNAPSHOT_LOOK_MS, () => {
+  const cancel = host.scheduler.every(SNAPSHOT_LOOK_MS, () => {
     const state = raft.status().members.find((member) => member.id === id)?.state;
     const isWaiting = state === 'snapshot' || state === 'probe';
     if (isWaiting && SYSTEM_CLOCK.monotonicMs() < endMs) return;
@@ -308,12 +305,12 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
 }
 
 /** Lets what is applied catch up with what is committed. etcd: leasehttp waits for one second. */
-function afterApply<T>({ node, raft }: MemberParts, done: Done<T>, act: () => void): void {
+function afterApply<T>({ node, raft, host }: MemberParts, done: Done<T>, act: () => void): void {
   const deadlineMs = SYSTEM_CLOCK.monotonicMs() + APPLY_WAIT_MS;
   const attempt = (): void => {
     if (node.appliedIndex >= raft.committed) act();
     else if (SYSTEM_CLOCK.monotonicMs() >= deadlineMs) done(new EtcdError('timeout'));
-    else PROCESS_SCHEDULER.after(APPLY_POLL_MS, attempt);
+    else host.scheduler.after(APPLY_POLL_MS, attempt);
   };
   attempt();
 }

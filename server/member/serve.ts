@@ -1,25 +1,20 @@
-// Owns running a member from its configuration to its last breath: disk, node, listeners,
-// readiness, signals, stop. etcd: server/embed/etcd.go StartEtcd and server/etcdmain/etcd.go.
+// Owns running a member from its configuration to its last breath: storage, node, listeners,
+// readiness, stop. What concerns the whole process is its host's. etcd: server/embed/etcd.go.
 
 import type { Archiver } from '../archive/archiver.ts';
 import { GrpcStatus } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { MetricRegistry } from '../base/metrics.ts';
-import { SERVER_VERSION } from '../base/version.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-questions.ts';
 import type { EndpointUrl, ServerConfig } from '../config/config.ts';
 import { listen } from '../listen/listen.ts';
 import type { Listeners, ListenOptions } from '../listen/types.ts';
 import type { Logging } from '../log/logging.ts';
-import { type Cancel, PROCESS_SCHEDULER } from '../node/scheduler.ts';
+import type { Cancel } from '../node/scheduler.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { Tracing } from '../tracing/tracing.ts';
-import { withSelfSigned } from './auto-tls.ts';
-import { checkListeners } from './check-listeners.ts';
-import { configFields } from './config-print.ts';
 import { CorruptionChecks } from './corruption-checks.ts';
 import { startElectionAdvance } from './election-advance.ts';
-import { openFailpointServer } from './failpoint-server.ts';
 import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './leader-links.ts';
 import { startLearnerDuties } from './learner-duties.ts';
 import {
@@ -31,47 +26,25 @@ import {
 import { listenerSockets } from './listener-sockets.ts';
 import { listenerTls } from './listener-tls.ts';
 import { createMember, electionTicks, type MemberHooks } from './member.ts';
+import type { MemberHost } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
 import { openTracing } from './open-tracing.ts';
 import { peerClientTls, tellPeerCertificate } from './peer-client-tls.ts';
 import { openPeerListeners } from './peer-listeners.ts';
 import { createPeerNetwork, type PeerNetwork } from './peer-network.ts';
 import { createLeaseAccess, createServices, type Services } from './services.ts';
-import { stopOnSignal } from './signals.ts';
-import { connectServiceManager, type ServiceManager } from './systemd.ts';
 import { startV2Expiry } from './v2-content.ts';
 
 const CALLER = 'member/serve.ts';
 
 /**
- * Runs a member until it is told to stop. Resolves once it serves; rejects when it cannot start.
- */
-export async function serve(config: ServerConfig, logging: Logging): Promise<void> {
-  const logger = logging.logger(CALLER);
-  logger.info('starting an etcd server', {
-    'etcd-version': SERVER_VERSION,
-    ...configFields(config),
-  });
-  const failpoints = process.env['GOFAIL_HTTP'] ?? '';
-  if (failpoints !== '') {
-    const initial = process.env['GOFAIL_FAILPOINTS'] ?? '';
-    await openFailpointServer(failpoints, initial, logging.logger('member/failpoint-server.ts'));
-  }
-  await checkListeners(config);
-  const manager = connectServiceManager(process.env, PROCESS_SCHEDULER, logger);
-  const running = new RunningServer(withSelfSigned(config, logger), logging, manager);
-  await running.start();
-  manager.ready();
-}
-
-/**
  * Everything that is open, in the order it was opened, so that it can be closed in the other one.
  */
-class RunningServer {
+export class RunningServer {
   readonly #config: ServerConfig;
   readonly #logging: Logging;
   readonly #logger: Logger;
-  readonly #manager: ServiceManager;
+  readonly #host: MemberHost;
   readonly #open: Listeners[] = [];
   /** Lets clients in. */
   #serve: () => void = () => undefined;
@@ -81,6 +54,7 @@ class RunningServer {
   #network: PeerNetwork | undefined = undefined;
   #peerListeners: Listeners | undefined = undefined;
   #stopping: Promise<void> | undefined = undefined;
+  #closingLog: Promise<void> | undefined = undefined;
   #isRemoved = false;
   /** Those who stay know that this member was removed. */
   #isRemovalKnown = false;
@@ -90,13 +64,23 @@ class RunningServer {
   #v2Expiry: Cancel | undefined = undefined;
   #archiver: Archiver | undefined = undefined;
 
-  constructor(config: ServerConfig, logging: Logging, manager: ServiceManager) {
+  constructor(config: ServerConfig, logging: Logging, host: MemberHost) {
     this.#config = config;
     this.#logging = logging;
     this.#logger = logging.logger(CALLER);
-    this.#manager = manager;
+    this.#host = host;
   }
 
+  /** Where gRPC clients are served; a port 0 is replaced by the real one. */
+  get clientUrls(): readonly string[] {
+    return this.#open[0]?.urls ?? [];
+  }
+
+  get peerUrls(): readonly string[] {
+    return this.#peerListeners?.urls ?? [];
+  }
+
+  /** Resolves once the member serves, which takes a quorum; rejects when it cannot start. */
   async start(): Promise<void> {
     const config = this.#config;
     this.#tracing = await openTracing(config, this.#logging);
@@ -112,7 +96,7 @@ class RunningServer {
       tls,
       onRemoved: (isTold) => this.#onRemoved(isTold),
     });
-    stopOnSignal(this.#logger, () => this.stop());
+    this.#host.onBuilt?.(member);
     try {
       const { registry } = member;
       tellPeerCertificate(config, registry);
@@ -127,6 +111,7 @@ class RunningServer {
       const options = listenOptions(member, this.#logging, servesHttp2);
       await openListeners(config, this.#services, options, this.#open);
       member.node.start();
+      this.#host.onListening?.();
       this.#startElectionAdvance(member, this.#network);
       this.#learnerDuties = startLearnerDuties(
         member,
@@ -166,7 +151,7 @@ class RunningServer {
       activePeers: () => transport.activePeers(),
       hasLeader: () => node.leader !== 0n,
       advanceTicks: (ticks) => node.advanceTicks(ticks),
-      scheduler: PROCESS_SCHEDULER,
+      scheduler: this.#host.scheduler,
       logger: this.#logging.logger('member/election-advance.ts'),
     });
   }
@@ -177,12 +162,36 @@ class RunningServer {
     return this.#stopping;
   }
 
+  /**
+   * Ends as a killed process does: nothing more is answered or committed. For a host that goes on
+   * living, and has stopped its scheduler.
+   */
+  async halt(): Promise<void> {
+    const member = this.#member;
+    if (member === undefined) return;
+    const closed = [...this.#open, this.#peerListeners].map((listeners) => listeners?.close(0));
+    this.#network?.transport.stop();
+    member.duties.stop();
+    member.node.halt();
+    this.#services?.close();
+    void this.#archiver?.stop();
+    await Promise.all([...closed, member.exports.stop(), this.#tracing?.stop()]);
+    await this.#closeLog(member);
+    await member.storage.backend.close();
+  }
+
+  /** A halt may overtake a stop. */
+  #closeLog({ storage }: MemberParts): Promise<void> {
+    this.#closingLog ??= new Promise((resolve) => storage.wal.close(resolve));
+    return this.#closingLog;
+  }
+
   async #stop(): Promise<void> {
     const member = this.#member;
     if (member === undefined) return;
     const fields = { name: this.#config.name, 'data-dir': this.#config.dataDir };
     this.#logger.info('closing etcd server', fields);
-    this.#manager.stopping();
+    this.#host.onStopping?.();
     const startMs = SYSTEM_CLOCK.monotonicMs();
     // First: they take the processor and the disk that the rest needs, and are for calls that end
     // below.
@@ -198,6 +207,7 @@ class RunningServer {
     const closed = this.#open.map((listeners) => listeners.close(CALLS_GRACE_MS));
     this.#services?.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
     await Promise.all(closed);
+    this.#services?.close();
     await this.#archiver?.stop();
     const traced = this.#tracing?.stop();
     member.node.stop();
@@ -205,7 +215,7 @@ class RunningServer {
     this.#network?.transport.stop();
     await this.#peerListeners?.close(0);
     await exportsEnded;
-    await new Promise<void>((resolve) => member.storage.wal.close(resolve));
+    await this.#closeLog(member);
     await member.indexKeeper.stop(startMs);
     await member.storage.backend.close();
     await traced;
@@ -213,18 +223,24 @@ class RunningServer {
   }
 
   #hooks(): MemberHooks {
+    const { reaches } = this.#host;
     return {
+      host: this.#host,
       registry: new MetricRegistry(),
       flush: () => {
         for (const listeners of this.#open) listeners.flushNow();
       },
-      onFatal: (error) => die(this.#logger, error),
+      onFatal: (error) => this.#fail(error),
       onLeaderChanged: (state) => {
         const member = this.#member;
-        if (state.role === 'leader') PROCESS_SCHEDULER.soon(() => member?.duties.monitorVersion());
+        if (state.role === 'leader')
+          this.#host.scheduler.soon(() => member?.duties.monitorVersion());
       },
       network: {
-        send: (messages) => this.#network?.transport.send(messages),
+        send: (messages) =>
+          this.#network?.transport.send(
+            reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)),
+          ),
         onChanged: (outcome) => this.#network?.onChanged(outcome),
         onRestored: () => this.#onRestored(),
         activeSinceMs: (id) => this.#network?.transport.activeSince(id),
@@ -233,6 +249,12 @@ class RunningServer {
         othersVersions: (done) => othersVersions(this.#member, this.#network, done),
       },
     };
+  }
+
+  /** The disk failed, or an invariant broke: nothing in memory may be acknowledged any more. */
+  #fail(error: unknown): void {
+    this.#logger.fatal('etcd server cannot go on', { error });
+    this.#host.onFatal(error);
   }
 
   #onRestored(): void {
@@ -258,15 +280,15 @@ class RunningServer {
    * the last of two would otherwise wait for its vote for ever.
    */
   #stopRemoved(patienceMs: number): void {
-    PROCESS_SCHEDULER.after(REMOVED_GRACE_MS, () => {
+    this.#host.scheduler.after(REMOVED_GRACE_MS, () => {
       const isWaiting = this.#member?.node.isLeader === true && !this.#isRemovalKnown;
       if (isWaiting && patienceMs > 0) {
         this.#stopRemoved(patienceMs - REMOVED_GRACE_MS);
         return;
       }
       this.stop().then(
-        () => process.exit(0),
-        (error: unknown) => die(this.#logger, error),
+        () => this.#host.onRemoved(),
+        (error: unknown) => this.#fail(error),
       );
     });
   }
@@ -284,7 +306,7 @@ function createChecks(
     askHash: ({ peerUrls }, revision) =>
       fetchHashKv(asker, { urls: peerUrls, timeoutMs: HASH_QUESTION_MS }, { clusterId, revision }),
     clock: SYSTEM_CLOCK,
-    scheduler: PROCESS_SCHEDULER,
+    scheduler: member.host.scheduler,
     logger: logging.logger('member/corruption-checks.ts'),
   });
 }
@@ -347,10 +369,4 @@ function announce(open: readonly Listeners[], logger: Logger): void {
       });
     }
   }
-}
-
-/** The disk failed, or an invariant broke: nothing in memory may be acknowledged any more. */
-function die(logger: Logger, error: unknown): never {
-  logger.fatal('etcd server cannot go on', { error });
-  process.exit(1);
 }

@@ -15,7 +15,6 @@ import { type LeaderLeases, LeaseAccess } from '../node/lease-access.ts';
 import { LeaseRights } from '../node/lease-rights.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from '../node/limits.ts';
 import { registerCounters, registerGauges } from '../node/metrics.ts';
-import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import { SlowRequests } from '../node/slow-requests.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import { createRangeRequest, encodeLeaseCheckpointRequest } from '../proto/gen/rpc.ts';
@@ -42,6 +41,7 @@ import type { Tracing } from '../tracing/tracing.ts';
 import { createPasswords } from './call-access.ts';
 import { GRPC_OVERHEAD_BYTES } from './limits.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
+import { timeOf } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
 import { createV2Api } from './v2-api.ts';
 
@@ -53,6 +53,8 @@ export interface Services {
   readonly health: HealthState;
   /** The JSON form of the API; undefined without --enable-grpc-gateway. */
   readonly gateway: Gateway | undefined;
+  /** Stops watching the process. */
+  close(): void;
 }
 
 export function createServices(
@@ -61,9 +63,9 @@ export function createServices(
   logging: Logging,
   tracing: Tracing | undefined,
 ): Services {
-  const { storage, node, store, config, access } = member;
+  const { storage, node, store, config, access, host } = member;
   const { nodeId, clusterId } = storage.metadata;
-  const time = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER };
+  const time = timeOf(host);
   const header = new ResponseHeaderWriter(clusterId, nodeId, () => node.term);
   const { slowApplies, requests } = member.metrics;
   const slowLogger = logging.logger('node/slow-requests.ts');
@@ -73,7 +75,8 @@ export function createServices(
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
   const grpc = createGrpcServer(member, logging, { tracing, recent });
   const revision = (): number => store.revision;
-  const register = (table: ServiceTable): void => grpc.register(awaitTokens(table, access));
+  const register = (table: ServiceTable): void =>
+    grpc.register(awaitTokens(host.wrapService?.(table) ?? table, access));
   const shared = { proposer: node, access, header };
   register(
     createKvService({
@@ -101,7 +104,7 @@ export function createServices(
   register(createLockService(queues));
   register(createElectionService(queues));
   const port = createMaintenancePort(member, health, logging.logger('member/maintenance.ts'));
-  register(createMaintenanceService({ ...shared, port, scheduler: PROCESS_SCHEDULER }));
+  register(createMaintenanceService({ ...shared, port, scheduler: host.scheduler }));
   register(createClusterService({ ...shared, cluster: member.changes }));
   const passwords = createPasswords(config);
   register(
@@ -115,21 +118,43 @@ export function createServices(
   );
   grpc.register(createHealthService(health));
   registerMemberMetrics(member);
+  return { grpc, health, ...createHttp(member, logging, { grpc, reader, passwords, recent }) };
+}
+
+/** What the HTTP side shares with the gRPC services. */
+interface SharedParts {
+  readonly grpc: GrpcServer;
+  readonly reader: KvReader;
+  readonly passwords: ReturnType<typeof createPasswords>;
+  readonly recent: RecentCalls | undefined;
+}
+
+function createHttp(
+  member: MemberParts,
+  logging: Logging,
+  { grpc, reader, passwords, recent }: SharedParts,
+): Omit<Services, 'grpc' | 'health'> {
+  const { config, registry } = member;
+  const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
   const gateway = config.enableGrpcGateway ? createGateway(grpc, config) : undefined;
   const v2 = config.enableV2 ? createV2Api(member, passwords, logging) : undefined;
-  const httpPorts = createHttpPorts(member, reader, logging, { gateway, v2, recent });
+  const httpPorts = createHttpPorts(member, reader, logging, {
+    gateway,
+    v2,
+    recent,
+    processMetrics,
+  });
   return {
-    grpc,
     gateway,
     http: createHttpHandler(httpPorts, httpOptions(config)),
     metricsHttp: createMetricsHandler(httpPorts),
-    health,
+    close: () => processMetrics.close(),
   };
 }
 
 /** What locks and elections work on. */
 function createLocalStore(
-  { node, access, store, config }: MemberParts,
+  { node, access, store, config, host }: MemberParts,
   leases: LeaseAccess,
   reader: KvReader,
 ): LocalStore {
@@ -139,7 +164,7 @@ function createLocalStore(
     reader,
     hub: store.watchHub,
     stats: store.stats,
-    scheduler: PROCESS_SCHEDULER,
+    scheduler: host.scheduler,
     nextLeaseId: () => leases.nextLeaseId(),
     txnOpsMax: config.maxTxnOps,
   });
@@ -172,14 +197,14 @@ function createGrpcServer(
   logging: Logging,
   { tracing, recent }: CallObservers,
 ): GrpcServer {
-  const { config, node, book, registry } = member;
+  const { config, node, book, registry, host } = member;
   const gate = createGate({
     hasLeader: () => node.leader !== 0n,
     isLearner: () => book.isLocalLearner(),
     learnerServesReads: config.learners.serveReads,
     registry,
   });
-  PROCESS_SCHEDULER.every(config.electionTimeoutMs, () => gate.checkLeader());
+  host.scheduler.every(config.electionTimeoutMs, () => gate.checkLeader());
   return new GrpcServer({
     clock: SYSTEM_CLOCK,
     logger: logging.logger('rpc/grpc/grpc-server.ts'),
@@ -219,7 +244,7 @@ function finishObserver(
 
 /** Leases as clients of this member see them. */
 export function createLeaseAccess(
-  { lessor, node, raft, config }: MemberParts,
+  { lessor, node, raft, config, host }: MemberParts,
   leader: LeaderLeases,
 ): LeaseAccess {
   return new LeaseAccess({
@@ -232,8 +257,8 @@ export function createLeaseAccess(
       proofMs: config.electionTimeoutMs / 2,
     },
     ids: node.ids,
-    clock: SYSTEM_CLOCK,
-    scheduler: PROCESS_SCHEDULER,
+    clock: host.expiryClock,
+    scheduler: host.scheduler,
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     resetCheckpoint: (id, done) => {
       const raw = encodeLeaseCheckpointRequest({ checkpoints: [{ id, remainingTtl: 0 }] });
@@ -248,13 +273,14 @@ export function createLeaseAccess(
  * etcd: the interval with up to a tenth more, so that watchers created together do not report
  * together.
  */
-function everyProgressInterval({ config }: MemberParts, task: () => void): () => void {
+function everyProgressInterval({ config, host }: MemberParts, task: () => void): () => void {
   const interval = config.watchProgressNotifyIntervalMs;
-  return PROCESS_SCHEDULER.every(interval + Math.random() * (interval / 10), task);
+  return host.scheduler.every(interval + Math.random() * (interval / 10), task);
 }
 
-/** Parts of the HTTP side that may be off. */
+/** Parts of the HTTP side; most may be off. */
 interface HttpParts {
+  readonly processMetrics: ProcessMetrics;
   readonly gateway: Gateway | undefined;
   readonly v2: HttpPorts['v2'];
   readonly recent: RecentCalls | undefined;
@@ -264,10 +290,9 @@ function createHttpPorts(
   member: MemberParts,
   reader: KvReader,
   logging: Logging,
-  { gateway, v2, recent }: HttpParts,
+  { gateway, v2, recent, processMetrics }: HttpParts,
 ): HttpPorts {
-  const { book, alarms, node, config, registry } = member;
-  const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
+  const { book, alarms, node, registry } = member;
   return {
     status: () => ({
       hasLeader: node.leader !== 0n,

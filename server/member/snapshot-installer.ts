@@ -2,7 +2,6 @@
 // place of the store, then everything that is read from the store at start. etcd:
 // server/etcdserver/server.go applySnapshot.
 
-import { rm } from 'node:fs/promises';
 import { assert } from '../base/assert.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
 import type { Logger } from '../base/logger.ts';
@@ -12,7 +11,6 @@ import { BACKGROUND_SLICE_MS } from '../node/limits.ts';
 import type { SnapshotInstaller } from '../node/node.ts';
 import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import type { Snapshot } from '../raft/types.ts';
-import { importSnapshot } from '../storage/rocks/snapshot-file.ts';
 import { parseImage } from '../v2/image-reader.ts';
 import type { MemberParts } from './member-parts.ts';
 
@@ -70,11 +68,10 @@ async function install(
 ): Promise<void> {
   const { storage, lessor, alarms, auth, book } = parts;
   const { index } = snapshot.metadata;
-  const path = storage.snapshots.databasePath(index);
   logger.info('applying snapshot', { 'incoming-leader-snapshot-index': index });
   await FAILPOINTS.raftBeforeApplySnap.passed();
   await FAILPOINTS.applyBeforeOpenSnapshot.passed();
-  await importSnapshot(storage.backend, path);
+  await storage.databases.install(index);
   await FAILPOINTS.applyAfterOpenSnapshot.passed();
   const position = readPosition(storage.backend);
   assert(
@@ -95,8 +92,7 @@ async function install(
   await FAILPOINTS.raftAfterApplySnap.passed();
   storage.wal.releaseTo(index);
   await FAILPOINTS.raftAfterWALRelease.passed();
-  storage.snapshots.releaseDatabases(index);
-  await rm(path, { force: true });
+  await storage.databases.release(index);
   onRestored();
   logger.info('applied snapshot', { 'incoming-leader-snapshot-index': index });
 }

@@ -23,7 +23,7 @@ import type { V2Traffic } from '../v2/traffic.ts';
 import { replay } from './adopt-membership.ts';
 import { V2_EXPIRY_INTERVAL_MS } from './limits.ts';
 import type { MemberParts } from './member-parts.ts';
-import type { OpenStorage } from './open-storage.ts';
+import type { MemberStorage } from './member-storage.ts';
 import { createRaftMembership } from './raft-membership.ts';
 import { StartError } from './start-error.ts';
 
@@ -49,7 +49,7 @@ export function countSent(
 }
 
 /** The store as of the applied index. Throws StartError for keys that nobody could reach. */
-export function openV2Store(storage: OpenStorage, config: ServerConfig): V2Store {
+export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Store {
   const { snapshotData, snapshotIndex, position, metadata } = storage;
   const store = new V2Store(wallNs);
   store.restore(parseImage(snapshotData));
@@ -108,9 +108,9 @@ export async function v2SnapshotData(store: V2Store, view: V2View): Promise<Uint
  * Keys expire by the leader's clock: it puts the time into the log, on every member they go with
  * that entry. etcd: server/etcdserver/server.go sync.
  */
-export function startV2Expiry({ node, v2 }: Pick<MemberParts, 'node' | 'v2'>): Cancel {
+export function startV2Expiry({ node, v2, host }: MemberParts): Cancel {
   let isPending = false;
-  return PROCESS_SCHEDULER.every(V2_EXPIRY_INTERVAL_MS, () => {
+  return host.scheduler.every(V2_EXPIRY_INTERVAL_MS, () => {
     if (isPending || !v2.hasExpiringKeys || !node.isLeader) return;
     const time = v2.expiryCutoff(wallNs(), EXPIRED_KEYS_MAX);
     if (time === undefined) return;

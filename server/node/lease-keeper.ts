@@ -49,7 +49,7 @@ export class LeaseKeeper {
     this.#lost = [];
     this.#lessor.promote(this.#extendMs, this.#clock.monotonicMs());
     this.#cancel ??= this.#scheduler.every(LEASE_EXPIRY_INTERVAL_MS, () => {
-      this.#expire();
+      this.expire();
       this.#checkpoint();
     });
   }
@@ -64,7 +64,7 @@ export class LeaseKeeper {
     this.#cancel = undefined;
   }
 
-  #expire(): void {
+  expire(): void {
     const expired = this.#lessor.expired(this.#clock.monotonicMs(), LEASES_REVOKED_PER_PASS);
     for (const id of expired) this.#proposals.revoke(id);
   }

@@ -114,6 +114,8 @@ export interface NodeDeps {
   /** The member cannot go on; called at most once. */
   readonly onFatal: (error: unknown) => void;
   readonly clock: Clock;
+  /** By which leases expire, where that is not `clock`. */
+  readonly leaseClock?: Clock;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly metrics: NodeMetrics;
@@ -159,7 +161,8 @@ export class Node implements Proposer {
     this.#answers = new SlicedReads(deps.store, deps);
     this.#entries = this.#createEntryApplier();
     this.#commits = new StoreCommits(this.#entries, deps, options);
-    this.#leases = new LeaseKeeper(deps.lessor, deps, options.electionTimeoutMs, {
+    const leaseTime = { clock: deps.leaseClock ?? deps.clock, scheduler: deps.scheduler };
+    this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, {
       revoke: (id) => this.#revokeExpired(id),
       checkpoint: (checkpoints, done) => this.#proposeCheckpoints(checkpoints, done),
     });
@@ -196,6 +199,12 @@ export class Node implements Proposer {
   /** Ends everything that waits and stops the loop; what is applied stays applied. */
   stop(): void {
     if (this.#isStopped) return;
+    this.halt();
+    this.#commits.stop();
+  }
+
+  /** The same without a last commit: what is staged may be half an entry. */
+  halt(): void {
     this.#isStopped = true;
     this.#cancelTicks?.();
     this.#leases.stop();
@@ -206,7 +215,6 @@ export class Node implements Proposer {
     this.#proposals.failAll(new EtcdError('stopped'));
     this.#reads.failAll(new EtcdError('stopped'));
     this.#confChanges.failAll(new EtcdError('stopped'));
-    this.#commits.stop();
   }
 
   // ---- requests
@@ -269,6 +277,11 @@ export class Node implements Proposer {
   advanceTicks(count: number): void {
     for (let i = 0; i < count; i++) this.#deps.raft.tick();
     this.#loop.wake();
+  }
+
+  /** Revokes expired leases now instead of at the next pass. */
+  expireLeases(): void {
+    this.#leases.expire();
   }
 
   /** Something outside changed raft: a report about a peer, a transfer. */

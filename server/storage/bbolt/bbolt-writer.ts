@@ -26,7 +26,7 @@ export interface BboltFile {
 }
 
 export interface BboltWriterOptions {
-  readonly fileSystem?: FileSystem;
+  readonly fileSystem?: Pick<FileSystem, 'open'>;
   /** False leaves the file to the page cache: for one that is read once and deleted. */
   readonly durable?: boolean;
 }

@@ -3,8 +3,13 @@
 
 import { utf8Bytes, utf8Text } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
-import type { RocksBackend } from './rocks-backend.ts';
-import { BUCKET_NAMES } from './view.ts';
+import { type BackendView, BUCKET_NAMES } from './view.ts';
+
+/** A store that can be read as a whole; see RocksBackend. */
+export interface ViewedStore {
+  whenCommitted(): Promise<void>;
+  openView(): Pick<BackendView, 'pairs' | 'close'>;
+}
 
 /** Keys of the meta bucket that members with equal data may differ in. */
 const IGNORED_META_KEYS: ReadonlySet<string> = new Set([
@@ -17,7 +22,7 @@ const IGNORED_META_KEYS: ReadonlySet<string> = new Set([
  * CRC-32C over all buckets: name, then every key and value. The store is read as it is now, in
  * slices.
  */
-export async function hashStore(store: RocksBackend): Promise<number> {
+export async function hashStore(store: ViewedStore): Promise<number> {
   await store.whenCommitted();
   const view = store.openView();
   try {

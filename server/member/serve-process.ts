@@ -1,0 +1,44 @@
+// Owns a member that has a process to itself: on disk, stopped by signals, watched by systemd, and
+// ending the process when it ends. etcd: server/etcdmain/etcd.go.
+import { SERVER_VERSION } from '../base/version.ts';
+import type { ServerConfig } from '../config/config.ts';
+import type { Logging } from '../log/logging.ts';
+import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
+import { SYSTEM_CLOCK } from '../node/system-clock.ts';
+import { withSelfSigned } from './auto-tls.ts';
+import { checkListeners } from './check-listeners.ts';
+import { configFields } from './config-print.ts';
+import { openFailpointServer } from './failpoint-server.ts';
+import { openStorage } from './open-storage.ts';
+import { RunningServer } from './serve.ts';
+import { stopOnSignal } from './signals.ts';
+import { connectServiceManager } from './systemd.ts';
+
+/**
+ * Runs a member until it is told to stop. Resolves once it serves; rejects when it cannot start.
+ */
+export async function serve(config: ServerConfig, logging: Logging): Promise<void> {
+  const logger = logging.logger('member/serve-process.ts');
+  logger.info('starting an etcd server', {
+    'etcd-version': SERVER_VERSION,
+    ...configFields(config),
+  });
+  const failpoints = process.env['GOFAIL_HTTP'] ?? '';
+  if (failpoints !== '') {
+    const initial = process.env['GOFAIL_FAILPOINTS'] ?? '';
+    await openFailpointServer(failpoints, initial, logging.logger('member/failpoint-server.ts'));
+  }
+  await checkListeners(config);
+  const manager = connectServiceManager(process.env, PROCESS_SCHEDULER, logger);
+  const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
+    openStorage,
+    scheduler: PROCESS_SCHEDULER,
+    expiryClock: SYSTEM_CLOCK,
+    onBuilt: () => stopOnSignal(logger, () => running.stop()),
+    onStopping: () => manager.stopping(),
+    onRemoved: () => process.exit(0),
+    onFatal: () => process.exit(1),
+  });
+  await running.start();
+  manager.ready();
+}
