@@ -21,6 +21,7 @@ const PROCESSES: string[] = [
   'test/{bucket,client,ctl,docs,plugin,process}/**/*.test.ts',
   'test/server/{cli,member}/**/*.test.ts',
   'test/operator/member/**/*.test.ts',
+  'test/{testing,server/embed}/**/*.test.ts',
 ];
 
 const config: ViteUserConfig = defineConfig({

@@ -72,6 +72,8 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
       ...server(`base proto discovery config log listen http rpc http2 node member`),
     ],
   },
+  'server/embed': { values: server('base config node raft storage member'), types: server('log') },
+  testing: { values: ['client', ...server('base proto node rpc embed')], types: server('member') },
   'server/cli': { values: ['process', ...server('base config log member proxy')] },
   client: { values: server('base proto') },
   bucket: { values: [] },

@@ -16,7 +16,7 @@ interface Source {
 
 const TOP = [
   ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin'],
-  ...['scripts', 'bench', 'test'],
+  ...['testing', 'scripts', 'bench', 'test'],
 ];
 const SKIPPED: ReadonlySet<string> = new Set([
   'node_modules',

@@ -1,0 +1,136 @@
+// Owns one life of a member inside another program. Where the etcd command would exit, this member
+// releases its ports, timers and storage, and tells why.
+import { EtcdError } from '../base/errors.ts';
+import type { Logger } from '../base/logger.ts';
+import type { ServerConfig } from '../config/config.ts';
+import type { MemberHost } from '../member/member-host.ts';
+import type { MemberParts } from '../member/member-parts.ts';
+import type { MemberStorage } from '../member/member-storage.ts';
+import type { StorageOptions } from '../member/open-storage.ts';
+import { RunningServer } from '../member/serve.ts';
+import type { Scheduler } from '../node/scheduler.ts';
+import { ScopedScheduler } from './scoped-scheduler.ts';
+
+export interface EmbeddedOptions
+  extends Pick<MemberHost, 'expiryClock' | 'wrapService' | 'reaches'> {
+  readonly config: ServerConfig;
+  readonly logger: Logger;
+  readonly disk: { open(options: StorageOptions, scheduler: Scheduler): Promise<MemberStorage> };
+}
+
+export class EmbeddedMember {
+  readonly server: RunningServer;
+  /** Never rejects: resolves with the error that ended the member, if one did. */
+  readonly closed: Promise<Error | undefined>;
+  readonly #scheduler: ScopedScheduler = new ScopedScheduler((error) => this.#fail(error));
+  readonly #listening: Promise<void>;
+  readonly #started: Promise<void>;
+  #onClosed: (failure: Error | undefined) => void = nothing;
+  #storage: MemberStorage | undefined = undefined;
+  #parts: MemberParts | undefined = undefined;
+  #failure: Error | undefined = undefined;
+  #isOver = false;
+
+  /** Begins to start. */
+  constructor({ config, logger, disk, ...host }: EmbeddedOptions) {
+    let onListening = nothing;
+    this.#listening = new Promise((resolve) => {
+      onListening = resolve;
+    });
+    this.closed = new Promise((resolve) => {
+      this.#onClosed = resolve;
+    });
+    const logging = { logger: () => logger };
+    this.server = new RunningServer(config, logging, {
+      ...host,
+      scheduler: this.#scheduler,
+      openStorage: async (options) => {
+        this.#storage = await disk.open(options, this.#scheduler);
+        return this.#storage;
+      },
+      onBuilt: (parts) => {
+        this.#parts = parts;
+      },
+      onListening,
+      onRemoved: () => this.#close(),
+      onFatal: (error) => this.#fail(error),
+    });
+    this.#started = this.server.start().catch((error: unknown) => this.#abandon(error));
+  }
+
+  /** Undefined before they are built, and after the end. */
+  get parts(): MemberParts | undefined {
+    return this.#isOver ? undefined : this.#parts;
+  }
+
+  /** Its ports are open. Throws what ended it before. */
+  whenListening(): Promise<void> {
+    return this.#unlessOver(this.#listening);
+  }
+
+  /** It serves clients, which takes a quorum. Throws what ended it before. */
+  whenReady(): Promise<void> {
+    return this.#unlessOver(this.#started);
+  }
+
+  /** Stops in order. A start goes on until its listeners are open: they would stay open after. */
+  async stop(): Promise<void> {
+    await Promise.race([this.#listening, this.closed]);
+    if (!this.#isOver) {
+      this.server.stop().then(
+        () => this.#close(),
+        (error: unknown) => this.#fail(error),
+      );
+    }
+    await this.closed;
+  }
+
+  /** Ends as a killed process does. */
+  async kill(): Promise<void> {
+    await Promise.race([this.#listening, this.closed]);
+    this.#halt();
+    await this.closed;
+  }
+
+  async #unlessOver(step: Promise<void>): Promise<void> {
+    await Promise.race([step, this.closed]);
+    if (this.#isOver) throw (await this.closed) ?? new EtcdError('stopped');
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= asError(error);
+    this.#halt();
+  }
+
+  #halt(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#scheduler.close();
+    // Storage that has failed fails again when it is closed.
+    const close = (): void => this.#close();
+    this.server.halt().then(close, close);
+  }
+
+  /** A start that fails closes what it opened, but only once the parts are built. */
+  async #abandon(error: unknown): Promise<void> {
+    this.#failure ??= asError(error);
+    const storage = this.#storage;
+    if (storage !== undefined && this.#parts === undefined) {
+      await new Promise<void>((resolve) => storage.wal.close(resolve));
+      await storage.backend.close().catch(nothing);
+    }
+    this.#close();
+  }
+
+  #close(): void {
+    this.#isOver = true;
+    this.#scheduler.close();
+    this.#onClosed(this.#failure);
+  }
+}
+
+function asError(error: unknown): Error {
+  return error instanceof Error ? error : new Error(String(error));
+}
+
+const nothing = (): void => undefined;

@@ -1,0 +1,60 @@
+// Owns the configuration of an embedded member: etcd's flags as an object, judged as the command
+// judges them. The environment and configuration files are not read.
+import type { Logger } from '../base/logger.ts';
+import type { ServerConfig } from '../config/config.ts';
+import { buildConfig } from '../config/config-build.ts';
+import { ConfigError, type LogNote } from '../config/config-error.ts';
+import { FlagValues } from '../config/flag-values.ts';
+import { parseCommandLine } from '../config/flags.ts';
+
+/**
+ * etcd's flags without the leading dashes, in the units that `etcd --help` gives.
+ *
+ * @example
+ * ```ts
+ * const flags: ServerFlags = { name: 'infra1', 'max-txn-ops': 256, 'enable-v2': true };
+ * ```
+ */
+export type ServerFlags = Readonly<Record<string, string | number | boolean>>;
+
+/** Flags that only the etcd command acts on. */
+const COMMAND_FLAGS = [
+  'config-file',
+  'version',
+  'log-outputs',
+  'log-format',
+  'enable-log-rotation',
+];
+
+/** Flags that work on files in the data directory. */
+const DISK_FLAGS = [
+  'data-dir',
+  'wal-dir',
+  'archive-url',
+  'auto-tls',
+  'peer-auto-tls',
+  'force-new-cluster',
+];
+
+/** Throws ConfigError. */
+export function configOf(
+  flags: ServerFlags,
+  storage: 'disk' | 'memory',
+  logger: Logger,
+): ServerConfig {
+  refuse(flags, COMMAND_FLAGS, 'an embedded member');
+  if (storage === 'memory') refuse(flags, DISK_FLAGS, 'a member in memory');
+  const line = parseCommandLine(Object.entries(flags).map(([name, value]) => `--${name}=${value}`));
+  if (line.kind === 'help') throw new ConfigError('--help does not apply to an embedded member');
+  if (line.kind === 'error') throw new ConfigError(line.message);
+  const notes: LogNote[] = [];
+  const values = new FlagValues(line.values);
+  const config = buildConfig({ values, fromFile: false, defaultHost: undefined, notes });
+  for (const { level, message, fields } of notes) logger[level](message, fields);
+  return config;
+}
+
+function refuse(flags: ServerFlags, names: readonly string[], member: string): void {
+  const name = names.find((one) => flags[one]);
+  if (name !== undefined) throw new ConfigError(`--${name} does not apply to ${member}`);
+}

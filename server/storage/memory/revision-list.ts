@@ -1,0 +1,66 @@
+// Owns the "key" bucket in memory: records in the order of their revisions. A deleted record keeps
+// its place until half of all are deleted, so that a compaction does not move the list each time.
+import { at } from '../../base/assert.ts';
+import type { RevisionRecord } from '../../base/backend.ts';
+
+export class RevisionList {
+  #records: RevisionRecord[] = [];
+  readonly #deleted: Set<RevisionRecord> = new Set();
+
+  /** Its revision must be the highest. */
+  push(record: RevisionRecord): void {
+    this.#records.push(record);
+  }
+
+  pop(): void {
+    this.#records.pop();
+  }
+
+  delete(record: RevisionRecord): void {
+    this.#deleted.add(record);
+  }
+
+  /** Only before the next `sweep`. */
+  undelete(record: RevisionRecord): void {
+    this.#deleted.delete(record);
+  }
+
+  sweep(): void {
+    if (2 * this.#deleted.size <= this.#records.length) return;
+    this.#records = this.all();
+    this.#deleted.clear();
+  }
+
+  all(): RevisionRecord[] {
+    return this.#records.filter((record) => !this.#deleted.has(record));
+  }
+
+  find(main: number, sub: number, tombstone: boolean): RevisionRecord | undefined {
+    const record = this.#records[this.#placeOf(main, sub)];
+    const isIt = record?.main === main && record.sub === sub && record.tombstone === tombstone;
+    return isIt && !this.#deleted.has(record) ? record : undefined;
+  }
+
+  scan(fromMain: number, fromSub: number, toMain: number, limit: number): RevisionRecord[] {
+    const found: RevisionRecord[] = [];
+    for (let i = this.#placeOf(fromMain, fromSub); found.length < limit; i++) {
+      const record = this.#records[i];
+      if (record === undefined || record.main > toMain) break;
+      if (!this.#deleted.has(record)) found.push(record);
+    }
+    return found;
+  }
+
+  /** Of the first record at or after a revision. */
+  #placeOf(main: number, sub: number): number {
+    let low = 0;
+    let high = this.#records.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const record = at(this.#records, middle);
+      if ((record.main - main || record.sub - sub) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
