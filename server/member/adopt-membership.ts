@@ -7,7 +7,7 @@ import { decodeCommand } from '../apply/command.ts';
 import type { Logger } from '../base/logger.ts';
 import type { MembershipBook } from '../cluster/membership-book.ts';
 import { parseV2Store } from '../cluster/v2-store-reader.ts';
-import type { Membership } from '../node/node.ts';
+import type { Membership } from '../node/ports.ts';
 import { decodeConfChange, EntryType } from '../proto/gen/raft.ts';
 import type { Entry } from '../raft/types.ts';
 import { V2Store } from '../v2/store.ts';

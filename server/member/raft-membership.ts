@@ -15,7 +15,7 @@ import {
 } from '../cluster/membership-book.ts';
 import { problemError, problemText } from '../cluster/membership-problem.ts';
 import { parseV2Put } from '../cluster/v2-store.ts';
-import type { Membership } from '../node/node.ts';
+import type { Membership } from '../node/ports.ts';
 import { applyV2Request } from '../v2/commands.ts';
 import type { V2Store } from '../v2/store.ts';
 

@@ -8,7 +8,7 @@ import type { Logger } from '../base/logger.ts';
 import { parseV2Store } from '../cluster/v2-store-reader.ts';
 import { readPosition } from '../node/entry-applier.ts';
 import { BACKGROUND_SLICE_MS } from '../node/limits.ts';
-import type { SnapshotInstaller } from '../node/node.ts';
+import type { SnapshotInstaller } from '../node/ports.ts';
 import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 import type { Snapshot } from '../raft/types.ts';
 import { parseImage } from '../v2/image-reader.ts';

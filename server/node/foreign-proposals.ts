@@ -13,7 +13,7 @@ import { decodeConfChange } from '../proto/gen/raft.ts';
 import { DecodeError } from '../proto/reader.ts';
 import { type Entry, EntryType, type Message } from '../raft/types.ts';
 import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from './limits.ts';
-import type { Membership } from './node.ts';
+import type { Membership } from './ports.ts';
 
 export class ForeignProposals {
   readonly #membership: Pick<Membership, 'confChangeProblem' | 'commandProblem'>;

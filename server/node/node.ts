@@ -3,8 +3,8 @@
 // their life from start to stop.
 
 import type { AlarmStore } from '../alarm/alarm-store.ts';
-import { Applier, type MembershipPort as MembershipCommands } from '../apply/applier.ts';
-import { type Command, decodeCommand } from '../apply/command.ts';
+import { Applier } from '../apply/applier.ts';
+import { decodeCommand } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
@@ -28,7 +28,6 @@ import type { RawNode } from '../raft/raw-node.ts';
 import { ignored, type StepResult } from '../raft/step-result.ts';
 import {
   type ConfChange,
-  type ConfState,
   type Entry,
   type Message,
   MessageType,
@@ -45,6 +44,7 @@ import { LeaseKeeper } from './lease-keeper.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import { NoSpaceAlarm } from './no-space-alarm.ts';
+import type { Membership, SnapshotInstaller } from './ports.ts';
 import { Proposal, type ProposalListener, Proposals } from './proposals.ts';
 import { ReadIndexQueue, type ReadListener } from './read-index.ts';
 import { type LogWriter, ReadyLoop } from './ready-loop.ts';
@@ -54,25 +54,6 @@ import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { type StoreCommitOptions, StoreCommits } from './store-commits.ts';
-
-/** The membership, as the node needs it. */
-export interface Membership extends MembershipCommands {
-  /** Validates and records a change of the log; answers why it was refused, if it was. */
-  applyConfChange(change: ConfChange): EtcdError | undefined;
-  /** Why no member could apply a change or a command; undefined for one that can be read. */
-  confChangeProblem(change: ConfChange): string | undefined;
-  commandProblem(command: Command): string | undefined;
-  /** Stores what is in force after a change. */
-  recordConfState(confState: ConfState): void;
-}
-
-/** What a received snapshot needs done outside of raft. */
-export interface SnapshotInstaller {
-  /** Makes the snapshot's file and its record in the log durable. */
-  save(snapshot: Snapshot, done: () => void): void;
-  /** Replaces the store and everything read from it by the snapshot's database. */
-  install(snapshot: Snapshot, done: () => void): void;
-}
 
 export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly heartbeatIntervalMs: number;
