@@ -1,7 +1,8 @@
 // Owns one candidate of an election: its key, and waiting until no older key is left.
-import { EventEmitter } from 'node:events';
+
 import type { IOperation } from './builder.ts';
 import { awaitEvent, watchAfter } from './candidates.ts';
+import { Emitter } from './emitter.ts';
 import { ClientClosedError, NotCampaigningError } from './errors.ts';
 import type { ITxnResponse } from './gen/rpc.ts';
 import type { Lease } from './lease.ts';
@@ -23,7 +24,7 @@ interface Entry {
 }
 
 /** A candidate: `election.campaign(name).on('elected', start).on('error', stop)`. */
-export class Campaign extends EventEmitter<CampaignEvents> {
+export class Campaign extends Emitter<CampaignEvents> {
   readonly #candidates: Namespace;
   readonly #lease: Lease;
   readonly #over = new AbortController();

@@ -1,7 +1,8 @@
 // Owns the life of a lease: granted when constructed, then revoked, released or lost.
-import { EventEmitter } from 'node:events';
+
 import type { CallOptions } from '@grpc/grpc-js';
 import { castGrpcError } from './cast-error.ts';
+import { Emitter } from './emitter.ts';
 import { enumOf } from './enum.ts';
 import { EtcdLeaseInvalidError, GRPCUnavailableError } from './errors.ts';
 import { type ILeaseKeepAliveResponse, KVClient, LeaseClient } from './gen/rpc.ts';
@@ -26,7 +27,7 @@ export interface ILeaseOptions extends CallOptions {
 }
 
 /** Keys that are deleted when this process stops: `await client.lease(10).put('me').value('up')`. */
-export class Lease extends EventEmitter<LeaseEvents> {
+export class Lease extends Emitter<LeaseEvents> {
   readonly #transport: Transport;
   readonly #namespace: KeyPrefix;
   readonly #client: LeaseClient;

@@ -1,6 +1,7 @@
 // Owns following the leader of an election: read it, watch it until it goes, and read again.
-import { EventEmitter } from 'node:events';
+
 import { awaitEvent, readLeader, valueAs, watchAfter } from './candidates.ts';
+import { Emitter } from './emitter.ts';
 import { ClientClosedError } from './errors.ts';
 import type { IKeyValue } from './gen/rpc.ts';
 import type { Namespace } from './namespace.ts';
@@ -16,7 +17,7 @@ export interface ObserverEvents {
 }
 
 /** Follows the leader: `(await election.observe()).on('change', route)`. */
-export class ElectionObserver extends EventEmitter<ObserverEvents> {
+export class ElectionObserver extends Emitter<ObserverEvents> {
   readonly #stop = new AbortController();
   readonly #stopped: Promise<void>;
   #leader: IKeyValue | undefined;

@@ -1,9 +1,10 @@
 // Owns renewing one lease on a stream of its own, on etcd3's schedule and with its events. Our
 // client's keeper shares a stream, tells nothing of it, and gives up a lease sooner.
-import type { EventEmitter } from 'node:events';
+
 import { KEEP_ALIVE_PARTS, TIMER_MS_MAX } from '../limits.ts';
 import type { IDuplexStream } from './calls.ts';
 import { castGrpcError } from './cast-error.ts';
+import type { Emitter } from './emitter.ts';
 import { EtcdLeaseInvalidError, GRPCCancelledError } from './errors.ts';
 import type { ILeaseKeepAliveRequest, ILeaseKeepAliveResponse, LeaseClient } from './gen/rpc.ts';
 import { RENEWAL_RETRY_MS, UNRENEWED_TTLS_MAX } from './limits.ts';
@@ -24,7 +25,7 @@ export interface LeaseEvents {
 export interface RenewedLease {
   readonly id: string;
   readonly ttlMs: number;
-  readonly events: EventEmitter<LeaseEvents>;
+  readonly events: Emitter<LeaseEvents>;
   readonly onLost: (error: Error) => void;
 }
 

@@ -1,5 +1,5 @@
 // Owns what a program sees of a watch: its builder, its events, and the revision it resumes at.
-import { EventEmitter } from 'node:events';
+import { Emitter } from './emitter.ts';
 import { ClientClosedError } from './errors.ts';
 import {
   FilterType,
@@ -99,7 +99,7 @@ export interface WatcherEvents {
 }
 
 /** Emits each change once and in order, across reconnections: `watcher.on('put', handle)`. */
-export class Watcher extends EventEmitter<WatcherEvents> {
+export class Watcher extends Emitter<WatcherEvents> {
   /** Sent at each connection; its start revision advances with the events. */
   readonly request: IWatchCreateRequest;
   readonly #manager: WatchManager;
