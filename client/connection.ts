@@ -12,6 +12,7 @@ import {
   type Metadata,
   type VerifyOptions,
 } from '@grpc/grpc-js';
+import { setImmediate } from '../process/real-timers.ts';
 import { GrpcStatus } from '../server/base/errors.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';

@@ -1,5 +1,7 @@
 // Owns the notation of endpoints ("10.0.0.1:2379", "https://etcd-0:2379", "unix:///run/etcd.sock")
 // and what it says about TLS. etcd: client/v3/internal/endpoint.
+
+import { isIPv4 } from 'node:net';
 import { GrpcStatus } from '../server/base/errors.ts';
 import { ClientError } from './client-error.ts';
 
@@ -46,7 +48,16 @@ export function parseEndpoint(text: string): Endpoint {
 
 function network(text: string, address: string, tls: EndpointTls): Endpoint {
   if (address === '' || /[\s/@?#]/.test(address)) throw bad(text);
-  return { text, place: placeOf(address), target: `dns:${address}`, authority: address, tls };
+  const place = placeOf(address);
+  // The transport's resolver of names waits for a timer even for an address; tests may fake those.
+  const isAddress = typeof place !== 'string' && 'host' in place && isIPv4(place.host);
+  return {
+    text,
+    place,
+    target: `${isAddress ? 'ipv4' : 'dns'}:${address}`,
+    authority: address,
+    tls,
+  };
 }
 
 /** Host and port, or what Go's net.Dial would say of the address. */

@@ -115,6 +115,10 @@ function server(names: string): readonly string[] {
 /** The text of what was thrown is put together in one place, for all. */
 const MESSAGES = 'process/message-of.ts';
 
+/** For the folders that have to go on under a test's fake timers. */
+const TIMERS = 'process/real-timers.ts';
+const TIMER_USERS = ['client', ...server('node listen rpc http cluster')];
+
 /** For the folders that open paths which users give, and take nothing else from process. */
 const FILES = 'process/files.ts';
 const FILE_USERS = ['bucket', 'client', ...server('archive identity listen storage')];
@@ -257,6 +261,7 @@ describe('imports', () => {
         const folder = folderOf(target);
         if (folder === source.folder || allowed.values.includes(folder)) continue;
         if (target === MESSAGES) continue;
+        if (target === TIMERS && TIMER_USERS.includes(source.folder)) continue;
         if (target === FILES && FILE_USERS.includes(source.folder)) continue;
         if (typeOnly && allowed.types?.includes(folder) === true) continue;
         wrong.push(`${source.path}:${line} imports ${typeOnly ? 'types of ' : ''}${folder}`);

@@ -4,6 +4,7 @@
 
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
 import { SPREAD } from '../base/number-map.ts';
 import { ServerConnection } from '../http2/connection.ts';
 import { OUTPUT_HIGH_BYTES } from '../http2/limits.ts';

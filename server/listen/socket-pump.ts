@@ -1,6 +1,7 @@
 // Owns when output reaches the sockets: each connection with output is noted once, and all of them
 // are written at the end of the event-loop turn, so that the answers of one turn share one write
 // per connection.
+import { setImmediate } from '../../process/real-timers.ts';
 
 /** A connection that can write what its engine has waiting. */
 export interface PumpedConnection {

@@ -7,6 +7,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
 import { ByteQueue } from '../base/byte-queue.ts';
 import type {
   HttpBodyParts,

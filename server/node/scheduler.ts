@@ -1,6 +1,9 @@
 // Owns the time port of the node: turns of the event loop and timers. The real one sits on Node's,
 // the simulator's is stepped by hand.
 
+import { performance } from 'node:perf_hooks';
+import { clearTimeout, setImmediate, setTimeout } from '../../process/real-timers.ts';
+
 /** Undoes what was scheduled; harmless when it already ran. */
 export type Cancel = () => void;
 

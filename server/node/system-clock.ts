@@ -1,7 +1,12 @@
 // Owns the process's clock: the one place where a member learns the time.
+
+import { performance } from 'node:perf_hooks';
 import type { Clock } from '../base/clock.ts';
 
+/** Taken before a test's fake timers replace it. */
+const wallMs = Date.now;
+
 export const SYSTEM_CLOCK: Clock = {
-  wallMs: () => Date.now(),
+  wallMs,
   monotonicMs: () => performance.now(),
 };

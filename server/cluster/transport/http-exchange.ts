@@ -2,6 +2,7 @@
 // net/http, which etcd's tools and members read.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
 import { concatBytes, utf8Bytes } from '../../base/bytes.ts';
 
 /** Why there is no body: the request is to be answered with this status and text. */

@@ -2,6 +2,12 @@
 // and two warnings. One probe per peer, where etcd has one for each of its two transports: here
 // they are the same. etcd: rafthttp/probing_status.go and github.com/xiang90/probing.
 
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+} from '../../../process/real-timers.ts';
 import { utf8Text } from '../../base/bytes.ts';
 import { parseJson, readBoolean, readObject, readString } from '../../base/json.ts';
 import { formatId } from '../member.ts';

@@ -6,6 +6,7 @@
 //       +--- failed, no answer in time, bytes that are no answer: every renewal under way is told notLeader
 
 import type { Socket } from 'node:net';
+import { clearInterval, setImmediate, setInterval } from '../../../process/real-timers.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { EtcdError } from '../../base/errors.ts';

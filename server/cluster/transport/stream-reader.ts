@@ -10,6 +10,7 @@
 // getting all answers by POST for seconds.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
+import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
 import { utf8Text } from '../../base/bytes.ts';
 import { DecodeError } from '../../proto/reader.ts';
 import type { Message } from '../../raft/types.ts';

@@ -12,6 +12,12 @@
 
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+} from '../../../process/real-timers.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { allocateChunk, LINE_END_BYTES } from './chunk.ts';

@@ -1,6 +1,7 @@
 // Owns the requests of a streaming call: JSON values one behind the other in a body, handed on as
 // fast as the handler reads them, some hundred in each turn.
 
+import { setImmediate } from '../../../process/real-timers.ts';
 import type { JsonMessage } from '../../proto/json/descriptor.ts';
 import { JsonError } from '../../proto/json/json-error.ts';
 import type { JsonReader } from '../../proto/json/json-reader.ts';

@@ -4,6 +4,7 @@
 //   messages --queue--> printer --parts, one in each turn--> sink --full: wait for its drain
 //                                                              +--all sent: the handler goes on
 
+import { setImmediate } from '../../../process/real-timers.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
 import type { JsonError } from '../../proto/json/json-error.ts';
 import { JsonPrinter } from '../../proto/json/json-printer.ts';

@@ -1,6 +1,7 @@
 // Owns one request with one answer: JSON in, a call, JSON out. An answer that is too long for one
 // turn of the event loop is printed while it is sent.
 
+import { setImmediate } from '../../../process/real-timers.ts';
 import type { GrpcStatusCode } from '../../base/errors.ts';
 import { JsonPrinter } from '../../proto/json/json-printer.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';

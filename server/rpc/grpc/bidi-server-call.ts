@@ -1,6 +1,7 @@
 // Owns bidirectional calls: messages to the listener as they arrive, held back while the handler
 // has paused.
 
+import { setImmediate } from '../../../process/real-timers.ts';
 import { ByteQueue } from '../../base/byte-queue.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
 import { HELD_MESSAGES_PER_TURN } from './limits.ts';

@@ -5,6 +5,7 @@
 //   caller --send, end, cancel--> LocalCall --onData, onEnd, onAborted--> ServerCall --> handler
 //   caller <--onMessage, onEnd--- LocalCall <-----as a ServerStream------ ServerCall <-----+
 
+import { setImmediate } from '../../../process/real-timers.ts';
 import type { ConnectionRoom } from '../../base/answer-room.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';

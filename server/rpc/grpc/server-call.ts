@@ -5,6 +5,7 @@
 //   open --(RST_STREAM, deadline, connection lost)--> finished + cancelled, the listener is told once
 
 import { messageOf } from '../../../process/message-of.ts';
+import { setImmediate } from '../../../process/real-timers.ts';
 import type { RoomWaiter } from '../../base/answer-room.ts';
 import { AssertionError } from '../../base/assert.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';

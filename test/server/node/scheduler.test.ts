@@ -4,6 +4,13 @@
 import { describe, expect, it, vi } from 'vitest';
 import { nextDueMs, PROCESS_SCHEDULER } from '../../../server/node/scheduler.ts';
 
+// The scheduler keeps clear of fake timers; here it is to follow them.
+vi.mock('node:perf_hooks', () => ({ performance: { now: () => performance.now() } }));
+vi.mock('../../../process/real-timers.ts', () => ({
+  setTimeout: (task: () => void, delayMs: number) => setTimeout(task, delayMs),
+  clearTimeout: (timer: NodeJS.Timeout) => clearTimeout(timer),
+}));
+
 describe('repeating', () => {
   it('has fixed places in time', () => {
     expect(nextDueMs(100, 100, 100)).toBe(200);
