@@ -1,11 +1,12 @@
 // Owns the real server as a process of its own, for tests of programs that talk to it: started from
 // the sources on random ports with a data directory that is removed, killed and started again on
-// demand.
+// demand. With TEST_SERVER=memory the same tests run on etcd-ts/testing instead.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { TestEtcd } from '../../testing/types.ts';
 import { freePort } from './free-ports.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -33,6 +34,7 @@ export class ServerProcess {
   readonly #scheme: 'http' | 'https';
   #child: ChildProcess | undefined;
   #output: string;
+  #inMemory: TestEtcd | undefined = undefined;
 
   private constructor(
     clientPort: number,
@@ -87,6 +89,7 @@ export class ServerProcess {
     await this.kill();
     const client = `${this.#scheme}://127.0.0.1:${this.clientPort}`;
     const peer = `http://127.0.0.1:${this.peerPort}`;
+    if (process.env['TEST_SERVER'] === 'memory') return await this.#restartInMemory(client, peer);
     this.#output = '';
     const child = spawn(
       process.execPath,
@@ -107,6 +110,7 @@ export class ServerProcess {
 
   /** Ends the process at once, as a crash would. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    await this.#inMemory?.kill();
     const child = this.#child;
     this.#child = undefined;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
@@ -117,7 +121,17 @@ export class ServerProcess {
 
   async remove(): Promise<void> {
     await this.kill();
+    await this.#inMemory?.stop();
     rmSync(this.dataDir, { recursive: true, force: true });
+  }
+
+  async #restartInMemory(client: string, peer: string): Promise<void> {
+    if (this.#inMemory !== undefined) return await this.#inMemory.restart();
+    const { startEtcd } = await import('../../testing/index.ts');
+    const given = [...this.#flags.join('\n').matchAll(/^--([\w-]+)(?:[=\n](?!--)(.*))?/gm)];
+    const flags = Object.fromEntries(given.map(([, name, value]) => [name, value ?? true]));
+    const urls = { 'listen-client-urls': client, 'listen-peer-urls': peer };
+    this.#inMemory = await startEtcd({ flags: { name: 'default', ...urls, ...flags } });
   }
 
   #whenReady(child: ChildProcess): Promise<void> {
