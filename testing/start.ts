@@ -123,7 +123,7 @@ class Setup {
     return {
       members,
       urls,
-      client: this.#connect(urls),
+      client: members.length === 1 ? at(members, 0).client : this.#connect(urls),
       leader: async () => at(members, group.seats.indexOf((await group.leader()).seat)),
       partition: async (...some) => await group.partition(some.map(seatOf)),
       heal: () => group.partition(group.seats),

@@ -33,6 +33,8 @@ export class MemoryDisk {
       ...writersOf(wal, scheduler),
       backend: this.#store,
       databases: this.#databases,
+      // All values are in memory already.
+      valueCacheBytes: 0,
       isTakenOver: false,
       finishTakeover: nothing,
       metadata: { nodeId: memberId, clusterId },

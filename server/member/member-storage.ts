@@ -21,6 +21,8 @@ export interface MemberStorage {
   readonly wal: LogWriter & Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'close'>;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;
+  /** Budget of mvcc's cache of values, where the default does not fit. */
+  readonly valueCacheBytes?: number;
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;

@@ -96,7 +96,7 @@ export async function createMember(
     checkpoints: config.features.leaseCheckpoint,
     metrics: new LeaseMetrics(registry),
   });
-  const store = new MvccStore(backend, { compactionBatchLimit: config.compactionBatchLimit });
+  const store = createStore(config, storage);
   const restored = restoreIndex(backend, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
   const book = new MembershipBook(backend, {
@@ -142,6 +142,13 @@ export async function createMember(
       },
     }),
   };
+}
+
+function createStore(
+  { compactionBatchLimit }: ServerConfig,
+  { backend, valueCacheBytes }: MemberStorage,
+): MvccStore {
+  return new MvccStore(backend, { compactionBatchLimit, valueCacheBytes });
 }
 
 /** etcd: server/etcdserver/version/downgrade.go MustDetectDowngrade. */

@@ -33,7 +33,7 @@ import { type TxnChanges, type WriteTarget, WriteTxn } from './write-txn.ts';
 
 export interface MvccOptions {
   /** Bytes of KeyValues kept in memory for reads; 0 for none. */
-  readonly valueCacheBytes?: number;
+  readonly valueCacheBytes?: number | undefined;
   /** Records a compaction slice handles. */
   readonly compactionBatchLimit?: number;
 }
