@@ -25,3 +25,6 @@ export const BCRYPT_COST = 4;
 
 /** The longest delay that a timer of Node's takes. */
 export const DELAY_MS_MAX = 0x7fff_ffff;
+
+/** Turns of the event loop in which a closed socket is told up to its gRPC channel, with spare. */
+export const DISCONNECT_TURNS = 10;

@@ -1,6 +1,8 @@
 // Owns what concerns all members of a test together: their first election, who reaches whom, who
 // leads, their clock, and their reset.
 import type { ServerFlags } from '../server/embed/flag-config.ts';
+import { PROCESS_SCHEDULER } from '../server/node/scheduler.ts';
+import { DISCONNECT_TURNS } from './limits.ts';
 import type { MemberControl, MemberView } from './local-member.ts';
 import { until } from './until.ts';
 
@@ -29,7 +31,7 @@ export class MemberGroup {
 
   /** Resolves when all serve. */
   async start(): Promise<void> {
-    await this.each((seat) => this.restart(seat));
+    await this.each(({ control, flags }) => control.start(flags));
     for (const { seat, id } of await this.#running()) seat.id = id;
     // Alone it leads at once.
     if (this.seats.length > 1) await this.seats[0]?.control.campaign();
@@ -39,6 +41,12 @@ export class MemberGroup {
   async restart({ control, flags }: Seat): Promise<void> {
     this.#checkOpen();
     await control.start(flags);
+    await letClientsNotice();
+  }
+
+  async kill({ control }: Seat): Promise<void> {
+    await control.kill();
+    await letClientsNotice();
   }
 
   async close(): Promise<void> {
@@ -118,5 +126,12 @@ export class MemberGroup {
 
   #checkOpen(): void {
     if (this.#isClosed) throw new Error('this etcd has been stopped');
+  }
+}
+
+/** A write on a connection that its client still believes in would fail, and is not retried. */
+async function letClientsNotice(): Promise<void> {
+  for (let turn = 0; turn < DISCONNECT_TURNS; turn++) {
+    await new Promise<void>((resolve) => PROCESS_SCHEDULER.soon(resolve));
   }
 }

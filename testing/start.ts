@@ -107,7 +107,7 @@ class Setup {
       client: this.#connect([address.url]),
       failNext: (method, code) => control.failNext(method, code),
       delay: (method, ms) => control.delay(method, ms),
-      kill: () => control.kill(),
+      kill: () => this.#group.kill(seat),
       restart: () => this.#group.restart(seat),
     };
   }
@@ -127,7 +127,7 @@ class Setup {
       leader: async () => at(members, group.seats.indexOf((await group.leader()).seat)),
       partition: async (...some) => await group.partition(some.map(seatOf)),
       heal: () => group.partition(group.seats),
-      kill: async (member) => await seatOf(member).control.kill(),
+      kill: async (member) => await group.kill(seatOf(member)),
       restart: async (member) => await group.restart(seatOf(member)),
       failNext: (method, code) => group.each(({ control }) => control.failNext(method, code)),
       delay: (method, ms) => group.each(({ control }) => control.delay(method, ms)),

@@ -9,7 +9,7 @@
 //   go_gc_duration_seconds   pauses of all kinds of collections
 //   the rest of go_memstats_*       always 0: V8 has no such thing
 import { availableParallelism } from 'node:os';
-import { cpuUsage, getActiveResourcesInfo, memoryUsage, uptime, versions } from 'node:process';
+import { cpuUsage, getActiveResourcesInfo, memoryUsage, versions } from 'node:process';
 import { getHeapStatistics } from 'node:v8';
 import type { MetricRegistry } from '../base/metrics.ts';
 import { SERVER_VERSION } from '../base/version.ts';
@@ -63,7 +63,7 @@ export class ProcessMetrics {
     metrics.counter('go_memstats_frees_total', 'Not counted by V8.');
     metrics.counter('go_memstats_mallocs_total', 'Not counted by V8.');
     for (const name of GO_ZEROS) metrics.gauge(name, 'Not known to V8.').set(0);
-    const startSeconds = Date.now() / 1000 - uptime();
+    const startSeconds = Date.now() / 1000 - process.uptime();
     this.#set('process_start_time_seconds', 'Start of the process, Unix time.', startSeconds);
   }
 
