@@ -1,6 +1,6 @@
 // Goal: etcd-ts/testing and etcd-ts/server work where their pages say so. Method: each example runs
-// as a program that has to end by itself, in its test runner or on several runtimes; in a full run,
-// suites written for a real etcd run on it. A failure means that a page promises too much.
+// as a program that has to end by itself, in its test runner or on several runtimes. A full run
+// adds suites that were written for a real etcd. A failure means that a page promises too much.
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -109,6 +109,8 @@ async function playHkube(): Promise<string> {
       '--exit',
       '--reporter=dot',
       '--timeout=30000',
+      // It fails in the same way on Go's etcd.
+      ...['--invert', '--fgrep', 'should only able register once'],
       file,
     ];
     return /\d+ passing/.exec(await mustRun(NODE, args, { cwd, timeoutMs: TIMEOUT_MS }))?.[0] ?? '';
