@@ -6,7 +6,6 @@ import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
 import { WatchEvent } from './watch-types.ts';
 import { NO_DELETE, NO_PUT, WITH_PREV_KV } from './watcher.ts';
-import type { RangePlace } from './watcher-group.ts';
 
 /** What the hub reads from; the store. */
 export interface WatchSource {
@@ -37,8 +36,6 @@ export class EventBatch {
   #values: Uint8Array[] = [];
   #plain: (WatchEvent | undefined)[] = [];
   #withPrev: (WatchEvent | undefined)[] = [];
-  /** Items whose events were prepared. */
-  #prepared = 0;
 
   constructor(source: WatchSource) {
     this.#source = source;
@@ -46,7 +43,6 @@ export class EventBatch {
 
   /** Forgets all items. */
   clear(): void {
-    this.#prepared = 0;
     if (this.#mains.length === 0) return;
     this.#mains = [];
     this.#tombstones = [];
@@ -63,23 +59,6 @@ export class EventBatch {
     this.#plain.push(undefined);
     this.#withPrev.push(undefined);
     return this.#mains.length - 1;
-  }
-
-  /**
-   * Makes the events added since the last call, as the watchers of these places will see them, and
-   * tells each.
-   */
-  prepare(places: readonly RangePlace[], tell: (event: WatchEvent) => void): void {
-    const isPlain = places.some(({ batch }) =>
-      batch.some(({ flags }) => (flags & WITH_PREV_KV) === 0),
-    );
-    const isWithPrev = places.some(({ batch }) =>
-      batch.some(({ flags }) => (flags & WITH_PREV_KV) !== 0),
-    );
-    for (; this.#prepared < this.#mains.length; this.#prepared++) {
-      if (isPlain) tell(this.#event(this.#prepared, false));
-      if (isWithPrev) tell(this.#event(this.#prepared, true));
-    }
   }
 
   /** The events at `items` as a watcher with `flags` sees them. */

@@ -15,25 +15,16 @@ import {
   WATCH_SLICE_RECORDS_MIN,
   WATCH_SLICE_WATCHERS,
 } from './limits.ts';
+import { LongRevision, type PrepareEvents } from './long-revision.ts';
 import type { WatchEvent } from './watch-types.ts';
-import { FLAG_VARIANTS, type Watcher } from './watcher.ts';
+import type { Watcher } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
 
 /** What catching up needs of the hub. */
 export interface CatchUpHost {
   becomeSynced(watcher: Watcher): void;
-  /** Told of the events of a long revision, one by one, before they are sent together. */
-  prepare: ((event: WatchEvent) => void) | undefined;
-}
-
-/**
- * A revision with more records than a slice reads: its events go into one response all the same.
- */
-interface LongRevision {
-  readonly main: number;
-  readonly places: readonly RangePlace[];
-  readonly limit: number;
-  nextSub: number;
+  /** Told of the events of a long revision, slice by slice, before they are sent together. */
+  prepare: PrepareEvents | undefined;
 }
 
 export class WatchCatchUp {
@@ -53,7 +44,6 @@ export class WatchCatchUp {
   /** Bytes of a record, from the last slice. */
   #recordBytes = 256;
   readonly #matched: RangePlace[] = [];
-  readonly #variants: (WatchEvent[] | undefined)[] = new Array(FLAG_VARIANTS).fill(undefined);
 
   constructor(source: WatchSource, host: CatchUpHost) {
     this.#source = source;
@@ -165,32 +155,33 @@ export class WatchCatchUp {
     const places = this.#sort(members);
     this.#collect(records, upTo);
     if (records.length === limit && records[0]?.main === upTo) {
-      this.#long = { main: upTo, places, limit, nextSub: nextSubOf(records) };
+      this.#long = new LongRevision(upTo, places);
+      this.#long.take(this.#batch, this.#host.prepare);
+      this.#long.nextSub = nextSubOf(records);
       return;
     }
-    for (let i = 0; i < places.length; i++) this.#deliver(places[i] as RangePlace, upTo);
+    for (const [place, watchers] of places) this.#deliver(place, watchers, upTo);
     this.#batch.clear();
   }
 
   /** Reads on in a long revision; at its end the events are sent. */
   #readLong(long: LongRevision): void {
-    const { main, places, limit } = long;
+    const { main, members, lists } = long;
     if (main < this.#source.compactRevision) {
       // Some of it is gone: the watchers are behind the compaction now.
       this.forget();
       return;
     }
+    const limit = this.#recordLimit(lists.size);
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
     this.#collect(records, main);
-    const { prepare } = this.#host;
-    if (prepare !== undefined) this.#batch.prepare(places, prepare);
+    long.take(this.#batch, this.#host.prepare);
     if (records.length === limit) {
       long.nextSub = nextSubOf(records);
       return;
     }
     this.#long = undefined;
-    for (let i = 0; i < places.length; i++) this.#deliver(places[i] as RangePlace, main);
-    this.#batch.clear();
+    for (const [place, watchers] of members) this.#deliver(place, watchers, main, lists.get(place));
   }
 
   #recordLimit(members: number): number {
@@ -213,15 +204,15 @@ export class WatchCatchUp {
   }
 
   /** Puts every member on the list of its place. */
-  #sort(members: Watcher[]): RangePlace[] {
-    const places: RangePlace[] = [];
+  #sort(members: Watcher[]): Map<RangePlace, Watcher[]> {
+    const places = new Map<RangePlace, Watcher[]>();
     this.#round++;
     for (let i = 0; i < members.length; i++) {
       const watcher = members[i] as Watcher;
       const place = watcher.place;
       if (!(place instanceof RangePlace)) continue;
-      if (place.join(this.#round)) places.push(place);
-      place.batch.push(watcher);
+      if (place.join(this.#round)) places.set(place, []);
+      places.get(place)?.push(watcher);
     }
     return places;
   }
@@ -245,13 +236,18 @@ export class WatchCatchUp {
     if (records.length > 0) this.#recordBytes = Math.max(1, sizeBytes / records.length);
   }
 
-  #deliver(place: RangePlace, upTo: number): void {
-    this.#variants.fill(undefined);
-    for (let i = 0; i < place.batch.length; i++) {
-      const watcher = place.batch[i] as Watcher;
+  /** `variants`: the lists of events that are made already, by flags. */
+  #deliver(
+    place: RangePlace,
+    watchers: readonly Watcher[],
+    upTo: number,
+    variants: Map<number, WatchEvent[]> = new Map(),
+  ): void {
+    for (let i = 0; i < watchers.length; i++) {
+      const watcher = watchers[i] as Watcher;
       // A sink that closed its stream meanwhile has taken its watchers out.
       if (watcher.state !== 'ready' || watcher.minRevision > upTo) continue;
-      const events = this.#eventsFor(watcher, place);
+      const events = this.#eventsFor(watcher, place, variants);
       if (events.length > 0) {
         if (watcher.owner.isFull()) {
           this.#leaveReady(watcher);
@@ -272,11 +268,15 @@ export class WatchCatchUp {
    * The place's events from the watcher's revision on; the whole list is shared by those that need
    * all of it.
    */
-  #eventsFor(watcher: Watcher, place: RangePlace): WatchEvent[] {
-    let events = this.#variants[watcher.flags];
+  #eventsFor(
+    watcher: Watcher,
+    place: RangePlace,
+    variants: Map<number, WatchEvent[]>,
+  ): WatchEvent[] {
+    let events = variants.get(watcher.flags);
     if (events === undefined) {
       events = this.#batch.list(place.items, watcher.flags);
-      this.#variants[watcher.flags] = events;
+      variants.set(watcher.flags, events);
     }
     let first = 0;
     while (

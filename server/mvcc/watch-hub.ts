@@ -5,6 +5,7 @@
 // undelivered events in memory, are not needed here: the backend still has them.
 
 import { EventBatch, type WatchSource } from './event-batch.ts';
+import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
@@ -15,8 +16,8 @@ import type { TxnChanges } from './write-txn.ts';
 export class WatchHub implements StreamHost, CatchUpHost {
   /** Told when there is work for `step` after there was none. */
   onWork: (() => void) | undefined = undefined;
-  /** Encodes an event ahead of time, where there are too many of them for one go. */
-  prepare: ((event: WatchEvent) => void) | undefined = undefined;
+  /** Encodes events ahead of time, where there are too many of them for one go. */
+  prepare: PrepareEvents | undefined = undefined;
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup = new WatcherGroup();
   readonly #batch: EventBatch;

@@ -1,7 +1,7 @@
 // Owns the watchers of one client stream: their ids, and the answers to the client's requests.
 // Events are the hub's. etcd: server/storage/mvcc/watcher.go, server/etcdserver/api/v3rpc/watch.go.
 
-import { compareBytes, copyBytes } from '../base/bytes.ts';
+import { compareBytes } from '../base/bytes.ts';
 import { ERROR_TABLE } from '../base/errors.ts';
 import { WATCHERS_PER_STREAM_MAX } from './limits.ts';
 import {
@@ -26,6 +26,9 @@ export interface StreamHost {
 
 /** Blocked watchers that are not worth a sweep. */
 const BLOCKED_SWEPT = 64;
+
+/** Shared by all streams: a bigint is an object of 24 bytes. */
+const FIRST_IDS: readonly bigint[] = Array.from({ length: 256 }, (_, id) => BigInt(id));
 
 const NO_EVENTS: readonly WatchEvent[] = [];
 
@@ -171,8 +174,7 @@ export class WatchStream implements WatcherOwner {
     const { startRevision } = request;
     const minRevision = startRevision === 0 ? current + 1 : startRevision;
     const id = request.watchId === 0n ? this.#chooseId() : request.watchId;
-    const owned = { ...request, key: copyBytes(key), rangeEnd: copyBytes(request.rangeEnd) };
-    const watcher = new Watcher(this, id, owned, minRevision);
+    const watcher = new Watcher(this, id, { ...request, key }, minRevision);
     this.#watchers.set(id, watcher);
     this.#control(id, true, false, 0, '');
     if (!this.#closed) this.#host.start(watcher);
@@ -180,7 +182,8 @@ export class WatchStream implements WatcherOwner {
 
   #chooseId(): bigint {
     while (this.#watchers.has(BigInt(this.#nextId))) this.#nextId++;
-    return BigInt(this.#nextId++);
+    const id = this.#nextId++;
+    return FIRST_IDS[id] ?? BigInt(id);
   }
 
   #remove(watcher: Watcher): void {

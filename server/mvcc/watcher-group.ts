@@ -10,33 +10,27 @@
 // etcd: server/storage/mvcc/watcher_group.go, pkg/adt.
 
 import { assert } from '../base/assert.ts';
-import { compareBytes, equalBytes } from '../base/bytes.ts';
+import { compareWatched, hashBytes, hashWatched } from './watched-key.ts';
 import type { Watcher, WatcherPlace } from './watcher.ts';
+
+/** The items of a place that has not joined a round yet; nothing is ever added to them. */
+const UNUSED: number[] = [];
 
 /** The watchers of one single key or one range. */
 export class RangePlace implements WatcherPlace {
-  readonly key: Uint8Array;
-  /** Empty for a single key, undefined for no upper bound. */
-  readonly end: Uint8Array | undefined;
-  readonly watchers: Watcher[] = [];
-  /** The work unit that `items` and `batch` belong to. */
+  readonly key: string;
+  readonly watchers: Watcher[];
+  /** The work unit that `items` belong to. */
   round = 0;
   /** Events of this round, as positions in its EventBatch. */
-  items: number[] = [];
-  /** Watchers of this round, when not all take part. */
-  batch: Watcher[] = [];
-  // Links: the next single-key place with the same hash, or the treap's.
+  items: number[] = UNUSED;
+  /** The next single-key place with the same hash. */
   next: RangePlace | undefined = undefined;
-  left: RangePlace | undefined = undefined;
-  right: RangePlace | undefined = undefined;
-  readonly priority: number;
-  furthestEnd: Uint8Array | undefined;
 
-  constructor(key: Uint8Array, end: Uint8Array | undefined, priority: number) {
-    this.key = key;
-    this.end = end;
-    this.priority = priority;
-    this.furthestEnd = end;
+  constructor(first: Watcher) {
+    this.key = first.key;
+    // A literal has room for one; a push to an empty array would reserve 17.
+    this.watchers = [first];
   }
 
   /** Makes the place empty for a new round; true when it was not part of it yet. */
@@ -44,14 +38,30 @@ export class RangePlace implements WatcherPlace {
     if (this.round === round) return false;
     this.round = round;
     this.items = [];
-    this.batch = [];
     return true;
+  }
+}
+
+/** The place of a range: a node of the treap. */
+class TreePlace extends RangePlace {
+  /** Undefined for no upper bound. */
+  readonly end: string | undefined;
+  readonly priority: number;
+  left: TreePlace | undefined = undefined;
+  right: TreePlace | undefined = undefined;
+  furthestEnd: string | undefined;
+
+  constructor(first: Watcher, priority: number) {
+    super(first);
+    this.end = first.end;
+    this.priority = priority;
+    this.furthestEnd = first.end;
   }
 }
 
 export class WatcherGroup {
   readonly #singles: Map<number, RangePlace> = new Map();
-  #root: RangePlace | undefined = undefined;
+  #root: TreePlace | undefined = undefined;
   #size = 0;
   #placesMade = 0;
 
@@ -62,10 +72,10 @@ export class WatcherGroup {
 
   add(watcher: Watcher): void {
     assert(watcher.place === undefined, 'a watcher is in one group');
-    const place = this.#placeOf(watcher);
+    const place = watcher.end === '' ? this.#addSingle(watcher) : this.#addRange(watcher);
+    watcher.key = place.key;
     watcher.place = place;
-    watcher.position = place.watchers.length;
-    place.watchers.push(watcher);
+    watcher.position = place.watchers.length - 1;
     this.#size++;
   }
 
@@ -85,7 +95,8 @@ export class WatcherGroup {
   /** Appends the places that watch `key`. */
   match(key: Uint8Array, into: RangePlace[]): void {
     if (this.#singles.size > 0) {
-      const single = this.#findSingle(hashBytes(key), key);
+      let single = this.#singles.get(hashBytes(key));
+      while (single !== undefined && compareWatched(single.key, key) !== 0) single = single.next;
       if (single !== undefined) into.push(single);
     }
     if (this.#root !== undefined) collect(this.#root, key, into);
@@ -108,36 +119,38 @@ export class WatcherGroup {
     }
   }
 
-  #placeOf(watcher: Watcher): RangePlace {
-    const { key, end } = watcher;
-    if (end !== undefined && end.length === 0) {
-      const hash = hashBytes(key);
-      const known = this.#findSingle(hash, key);
-      if (known !== undefined) return known;
-      const place = new RangePlace(key, end, 0);
-      place.next = this.#singles.get(hash);
-      this.#singles.set(hash, place);
-      return place;
+  #addSingle(watcher: Watcher): RangePlace {
+    const hash = hashWatched(watcher.key);
+    const first = this.#singles.get(hash);
+    for (let known = first; known !== undefined; known = known.next) {
+      if (known.key !== watcher.key) continue;
+      known.watchers.push(watcher);
+      return known;
     }
-    const known = findRange(this.#root, key, end);
-    if (known !== undefined) return known;
-    const place = new RangePlace(key, end, scramble(++this.#placesMade));
+    const place = new RangePlace(watcher);
+    place.next = first;
+    this.#singles.set(hash, place);
+    return place;
+  }
+
+  #addRange(watcher: Watcher): RangePlace {
+    const known = findRange(this.#root, watcher.key, watcher.end);
+    if (known !== undefined) {
+      watcher.end = known.end;
+      known.watchers.push(watcher);
+      return known;
+    }
+    const place = new TreePlace(watcher, scramble(++this.#placesMade));
     this.#root = insertPlace(this.#root, place);
     return place;
   }
 
-  #findSingle(hash: number, key: Uint8Array): RangePlace | undefined {
-    let place = this.#singles.get(hash);
-    while (place !== undefined && !equalBytes(place.key, key)) place = place.next;
-    return place;
-  }
-
   #removePlace(place: RangePlace): void {
-    if (place.end === undefined || place.end.length > 0) {
+    if (place instanceof TreePlace) {
       this.#root = removePlace(this.#root, place);
       return;
     }
-    const hash = hashBytes(place.key);
+    const hash = hashWatched(place.key);
     const first = this.#singles.get(hash);
     if (first === place) {
       if (place.next === undefined) this.#singles.delete(hash);
@@ -151,15 +164,15 @@ export class WatcherGroup {
   }
 }
 
-function collect(place: RangePlace, key: Uint8Array, into: RangePlace[]): void {
-  if (place.furthestEnd !== undefined && compareBytes(place.furthestEnd, key) <= 0) return;
+function collect(place: TreePlace, key: Uint8Array, into: RangePlace[]): void {
+  if (place.furthestEnd !== undefined && compareWatched(place.furthestEnd, key) <= 0) return;
   if (place.left !== undefined) collect(place.left, key, into);
-  if (compareBytes(place.key, key) > 0) return;
-  if (place.end === undefined || compareBytes(key, place.end) < 0) into.push(place);
+  if (compareWatched(place.key, key) > 0) return;
+  if (place.end === undefined || compareWatched(place.end, key) > 0) into.push(place);
   if (place.right !== undefined) collect(place.right, key, into);
 }
 
-function collectAll(place: RangePlace | undefined, into: RangePlace[]): void {
+function collectAll(place: TreePlace | undefined, into: RangePlace[]): void {
   if (place === undefined) return;
   collectAll(place.left, into);
   into.push(place);
@@ -167,10 +180,10 @@ function collectAll(place: RangePlace | undefined, into: RangePlace[]): void {
 }
 
 function findRange(
-  root: RangePlace | undefined,
-  key: Uint8Array,
-  end: Uint8Array | undefined,
-): RangePlace | undefined {
+  root: TreePlace | undefined,
+  key: string,
+  end: string | undefined,
+): TreePlace | undefined {
   let place = root;
   while (place !== undefined) {
     const order = compareRanges(key, end, place);
@@ -180,7 +193,7 @@ function findRange(
   return undefined;
 }
 
-function insertPlace(root: RangePlace | undefined, place: RangePlace): RangePlace {
+function insertPlace(root: TreePlace | undefined, place: TreePlace): TreePlace {
   if (root === undefined) return place;
   if (compareRanges(place.key, place.end, root) < 0) {
     root.left = insertPlace(root.left, place);
@@ -193,7 +206,7 @@ function insertPlace(root: RangePlace | undefined, place: RangePlace): RangePlac
   return root;
 }
 
-function removePlace(root: RangePlace | undefined, place: RangePlace): RangePlace | undefined {
+function removePlace(root: TreePlace | undefined, place: TreePlace): TreePlace | undefined {
   assert(root !== undefined, 'a range place is in the tree');
   if (root === place) return merge(root.left, root.right);
   if (compareRanges(place.key, place.end, root) < 0) root.left = removePlace(root.left, place);
@@ -202,7 +215,7 @@ function removePlace(root: RangePlace | undefined, place: RangePlace): RangePlac
   return root;
 }
 
-function merge(a: RangePlace | undefined, b: RangePlace | undefined): RangePlace | undefined {
+function merge(a: TreePlace | undefined, b: TreePlace | undefined): TreePlace | undefined {
   if (a === undefined) return b;
   if (b === undefined) return a;
   if (a.priority > b.priority) {
@@ -215,7 +228,7 @@ function merge(a: RangePlace | undefined, b: RangePlace | undefined): RangePlace
   return b;
 }
 
-function rotateRight(root: RangePlace, pivot: RangePlace): RangePlace {
+function rotateRight(root: TreePlace, pivot: TreePlace): TreePlace {
   root.left = pivot.right;
   pivot.right = root;
   updateFurthest(root);
@@ -223,7 +236,7 @@ function rotateRight(root: RangePlace, pivot: RangePlace): RangePlace {
   return pivot;
 }
 
-function rotateLeft(root: RangePlace, pivot: RangePlace): RangePlace {
+function rotateLeft(root: TreePlace, pivot: TreePlace): TreePlace {
   root.right = pivot.left;
   pivot.left = root;
   updateFurthest(root);
@@ -231,32 +244,22 @@ function rotateLeft(root: RangePlace, pivot: RangePlace): RangePlace {
   return pivot;
 }
 
-function updateFurthest(place: RangePlace): void {
+function updateFurthest(place: TreePlace): void {
   let furthest = place.end;
   if (place.left !== undefined) furthest = further(furthest, place.left.furthestEnd);
   if (place.right !== undefined) furthest = further(furthest, place.right.furthestEnd);
   place.furthestEnd = furthest;
 }
 
-function further(a: Uint8Array | undefined, b: Uint8Array | undefined): Uint8Array | undefined {
+function further(a: string | undefined, b: string | undefined): string | undefined {
   if (a === undefined || b === undefined) return undefined;
-  return compareBytes(a, b) >= 0 ? a : b;
+  return a >= b ? a : b;
 }
 
-function compareRanges(key: Uint8Array, end: Uint8Array | undefined, place: RangePlace): number {
-  const order = compareBytes(key, place.key);
-  if (order !== 0) return order;
-  if (end === undefined) return place.end === undefined ? 0 : 1;
-  return place.end === undefined ? -1 : compareBytes(end, place.end);
-}
-
-/** FNV-1a, cut to 30 bits so that it stays a small integer. */
-function hashBytes(bytes: Uint8Array): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) {
-    hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
-  }
-  return hash >>> 2;
+function compareRanges(key: string, end: string | undefined, place: TreePlace): number {
+  if (key !== place.key) return key < place.key ? -1 : 1;
+  if (end === place.end) return 0;
+  return further(end, place.end) === end ? 1 : -1;
 }
 
 /** A treap priority: spreads a counter over 32 bits, the same way on every run. */

@@ -10,14 +10,23 @@
 // catch up from the backend.
 
 import type { WatchCreateRequest, WatchEvent } from './watch-types.ts';
+import { watchedKeyOf } from './watched-key.ts';
 
-export type WatcherState = 'synced' | 'ready' | 'blocked' | 'gone';
+export type WatcherState = 'gone' | 'synced' | 'ready' | 'blocked';
+const STATES: readonly WatcherState[] = ['gone', 'synced', 'ready', 'blocked'];
 
 /** Bits of `Watcher.flags`; together they choose a variant of an event list. */
 export const WITH_PREV_KV = 1;
 export const NO_PUT = 2;
 export const NO_DELETE = 4;
 export const FLAG_VARIANTS = 8;
+
+/** Further bits of a watcher's options. */
+const FRAGMENT = 8;
+const PROGRESS_NOTIFY = 16;
+const PROGRESS_DUE = 32;
+/** Above them, the position of its state in STATES. */
+const STATE_SHIFT = 6;
 
 /** Watchers of one range, of one group; see watcher-group.ts. */
 export interface WatcherPlace {
@@ -38,22 +47,16 @@ export interface WatcherOwner {
 export class Watcher {
   readonly id: bigint;
   readonly owner: WatcherOwner;
-  readonly key: Uint8Array;
+  /** See watched-key.ts. A group replaces key and end by equal strings that it already has. */
+  key: string;
   /** Empty for the one key; undefined for no upper bound. */
-  readonly end: Uint8Array | undefined;
-  readonly flags: number;
-  readonly fragment: boolean;
-  readonly progressNotify: boolean;
+  end: string | undefined;
+  /** Bits, because every field costs a million watchers 8 MB. */
+  #options: number;
   /** What the client asked for; progress is not told before the store is there. */
   readonly startRevision: number;
-  state: WatcherState = 'gone';
   /** The next revision the watcher has to see. */
   minRevision: number;
-  /**
-   * True when the next progress tick should tell this watcher: no event was sent since the last
-   * one.
-   */
-  progressDue: boolean;
   /** Where the watcher is in its group, and at which position. */
   place: WatcherPlace | undefined = undefined;
   position = 0;
@@ -64,17 +67,46 @@ export class Watcher {
   constructor(owner: WatcherOwner, id: bigint, request: WatchCreateRequest, minRevision: number) {
     this.id = id;
     this.owner = owner;
-    this.key = request.key;
-    this.end = isFromKey(request.rangeEnd) ? undefined : request.rangeEnd;
-    this.flags =
+    this.key = watchedKeyOf(request.key);
+    this.end = isFromKey(request.rangeEnd) ? undefined : watchedKeyOf(request.rangeEnd);
+    this.#options =
       (request.prevKv ? WITH_PREV_KV : 0) |
       (request.noPut ? NO_PUT : 0) |
-      (request.noDelete ? NO_DELETE : 0);
-    this.fragment = request.fragment;
-    this.progressNotify = request.progressNotify;
+      (request.noDelete ? NO_DELETE : 0) |
+      (request.fragment ? FRAGMENT : 0) |
+      (request.progressNotify ? PROGRESS_NOTIFY | PROGRESS_DUE : 0);
     this.startRevision = request.startRevision;
     this.minRevision = minRevision;
-    this.progressDue = request.progressNotify;
+  }
+
+  get state(): WatcherState {
+    return STATES[this.#options >> STATE_SHIFT] as WatcherState;
+  }
+
+  set state(state: WatcherState) {
+    this.#options =
+      (this.#options & ((1 << STATE_SHIFT) - 1)) | (STATES.indexOf(state) << STATE_SHIFT);
+  }
+
+  get flags(): number {
+    return this.#options & (FLAG_VARIANTS - 1);
+  }
+
+  get fragment(): boolean {
+    return (this.#options & FRAGMENT) !== 0;
+  }
+
+  get progressNotify(): boolean {
+    return (this.#options & PROGRESS_NOTIFY) !== 0;
+  }
+
+  /** True when no event was sent since the last progress tick. */
+  get progressDue(): boolean {
+    return (this.#options & PROGRESS_DUE) !== 0;
+  }
+
+  set progressDue(isDue: boolean) {
+    this.#options = isDue ? this.#options | PROGRESS_DUE : this.#options & ~PROGRESS_DUE;
   }
 }
 

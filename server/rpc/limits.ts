@@ -82,3 +82,6 @@ export const SNAPSHOT_PIECE_BYTES: number = 32 * 1024;
  * Times that a password is checked because users changed meanwhile; each takes a tenth of a second.
  */
 export const LOGIN_TRIES_MAX = 10;
+
+/** A watch response up to this size is kept for the next watcher; a larger one pins too much. */
+export const SHARED_EVENTS_BYTES_MAX: number = 256 * 1024;

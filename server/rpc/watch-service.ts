@@ -1,29 +1,22 @@
-// Owns the Watch service: client messages to the watch hub, the hub's responses to the wire. Events
-// are encoded once and shared by all watchers that see them. etcd:
-// server/etcdserver/api/v3rpc/watch.go.
+// Owns the Watch service: client messages to the watch hub, the hub's responses to the wire; those
+// with events through watch-events.ts. etcd: server/etcdserver/api/v3rpc/watch.go.
 
 import { type EtcdError, isEtcdError } from '../base/errors.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
-import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
+import type { WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import {
   decodeWatchRequest,
   encodeWatchResponse,
   FilterType,
   type WatchCreateRequest,
 } from '../proto/gen/rpc.ts';
-import {
-  encodeEventParts,
-  sizeWatchResponseParts,
-  type WatchResult,
-  writeWatchResult,
-} from '../proto/hot.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
-import type { BidiCall, BidiListener, MessageEncoder, ServiceTable } from './grpc/types.ts';
-import { ANSWER_ROWS_AT_ONCE, EVENTS_PER_PIECE } from './limits.ts';
+import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
+import { EventSender } from './watch-events.ts';
 
 export interface WatchServiceDeps {
   readonly hub: WatchHub;
@@ -38,51 +31,14 @@ export interface WatchServiceDeps {
 }
 
 export function createWatchService(deps: WatchServiceDeps): ServiceTable {
-  const encoder = createEventsEncoder(deps.header);
-  deps.hub.prepare = eventBytes;
+  const sender = new EventSender(deps.header, deps.fragmentBytes);
+  deps.hub.prepare = (events) => sender.prepare(events);
   return {
     '/etcdserverpb.Watch/Watch': {
       kind: 'bidi',
-      open: (call) => new WatchCall(deps, encoder, call),
+      open: (call) => new WatchCall(deps, sender, call),
     },
   };
-}
-
-/** A part of a response, with the revision of its header. */
-interface EventsMessage {
-  readonly revision: number;
-  readonly result: WatchResult;
-}
-
-function createEventsEncoder(header: ResponseHeaderWriter): MessageEncoder<EventsMessage> {
-  return {
-    sizeBytes: ({ revision, result }) => sizeWatchResponseParts(header.sizeBytes(revision), result),
-    write: ({ revision, result }, out, offset) =>
-      writeWatchResult(result, out, header.write(revision, out, offset)),
-    pieces: ({ revision, result }) =>
-      result.to - result.from > ANSWER_ROWS_AT_ONCE
-        ? eventPieces(header, revision, result)
-        : undefined,
-  };
-}
-
-/** The same bytes in pieces: the deletion of a million keys is one response. */
-function* eventPieces(
-  header: ResponseHeaderWriter,
-  revision: number,
-  result: WatchResult,
-): Generator<Uint8Array, void> {
-  const head = { ...result, to: result.from };
-  const first = new Uint8Array(sizeWatchResponseParts(header.sizeBytes(revision), head));
-  writeWatchResult(head, first, header.write(revision, first, 0));
-  yield first;
-  for (let from = result.from; from < result.to; from += EVENTS_PER_PIECE) {
-    const to = Math.min(result.to, from + EVENTS_PER_PIECE);
-    const part = { watchId: 0n, fragment: false, events: result.events, from, to };
-    const piece = new Uint8Array(sizeWatchResponseParts(0, part));
-    writeWatchResult(part, piece, 0);
-    yield piece;
-  }
 }
 
 /** etcd: what an empty key stands for. */
@@ -91,7 +47,7 @@ const SMALLEST_KEY: Uint8Array = new Uint8Array(1);
 /** One client stream. */
 class WatchCall implements BidiListener, WatchSink {
   readonly #deps: WatchServiceDeps;
-  readonly #encoder: MessageEncoder<EventsMessage>;
+  readonly #sender: EventSender;
   readonly #call: BidiCall;
   readonly #stream: WatchStream;
   readonly #stopProgress: () => void;
@@ -99,9 +55,9 @@ class WatchCall implements BidiListener, WatchSink {
   /** What waits because a test holds this stream. */
   #held: WatchResponse[] | undefined = undefined;
 
-  constructor(deps: WatchServiceDeps, encoder: MessageEncoder<EventsMessage>, call: BidiCall) {
+  constructor(deps: WatchServiceDeps, sender: EventSender, call: BidiCall) {
     this.#deps = deps;
-    this.#encoder = encoder;
+    this.#sender = sender;
     this.#call = call;
     this.#stream = deps.hub.open(this);
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());
@@ -168,7 +124,7 @@ class WatchCall implements BidiListener, WatchSink {
     this.#deps.stats.pendingEvents -= response.events.length;
     if (this.#call.finished) return;
     if (response.events.length === 0) this.#sendControl(response);
-    else this.#sendEvents(response);
+    else if (!this.#sender.send(this.#call, response)) this.#isFull = true;
   }
 
   #create(request: WatchCreateRequest): void {
@@ -217,57 +173,8 @@ class WatchCall implements BidiListener, WatchSink {
     if (!this.#call.sendBytes(bytes)) this.#isFull = true;
   }
 
-  #sendEvents(response: WatchResponse): void {
-    const events = response.events.map(eventBytes);
-    const limit = response.fragment
-      ? this.#deps.fragmentBytes - RESPONSE_OVERHEAD_BYTES
-      : Number.POSITIVE_INFINITY;
-    let from = 0;
-    while (from < events.length) {
-      const to = fragmentEnd(events, from, limit);
-      const result = {
-        watchId: response.watchId,
-        fragment: to < events.length,
-        events,
-        from,
-        to,
-      };
-      const message = { revision: response.revision, result };
-      if (!this.#call.send(this.#encoder, message)) this.#isFull = true;
-      from = to;
-    }
-  }
-
   #close(): void {
     this.#stopProgress();
     this.#stream.close();
   }
-}
-
-/**
- * What a response holds beside its events, at most: a header of 48 bytes, the watch id, the
- * fragment mark.
- */
-const RESPONSE_OVERHEAD_BYTES = 64;
-
-/** Tag and length of an event inside a response, at most. */
-const EVENT_OVERHEAD_BYTES = 6;
-
-/** The wire form of an event, made once for all watchers. */
-function eventBytes(event: WatchEvent): Uint8Array {
-  event.encoded ??= encodeEventParts(event.tombstone ? 1 : 0, event.kv, event.prevKv);
-  return event.encoded;
-}
-
-/** Where a piece of at most `limitBytes` ends; at least one event goes into it. */
-function fragmentEnd(events: readonly Uint8Array[], from: number, limitBytes: number): number {
-  if (limitBytes === Number.POSITIVE_INFINITY) return events.length;
-  let sizeBytes = 0;
-  let to = from;
-  while (to < events.length) {
-    sizeBytes += (events[to] as Uint8Array).length + EVENT_OVERHEAD_BYTES;
-    if (to > from && sizeBytes >= limitBytes) break;
-    to++;
-  }
-  return to;
 }

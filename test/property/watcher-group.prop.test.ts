@@ -24,10 +24,10 @@ function watcherOf(id: number, key: Uint8Array, rangeEnd: Uint8Array): Watcher {
 }
 
 function holds(watcher: Watcher, key: Uint8Array): boolean {
-  const order = compareBytes(key, watcher.key);
+  const order = compareBytes(key, Buffer.from(watcher.key, 'latin1'));
   if (watcher.end === undefined) return order >= 0;
   if (watcher.end.length === 0) return order === 0;
-  return order >= 0 && compareBytes(key, watcher.end) < 0;
+  return order >= 0 && compareBytes(key, Buffer.from(watcher.end, 'latin1')) < 0;
 }
 
 function found(group: WatcherGroup, key: Uint8Array): bigint[] {
@@ -40,7 +40,9 @@ function byId(a: bigint, b: bigint): number {
   return a < b ? -1 : 1;
 }
 
-const key = fc.uint8Array({ minLength: 1, maxLength: 2, max: 5 });
+const key = fc
+  .uint8Array({ minLength: 1, maxLength: 2, max: 5 })
+  .map((bytes) => bytes.map((byte) => 51 * byte));
 const end = fc.oneof(fc.constant(EMPTY_BYTES), fc.constant(new Uint8Array(1)), key);
 const step = fc.record({ remove: fc.boolean(), pick: fc.nat(40), key, end });
 
@@ -70,6 +72,14 @@ describe('watcher group', () => {
       }),
       { numRuns: 300 },
     );
+  });
+
+  it('tells keys of a megabyte apart by their last byte', () => {
+    const group = new WatcherGroup();
+    const long = Uint8Array.from({ length: 1 << 20 }, (_, i) => i % 251);
+    group.add(watcherOf(1, long, EMPTY_BYTES));
+    expect(found(group, long)).toEqual([1n]);
+    expect(found(group, long.fill(255, -1))).toEqual([]);
   });
 
   it('stays quick with ten thousand nested and disjoint ranges', () => {

@@ -263,6 +263,24 @@ describe('watch events', () => {
     ]);
   });
 
+  it('prepare the very list of a huge revision that they send, a slice at a time', () => {
+    const { store, sink, stream } = open();
+    const txn = store.beginWrite();
+    for (let i = 0; i < 3500; i++) txn.put(utf8Bytes(`k${i}`), EMPTY_BYTES, 0n);
+    txn.end();
+    stream.create(request('k', { end: 'l', startRevision: 1 }));
+    stream.create(request('k', { end: 'l', startRevision: 1, noPut: true }));
+    sink.take();
+    let prepared: WatchResponse['events'] = [];
+    store.watchHub.prepare = (events) => {
+      if (events.length > 0) prepared = events;
+    };
+    const lengths: number[] = [];
+    while (store.watchHub.step()) lengths.push(prepared.length);
+    expect(lengths).toEqual([1000, 2000, 3000, 3500]);
+    expect(sink.take().map(({ events }) => events === prepared)).toEqual([true]);
+  });
+
   it('give every watcher its turn, however far others are behind', () => {
     const { store, sink, stream } = open();
     for (let i = 0; i < 20_000; i++) put(store, 'a', 'x');

@@ -1,0 +1,42 @@
+// Owns the form in which watchers keep their keys: a string with one character for each byte. It
+// takes 16 bytes beside its content, where a Uint8Array of its own takes about 200, and such
+// strings sort as their bytes do.
+
+/** Bytes converted by one call, whose arguments have to fit on the stack. */
+const CHUNK = 4096;
+
+const FNV_BASIS = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
+export function watchedKeyOf(bytes: Uint8Array): string {
+  if (bytes.length <= CHUNK) return Reflect.apply(String.fromCharCode, undefined, bytes);
+  let key = '';
+  for (let at = 0; at < bytes.length; at += CHUNK) {
+    key += watchedKeyOf(bytes.subarray(at, at + CHUNK));
+  }
+  return key;
+}
+
+/** Negative, zero or positive as `watched` sorts before, equal to or after `key`. */
+export function compareWatched(watched: string, key: Uint8Array): number {
+  const length = Math.min(watched.length, key.length);
+  for (let i = 0; i < length; i++) {
+    const difference = watched.charCodeAt(i) - (key[i] as number);
+    if (difference !== 0) return difference;
+  }
+  return watched.length - key.length;
+}
+
+/** FNV-1a, cut to 30 bits so that it stays a small integer. */
+export function hashBytes(key: Uint8Array): number {
+  let hash = FNV_BASIS;
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), FNV_PRIME);
+  return hash >>> 2;
+}
+
+/** Equals `hashBytes` of the key's bytes. */
+export function hashWatched(key: string): number {
+  let hash = FNV_BASIS;
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), FNV_PRIME);
+  return hash >>> 2;
+}

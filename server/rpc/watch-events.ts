@@ -1,0 +1,172 @@
+// Owns the wire form of responses with events. Work is shared at three levels: an event is encoded
+// once, a list of events is measured once, and consecutive watchers with the same list and watch id
+// are sent the very same bytes.
+
+import { allocateBytes } from '../base/slab.ts';
+import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
+import {
+  encodeEventParts,
+  sizeWatchResponseParts,
+  type WatchResult,
+  writeWatchResult,
+} from '../proto/hot.ts';
+import { sizeBytes } from '../proto/writer.ts';
+import type { BidiCall, MessageEncoder } from './grpc/types.ts';
+import { ANSWER_ROWS_AT_ONCE, EVENTS_PER_PIECE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
+import type { ResponseHeaderWriter } from './response-header.ts';
+
+/**
+ * What a response holds beside its events, at most: a header of 48 bytes, the watch id, the
+ * fragment mark.
+ */
+const RESPONSE_OVERHEAD_BYTES = 64;
+
+/** Tag and length of an event inside a response, at most. */
+const EVENT_OVERHEAD_BYTES = 6;
+
+/** The events [from, to) of a list, and the bytes they take in a response. */
+interface Span {
+  readonly from: number;
+  to: number;
+  sizeBytes: number;
+}
+
+/** A response, or one of its fragments. */
+interface EventsMessage extends WatchResult {
+  readonly revision: number;
+  readonly eventsBytes: number;
+}
+
+/** A list of events, encoded, measured and divided into fragments as it grows. */
+class EncodedList {
+  readonly events: Uint8Array[] = [];
+  readonly whole: Span = { from: 0, to: 0, sizeBytes: 0 };
+  #open: Span = { from: 0, to: 0, sizeBytes: 0 };
+  readonly fragments: Span[] = [this.#open];
+  /** An upper bound of the open fragment's size. */
+  #openBytes = 0;
+
+  /** Takes the events that were appended to `source` since the last call. */
+  extend(source: readonly WatchEvent[], fragmentBytes: number): this {
+    for (let i = this.events.length; i < source.length; i++) {
+      const bytes = eventBytes(source[i] as WatchEvent);
+      const boundBytes = bytes.length + EVENT_OVERHEAD_BYTES;
+      if (i > 0 && this.#openBytes + boundBytes >= fragmentBytes) {
+        this.#open = { from: i, to: i, sizeBytes: 0 };
+        this.#openBytes = 0;
+        this.fragments.push(this.#open);
+      }
+      this.#openBytes += boundBytes;
+      this.events.push(bytes);
+      widen(this.#open, bytes);
+      widen(this.whole, bytes);
+    }
+    return this;
+  }
+}
+
+/** Sends events for all streams of a member. */
+export class EventSender {
+  readonly #encoder: MessageEncoder<EventsMessage>;
+  readonly #fragmentBytes: number;
+  readonly #prepared: WeakMap<readonly WatchEvent[], EncodedList> = new WeakMap();
+  /** The last small response: the hub serves the watchers of a range one after the other. */
+  #last: { response: WatchResponse; list: EncodedList; bytes: Uint8Array } | undefined = undefined;
+
+  /** From `fragmentBytes` on a response is split for clients that asked for fragments. */
+  constructor(header: ResponseHeaderWriter, fragmentBytes: number) {
+    this.#encoder = createEventsEncoder(header);
+    this.#fragmentBytes = fragmentBytes - RESPONSE_OVERHEAD_BYTES;
+  }
+
+  /** Encodes what is new in a growing list, so that sending it takes no pass over its events. */
+  prepare(events: readonly WatchEvent[]): void {
+    this.#prepared.set(events, this.#listOf(events));
+  }
+
+  /** False when the call has no room for more. */
+  send(call: BidiCall, response: WatchResponse): boolean {
+    const last = this.#last?.response.events === response.events ? this.#last : undefined;
+    if (last !== undefined && hasSameHead(last.response, response)) {
+      return call.sendBytes(last.bytes);
+    }
+    const list = last?.list ?? this.#listOf(response.events);
+    if (list.fragments.length > 1 || list.whole.sizeBytes > SHARED_EVENTS_BYTES_MAX) {
+      return this.#sendLarge(call, response, list);
+    }
+    const message = messageOf(response, list, list.whole);
+    const bytes = allocateBytes(this.#encoder.sizeBytes(message));
+    this.#encoder.write(message, bytes, 0);
+    this.#last = { response, list, bytes };
+    return call.sendBytes(bytes);
+  }
+
+  #sendLarge(call: BidiCall, response: WatchResponse, list: EncodedList): boolean {
+    let hasRoom = true;
+    for (const span of response.fragment ? list.fragments : [list.whole]) {
+      if (!call.send(this.#encoder, messageOf(response, list, span))) hasRoom = false;
+    }
+    return hasRoom;
+  }
+
+  #listOf(events: readonly WatchEvent[]): EncodedList {
+    return (this.#prepared.get(events) ?? new EncodedList()).extend(events, this.#fragmentBytes);
+  }
+}
+
+function eventBytes(event: WatchEvent): Uint8Array {
+  event.encoded ??= encodeEventParts(event.tombstone ? 1 : 0, event.kv, event.prevKv);
+  return event.encoded;
+}
+
+function widen(span: Span, event: Uint8Array): void {
+  span.to++;
+  span.sizeBytes += 1 + sizeBytes(event);
+}
+
+function hasSameHead(a: WatchResponse, b: WatchResponse): boolean {
+  return a.revision === b.revision && a.watchId === b.watchId;
+}
+
+function messageOf(response: WatchResponse, { events }: EncodedList, span: Span): EventsMessage {
+  const { watchId, revision } = response;
+  const { from, to } = span;
+  const fragment = to < events.length;
+  return { watchId, fragment, events, from, to, revision, eventsBytes: span.sizeBytes };
+}
+
+/** The message without its events. */
+function headOf({ watchId, fragment, events }: EventsMessage): WatchResult {
+  return { watchId, fragment, events, from: 0, to: 0 };
+}
+
+function createEventsEncoder(header: ResponseHeaderWriter): MessageEncoder<EventsMessage> {
+  return {
+    sizeBytes: (message) =>
+      sizeWatchResponseParts(header.sizeBytes(message.revision), headOf(message)) +
+      message.eventsBytes,
+    write: (message, out, offset) =>
+      writeWatchResult(message, out, header.write(message.revision, out, offset)),
+    // By the whole list, or all fragments of a long one would be written in one turn.
+    pieces: (message) =>
+      message.events.length > ANSWER_ROWS_AT_ONCE ? eventPieces(header, message) : undefined,
+  };
+}
+
+/** The same bytes in pieces: the deletion of a million keys is one response. */
+function* eventPieces(
+  header: ResponseHeaderWriter,
+  message: EventsMessage,
+): Generator<Uint8Array, void> {
+  const head = headOf(message);
+  const first = new Uint8Array(sizeWatchResponseParts(header.sizeBytes(message.revision), head));
+  writeWatchResult(head, first, header.write(message.revision, first, 0));
+  yield first;
+  for (let from = message.from; from < message.to; from += EVENTS_PER_PIECE) {
+    const to = Math.min(message.to, from + EVENTS_PER_PIECE);
+    const part = { watchId: 0n, fragment: false, events: message.events, from, to };
+    const piece = new Uint8Array(sizeWatchResponseParts(0, part));
+    writeWatchResult(part, piece, 0);
+    yield piece;
+  }
+}
