@@ -79,6 +79,12 @@ function* checkInSteps(store: MvccStore, writer: KeyWriter, choice: Choice): Ste
   }
 }
 
+/** A small interval or a nested transaction can be a whole step's work. */
+function isStepOfItsOwn(op: Choice['ops'][number]): boolean {
+  const interval = op.requestRange ?? op.requestDeleteRange;
+  return interval === undefined ? op.requestTxn !== undefined : interval.rangeEnd.length > 0;
+}
+
 /** The operations of one transaction, at any level. */
 class TxnRun {
   readonly #store: MvccStore;
@@ -121,7 +127,7 @@ class TxnRun {
       } else {
         results.push(withoutEtcdErrors(() => runOp(this.#writer, this.#txn, op)));
       }
-      if (i % OPS_SLICE === OPS_SLICE - 1) yield;
+      if (i % OPS_SLICE === OPS_SLICE - 1 || isStepOfItsOwn(op)) yield;
       if (this.#txn.count - this.#txn.first >= DELETE_SLICE_KEYS) this.#txn.passOn();
     }
     return results;
