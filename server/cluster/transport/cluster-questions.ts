@@ -6,8 +6,9 @@ import { utf8Bytes, utf8Text } from '../../base/bytes.ts';
 import { EtcdError, type EtcdErrorCode } from '../../base/errors.ts';
 import { parseJson, readObject, readString } from '../../base/json.ts';
 import type { Logger } from '../../base/logger.ts';
-import { decodeLeaseInternalResponse, encodeLeaseInternalRequest } from '../../proto/gen/lease.ts';
+import { encodeLeaseInternalRequest } from '../../proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
+import { decodeLeaseTimes } from './lease-times.ts';
 import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS } from './limits.ts';
 import { PROMOTE_PREFIX } from './member-routes.ts';
 import type { PeerConnector } from './peer-connector.ts';
@@ -158,10 +159,9 @@ export async function leaseTimeToLiveViaPeer(
   const body = encodeLeaseInternalRequest({ leaseTimeToLiveRequest: lease });
   return await firstOf(urls, async (url) => {
     const answer = await askAboutLease(asker, { url, path: '/leases/internal', body, timeoutMs });
-    const times = decodeLeaseInternalResponse(answer.body).leaseTimeToLiveResponse;
+    const times = await decodeLeaseTimes(answer.body);
     if (times?.id !== lease.id) throw new ClusterQuestionError('lease: TTL id mismatch');
-    const { id, ttl, grantedTtl, keys } = times;
-    return { id, ttl, grantedTtl, keys };
+    return times;
   });
 }
 

@@ -191,3 +191,6 @@ export const HEADS_REMEMBERED_MAX = 4;
 
 /** Silence after which TCP probes a connection to a peer, which may be dead. Go: 15 s too. */
 export const PEER_PROBE_AFTER_MS = 15_000;
+
+/** Keys of a lease that are encoded or decoded in one turn: about a millisecond. */
+export const LEASE_KEYS_PER_TURN = 5000;

@@ -6,13 +6,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { utf8Text } from '../../base/bytes.ts';
 import { type EtcdError, isEtcdError } from '../../base/errors.ts';
 import { goJsonString, JsonFormatError, parseJson, readObject } from '../../base/json.ts';
-import { decodeLeaseInternalRequest, encodeLeaseInternalResponse } from '../../proto/gen/lease.ts';
-import {
-  createLeaseTimeToLiveResponse,
-  createResponseHeader,
-  decodeLeaseKeepAliveRequest,
-  encodeLeaseKeepAliveResponse,
-} from '../../proto/gen/rpc.ts';
+import { decodeLeaseInternalRequest } from '../../proto/gen/lease.ts';
+import { decodeLeaseKeepAliveRequest, encodeLeaseKeepAliveResponse } from '../../proto/gen/rpc.ts';
 import { DecodeError } from '../../proto/reader.ts';
 import { compareMembers, formatId, type Member, memberJson } from '../member.ts';
 import {
@@ -24,6 +19,7 @@ import {
   readBody,
 } from './http-exchange.ts';
 import { leaseProblem } from './lease-problem.ts';
+import { encodeLeaseTimes } from './lease-times.ts';
 import { QUESTION_BYTES_MAX } from './limits.ts';
 import type { TransportContext } from './peer-context.ts';
 import { CLUSTER_ID_MISMATCH, headerText } from './peer-headers.ts';
@@ -145,11 +141,7 @@ export class MemberRoutes {
       answerLeaseError(response, outcome, 500);
       return;
     }
-    const leaseTimeToLiveResponse = createLeaseTimeToLiveResponse({
-      header: createResponseHeader(),
-      ...outcome,
-    });
-    answerProto(response, encodeLeaseInternalResponse({ leaseTimeToLiveResponse }));
+    answerProto(response, await encodeLeaseTimes(outcome));
   }
 
   async downgradeEnabled(request: IncomingMessage, response: ServerResponse): Promise<void> {

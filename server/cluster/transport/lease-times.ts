@@ -1,0 +1,70 @@
+// Owns the leader's answer about a lease's time to live, written and read a slice per turn of the
+// event loop: a lease may have all keys of the store. The bytes are etcd's LeaseInternalResponse.
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import {
+  createLeaseTimeToLiveResponse,
+  createResponseHeader,
+  decodeLeaseTimeToLiveResponse,
+  encodeLeaseTimeToLiveResponse,
+} from '../../proto/gen/rpc.ts';
+import { Reader } from '../../proto/reader.ts';
+import { noteRowsSize, sizeRows } from '../../proto/row-bytes.ts';
+import { sizeUint32, writeBytes, writeUint32 } from '../../proto/writer.ts';
+import { LEASE_KEYS_PER_TURN } from './limits.ts';
+import type { LeaseTimes } from './types.ts';
+
+const RESPONSE_TAG = 0x0a;
+const KEY_TAG = 0x2a;
+
+export async function encodeLeaseTimes(times: LeaseTimes): Promise<Uint8Array> {
+  const head = encodeLeaseTimeToLiveResponse(
+    createLeaseTimeToLiveResponse({ header: createResponseHeader(), ...times, keys: [] }),
+  );
+  const sizeBytes = head.length + sizeRows(times.keys);
+  const out = new Uint8Array(1 + sizeUint32(sizeBytes) + sizeBytes);
+  out[0] = RESPONSE_TAG;
+  let at = writeUint32(sizeBytes, out, 1);
+  out.set(head, at);
+  at += head.length;
+  let count = 0;
+  for (const key of times.keys) {
+    out[at] = KEY_TAG;
+    at = writeBytes(key, out, at + 1);
+    if (++count % LEASE_KEYS_PER_TURN === 0) await nextTurn();
+  }
+  return out;
+}
+
+/** Undefined for an answer without a lease. Rejects with DecodeError. */
+export async function decodeLeaseTimes(bytes: Uint8Array): Promise<LeaseTimes | undefined> {
+  const reader = new Reader(bytes, 0, bytes.length);
+  while (reader.pos < bytes.length) {
+    const tag = reader.tag();
+    if (tag === RESPONSE_TAG) return await decodeInSlices(reader.view());
+    reader.skip(tag);
+  }
+  return undefined;
+}
+
+/** Any run of whole fields is a message of its own. */
+async function decodeInSlices(bytes: Uint8Array): Promise<LeaseTimes> {
+  const reader = new Reader(bytes, 0, bytes.length);
+  const keys: Uint8Array[] = [];
+  const times = { id: 0n, ttl: 0, grantedTtl: 0, keys };
+  let keysBytes = 0;
+  while (reader.pos < bytes.length) {
+    const start = reader.pos;
+    if (start > 0) await nextTurn();
+    for (let i = 0; i < LEASE_KEYS_PER_TURN && reader.pos < bytes.length; i++)
+      reader.skip(reader.tag());
+    const part = decodeLeaseTimeToLiveResponse(bytes, start, reader.pos);
+    times.id ||= part.id;
+    times.ttl ||= part.ttl;
+    times.grantedTtl ||= part.grantedTtl;
+    keys.push(...part.keys);
+    keysBytes += sizeRows(part.keys);
+  }
+  noteRowsSize(keys, keysBytes);
+  return times;
+}
