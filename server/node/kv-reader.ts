@@ -72,6 +72,11 @@ export class KvReader {
     done(result);
   }
 
+  /** Runs `read` in the slice of a turn that all large reads share: at once, if that is free. */
+  inTurn(read: () => void): void {
+    this.#sliced.begin({ heldBytes: 0, step: () => true, close: () => undefined }, read, undefined);
+  }
+
   /** The same read as `range` without a total, for streams that count by themselves. */
   chunk(request: RangeRequest): RangeResult | EtcdError {
     const startMs = this.#clock.monotonicMs();

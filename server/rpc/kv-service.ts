@@ -68,6 +68,8 @@ export interface KvReader {
   ): void;
   /** Reads a small part of a range, without a total. */
   chunk(request: RangeRequest): RangeResult | EtcdError;
+  /** Runs `read` when large reads have their turn. */
+  inTurn(read: () => void): void;
 }
 
 /** Called back when a compaction asked for physically has deleted everything. */

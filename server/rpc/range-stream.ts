@@ -41,6 +41,7 @@ export interface RangeStreamDeps {
     ): void;
     /** Reads a small part of a range, without a total. */
     chunk(request: RangeRequest): RangeResult | EtcdError;
+    inTurn(read: () => void): void;
   };
   readonly header: HeaderEncoder;
   readonly chunkBytes: number;
@@ -108,7 +109,8 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
   #chunkKeys = FIRST_CHUNK_KEYS;
   #sentKeys = 0;
   #headerRevision = 0;
-  #awaitsRoom = false;
+  /** For room, or for its turn. */
+  #isWaiting = false;
   /** Who reads, while authentication is on. */
   #identity: Identity | undefined = undefined;
 
@@ -126,12 +128,13 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
   }
 
   onDrain(_call: SendingCall): void {
-    if (!this.#awaitsRoom) this.next();
+    if (!this.#isWaiting) this.next();
   }
 
   onRoom(): void {
-    this.#awaitsRoom = false;
-    if (this.#sendChunk()) this.next();
+    this.#isWaiting = false;
+    // Sending may have drained the call, which has asked for the next turn then.
+    if (this.#sendChunk() && !this.#isWaiting) this.next();
   }
 
   onCancelled(): void {
@@ -151,20 +154,18 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
     this.next();
   }
 
-  /** Sends chunks as long as the client takes them. */
+  /** Sends a chunk a turn: a client that takes them at once must not hold the event loop. */
   next(): void {
     if (this.#request.countOnly) {
       this.#count();
       return;
     }
-    while (!this.#call.finished) {
-      if (!this.#call.hasRoom) {
-        this.#awaitsRoom = true;
-        this.#call.awaitRoom(this);
-        return;
-      }
-      if (!this.#sendChunk()) return;
-    }
+    this.#isWaiting = true;
+    this.#deps.reader.inTurn(() => {
+      if (this.#call.finished) return;
+      if (this.#call.hasRoom) this.onRoom();
+      else this.#call.awaitRoom(this);
+    });
   }
 
   /** False when nothing more is to be sent now. */

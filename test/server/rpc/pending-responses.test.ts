@@ -95,6 +95,7 @@ function depsOf(values: number): KvServiceDeps {
       },
       unreadable: () => undefined,
       txn: () => undefined,
+      inTurn: (read) => read(),
       chunk: () => resultOf(1),
     },
   };

@@ -35,6 +35,7 @@ function stream(request: RangeRequest, room?: number): FakeServerStream {
 }
 
 function chunksOf(call: FakeServerStream): RangeResponse[] {
+  world.time.settle();
   return call.sent.map((bytes) => {
     const { rangeResponse } = decodeRangeStreamResponse(bytes);
     if (rangeResponse === undefined) throw new Error('an empty chunk');
@@ -115,17 +116,28 @@ describe('the chunks', () => {
 describe('the client', () => {
   it('is not sent more than it takes', () => {
     const call = stream(rangeOf('\0', '\0', { serializable: true }), 2);
+    world.time.settle();
     expect(endOf(call)).toBe('open after 2');
     call.drain(1);
+    world.time.settle();
     expect(endOf(call)).toBe('open after 3');
     call.drain();
+    world.time.settle();
     expect(endOf(call)).toBe('ok');
+  });
+
+  it('that takes everything at once shares the turns with others', () => {
+    const calls = [1, 2].map(() => stream(rangeOf('\0', '\0', { serializable: true })));
+    expect(calls.map((call) => endOf(call))).toEqual(['open after 1', 'open after 0']);
+    world.time.settle();
+    expect(calls.map((call) => endOf(call))).toEqual(['ok', 'ok']);
   });
 
   it('that gives up gets nothing more', () => {
     const call = stream(rangeOf('\0', '\0', { serializable: true }), 1);
     call.cancel();
     call.drain();
+    world.time.settle();
     expect(call.sent).toHaveLength(1);
   });
 
