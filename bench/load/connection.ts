@@ -93,6 +93,15 @@ export class Connection implements FrameSink, Caller {
     return stream;
   }
 
+  /** Stops reading from the socket, as a client that hangs does. */
+  pause(): void {
+    this.#socket.pause();
+  }
+
+  resume(): void {
+    this.#socket.resume();
+  }
+
   close(): void {
     this.#socket.destroy();
   }

@@ -8,7 +8,6 @@ import { printErrorLine, printLine } from '../../process/output.ts';
 import { Connection } from './connection.ts';
 import { Driver, type DriverOptions, type DriverResult } from './driver.ts';
 import { fillKeys } from './fill.ts';
-import { openIdleWatchers } from './idle-watchers.ts';
 import { JsonConnection } from './json-connection.ts';
 import { JSON_WORKLOADS } from './json-workloads.ts';
 import { Keys } from './keys.ts';
@@ -19,6 +18,7 @@ import { logIn, logOut } from './login.ts';
 import { type Usage, usageOf } from './process-usage.ts';
 import type { LoadOptions, Workload } from './task.ts';
 import { runWatchLoad } from './watch-load.ts';
+import { IDLE_PREFIX, openWatchers } from './watchers.ts';
 
 const WATCH = 'watch-latency';
 const WORKLOADS: readonly Workload[] = [
@@ -233,7 +233,7 @@ async function main(argv: readonly string[]): Promise<void> {
     await fillKeys(connections, settings.load.keys, settings.load.valueBytes);
   }
   if (settings.fill !== 'only') {
-    await openIdleWatchers(connections, settings.idleWatchers);
+    await openWatchers(connections, { count: settings.idleWatchers, requestOf: () => IDLE_PREFIX });
     const window = new UsageWindow(settings.pids);
     const result =
       workload === undefined

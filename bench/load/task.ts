@@ -43,6 +43,8 @@ export interface Workload {
 
 export const Path = {
   range: '/etcdserverpb.KV/Range',
+  rangeStream: '/etcdserverpb.KV/RangeStream',
+  deleteRange: '/etcdserverpb.KV/DeleteRange',
   put: '/etcdserverpb.KV/Put',
   txn: '/etcdserverpb.KV/Txn',
   leaseGrant: '/etcdserverpb.Lease/LeaseGrant',

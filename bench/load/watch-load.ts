@@ -2,25 +2,21 @@
 // keys at a rate, and the latency counted is from a put's start to each watcher's event. The start
 // travels in the value.
 
-import {
-  createPutRequest,
-  createWatchCreateRequest,
-  createWatchRequest,
-  decodeWatchResponse,
-  encodePutRequest,
-  encodeWatchRequest,
-} from '../../server/proto/gen/rpc.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createPutRequest, encodePutRequest } from '../../server/proto/gen/rpc.ts';
 import { Connection } from './connection.ts';
 import type { DriverHooks, DriverOptions, DriverResult } from './driver.ts';
 import { makeValue, placeOf, Random } from './keys.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import { type LoadOptions, Path } from './task.ts';
+import { type EventListener, openWatchers } from './watchers.ts';
 
 const START_BYTES = 8;
+const START = new DataView(new ArrayBuffer(START_BYTES));
 const DEFAULT_RATE = 100;
+/** Beyond this puts are left out: a server that is behind shows a lower rate, not refusals. */
+const UNANSWERED_MAX = 1000;
 const TIMER_MS = 1;
-/** Events of the last puts may be on their way for this long. */
-const DRAIN_MS = 200;
 
 export async function runWatchLoad(
   options: LoadOptions,
@@ -29,14 +25,11 @@ export async function runWatchLoad(
   hooks: DriverHooks,
 ): Promise<DriverResult> {
   const counter = new EventCounter();
-  const streams: Promise<void>[] = [];
-  for (let client = 0; client < options.clients; client++) {
-    const connection = connections[client % connections.length];
-    if (connection !== undefined) streams.push(openWatch(connection, options, counter));
-  }
-  await Promise.all(streams);
+  const { keys, clients: count } = options;
+  const all = { key: keys.make(0), rangeEnd: keys.make(keys.count) };
+  await openWatchers(connections, { count, perStream: 1, requestOf: () => all, listener: counter });
   const writer = await Connection.open(options.endpoints[0] ?? '');
-  const puts = new PutTimer(writer, options, driver.rate > 0 ? driver.rate : DEFAULT_RATE);
+  const puts = new PutTimer(writer, options, driver.rate > 0 ? driver.rate : DEFAULT_RATE, counter);
   await sleep(driver.warmupMs);
   hooks.onCounting();
   const countedFrom = performance.now();
@@ -44,14 +37,16 @@ export async function runWatchLoad(
   await sleep(driver.durationMs);
   puts.stop();
   const elapsedMs = performance.now() - countedFrom;
-  await sleep(DRAIN_MS);
+  counter.countFrom(Number.POSITIVE_INFINITY);
   hooks.onCounted();
   writer.close();
   const { histogram, errorCount, firstError } = counter;
   return { histogram, elapsedMs, errorCount, firstError };
 }
 
-class EventCounter {
+/** Counts events, and from some time on their latencies. */
+export class EventCounter implements EventListener {
+  eventCount = 0;
   readonly histogram: LatencyHistogram;
   errorCount: number;
   firstError: string;
@@ -68,10 +63,12 @@ class EventCounter {
     this.#countedFrom = time;
   }
 
-  take(value: Uint8Array, now: number): void {
-    const view = new DataView(value.buffer, value.byteOffset, value.length);
-    const startedAt = view.getFloat64(0);
-    if (startedAt >= this.#countedFrom) this.histogram.add((now - startedAt) * 1000);
+  onValue(bytes: Uint8Array, at: number): void {
+    this.eventCount += 1;
+    for (let i = 0; i < START_BYTES; i++) START.setUint8(i, bytes[at + i] as number);
+    const now = performance.now();
+    // By arrival: a server that is seconds behind would otherwise have its worst events left out.
+    if (now >= this.#countedFrom) this.histogram.add((now - START.getFloat64(0)) * 1000);
   }
 
   fail(reason: string): void {
@@ -80,48 +77,28 @@ class EventCounter {
   }
 }
 
-/** Resolves when the watch is there. */
-function openWatch(
-  connection: Connection,
-  { keys }: LoadOptions,
-  counter: EventCounter,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const createRequest = createWatchCreateRequest({
-      key: keys.make(0),
-      rangeEnd: keys.make(keys.count),
-    });
-    const stream = connection.stream(Path.watch, {
-      onMessage: (bytes, start, end) => {
-        const now = performance.now();
-        const response = decodeWatchResponse(bytes, start, end);
-        if (response.created) resolve();
-        for (const { kv } of response.events) if (kv !== undefined) counter.take(kv.value, now);
-      },
-      onEnd: (status, message) => {
-        counter.fail(`watch ended with status ${status}: ${message}`);
-        resolve();
-      },
-    });
-    stream.send(encodeWatchRequest(createWatchRequest({ createRequest })), false);
-  });
-}
+type PutOptions = Pick<LoadOptions, 'keys' | 'valueBytes'>;
 
 /** Puts keys at a rate, the time of each in its value. */
-class PutTimer {
+export class PutTimer {
+  /** From the start of a put to its answer. */
+  readonly histogram: LatencyHistogram = new LatencyHistogram();
+  readonly #listener: EventListener;
   readonly #connection: Connection;
   readonly #message: Uint8Array;
   readonly #keyPlace: number;
   readonly #view: DataView;
   readonly #valuePlace: number;
-  readonly #options: LoadOptions;
+  readonly #options: PutOptions;
   readonly #rate: number;
   readonly #random: Random;
   readonly #startedAt: number;
   readonly #timer: NodeJS.Timeout;
   #count: number;
+  #dueCount = 0;
 
-  constructor(connection: Connection, options: LoadOptions, rate: number) {
+  constructor(connection: Connection, options: PutOptions, rate: number, listener: EventListener) {
+    this.#listener = listener;
     const key = options.keys.make(0);
     const value = makeValue(Math.max(START_BYTES, options.valueBytes), 1);
     this.#connection = connection;
@@ -137,30 +114,30 @@ class PutTimer {
     this.#timer = setInterval(() => this.#putDue(), TIMER_MS);
   }
 
+  /** Puts started so far. */
+  get count(): number {
+    return this.#count;
+  }
+
   stop(): void {
     clearInterval(this.#timer);
   }
 
   #putDue(): void {
     const due = ((performance.now() - this.#startedAt) * this.#rate) / 1000;
-    for (; this.#count < due; this.#count++) {
+    for (; this.#dueCount < due; this.#dueCount++) {
+      if (this.#count - this.histogram.count >= UNANSWERED_MAX) continue;
+      this.#count++;
       const { keys } = this.#options;
       keys.write(this.#random.below(keys.count), this.#message, this.#keyPlace);
-      this.#view.setFloat64(this.#valuePlace, performance.now());
-      this.#connection.unary(Path.put, this.#message, PUT_EVENTS);
+      const startedAt = performance.now();
+      this.#view.setFloat64(this.#valuePlace, startedAt);
+      this.#connection.unary(Path.put, this.#message, {
+        onMessage: () => this.histogram.add((performance.now() - startedAt) * 1000),
+        onEnd: (status, message) => {
+          if (status > 0) this.#listener.fail(`put failed with status ${status}: ${message}`);
+        },
+      });
     }
   }
-}
-
-const PUT_EVENTS = {
-  onMessage: (): void => undefined,
-  onEnd: (status: number, message: string): void => {
-    if (status > 0) throw new Error(`put failed with status ${status}: ${message}`);
-  },
-};
-
-function sleep(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, milliseconds);
-  });
 }

@@ -3,9 +3,11 @@
 
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
+import { runFanOut, runIdleWatchers, runStalledWatchers } from './fan-out.ts';
 import { runFresh, runWrittenBytes } from './footprint.ts';
 import { runHuge } from './huge.ts';
 import { runLarge } from './large.ts';
+import { runLargeDeletion, runLargeReads, runRangeStream } from './large-requests.ts';
 import { runLayers } from './layers.ts';
 import { runLearner } from './learner.ts';
 import { runMaintenance } from './maintenance.ts';
@@ -25,6 +27,8 @@ export interface Experiment {
 }
 
 const SIZE = 'Size';
+const WATCHERS = 'Many watchers';
+const REQUESTS = 'Large requests';
 const CHANGES = 'Changes under load';
 const ARCHIVE = 'Archive of the log';
 
@@ -59,6 +63,55 @@ export const EXPERIMENTS: readonly Experiment[] = [
     size: 100_000_000,
     isOursOnly: true,
     run: runHuge,
+  },
+  {
+    row: 'fan-out',
+    section: WATCHERS,
+    about: 'a million events a second to SIZE watchers of all keys on 100 connections',
+    size: 1000,
+    run: runFanOut,
+  },
+  {
+    row: 'fan-out-few',
+    section: WATCHERS,
+    about: 'a million events a second to SIZE watchers of all keys on 100 connections',
+    size: 100,
+    run: runFanOut,
+  },
+  {
+    row: 'idle-watchers',
+    section: WATCHERS,
+    about: 'SIZE idle watchers, each of its own key; 100 to a stream, 1000 to a connection',
+    size: 1_000_000,
+    run: runIdleWatchers,
+  },
+  {
+    row: 'stalled-watchers',
+    section: WATCHERS,
+    about: '1000 stalled watchers miss SIZE events beside 10 000 healthy ones',
+    size: 1_000_000,
+    run: runStalledWatchers,
+  },
+  {
+    row: 'range-stream',
+    section: REQUESTS,
+    about: 'RangeStream of SIZE keys with values of 1 KiB',
+    size: 1_000_000,
+    run: runRangeStream,
+  },
+  {
+    row: 'large-deletion',
+    section: REQUESTS,
+    about: 'one deletion of SIZE keys',
+    size: 300_000,
+    run: runLargeDeletion,
+  },
+  {
+    row: 'large-reads',
+    section: REQUESTS,
+    about: 'SIZE ranges of 8 MB at once, each on its own connection',
+    size: 100,
+    run: runLargeReads,
   },
   {
     row: 'maintenance',
