@@ -106,8 +106,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   notifyCollected(main: number): void {
     this.#isCollecting = false;
     for (const place of this.#collected) {
-      for (let i = place.watchers.length - 1; i >= 0; i--) {
-        const watcher = place.watchers[i] as Watcher;
+      for (let i = place.size - 1; i >= 0; i--) {
+        const watcher = place.at(i) as Watcher;
         if (watcher.minRevision <= main) this.#fallBehind(watcher, main);
       }
     }
@@ -182,8 +182,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
     // Backwards, because a watcher that cannot take the events leaves the place; a sink that closes
     // its stream may even take several away, which moves others that were served already to their
     // positions.
-    for (let i = place.watchers.length - 1; i >= 0; i--) {
-      const watcher = place.watchers[i];
+    for (let i = place.size - 1; i >= 0; i--) {
+      const watcher = place.at(i);
       if (watcher === undefined || watcher.minRevision > main) continue;
       let events = variants[watcher.flags];
       if (events === undefined) {

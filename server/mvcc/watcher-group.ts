@@ -19,7 +19,9 @@ const UNUSED: number[] = [];
 /** The watchers of one single key or one range. */
 export class RangePlace implements WatcherPlace {
   readonly key: string;
-  readonly watchers: Watcher[];
+  /** Most places have one watcher, and an array for it would take 56 bytes. */
+  #first: Watcher | undefined;
+  #others: Watcher[] | undefined = undefined;
   /** The work unit that `items` belong to. */
   round = 0;
   /** Events of this round, as positions in its EventBatch. */
@@ -29,8 +31,30 @@ export class RangePlace implements WatcherPlace {
 
   constructor(first: Watcher) {
     this.key = first.key;
-    // A literal has room for one; a push to an empty array would reserve 17.
-    this.watchers = [first];
+    this.#first = first;
+  }
+
+  get size(): number {
+    return this.#first === undefined ? 0 : 1 + (this.#others?.length ?? 0);
+  }
+
+  at(position: number): Watcher | undefined {
+    return position === 0 ? this.#first : this.#others?.[position - 1];
+  }
+
+  /** A place that has become empty is not used again. */
+  add(watcher: Watcher): void {
+    this.#others ??= [];
+    this.#others.push(watcher);
+  }
+
+  /** The last watcher takes the position of the one that leaves. */
+  remove({ position }: Watcher): void {
+    const last = this.#others?.pop();
+    if (position === 0) this.#first = last;
+    else if (last !== undefined && position < this.size)
+      (this.#others as Watcher[])[position - 1] = last;
+    if (last !== undefined) last.position = position;
   }
 
   /** Makes the place empty for a new round; true when it was not part of it yet. */
@@ -75,21 +99,17 @@ export class WatcherGroup {
     const place = watcher.end === '' ? this.#addSingle(watcher) : this.#addRange(watcher);
     watcher.key = place.key;
     watcher.place = place;
-    watcher.position = place.watchers.length - 1;
+    watcher.position = place.size - 1;
     this.#size++;
   }
 
   remove(watcher: Watcher): void {
     const place = watcher.place;
     assert(place instanceof RangePlace, 'the watcher is in a group');
-    const last = place.watchers.pop();
-    if (last !== undefined && last !== watcher) {
-      place.watchers[watcher.position] = last;
-      last.position = watcher.position;
-    }
+    place.remove(watcher);
     watcher.place = undefined;
     this.#size--;
-    if (place.watchers.length === 0) this.#removePlace(place);
+    if (place.size === 0) this.#removePlace(place);
   }
 
   /** Appends the places that watch `key`. */
@@ -112,8 +132,8 @@ export class WatcherGroup {
     }
     collectAll(this.#root, places);
     for (const place of places) {
-      for (let i = place.watchers.length - 1; i >= 0; i--) {
-        const watcher = place.watchers[i];
+      for (let i = place.size - 1; i >= 0; i--) {
+        const watcher = place.at(i);
         if (watcher !== undefined) visit(watcher);
       }
     }
@@ -124,7 +144,7 @@ export class WatcherGroup {
     const first = this.#singles.get(hash);
     for (let known = first; known !== undefined; known = known.next) {
       if (known.key !== watcher.key) continue;
-      known.watchers.push(watcher);
+      known.add(watcher);
       return known;
     }
     const place = new RangePlace(watcher);
@@ -137,7 +157,7 @@ export class WatcherGroup {
     const known = findRange(this.#root, watcher.key, watcher.end);
     if (known !== undefined) {
       watcher.end = known.end;
-      known.watchers.push(watcher);
+      known.add(watcher);
       return known;
     }
     const place = new TreePlace(watcher, scramble(++this.#placesMade));

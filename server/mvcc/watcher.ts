@@ -30,7 +30,7 @@ const STATE_SHIFT = 6;
 
 /** Watchers of one range, of one group; see watcher-group.ts. */
 export interface WatcherPlace {
-  readonly watchers: Watcher[];
+  readonly size: number;
 }
 
 /** A watcher's stream, as the hub sees it. */

@@ -33,7 +33,9 @@ function holds(watcher: Watcher, key: Uint8Array): boolean {
 function found(group: WatcherGroup, key: Uint8Array): bigint[] {
   const places: RangePlace[] = [];
   group.match(key, places);
-  return places.flatMap((place) => place.watchers.map((watcher) => watcher.id)).sort(byId);
+  return places
+    .flatMap((place) => Array.from({ length: place.size }, (_, i) => place.at(i)?.id ?? -1n))
+    .sort(byId);
 }
 
 function byId(a: bigint, b: bigint): number {
