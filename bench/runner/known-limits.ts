@@ -20,7 +20,25 @@ const LONE_CLIENT =
   'Met on the hosts before and after (0.98, 0.78), missed on one that was slower for both programs: its disk takes over 0.6 ms a sync, ' +
   'so that a lone put waits for a thread of the pool, and a halted processor takes up to 1 ms to wake. Not looked into further.';
 
+const FAN_OUT =
+  'An event costs the server 0.76 to 0.96 us and the load generator 0.5 to 0.6 us, measured on a busy machine: a million a second take ' +
+  'most of two processors. Kept: watchers with the same events and watch id are sent the same bytes. Left in the profile: writes to ' +
+  'sockets 11 %, garbage collection 11 %, new output buffers once a turn sends over 32 KiB to a connection 7 %. Not tried: a pool of ' +
+  'those buffers, several revisions in one response.';
+
+const RANGE_STREAM =
+  'A key of 1 KiB costs 8 us over all threads right after the fill, on a busy machine; 800 MB/s leave the event loop 1.35 us. The largest ' +
+  "parts are RocksDB's lookup of each value, which returns a buffer for each, and garbage collection; memory grew by 23 to 80 MB with " +
+  '100 000 to 200 000 keys. Kept: one chunk a turn, in the slice that large reads share. Not tried: reading the next chunk in a thread, ' +
+  'bypassing the value cache.';
+
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
+  ['1000 watchers x 1000 puts/s: events', FAN_OUT],
+  ['1000 watchers x 1000 puts/s: put to event, p99', FAN_OUT],
+  ['100 watchers x 10 000 puts/s: events', FAN_OUT],
+  ['100 watchers x 10 000 puts/s: put to event, p99', FAN_OUT],
+  ['RangeStream of 1 GiB', RANGE_STREAM],
+  ['RangeStream of 1 GiB: memory growth', RANGE_STREAM],
   ['put, one client, 1 member: p99', LONE_CLIENT],
   ['put, one client, 3 members', LONE_WRITER],
   ['put, one client, 3 members: p99', LONE_WRITER],
