@@ -112,8 +112,8 @@ function server(names: string): readonly string[] {
   return names.split(' ').map((name) => `server/${name}`);
 }
 
-/** The text of what was thrown is put together in one place, for all. */
-const MESSAGES = 'process/message-of.ts';
+/** Texts of errors and suggestions for typos are put together in one place, for all. */
+const MESSAGES = ['process/message-of.ts', 'process/nearest-word.ts'];
 
 /** For the folders that have to go on under a test's fake timers. */
 const TIMERS = 'process/real-timers.ts';
@@ -260,7 +260,7 @@ describe('imports', () => {
       for (const { target, typeOnly, line } of relativeImports(source)) {
         const folder = folderOf(target);
         if (folder === source.folder || allowed.values.includes(folder)) continue;
-        if (target === MESSAGES) continue;
+        if (MESSAGES.includes(target)) continue;
         if (target === TIMERS && TIMER_USERS.includes(source.folder)) continue;
         if (target === FILES && FILE_USERS.includes(source.folder)) continue;
         if (typeOnly && allowed.types?.includes(folder) === true) continue;

@@ -1,6 +1,6 @@
 // Owns what a command is, and finding the one that a command line means. As with Go's cobra, flags
 // may stand before the command's name, and a name may be shortened while it stays unique.
-import { nearestWords } from '../../server/base/nearest-word.ts';
+import { nearestWords } from '../../process/nearest-word.ts';
 import { FlagSet, type FlagSpec } from './flag-set.ts';
 
 /** What a command gets to work with. */

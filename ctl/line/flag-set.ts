@@ -1,7 +1,8 @@
 // Owns the flags of a command line: their table, and reading them wherever they stand, as users of
 // Go's pflag are used to. Messages are pflag's: people search for them.
+
+import { nearestWords } from '../../process/nearest-word.ts';
 import { DurationError, formatDurationNs, parseDurationNs } from '../../server/base/duration.ts';
-import { nearestWords } from '../../server/base/nearest-word.ts';
 import { NumberError, parseBool, parseInt64, parseUint64 } from './go-number.ts';
 
 export type FlagKind = 'text' | 'bool' | 'int' | 'uint' | 'duration' | 'list';

@@ -9,12 +9,6 @@ export const ADMITTED_AT_ONCE_MAX = 32;
  */
 export const READ_BYTES_COUNTED_MIN: number = 256 * 1024;
 
-/** Typing errors in a name that was meant to be another; with more it is a different word. */
-export const EDITS_MAX = 4;
-
-/** No flag, command or key is as long; comparing costs the product of both lengths. */
-export const WORD_LENGTH_MAX = 100;
-
 /**
  * Bytes of one buffer that small byte strings share: large enough that its own cost spreads over
  * dozens of messages, small enough that a forgotten view does not hold much.

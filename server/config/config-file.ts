@@ -4,7 +4,7 @@
 // the TLS, discovery and socket sections, in any case: Go's decoder does not tell capitals from
 // small letters.
 import { messageOf } from '../../process/message-of.ts';
-import { nearestWords } from '../base/nearest-word.ts';
+import { nearestWords } from '../../process/nearest-word.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { FLAGS, type Flag, type FlagValue, FlagValueError, parseFlagValue } from './flag-values.ts';
 import { maybeRemoved } from './removed-settings.ts';

@@ -1,7 +1,7 @@
 // Owns reading a command line as Go's flag package reads it: one dash or two, "=" or the next
 // argument, booleans alone, and its words for what is wrong. Neither reads the environment nor
 // decides what the values mean.
-import { nearestWords } from '../base/nearest-word.ts';
+import { nearestWords } from '../../process/nearest-word.ts';
 import { FLAGS, type Flag, type FlagValue, FlagValueError, parseFlagValue } from './flag-values.ts';
 
 export type CommandLine =

@@ -2,7 +2,7 @@
 // nothing. Method: typing errors of each kind against names of etcd. A failure means that users are
 // sent to the wrong flag, or to none.
 import { describe, expect, it } from 'vitest';
-import { nearestWords } from '../../../server/base/nearest-word.ts';
+import { nearestWords } from '../../process/nearest-word.ts';
 
 const FLAGS = ['prefix', 'prev-kv', 'rev', 'limit', 'from-key', 'keys-only', 'sort-by'];
 const COMMANDS = ['role', 'get', 'put', 'del', 'txn', 'compaction', 'watch', 'user'];
