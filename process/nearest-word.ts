@@ -27,6 +27,12 @@ export function nearestWords(word: string, names: Iterable<string>): readonly st
   return found;
 }
 
+/** A line to append to the refusal of an unknown flag; empty when no flag is near. */
+export function flagHint(name: string, known: Iterable<string>): string {
+  const meant = nearestWords(name, known).map((near) => `--${near}`);
+  return meant.length === 0 ? '' : `\nDid you mean ${meant.join(' or ')}?`;
+}
+
 /**
  * The optimal string alignment distance: Levenshtein's, with two swapped neighbours as one edit.
  */

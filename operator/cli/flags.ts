@@ -1,5 +1,6 @@
 // Owns the command line of the operator: --name=value or --name value, and the environment for what
 // a Pod is told by its specification. What is not known is refused.
+import { flagHint } from '../../process/nearest-word.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 
 export interface OperatorConfig {
@@ -73,9 +74,12 @@ export function parseFlags(
   const rest = [...args];
   for (let text = rest.shift(); text !== undefined; text = rest.shift()) {
     if (text === '--help' || text === '-h') return { kind: 'exit', code: 0, text: USAGE };
-    const match = /^--?([a-z-]+)(?:=(.*))?$/s.exec(text);
+    const match = /^--?([^=]+)(?:=(.*))?$/s.exec(text);
     const name = NAMES.find((each) => each === match?.[1]);
-    if (name === undefined) return refuse(`unknown argument ${JSON.stringify(text)}`);
+    if (name === undefined) {
+      const hint = flagHint(match?.[1] ?? text, NAMES);
+      return refuse(`unknown argument ${JSON.stringify(text)}${hint}`);
+    }
     const value = match?.[2] ?? (name === 'leader-elect' ? 'true' : rest.shift());
     if (value === undefined) return refuse(`--${name} needs a value`);
     given.set(name, value);

@@ -1,7 +1,7 @@
 // Owns reading a command line as Go's flag package reads it: one dash or two, "=" or the next
 // argument, booleans alone, and its words for what is wrong. Neither reads the environment nor
 // decides what the values mean.
-import { nearestWords } from '../../process/nearest-word.ts';
+import { flagHint } from '../../process/nearest-word.ts';
 import { FLAGS, type Flag, type FlagValue, FlagValueError, parseFlagValue } from './flag-values.ts';
 
 export type CommandLine =
@@ -88,7 +88,6 @@ function readValue(flag: Flag, text: string | undefined): ReadValue {
 /** Go's line, and below it the flags that may have been meant. */
 function unknownFlag(name: string, flags: ReadonlyMap<string, Flag>): string {
   const known = [...flags.keys()].filter((key) => flags.get(key)?.options.fileOnly !== true);
-  const meant = nearestWords(name, known).map((near) => `--${near}`);
-  const hint = meant.length === 0 ? '' : `\nDid you mean ${meant.join(' or ')}?`;
+  const hint = flagHint(name, known);
   return `flag provided but not defined: -${name}${hint}`;
 }

@@ -62,6 +62,17 @@ describe('flags', () => {
     expect(parseFlags(args, {})).toMatchObject({ kind: 'exit', code: 2 });
   });
 
+  it.each([
+    ['--watch-namespaces=a', 'Did you mean --watch-namespace?'],
+    ['--Log_Level', 'Did you mean --log-level?'],
+    ['workers', 'Did you mean --workers?'],
+    ['-leader', 'Did you mean --leader-elect or --leader-election-namespace?'],
+    ['--banana', ''],
+  ])('suggest the nearest for %s', (flag, hint) => {
+    const text = expect.stringContaining(`unknown argument "${flag}"\n${hint}\n`);
+    expect(parseFlags([flag], {})).toEqual({ kind: 'exit', code: 2, text });
+  });
+
   it('explain themselves', () => {
     expect(parseFlags(['--help'], {})).toMatchObject({ kind: 'exit', code: 0 });
   });
