@@ -28,6 +28,11 @@ export const MEMBER_PHASES = [
  */
 export type MemberPhase = (typeof MEMBER_PHASES)[number];
 
+/** Whether a member in this phase is to be removed. */
+export function isLeavingPhase(phase: MemberPhase | undefined): boolean {
+  return phase === 'Leaving' || phase === 'Replacing';
+}
+
 /** Why a member leaves; decides the fate of its volume. */
 export const LEAVE_REASONS = ['ScaleIn', 'Unhealthy', 'Corrupt', 'JoinFailed', 'Removed'] as const;
 export type LeaveReason = (typeof LEAVE_REASONS)[number];

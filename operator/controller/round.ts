@@ -2,7 +2,7 @@
 // written also when an action failed.
 import { messageOf } from '../../process/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import type { EtcdMember } from '../api/etcd-member.ts';
+import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
 import { clientUrl } from '../api/names.ts';
 import { callerSecretOf, encryptionOf, isChangingEncryption } from '../api/tls.ts';
 import { warning } from '../model/action.ts';
@@ -204,7 +204,7 @@ export function endpointsOf(objects: ObservedObjects): readonly MemberEndpoint[]
   const { cluster, members, pods } = objects;
   const isAsked = ({ metadata, status }: EtcdMember): boolean => {
     const pod = pods.find((each) => each.metadata.name === metadata.name);
-    const isLeaving = status?.phase === 'Leaving' || status?.phase === 'Replacing';
+    const isLeaving = isLeavingPhase(status?.phase);
     return pod !== undefined && !(isLeaving && pod.metadata.deletionTimestamp !== undefined);
   };
   const { name: clusterName, namespace = 'default' } = cluster.metadata;

@@ -4,7 +4,7 @@
 // Two of the records guard data. volumeUID is written before the Pod that will fill the volume is
 // made, so that another volume in its place is recognised. booted is written at the first answer,
 // and from then on the Pod is sealed.
-import type { EtcdMemberStatus } from '../api/etcd-member.ts';
+import { type EtcdMemberStatus, isLeavingPhase } from '../api/etcd-member.ts';
 import { canonicalJson } from '../api/hash.ts';
 import { formatTime, parseTime } from '../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../model/action.ts';
@@ -56,7 +56,7 @@ function nextPhase(view: ClusterView, member: MemberView): EtcdMemberStatus {
     const isGone = view.list !== undefined && listed === undefined;
     const wasListed = object.status?.memberID !== undefined;
     return {
-      ...(phase === 'Leaving' || phase === 'Replacing' || phase === 'Dormant'
+      ...(isLeavingPhase(phase) || phase === 'Dormant'
         ? {}
         : { phase: 'Leaving', phaseSince, leaveReason: 'Removed' }),
       ...(isGone && wasListed ? { removed: true } : {}),

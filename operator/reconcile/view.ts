@@ -1,7 +1,7 @@
 // Owns the joining of what was seen into one picture: each member with its object, Pod, claim, line
 // of the member list and own answer (identity.ts).
 import type { EtcdCluster, ResolvedSpec } from '../api/etcd-cluster.ts';
-import type { EtcdMember, MemberPhase } from '../api/etcd-member.ts';
+import { type EtcdMember, isLeavingPhase, type MemberPhase } from '../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/kube-objects.ts';
 import type { MemberPlace } from '../api/names.ts';
 import type { Alarm, ListedMember, MemberAnswer, Observed } from '../model/observed.ts';
@@ -241,9 +241,7 @@ export function stayingVoters(view: ClusterView): readonly MemberView[] {
 }
 
 export function isLeaving({ phase, object }: MemberView): boolean {
-  return (
-    phase === 'Leaving' || phase === 'Replacing' || object.metadata.deletionTimestamp !== undefined
-  );
+  return isLeavingPhase(phase) || object.metadata.deletionTimestamp !== undefined;
 }
 
 export function isJoining({ phase }: MemberView): boolean {
