@@ -13,22 +13,27 @@ export interface ArchiveContents {
 
 /** Throws ArchiveError for an archive of several clusters. */
 export async function readArchive(bucket: Bucket): Promise<ArchiveContents> {
-  const clusters = [
-    ...new Set(listChains(await namesOf(bucket, '')).map(({ cluster }) => cluster)),
-  ];
-  if (clusters.length > 1) {
-    throw new ArchiveError(
-      `the archive is of several clusters: name the folder of one of them, ${clusters.join(' or ')}`,
-    );
-  }
-  const [cluster] = clusters;
+  const cluster = await firstCluster(bucket);
   if (cluster === undefined) return { chains: [], head: undefined };
   // The head is written after its segments, so it is read before them.
   const { head } = await readHead(bucket, cluster);
-  return {
-    head,
-    chains: listChains(await namesOf(bucket, '')).filter((chain) => chain.cluster === cluster),
-  };
+  const chains = listChains(await namesOf(bucket, ''));
+  const clusters = [...new Set([cluster, ...chains.map((chain) => chain.cluster)])];
+  if (clusters.length > 1) {
+    throw new ArchiveError(
+      `the archive holds several clusters: name the folder of one of them, ${clusters.join(' or ')}`,
+    );
+  }
+  return { head, chains };
+}
+
+/** Stops at the first file of a chain: an archive has a hundred thousand. */
+async function firstCluster(bucket: Bucket): Promise<string | undefined> {
+  for await (const { name } of bucket.list('')) {
+    const [chain] = listChains([name]);
+    if (chain !== undefined) return chain.cluster;
+  }
+  return undefined;
 }
 
 /** The newest head, and the names of all. */

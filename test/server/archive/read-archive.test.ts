@@ -25,10 +25,39 @@ it.each([1, 2, 3])(
     const list = bucket.list.bind(bucket);
     let listings = 0;
     bucket.list = async function* (prefix) {
-      yield* list(prefix);
-      if (++listings === number) writeRound(bucket, 2);
+      try {
+        yield* list(prefix);
+      } finally {
+        if (++listings === number) writeRound(bucket, 2);
+      }
     };
     const { chains, head } = await readArchive(bucket);
     expect(chains[0]?.segments.map(({ last }) => last.index)).toContain(head?.last.index);
   },
 );
+
+it('lists all files only once', async () => {
+  const bucket = new MemoryBucket();
+  for (let index = 1; index <= 100; index++) writeRound(bucket, index);
+  const list = bucket.list.bind(bucket);
+  let listed = 0;
+  bucket.list = async function* (prefix) {
+    for await (const file of list(prefix)) {
+      listed++;
+      yield file;
+    }
+  };
+  await readArchive(bucket);
+  expect(listed).toBeLessThan(110);
+});
+
+it('refuses an archive of several clusters', async () => {
+  const bucket = new MemoryBucket();
+  writeRound(bucket, 1);
+  const last = { index: 1, term: 1, crc: 0 };
+  bucket.files.set(
+    segmentName({ ...WRITER, clusterId: 2n }, chainName(0), 1, last),
+    new Uint8Array(),
+  );
+  await expect(readArchive(bucket)).rejects.toThrow(/several clusters.*1 or 0*2/);
+});
