@@ -103,7 +103,8 @@ export function makeDataDir({ dataDir, member, snap, wal }: DataPaths): void {
   for (const path of [dataDir, member, snap]) {
     try {
       makeDirectoriesSync(path, DIRECTORY_MODE);
-      const probe = `${path}/.touch`;
+      let probe = `${path}/.touch`;
+      while (fs.statSync(probe, { throwIfNoEntry: false })?.isDirectory() === true) probe += '_';
       fs.writeFileSync(probe, '', { mode: FILE_MODE });
       fs.rmSync(probe, { force: true });
     } catch (error) {

@@ -19,11 +19,11 @@ import { syncDirectory, syncFile } from './files.ts';
 import { Generation } from './generation.ts';
 import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
 import type { LastWrites } from './last-writes.ts';
-import { generationName, parsePointer, writePointer } from './pointer.ts';
+import { GENERATION_NAME, generationName, parsePointer, writePointer } from './pointer.ts';
 import { makeAsideFolder, setAside } from './set-aside.ts';
+import { moveStrangers } from './strangers.ts';
 
 const CURRENT = 'CURRENT';
-const GENERATION_NAME = /^[0-9a-f]{16}$/;
 
 type EarlyEnd = Extract<GenerationVerdict, { kind: 'early' }>;
 
@@ -123,6 +123,7 @@ export class GenerationDirectory {
     }
     const reason = verdict.kind === 'whole' ? check?.(verdict.lastWrites) : undefined;
     if (reason !== undefined) throw new StoreOpenError('unfitting', reason);
+    await moveStrangers(this.path, directory, this.#logger);
     if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
     if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
     const open = verdict.kind === 'none' ? Generation.create : Generation.open;
@@ -244,6 +245,8 @@ async function readPointer(directory: string): Promise<ReturnType<typeof parsePo
   const file = path.join(directory, CURRENT);
   const text = await readFile(file, 'latin1').catch((error: unknown) => {
     if (codeOf(error) === 'ENOENT') return undefined;
+    if (codeOf(error) === 'EISDIR')
+      throw new StoreOpenError('unreadable', `${file} is a directory`);
     throw error;
   });
   if (text === undefined) return undefined;

@@ -23,6 +23,7 @@ export type GenerationVerdict =
 const CURRENT = 'CURRENT';
 const CURRENT_CONTENT = /^(MANIFEST-([0-9]+))\n$/;
 const LOG_NAME = /^([0-9]+)\.log$/;
+const ROCKSDB_NAME = /^(?:CURRENT|MANIFEST-[0-9]+|[0-9]+\.(?:log|sst))$/;
 const DATA_NAME = /^[0-9]+\.(?:log|sst)$/;
 /**
  * A log's record begins with its sequence number (8 bytes) and how many writes it has (4 bytes).
@@ -32,7 +33,11 @@ const COLUMNS = ['default', 'meta'];
 
 /** Throws what the disk throws. */
 export async function inspectGeneration(directory: string): Promise<GenerationVerdict> {
-  const names = existsSync(directory) ? readdirSync(directory) : [];
+  const entries = existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [];
+  // It may stand in place of a file with data, so it is not moved as other strangers are.
+  const folder = entries.find((entry) => entry.isDirectory() && ROCKSDB_NAME.test(entry.name));
+  if (folder !== undefined) return lost(`${path.join(directory, folder.name)} is a directory`);
+  const names = entries.map(({ name }) => name);
   if (!names.includes(CURRENT)) {
     if (!names.some((name) => DATA_NAME.test(name))) return { kind: 'none' };
     return lost(`${path.join(directory, CURRENT)} is missing`);

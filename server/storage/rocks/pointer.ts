@@ -7,6 +7,8 @@
 import { crc32 } from 'node:zlib';
 import { replaceFile } from './files.ts';
 
+export const GENERATION_NAME: RegExp = /^[0-9a-f]{16}$/;
+
 const POINTER = /^([0-9a-f]{16}) crc32 ([0-9a-f]{8})\n$/;
 const OLD_POINTER = /^([0-9a-f]{16})\n$/;
 

@@ -74,7 +74,7 @@ function contentOf(logs: SyncedLogs): string {
  */
 export async function readSyncedLogs(directory: string): Promise<SyncedLogs> {
   const text = await readFile(path.join(directory, SYNCED_FILE), 'latin1').catch((error) => {
-    if (codeOf(error) === 'ENOENT') return '';
+    if (codeOf(error) === 'ENOENT' || codeOf(error) === 'EISDIR') return '';
     throw error;
   });
   const end = END.exec(text);

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
@@ -32,6 +32,7 @@ const CLUSTER = initialCluster(
 const SELF = CLUSTER.members.find(({ name }) => name === 'a');
 const ALONE: LoneMember = { name: 'a', peerUrls: ['http://127.0.0.1:1'], clusterToken: 'token' };
 const ENTRY_COUNT = 50;
+const LIVE = 'member/rocks/0000000000000001';
 
 let dataDir: string;
 let warnings: string[];
@@ -201,6 +202,40 @@ describe('the disk of a member', () => {
     await expectRefused(reason);
     await expectRefused(reason, ALONE);
   });
+
+  it.each([
+    '.touch/file',
+    'member/snap/.touch/file',
+    'member/snap/db.tmp/file',
+    'member/snap/0000000000000009-0000000000000099.snap/file',
+    'member/wal/0000000000000009-0000000000000099.wal/file',
+    'member/rocks/CURRENT.tmp/file',
+    'member/rocks/aside',
+    'member/rocks/0000000000000002',
+    `${LIVE}/SYNCED/file`,
+    `${LIVE}/SYNCED.tmp/file`,
+    `${LIVE}/index.image/file`,
+    `${LIVE}/index.image.tmp/file`,
+  ])('starts with %s in the way, and keeps it', async (name) => {
+    await filled();
+    rmSync(join(dataDir, name.replace(/\/file$/, '')), { force: true });
+    mkdirSync(dirname(join(dataDir, name)), { recursive: true });
+    writeFileSync(join(dataDir, name), 'precious');
+    await expectData(await open());
+    await expectData(await open());
+    expect(disk().filter((line) => line.endsWith(` ${btoa('precious')}`))).toHaveLength(1);
+    expect(warnings).toContain('found invalid file under data directory');
+  });
+
+  it.each(['member/rocks/CURRENT', `${LIVE}/CURRENT`, `${LIVE}/000999.log`])(
+    'is refused by name when %s is a directory',
+    async (name) => {
+      await filled();
+      rmSync(join(dataDir, name), { force: true });
+      mkdirSync(join(dataDir, name));
+      await expectRefused(new RegExp(`${name} is a directory`));
+    },
+  );
 
   it('keeps strangers in every directory', async () => {
     await filled();
