@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { messageOf } from '../process/message-of.ts';
 import { writeOut } from '../process/output.ts';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
@@ -44,6 +45,10 @@ function start({ name, command }: ProcfileLine, width: number): ChildProcess {
   const prefix = name.padEnd(width);
   copyLines(child.stdout, prefix);
   copyLines(child.stderr, prefix);
+  child.on('error', (error) => {
+    writeOut(`${prefix} | ${messageOf(error)}\n`);
+    process.exitCode = 1;
+  });
   child.on('exit', (code, signal) => {
     writeOut(`${prefix} | ended with ${signal ?? `code ${code}`}\n`);
     // Signals end members that were told to stop; nothing else does without a failure.
