@@ -100,8 +100,7 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
   const third = await cluster.create({ name: 'third', kind });
   await cluster.join(third, false);
   await retried('a leader', () => cluster.leader());
-  // The third is connected, but not for long enough.
-  await refused('unhealthy cluster', () => cluster.anyClient().cluster.memberAdd([UNUSED_URL]));
+  await refusalOfNewConnection(cluster);
   await delay(HEALTH_WAIT_MS);
   const leader = await cluster.leader();
   const [down, up] = await cluster.followers();
@@ -110,18 +109,34 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
   await down.kill();
   // Asked a moment too early, the leader would remove the member and have nobody left to agree
   // with.
-  await retried('the loss is noticed', () => seesNoMore(leader, downId));
+  await retried('the loss is noticed', () => expectActive(leader, downId, false));
   await refused('unhealthy cluster', () => leader.client.cluster.memberRemove(upId));
 }
 
-/** Throws while `member` has connections to the peer. */
-async function seesNoMore(member: TestMember, peerId: bigint): Promise<void> {
+/** A member is connected, but not for long enough. It may take longer than that to be ready. */
+async function refusalOfNewConnection(cluster: TestCluster): Promise<void> {
+  const leader = await cluster.leader();
+  const [follower] = await cluster.followers();
+  if (follower === undefined) throw new Error('no followers');
+  const id = await idOf(follower);
+  await follower.kill();
+  await retried('the loss is noticed', () => expectActive(leader, id, false));
+  await Promise.all([
+    cluster.restart(follower),
+    retried('the return is noticed', () => expectActive(leader, id, true)).then(() =>
+      refused('unhealthy cluster', () => leader.client.cluster.memberAdd([UNUSED_URL])),
+    ),
+  ]);
+}
+
+/** Throws unless `member` has connections to the peer, or none, as `isActive` says. */
+async function expectActive(member: TestMember, peerId: bigint, isActive: boolean): Promise<void> {
   const metrics = await (await fetch(`http://${member.endpoint}/metrics`)).text();
   const remote = peerId.toString(16);
   const line = metrics
     .split('\n')
     .find((each) => each.startsWith('etcd_network_active_peers{') && each.includes(remote));
-  if (line?.endsWith(' 0') !== true) throw new Error(`there are connections: ${line}`);
+  expect(line?.endsWith(isActive ? ' 1' : ' 0') === true, `active peers: ${line}`);
 }
 
 async function growAndShrink(cluster: TestCluster): Promise<string> {
@@ -166,10 +181,19 @@ async function removeMember(
   const id = await idOf(member);
   const { exited } = member.process;
   const [asked] = others;
-  await retried('member remove', async () => asked?.client.cluster.memberRemove(id));
+  if (asked === undefined) throw new Error('no other member');
+  await removeThrough(asked, id);
   const exit = await withTimeout(exited, END_TIMEOUT_MS);
   expect(exit !== undefined, `${member.name} goes on after its removal`);
   await cluster.remove(member);
+}
+
+/** A removal that timed out may have been applied: repeating it would be refused for ever. */
+async function removeThrough({ client }: TestMember, id: bigint): Promise<void> {
+  await retried('member remove', async () => {
+    const { members } = await client.cluster.memberList();
+    if (members.some((member) => member.id === id)) await client.cluster.memberRemove(id);
+  });
 }
 
 /** A member is told its new peer URL, and comes back on it. */
@@ -205,7 +229,7 @@ async function removedStops(cluster: TestCluster): Promise<string> {
   // One hears of its removal as it happens.
   const { process } = awake;
   const awakeId = await idOf(awake);
-  await retried('member remove', () => leader.client.cluster.memberRemove(awakeId));
+  await removeThrough(leader, awakeId);
   const exit = await withTimeout(process.exited, END_TIMEOUT_MS);
   expect(exit?.code === 0, `the removed member ended with ${exit?.code}`);
   expect(/permanently removed from the cluster/.test(process.log), lastLines(process.log));
@@ -214,7 +238,7 @@ async function removedStops(cluster: TestCluster): Promise<string> {
   // and one that slept finds out when it wakes.
   const asleepId = await idOf(asleep);
   await asleep.kill();
-  await retried('member remove', () => leader.client.cluster.memberRemove(asleepId));
+  await removeThrough(leader, asleepId);
   await expectRefusedStart(cluster, asleep);
   await leader.client.kv.put('after', 'both');
   return '';
