@@ -1,6 +1,7 @@
 // Owns links that work in one direction only: whichever of the many connections between members
 // data might take, a follower that hears nobody gets none of it, one that nobody hears gets no more
-// than a moment's worth, and neither disturbs the others.
+// than a moment's worth, and neither disturbs the others. A blackhole in front of a member's own
+// port is no such partition: the connections that the member dials do not pass it.
 
 import { Prng } from '../../server/base/prng.ts';
 import type { Tally } from '../support/tally.ts';
@@ -16,6 +17,8 @@ import { delay, expect, retried, TestCluster, type TestMember } from './test-clu
 const NOTICE_MS = 3000;
 /** Longer than a stream may be silent. After it a member looks for other ways. */
 const LOOK_MS = 7000;
+/** Far more than heartbeats and probes add up to. */
+const VALUE_BYTES = 200_000;
 
 export async function runPartitions(tally: Tally): Promise<void> {
   await tally.runBeside('a follower that hears nobody gets nothing', () =>
@@ -24,6 +27,47 @@ export async function runPartitions(tally: Tally): Promise<void> {
   await tally.runBeside('a follower that nobody hears gets nothing for long', () =>
     TestCluster.run([], (cluster) => blockOneWay(cluster, 'from')),
   );
+  await tally.runBeside('a follower behind a blackhole uses the connections it dials', () =>
+    TestCluster.run([], blackholePort),
+  );
+}
+
+async function blackholePort(cluster: TestCluster): Promise<string> {
+  const network = new PeerNetwork(new Prng(1));
+  try {
+    await foundBehind(cluster, network, ['a', 'b', 'c']);
+    const leader = await cluster.leader();
+    const [follower] = await cluster.followers();
+    if (follower === undefined) throw new Error('no follower');
+    const entries = `${leader.name}>${follower.name} GET /raft/stream/msgapp`;
+    const answers = `${follower.name}>${leader.name} POST /raft`;
+    const put = async (): Promise<void> => {
+      await leader.client.kv.put('key', 'x'.repeat(VALUE_BYTES));
+      const index = await indexOf(leader);
+      await retried('the follower keeps up', async () =>
+        expect((await indexOf(follower)) >= index, 'it is behind'),
+      );
+    };
+    await put();
+    network.blackhole(follower.name);
+    network.traffic.clear();
+    const startMs = performance.now();
+    // Its answers are lost until the leader closes the silent stream that carried them.
+    await retried('answers by POST', async () => {
+      await leader.client.kv.put('key', 'x');
+      expect(network.traffic.has(answers), [...network.traffic.keys()].join(', '));
+    });
+    const lostMs = Math.round(performance.now() - startMs);
+    network.traffic.clear();
+    await put();
+    const carriers = [...network.traffic]
+      .filter(([key, sizeBytes]) => key.includes(`>${follower.name} `) && sizeBytes >= VALUE_BYTES)
+      .map(([key]) => key);
+    expect(carriers.join() === entries, `the value came by ${carriers.join(', ')}`);
+    return `entries by ${entries}, answers by ${answers} after ${lostMs} ms`;
+  } finally {
+    network.close();
+  }
 }
 
 async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Promise<string> {

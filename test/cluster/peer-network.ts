@@ -1,7 +1,7 @@
 // Owns a network between members that a test can break: every member's advertised peer port is a
 // proxy's. A connection's first request names its sender (X-Server-From), so that each direction
 // between two members is a link of its own. Links hold bytes back or deliver them late, as TCP does
-// over a bad network; they never lose a part of a stream.
+// over a bad network; they never lose a part of a stream. Only a blackhole does, as in etcd's tests.
 
 import { createServer, type Server, Socket } from 'node:net';
 import type { Prng } from '../../server/base/prng.ts';
@@ -31,6 +31,9 @@ export class PeerNetwork {
   readonly #names: Map<string, string>;
   readonly #pipes: Set<Pipe>;
   readonly #servers: Server[];
+  readonly #blackholes: Set<string>;
+  /** Bytes passed on, by sender, receiver and first request: `a>b GET /raft/stream/msgapp`. */
+  readonly traffic: Map<string, number>;
 
   constructor(random: Prng) {
     this.#random = random;
@@ -38,6 +41,8 @@ export class PeerNetwork {
     this.#names = new Map();
     this.#pipes = new Set();
     this.#servers = [];
+    this.#blackholes = new Set();
+    this.traffic = new Map();
   }
 
   /**
@@ -82,6 +87,11 @@ export class PeerNetwork {
     }
   }
 
+  /** Discards all bytes on connections to the port of `name`, from now on. Its own calls pass. */
+  blackhole(name: string): void {
+    this.#blackholes.add(name);
+  }
+
   heal(): void {
     for (const link of this.#links.values()) Object.assign(link, FINE);
     for (const pipe of this.#pipes) pipe.pump();
@@ -122,9 +132,27 @@ export class PeerNetwork {
     server.on('error', () => server.destroy());
     server.connect(port, '127.0.0.1');
     const from = (): string => this.#names.get(id) ?? '';
-    const random = this.#random;
-    const there = new Pipe(client, server, { link: () => this.#link(from(), to), random });
-    const back = new Pipe(server, client, { link: () => this.#link(to, from()), random });
+    const request = /^\w+ \/raft(?:\/[a-z]+){0,2}/.exec(head.toString('latin1'))?.[0] ?? 'other';
+    const way = (sender: () => string, receiver: () => string): Way => ({
+      link: () => this.#link(sender(), receiver()),
+      random: this.#random,
+      admit: (sizeBytes) => {
+        if (this.#blackholes.has(to)) return false;
+        const key = `${sender()}>${receiver()} ${request}`;
+        this.traffic.set(key, (this.traffic.get(key) ?? 0) + sizeBytes);
+        return true;
+      },
+    });
+    const there = new Pipe(
+      client,
+      server,
+      way(from, () => to),
+    );
+    const back = new Pipe(
+      server,
+      client,
+      way(() => to, from),
+    );
     there.take(head);
     client.resume();
     for (const pipe of [there, back]) {
@@ -140,27 +168,32 @@ interface Held {
   readonly dueMs: number;
 }
 
+interface Way {
+  readonly link: () => Link;
+  readonly random: Prng;
+  /** Counts bytes; false when they are to be discarded. */
+  readonly admit: (sizeBytes: number) => boolean;
+}
+
 class Pipe {
   onEnd: () => void;
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #link: () => Link;
   readonly #random: Prng;
+  readonly #admit: Way['admit'];
   readonly #held: Held[];
   #heldBytes: number;
   #lastDueMs: number;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(
-    from: Socket,
-    to: Socket,
-    { link, random }: { readonly link: () => Link; readonly random: Prng },
-  ) {
+  constructor(from: Socket, to: Socket, { link, random, admit }: Way) {
     this.onEnd = () => undefined;
     this.#from = from;
     this.#to = to;
     this.#link = link;
     this.#random = random;
+    this.#admit = admit;
     this.#held = [];
     this.#heldBytes = 0;
     this.#lastDueMs = 0;
@@ -171,6 +204,7 @@ class Pipe {
 
   /** Queues bytes behind those before them. */
   take(bytes: Buffer | undefined): void {
+    if (bytes !== undefined && !this.#admit(bytes.length)) return;
     const { delayMs, jitterMs, loss } = this.#link();
     const lateMs = this.#random.chance(loss) ? RETRANSMIT_MS : 0;
     const dueMs = performance.now() + delayMs + this.#random.unit() * jitterMs + lateMs;
