@@ -96,6 +96,10 @@ spec:
                   type: string
                   description: UID of the volume with its data.
                   maxLength: 64
+                image:
+                  type: string
+                  description: Image that it restarts with while an upgrade waits for its backup.
+                  maxLength: 1024
                 booted:
                   type: boolean
                   description: Whether it has ever answered, so that its volume has data.

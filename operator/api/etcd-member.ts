@@ -56,6 +56,8 @@ export interface EtcdMemberStatus {
    * the Pod's UID.
    */
   readonly volumeUID?: string;
+  /** The image that it restarts with while an upgrade waits for its backup. */
+  readonly image?: string;
   /** True from the first status call that was answered: the volume holds data from then on. */
   readonly booted?: boolean;
   readonly phaseSince?: string;

@@ -19,6 +19,9 @@ const STATUS: Schema = record('Last observed state of the member.', {
   phase: text('Phase of its life cycle.', { enum: [...MEMBER_PHASES] }),
   memberID: text('Member ID, hexadecimal.', { maxLength: 16 }),
   volumeUID: text('UID of the volume with its data.', { maxLength: 64 }),
+  image: text('Image that it restarts with while an upgrade waits for its backup.', {
+    maxLength: 1024,
+  }),
   booted: flag('Whether it has ever answered, so that its volume has data.'),
   phaseSince: text('Time of the last change of phase.', { maxLength: 32 }),
   unhealthySince: text('Time since which it has been unhealthy.', { maxLength: 32 }),

@@ -19,10 +19,11 @@ import { buildPod } from '../specs/pod.ts';
 import { buildClaim } from '../specs/pvc.ts';
 import { authoritiesMark } from './authorities.ts';
 import { isFenced } from './fencing.ts';
-import { dueAtMs, podOutcome } from './outcomes.ts';
+import { dueAtMs, podOutcome, podVersion } from './outcomes.ts';
 import { fromBackup } from './restore.ts';
 import { changePhase } from './step.ts';
 import { checkPod, judgeSuccessor } from './successor.ts';
+import { heldImage } from './upgrade-backup.ts';
 import { type ClusterView, isLeaving, type MemberView } from './view.ts';
 
 /** What is done about Pods that are there. */
@@ -78,7 +79,9 @@ function keepPod(view: ClusterView, member: MemberView): readonly Action[] {
  * suffers from.
  */
 function renewEndedPod(view: ClusterView, member: MemberView, pod: Pod): readonly Action[] {
-  const last = podOutcome(view.observed.outcomes, view.podVersion, member.name);
+  const version =
+    heldImage(view, member) === undefined ? view.podVersion : podVersion(pod.metadata);
+  const last = podOutcome(view.observed.outcomes, version, member.name);
   if (last !== undefined && dueAtMs(last) > view.nowMs) return [];
   const verdict = judgeSuccessor(view, pod);
   if (verdict.kind === 'unknown') return [checkPod(view, member)];
@@ -143,6 +146,7 @@ function startMember(
     role: roleOf(view, member) ?? 'none',
     initialCluster,
     authorities: authoritiesMark(view),
+    image: heldImage(view, member),
   });
   const pod = view.clusterId === undefined ? fromBackup(view, member, built) : built;
   const create: Action = {

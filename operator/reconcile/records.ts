@@ -10,6 +10,7 @@ import { formatTime, parseTime } from '../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../model/action.ts';
 import { isVouched } from './identity.ts';
 import { REPLAY_LOOK_MS } from './limits.ts';
+import { imageToRecord } from './upgrade-backup.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from './view.ts';
 
 export type MemberRecord = Action & { readonly kind: 'patchMember' };
@@ -28,9 +29,10 @@ export function recordMembers(view: ClusterView): readonly MemberRecord[] {
 
 function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus {
   const before = member.object.status ?? {};
-  const { unhealthySince: _, appliedIndex: __, ...rest } = before;
+  const { unhealthySince: _, appliedIndex: __, image: ___, ...rest } = before;
   const { listed } = member;
   const next = nextPhase(view, member);
+  const image = imageToRecord(view, member);
   const sick = sickSince(view, member);
   return {
     ...rest,
@@ -38,6 +40,7 @@ function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus
     ...(listed === undefined ? {} : { memberID: listed.id }),
     ...volumeRecord(view, member),
     ...(hasBooted(view, member) ? { booted: true } : {}),
+    ...(image === undefined ? {} : { image }),
     ...sick,
   };
 }

@@ -12,12 +12,14 @@ import { changePhase, type Step } from './step.ts';
 import { awaitSuccessor } from './successor.ts';
 import {
   hasImageTrouble,
+  hasOldConfig,
   hasOldPod,
   isOutOfMemory,
   isStarting,
   isWaiting,
   withSymptom,
 } from './trouble.ts';
+import { heldImage } from './upgrade-backup.ts';
 import { type ClusterView, isLeaving, type MemberView, stayingVoters } from './view.ts';
 
 /** A Pod that serves nobody and could be built better is built again, with or without a quorum. */
@@ -34,7 +36,9 @@ export function renewBrokenPod(view: ClusterView): Step | undefined {
       !isStarting(view, member) &&
       (isWaiting(member) ||
         (view.list !== undefined && member.object.status?.unhealthySince !== undefined)) &&
-      hasOldPod(view, member),
+      (heldImage(view, member) === undefined
+        ? hasOldPod(view, member)
+        : hasOldConfig(view, member)),
   );
   if (broken?.pod === undefined) return undefined;
   const refused = awaitSuccessor(view, broken, 'Repairing');

@@ -97,6 +97,12 @@ export function isWaiting({ pod }: MemberView): boolean {
   return pod?.status?.phase === 'Pending' || pod?.status?.container?.waitingReason !== undefined;
 }
 
+/** The container cannot be started, or keeps crashing. */
+export function isFailing({ pod }: MemberView): boolean {
+  const reason = pod?.status?.container?.waitingReason ?? '';
+  return reason === 'CrashLoopBackOff' || IMAGE_TROUBLES.has(reason);
+}
+
 /** Somebody deleted the volume: Kubernetes keeps it for as long as its Pod is there. */
 export function isVolumeGoing({ claim }: MemberView): boolean {
   return claim?.metadata.deletionTimestamp !== undefined;

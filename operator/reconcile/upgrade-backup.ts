@@ -1,23 +1,20 @@
 // Owns the backup before a change of version or image. A cluster with an EtcdBackupSchedule is
 // saved as that schedule would save it, and no healthy member is replaced until the backup is
-// stored. Repairs do not wait for it.
+// stored. Repairs do not wait for it, but a lost Pod returns with the image it had.
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import { API_VERSION } from '../api/etcd-cluster.ts';
 import { canonicalJson, shortSuffix } from '../api/hash.ts';
-import { LABEL_CLUSTER } from '../api/labels.ts';
+import { ANNOTATION_IMAGE, LABEL_CLUSTER } from '../api/labels.ts';
 import { normal } from '../model/action.ts';
 import type { Step } from './step.ts';
-import type { ClusterView } from './view.ts';
+import { isFailing } from './trouble.ts';
+import type { ClusterView, MemberView } from './view.ts';
 
 /** Undefined when the upgrade may go on. */
 export function awaitUpgradeBackup(view: ClusterView): Step | undefined {
-  const { schedules, backups } = view.observed;
-  const [schedule] = schedules
-    .filter(
-      ({ spec, metadata }) => spec.suspend !== true && metadata.deletionTimestamp === undefined,
-    )
-    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  const { backups } = view.observed;
+  const schedule = scheduleOf(view);
   if (schedule === undefined) return undefined;
   const backup = buildBackup(view, schedule);
   const { name } = backup.metadata;
@@ -33,6 +30,33 @@ export function awaitUpgradeBackup(view: ClusterView): Step | undefined {
   const why = findCondition(conditions, 'Complete')?.message ?? 'no reason given';
   const message = `EtcdBackup ${name} failed: ${why}`;
   return { actions: [], reason: 'UpgradeBackupFailed', message, isMoving: false };
+}
+
+/** The old image, while no other may touch the member's data; undefined when the new one may. */
+export function heldImage(view: ClusterView, member: MemberView): string | undefined {
+  const image = imageToRecord(view, member);
+  return image === view.wantedImage ? undefined : image;
+}
+
+/**
+ * The image that the member was last healthy with. It is forgotten as soon as another may have run,
+ * since there may be no way back; and when it fails, since the new one may be the repair.
+ */
+export function imageToRecord(view: ClusterView, member: MemberView): string | undefined {
+  if (scheduleOf(view) === undefined || isFailing(member)) return undefined;
+  const recorded = member.object.status?.image;
+  const image = member.pod?.metadata.annotations?.[ANNOTATION_IMAGE] ?? recorded;
+  if (image !== recorded && !member.isHealthy) return undefined;
+  return image === view.wantedImage || awaitUpgradeBackup(view) !== undefined ? image : undefined;
+}
+
+function scheduleOf({ observed: { schedules } }: ClusterView): EtcdBackupSchedule | undefined {
+  const [schedule] = schedules
+    .filter(
+      ({ spec, metadata }) => spec.suspend !== true && metadata.deletionTimestamp === undefined,
+    )
+    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  return schedule;
 }
 
 /**

@@ -53,10 +53,12 @@ export interface PodRequest {
   readonly initialCluster: StringMap;
   /** Fingerprint of whom its files trust; undefined without TLS. */
   readonly authorities?: string | undefined;
+  /** In place of the image of the specification. */
+  readonly image?: string | undefined;
 }
 
 export function buildPod(context: ClusterContext, request: PodRequest): Pod {
-  const { place, role, initialCluster, authorities } = request;
+  const { place, role, initialCluster, authorities, image = imageOf(context) } = request;
   const { pod } = context.spec;
   return {
     apiVersion: 'v1',
@@ -75,11 +77,11 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
         ...initialCluster,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
         [ANNOTATION_CONFIG_HASH]: configHash(context),
-        [ANNOTATION_IMAGE]: imageOf(context),
+        [ANNOTATION_IMAGE]: image,
       },
       ownerReferences: ownerOf(context),
     },
-    spec: podSpec(context, place),
+    spec: podSpec(context, place, image),
   };
 }
 
@@ -91,16 +93,13 @@ export function configHash(context: ClusterContext): string {
   // Where members take both, it does not matter which they are said to be called with.
   const encrypted = context.encrypted.filter((surface) => !context.opened.includes(surface));
   const place = { ...placeOf(context, 'any'), encrypted };
-  const {
-    containers: [etcd, ...sidecars],
-    ...spec
-  } = podSpec(context, place);
+  const { containers, ...spec } = podSpec(context, place, '');
   const { labels, annotations } = context.spec.pod;
   return fingerprint({
     labels,
     annotations,
     spec,
-    containers: [{ ...etcd, image: '' }, ...sidecars],
+    containers,
   });
 }
 
@@ -114,12 +113,12 @@ function pick<T extends object, K extends keyof T>(from: T, keys: readonly K[]):
   return Object.fromEntries(entries) as Pick<T, K>;
 }
 
-function podSpec(context: ClusterContext, place: MemberPlace): PodSpec {
+function podSpec(context: ClusterContext, place: MemberPlace, etcdImage: string): PodSpec {
   const { spec } = context;
   const { pod, image } = spec;
   return {
     ...pick(pod, GIVEN),
-    containers: [etcdContainer(context, place), ...(pod.sidecars ?? [])],
+    containers: [etcdContainer(context, place, etcdImage), ...(pod.sidecars ?? [])],
     volumes: [
       dataVolume(context, place),
       ...tlsVolumes(context),
@@ -141,12 +140,12 @@ function podSpec(context: ClusterContext, place: MemberPlace): PodSpec {
   };
 }
 
-function etcdContainer(context: ClusterContext, place: MemberPlace): Container {
+function etcdContainer(context: ClusterContext, place: MemberPlace, image: string): Container {
   const { spec } = context;
   const { pod } = spec;
   return {
     name: 'etcd',
-    image: imageOf(context),
+    image,
     imagePullPolicy: spec.image.pullPolicy,
     command: ['etcd'],
     args: etcdArgs(context, place),

@@ -4,9 +4,10 @@
 import { describe, expect, it } from 'vitest';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { API_VERSION } from '../../operator/api/etcd-cluster.ts';
+import { ANNOTATION_IMAGE } from '../../operator/api/labels.ts';
 import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
-import { World } from './world.ts';
+import { BAD_TAG, World } from './world.ts';
 
 class SavedWorld extends World {
   constructor(seed: number, medium: 'Disk' | 'EmptyDir' = 'Disk') {
@@ -40,6 +41,12 @@ class SavedWorld extends World {
   endBackups(phase: 'Succeeded' | 'Failed'): void {
     for (const [name, backup] of this.backups)
       this.backups.set(name, { ...backup, status: { phase } });
+  }
+
+  get tags(): readonly unknown[] {
+    return [...this.api.pods.values()].map(
+      ({ metadata }) => metadata.annotations?.[ANNOTATION_IMAGE]?.split(':')[1],
+    );
   }
 
   get podUids(): readonly unknown[] {
@@ -88,4 +95,30 @@ it('adds missing members meanwhile, and goes on when the schedule is suspended',
   world.schedule(true);
   settle(world, []);
   expect(world.api.cluster?.status?.version).toBe('3.7.1');
+});
+
+it.each([1, 2, 3])(
+  'recreates %i lost Pods with the old image until the backup is stored',
+  (count) => {
+    const world = new SavedWorld(count);
+    world.upgrade('3.7.1');
+    for (const pod of [...world.api.pods.values()].slice(0, count)) world.finishPod(pod);
+    expect(world.rounds()).toBe('BackingUp');
+    expect(world.tags).toEqual(['v3.7.0', 'v3.7.0', 'v3.7.0']);
+    world.endBackups('Succeeded');
+    settle(world, []);
+    expect(world.tags).toEqual(['v3.7.1', 'v3.7.1', 'v3.7.1']);
+  },
+);
+
+it('does not hold on to an image that cannot be pulled', () => {
+  const world = new SavedWorld(1);
+  world.api.editSpec((spec) => ({ ...spec, image: { tag: BAD_TAG } }));
+  world.rounds();
+  world.endBackups('Succeeded');
+  world.rounds();
+  expect(world.tags).toContain(BAD_TAG);
+  world.api.editSpec((spec) => ({ ...spec, image: {} }));
+  world.upgrade('3.7.1');
+  expect(world.tags.toSorted()).toEqual(['v3.7.0', 'v3.7.0', 'v3.7.1']);
 });
