@@ -1,4 +1,4 @@
-# Refuses to delete members and their volumes, for everybody but the operator and Kubernetes. For Kubernetes 1.30 and later.
+# Refuses to delete members and their volumes, for everyone except the operator and Kubernetes. For Kubernetes 1.30 and later.
 # Generated from charts/etcd-ts-operator by `npm run gen:charts`; edits are overwritten.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -14,7 +14,7 @@ export const moveLeaderCommand: Command = command(
   {
     use: 'move-leader [cluster] [member]',
     short: 'Transfers leadership to another member',
-    long: 'Without a member the healthy voter that is least behind leads.',
+    long: 'Defaults to the healthy voter with the least lag.',
     argsMax: 2,
   },
   async (workplace, { args: [name, target] }) => {
@@ -88,6 +88,6 @@ function successorIn({ status = {} }: EtcdCluster, name: string | undefined): Me
   const found = name === undefined ? best : followers.find((member) => member.name === name);
   if (found !== undefined) return found;
   throw badArgs(
-    name === undefined ? 'no other member can lead' : `${name} is no healthy voter that follows`,
+    name === undefined ? 'no other member can lead' : `${name} is not a healthy follower`,
   );
 }

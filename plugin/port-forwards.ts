@@ -38,7 +38,7 @@ export async function forwardPorts(
 function whenOpen(child: ChildProcess, member: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let said = '';
-    const fail = (why: string): void => reject(new Error(`no way to ${member}: ${why}`));
+    const fail = (why: string): void => reject(new Error(`cannot connect to ${member}: ${why}`));
     const timer = setTimeout(() => fail(`kubectl took more than ${FORWARD_MS} ms`), FORWARD_MS);
     const hear = (text: Buffer): void => {
       said += text.toString();

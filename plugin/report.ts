@@ -23,7 +23,7 @@ export const reportCommand: Command = command(
   {
     use: 'report [cluster]',
     short: 'Writes objects, events and logs of a cluster into a directory',
-    long: 'Without Secrets, keys, values and passwords. Look through the files before you pass them on.',
+    long: 'Without Secrets, keys, values and passwords. Review the files before sharing them.',
     flags: [
       {
         name: 'output',

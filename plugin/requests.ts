@@ -19,7 +19,7 @@ import type { Workplace } from './workplace.ts';
 export const backupCommand: Command = command(
   {
     use: 'backup [cluster]',
-    short: 'Saves a cluster now, to where its schedule saves it',
+    short: 'Backs up a cluster now, with the settings of its schedule',
     long: 'Creates an EtcdBackup like those of an EtcdBackupSchedule of the cluster.',
     argsMax: 1,
   },
@@ -44,10 +44,10 @@ export const backupCommand: Command = command(
 export const restoreCommand: Command = command(
   {
     use: 'restore <cluster> <backup>',
-    short: 'Starts a cluster again from an EtcdBackup',
-    long: 'What was written since the backup is not in the cluster any more. Its old volumes are kept.',
+    short: 'Restores a cluster from an EtcdBackup',
+    long: 'Writes since the backup are lost. The old volumes are kept.',
     flags: [
-      { name: 'yes', kind: 'bool', initial: 'false', usage: 'the present data may be replaced' },
+      { name: 'yes', kind: 'bool', initial: 'false', usage: 'confirm replacing the current data' },
     ],
     argsMax: 2,
   },

@@ -31,6 +31,22 @@ const AVOIDED: readonly (readonly [phrase: RegExp, better: string])[] = [
   [/\bputs? (?:it )?right\b/i, 'reverts, restores'],
   [/\b(?:goes to sleep|(?:that|it) sleeps)\b/i, 'scaled to zero, hibernated'],
   [/\bunless you say otherwise\b/i, 'default:'],
+  [/\b(?:fail(?:s|ed)|gone|lost) for good\b/i, 'permanently'],
+  [/\b(?:when|if) this lasts\b/i, 'if this persists'],
+  [/\. Tried again\b/, 'The operator retries'],
+  [/\bstart(?:s|ing) again from (?:a|the) backup\b/i, 'is restored from'],
+  [/\b(?:costs?|taking) the quorum\b/i, 'causes quorum loss'],
+  [/\bin the (?:old|new) way\b/i, 'with the old or new URL scheme'],
+  [/\bexclude each other\b/i, 'are mutually exclusive'],
+  [/\bother data than\b/i, 'diverged from'],
+  [/\btowards (?:clients|the members)\b/i, 'for client connections, to members'],
+  [/\bas (?:spec|retention) says\b/i, 'matches spec, according to'],
+  [/\bgo(?:es)? with (?:its|their|the) (?:Pods?|owner)\b/i, 'is deleted with'],
+  [/\bis in trouble\b/i, 'has a problem'],
+  [/\b(?:is told in|tells of)\b/i, 'reports'],
+  [/\bthousand million\b/i, 'billion'],
+  [/\ball there is\b/i, 'everything'],
+  [/\bfor everybody but\b/i, 'for everyone except'],
 ];
 
 /** Pages that quote the phrases, or are a record of the past. */

@@ -1,5 +1,5 @@
 # Values of etcd-ts-cluster: the fields of EtcdCluster's specification by the same names (`kubectl explain etcdcluster.spec`).
-# What is left empty here is left out there, and the API server fills in its default. values.schema.json is made from the
+# Empty values are omitted, and the API server fills in their defaults. values.schema.json is generated from the
 # API's own schema.
 
 # -- Name of the EtcdCluster; the release's name when empty. At most 50 characters.
@@ -8,12 +8,12 @@ fullnameOverride: ""
 labels: {}
 # -- Annotations of the EtcdCluster.
 annotations: {}
-# -- Leave the EtcdCluster, and so the running members, when the release is uninstalled.
+# -- Keep the EtcdCluster, and so the running members, when the release is uninstalled.
 keep: false
 
 # -- Voting members, 0 to 9. `helm upgrade` sets this again after a `kubectl scale`.
 replicas: 3
-# -- Version of etcd, like 3.7.1; the operator's default when empty. At most one minor above what runs, none below.
+# -- Version of etcd, like 3.7.1; the operator's default when empty. At most one minor version from the running one.
 version: ""
 # -- Image: repository, tag, digest, pullPolicy, pullSecrets. Any image whose PATH has an etcd.
 image: {}
@@ -30,9 +30,9 @@ resources: {}
 # automountServiceAccountToken, env, volumes, volumeMounts, sidecars, initContainers, probes,
 # terminationGracePeriodSeconds, dnsPolicy, dnsConfig, hostAliases.
 pod: {}
-# -- Encryption. Not supported yet: the API refuses it.
+# -- TLS: client and peer, each with auto, secretRef or certManager.
 tls: {}
-# -- Users and roles. Not supported yet: the API refuses enabled.
+# -- Authentication: enabled, rootSecretRef.
 auth: {}
 # -- Continuous archive of the log, for restoring any moment: s3 (required), interval (default: 5s), retention (default: 168h),
 # verify (default: true).
@@ -47,28 +47,28 @@ memberServices: {}
 disruption: {}
 # -- When an unhealthy member is replaced: unhealthyAfter (default: 5m), maxPerHour (default: 3).
 replacement: {}
-# -- Care of the database. Not supported yet: the API refuses it.
+# -- Database maintenance: noSpaceRemedy, defrag.
 maintenance: {}
-# -- Start from a snapshot. Not supported yet: the API refuses it.
+# -- Initial data: restore (from a backup) or adoptVolumes (from kept volumes).
 bootstrap: {}
 # -- Scraping. Not supported yet: the API refuses podMonitor.
 monitoring: {}
-# -- The operator only looks and reports.
+# -- Pause reconciliation: the operator only updates the status.
 paused: false
 
 metrics:
   podMonitor:
     # -- Create a PodMonitor of the Prometheus operator for the members.
     enabled: false
-    # -- Time between scrapes.
+    # -- Scrape interval.
     interval: 30s
-    # -- Labels by which a Prometheus finds it.
+    # -- Labels that Prometheus selects it by.
     labels: {}
   dashboards:
     # -- Create a ConfigMap with the dashboard of members for Grafana's sidecar (docs/dashboards has it as a file). It shows the
     # members of all clusters: one release with it is enough.
     enabled: false
-    # -- Labels by which the sidecar finds it.
+    # -- Labels that the sidecar selects it by.
     labels:
       grafana_dashboard: "1"
     # -- Annotations, like the sidecar's grafana_folder.
@@ -76,7 +76,7 @@ metrics:
   alerts:
     # -- Create a PrometheusRule of the Prometheus operator, for the members of all clusters: one release with it is enough.
     enabled: false
-    # -- Labels by which a Prometheus finds it.
+    # -- Labels that Prometheus selects it by.
     labels: {}
 
 tests:

@@ -1,22 +1,22 @@
 # Values of etcd-ts-operator. Every one is described here; values.schema.json refuses what is not here.
 
-# -- In place of the chart's name in the names of objects.
+# -- Overrides the chart name in object names.
 nameOverride: ""
-# -- In place of release and chart name in the names of objects.
+# -- Overrides the release and chart name in object names.
 fullnameOverride: ""
 
 crds:
-  # -- Install the CustomResourceDefinitions and upgrade them with the chart. Turn off where somebody else does.
+  # -- Install the CustomResourceDefinitions and upgrade them with the chart. Disable if they are managed elsewhere.
   enabled: true
-  # -- Leave them, and with them every EtcdCluster, when the release is uninstalled.
+  # -- Keep them, and with them every EtcdCluster, when the release is uninstalled.
   keep: true
 
 deletionProtection:
-  # -- Refuse to delete members and their volumes, for everybody but the operator and Kubernetes itself. Needs Kubernetes 1.30, and
+  # -- Refuse to delete members and their volumes, for everyone except the operator and Kubernetes itself. Needs Kubernetes 1.30, and
   # no watchNamespace.
   enabled: false
 
-# -- Operators that run. One acts, the others wait for its Lease; a second takes over in less than 20 seconds.
+# -- Number of operator replicas. One is the leader; a standby takes over in less than 20 seconds.
 replicaCount: 1
 
 image:
@@ -24,9 +24,9 @@ image:
   repository: ghcr.io/etcd-ts/etcd-ts
   # -- Tag; "v" and the chart's appVersion when empty.
   tag: ""
-  # -- Digest, like sha256:0123...; comes before the tag.
+  # -- Digest, like sha256:0123...; takes precedence over the tag.
   digest: ""
-  # -- When the image is pulled.
+  # -- Image pull policy.
   pullPolicy: IfNotPresent
 
 # -- Secrets to pull the image with: a list of {name}.
@@ -43,15 +43,15 @@ leaderElection:
 # -- debug, info, warn or error.
 logLevel: info
 
-# -- Clusters that are worked on at a time.
+# -- Clusters to reconcile concurrently.
 workers: 8
 
 # -- Clusters that roll at a time when a new version of the operator builds Pods differently; 0 pauses these rolls.
 maxConcurrentRolls: 1
 
-# -- Further arguments of the operator.
+# -- Additional arguments of the operator.
 extraArgs: []
-# -- Further environment variables: a list of Kubernetes' own.
+# -- Additional environment variables, as in a container's env.
 extraEnv: []
 
 serviceAccount:
@@ -65,7 +65,7 @@ serviceAccount:
 rbac:
   # -- Create the roles and their bindings. Without them the operator can do nothing until someone else creates them.
   create: true
-  # -- Add what people may do with EtcdClusters to Kubernetes' own roles admin, edit and view.
+  # -- Aggregate permissions on EtcdClusters into the built-in roles admin, edit and view.
   aggregate: true
   # -- Let the operator read and write Secrets whose names it knows, for clusters with spec.tls, and ask cert-manager for certificates. It never lists them.
   secrets: true
@@ -75,7 +75,7 @@ podLabels: {}
 # -- Annotations of the operator's Pods.
 podAnnotations: {}
 
-# -- Requests and limits. The limit of memory is for a hundred clusters; without a CPU limit a burst is not held up.
+# -- Requests and limits. The limit of memory is for a hundred clusters; without a CPU limit bursts are not throttled.
 resources:
   requests:
     cpu: 50m
@@ -101,7 +101,7 @@ affinity: {}
 topologySpreadConstraints: []
 # -- Priority class.
 priorityClassName: ""
-# -- Seconds for finishing what is under way and for handing the Lease over.
+# -- Seconds to finish running reconciles and release the Lease.
 terminationGracePeriodSeconds: 30
 
 # -- Security context of the Pod: Pod Security Standard "restricted".
@@ -123,7 +123,7 @@ securityContext:
 podDisruptionBudget:
   # -- Create a PodDisruptionBudget (policy/v1, from Kubernetes 1.21 on). For two replicas and more.
   enabled: false
-  # -- Pods that a drain may take at a time.
+  # -- Maximum number of Pods that a drain may evict at a time.
   maxUnavailable: 1
 
 metrics:
@@ -132,14 +132,14 @@ metrics:
   serviceMonitor:
     # -- Create a ServiceMonitor of the Prometheus operator.
     enabled: false
-    # -- Time between scrapes.
+    # -- Scrape interval.
     interval: 30s
-    # -- Labels by which a Prometheus finds it.
+    # -- Labels that Prometheus selects it by.
     labels: {}
   dashboards:
     # -- Create a ConfigMap with a dashboard of clusters and operator for Grafana's sidecar (docs/dashboards has it as a file).
     enabled: false
-    # -- Labels by which the sidecar finds it.
+    # -- Labels that the sidecar selects it by.
     labels:
       grafana_dashboard: "1"
     # -- Annotations, like the sidecar's grafana_folder.
@@ -147,5 +147,5 @@ metrics:
   alerts:
     # -- Create a PrometheusRule of the Prometheus operator.
     enabled: false
-    # -- Labels by which a Prometheus finds it.
+    # -- Labels that Prometheus selects it by.
     labels: {}

@@ -14,9 +14,9 @@ export const S3_FLAGS: readonly FlagSpec[] = [
     name: 's3-path-style',
     kind: 'bool',
     initial: 'true',
-    usage: 'with --s3-endpoint: name the bucket in the path of requests instead of the host',
+    usage: 'with --s3-endpoint: use path-style instead of virtual-hosted requests',
   },
-  flag('s3-ca-file', 'file with further CA certificates that verify the server'),
+  flag('s3-ca-file', 'file with additional CA certificates that verify the server'),
   flag('s3-encryption', 'server-side encryption: AES256 or aws:kms'),
   flag('s3-kms-key-id', 'key for aws:kms'),
 ];

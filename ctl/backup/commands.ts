@@ -99,7 +99,7 @@ async function save(invocation: Invocation): Promise<string> {
 async function restore(invocation: Invocation): Promise<string> {
   const { flags, args } = invocation;
   const time = flags.text('to-time');
-  if (time !== '' && args.length > 0) throw badArgs('a name and --to-time exclude each other');
+  if (time !== '' && args.length > 0) throw badArgs('a name and --to-time are mutually exclusive');
   const directory = flags.text('directory');
   if (directory === '') throw badArgs('--directory is required');
   const [member, peerUrls] = [flags.text('member'), flags.text('peer-url')];

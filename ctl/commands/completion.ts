@@ -60,7 +60,7 @@ complete -c etcdctl -f -a '(__etcdctl_complete)'
 export const completionCommand: Command = {
   use: 'completion [bash|zsh|fish]',
   short: 'Generates shell completion scripts',
-  long: 'Prints a script for the shell that is named. For this shell alone: source <(etcdctl completion bash)',
+  long: 'Prints a script for the given shell. For the current session: source <(etcdctl completion bash)',
   group: Group.utility,
   commands: [script('bash', BASH), script('zsh', ZSH), script('fish', FISH)],
 };

@@ -32,7 +32,7 @@ const FLAGS: readonly FlagSpec[] = [
     name: 'resume-file',
     kind: 'text',
     initial: '',
-    usage: 'file that remembers the revision copied last; the next run continues there',
+    usage: 'file that stores the last mirrored revision; the next run continues there',
   },
   { name: 'rev', kind: 'int', initial: '0', usage: 'start revision (0: all keys)' },
   {

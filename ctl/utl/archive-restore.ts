@@ -58,7 +58,8 @@ async function restore({ args, flags }: Invocation): Promise<void> {
 
 function readTarget(flags: FlagSet): ReplayTarget {
   const [time, revision] = [flags.text('to-time'), flags.int('to-revision')];
-  if (time !== '' && revision > 0) throw badArgs('--to-time and --to-revision exclude each other');
+  if (time !== '' && revision > 0)
+    throw badArgs('--to-time and --to-revision are mutually exclusive');
   if (revision > 0) return { kind: 'revision', revision };
   if (time === '') return { kind: 'end' };
   return momentOf(time);

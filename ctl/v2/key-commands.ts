@@ -11,7 +11,7 @@ import { printEvent } from './print.ts';
 import { openClient } from './session.ts';
 
 const SORT = switchFlag('sort', 'sort the keys by name');
-const QUORUM = switchFlag('quorum', 'read what a quorum agreed on', 'q');
+const QUORUM = switchFlag('quorum', 'require a quorum for the read', 'q');
 
 function previous(name: string, kind: FlagSpec['kind'], usage: string): FlagSpec {
   return { name, kind, initial: kind === 'int' ? '0' : '', usage };
@@ -22,7 +22,7 @@ export const KEY_COMMANDS: readonly V2Command[] = [
     name: 'mk',
     takes: '<key> <value>',
     short: 'Creates a key that does not exist yet',
-    flags: [switchFlag('in-order', 'create a key with a name of its own below <key>'), TTL_FLAG],
+    flags: [switchFlag('in-order', 'create a key with a generated name under <key>'), TTL_FLAG],
     run: make,
   },
   {

@@ -26,7 +26,7 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
   text('ca-file', 'file with the CA certificates that verify servers'),
   text('username', 'user: name[:password] (prompts for a missing password)', { short: 'u' }),
   text('timeout', 'timeout for each request', { kind: 'duration', initial: '2s' }),
-  text('total-timeout', 'timeout for the command, a watch apart', {
+  text('total-timeout', 'timeout for the command, except watches', {
     ...{ kind: 'duration', initial: '5s' },
   }),
 ];

@@ -166,8 +166,8 @@ spec:
                     storageClassName:
                       type: string
                       description: >-
-                        Storage class (default: that of Kubernetes). When it changes, the members
-                        are replaced one at a time.
+                        Storage class (default: the default StorageClass). When it changes, the
+                        members are replaced one at a time.
                       maxLength: 253
                       pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                     medium:
@@ -273,7 +273,7 @@ spec:
                     extraArgs:
                       type: array
                       description: >-
-                        Further flags, as --name=value. Flags that the operator sets or that are
+                        Additional flags, as --name=value. Flags that the operator sets or that are
                         fields here are refused.
                       items:
                         type: string
@@ -1843,7 +1843,7 @@ spec:
                     volumes:
                       type: array
                       description: >-
-                        Further volumes for etcd (volumeMounts), sidecars and initContainers. The
+                        Additional volumes for etcd (volumeMounts), sidecars and initContainers. The
                         data of the member is in the volume "data".
                       items:
                         type: object
@@ -2564,7 +2564,7 @@ spec:
                         - mountPath
                     sidecars:
                       type: array
-                      description: Further containers. A Pod is ready when all its containers are.
+                      description: Additional containers. A Pod is ready when all its containers are.
                       items:
                         type: object
                         description: A container.
@@ -5047,8 +5047,8 @@ spec:
                         names:
                           type: array
                           description: >-
-                            Further DNS names and IP addresses for the certificate with auto: those
-                            under which clients outside of the cluster reach it.
+                            Additional DNS names and IP addresses for the certificate with auto:
+                            those under which clients outside of the cluster reach it.
                           items:
                             type: string
                             description: A name or an address.
@@ -5114,7 +5114,7 @@ spec:
                             - issuerRef
                 auth:
                   type: object
-                  description: etcd's users and roles. Users are made with EtcdUser objects, or with etcdctl.
+                  description: etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.
                   properties:
                     enabled:
                       type: boolean
@@ -5141,7 +5141,7 @@ spec:
                   properties:
                     s3:
                       type: object
-                      description: Amazon S3, or a server with its API.
+                      description: Amazon S3 or an S3-compatible server.
                       properties:
                         bucket:
                           type: string
@@ -5164,7 +5164,7 @@ spec:
                           maxLength: 64
                         pathStyle:
                           type: boolean
-                          description: 'Whether requests name the bucket in their path (default: with endpoint).'
+                          description: 'Whether to use path-style requests (default: with endpoint).'
                         credentialsSecretRef:
                           type: object
                           description: >-
@@ -5180,7 +5180,7 @@ spec:
                             - name
                         caSecretRef:
                           type: object
-                          description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                          description: 'Secret with ca.crt: additional CA certificates that verify the server.'
                           properties:
                             name:
                               type: string
@@ -5203,7 +5203,9 @@ spec:
                         - bucket
                     interval:
                       type: string
-                      description: 'Interval at which the leader writes: what a total disaster may cost.'
+                      description: >-
+                        Interval at which the leader writes: the most data that losing all members
+                        can cost.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 16
                       default: 5s
@@ -5283,7 +5285,9 @@ spec:
                         - Local
                     ports:
                       type: array
-                      description: Further ports, like those of sidecars. The port client (2379) always exists.
+                      description: >-
+                        Additional ports, like those of sidecars. The port client (2379) always
+                        exists.
                       items:
                         type: object
                         description: A port.
@@ -5504,7 +5508,7 @@ spec:
                           maxLength: 253
                         s3:
                           type: object
-                          description: Amazon S3, or a server with its API.
+                          description: Amazon S3 or an S3-compatible server.
                           properties:
                             bucket:
                               type: string
@@ -5527,9 +5531,7 @@ spec:
                               maxLength: 64
                             pathStyle:
                               type: boolean
-                              description: >-
-                                Whether requests name the bucket in their path (default: with
-                                endpoint).
+                              description: 'Whether to use path-style requests (default: with endpoint).'
                             credentialsSecretRef:
                               type: object
                               description: >-
@@ -5545,7 +5547,9 @@ spec:
                                 - name
                             caSecretRef:
                               type: object
-                              description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                              description: >-
+                                Secret with ca.crt: additional CA certificates that verify the
+                                server.
                               properties:
                                 name:
                                   type: string
@@ -5624,7 +5628,7 @@ spec:
                     int(self.version.split('.')[0]) > 3 || (int(self.version.split('.')[0]) == 3 &&
                     (int(self.version.split('.')[1]) > 5 || (int(self.version.split('.')[1]) == 5 &&
                     int(self.version.split('-')[0].split('.')[2]) >= 11)))
-                  message: version is at least 3.5.11, the first with the health endpoints that probes ask
+                  message: version is at least 3.5.11, the first with the health endpoints that probes use
                 - rule: '!(self.replicas == 0 && self.storage.medium != ''Disk'')'
                   message: replicas 0 keeps the volumes, and mediums EmptyDir and Memory have none to keep
                 - rule: >-
@@ -5831,8 +5835,8 @@ spec:
                     has(self.auth.rootSecretRef) || (has(self.tls) && has(self.tls.client) &&
                     (!has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth))
                   message: >-
-                    auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth: nobody
-                    could be root
+                    auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth:
+                    otherwise root cannot authenticate
                 - rule: >-
                     !has(self.archive) || !has(self.archive.interval) ||
                     (duration(self.archive.interval) >= duration('1s') &&
@@ -5841,7 +5845,9 @@ spec:
                 - rule: >-
                     !has(self.archive) || !has(self.options) || !has(self.options.extraArgs) ||
                     !self.options.extraArgs.exists(arg, arg.startsWith('--archive-'))
-                  message: 'archive and --archive flags in options.extraArgs exclude each other: use archive'
+                  message: >-
+                    archive and --archive flags in options.extraArgs are mutually exclusive: use
+                    archive
                 - rule: >-
                     !has(self.bootstrap) || !has(self.bootstrap.restore) ||
                     ((has(self.bootstrap.restore.backupName) ? 1 : 0) +
@@ -5874,7 +5880,7 @@ spec:
                     monitoring.podMonitor is not supported yet: scrape the port named metrics of
                     Pods with the label etcd-ts.io/cluster
                 - rule: self.storage.medium == oldSelf.storage.medium
-                  message: 'storage.medium cannot be changed: make a new cluster and restore into it'
+                  message: 'storage.medium cannot be changed: create a new cluster and restore into it'
             status:
               type: object
               description: Last observed state of the cluster.
@@ -5923,7 +5929,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     since:
                       type: string
-                      description: Time from which all members are called in the new way.
+                      description: Time from which all members use the new URL scheme.
                       maxLength: 32
                   required:
                     - ports
@@ -5966,7 +5972,7 @@ spec:
                         - Retire
                     since:
                       type: string
-                      description: Time of its beginning.
+                      description: Start time.
                       maxLength: 32
                   required:
                     - phase
@@ -6085,7 +6091,7 @@ spec:
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation it was judged at.
+                        description: Generation that the condition is based on.
                         format: int64
                       lastTransitionTime:
                         type: string
@@ -6093,11 +6099,11 @@ spec:
                         description: When status changed.
                       reason:
                         type: string
-                        description: One word why, from the documented table.
+                        description: Machine-readable reason, from the documented table.
                         maxLength: 128
                       message:
                         type: string
-                        description: The same for people.
+                        description: Human-readable message.
                         maxLength: 32768
                     required:
                       - type
@@ -6127,7 +6133,7 @@ spec:
                   maxLength: 32
                 restoring:
                   type: object
-                  description: Backup that the cluster starts again from, until it has.
+                  description: Backup that the cluster is being restored from.
                   properties:
                     backupName:
                       type: string
@@ -6211,7 +6217,7 @@ spec:
                         - Failed
                     started:
                       type: string
-                      description: Time of its start.
+                      description: Start time.
                       maxLength: 32
                     phaseSince:
                       type: string
@@ -6224,7 +6230,7 @@ spec:
                     - phaseSince
                 space:
                   type: object
-                  description: Work on the size of the database.
+                  description: State of database maintenance.
                   properties:
                     fullSince:
                       type: string
@@ -6244,7 +6250,7 @@ spec:
                       maxLength: 32
                 grown:
                   type: object
-                  description: What storage.autoGrow has raised above the specification.
+                  description: Sizes that storage.autoGrow has raised above spec.
                   properties:
                     size:
                       type: string
@@ -6278,7 +6284,7 @@ spec:
                 self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: >-
                 the name has at most 50 characters and starts with a letter: names of Services are
-                made from it
+                derived from it
             - rule: >-
                 !has(self.status) || ((!has(self.status.encrypted) || !('client' in
                 self.status.encrypted)) && (!has(self.status.opened) || !('client' in

@@ -67,7 +67,7 @@ spec:
                   default: false
                 adopted:
                   type: boolean
-                  description: Created again for an existing volume.
+                  description: Recreated for an existing volume.
               required:
                 - clusterName
               x-kubernetes-validations:

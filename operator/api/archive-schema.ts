@@ -10,11 +10,14 @@ export const ARCHIVE_SCHEMA: Schema = record(
   'Continuous archive of the log, from which any moment can be restored. Needs the image of etcd-ts. A change rolls the members.',
   {
     s3: S3_SCHEMA,
-    interval: text('Interval at which the leader writes: what a total disaster may cost.', {
-      pattern: DURATION_PATTERN,
-      maxLength: 16,
-      default: DEFAULTS.archiveInterval,
-    }),
+    interval: text(
+      'Interval at which the leader writes: the most data that losing all members can cost.',
+      {
+        pattern: DURATION_PATTERN,
+        maxLength: 16,
+        default: DEFAULTS.archiveInterval,
+      },
+    ),
     retention: text('How far back a moment can be restored; 0s deletes nothing.', {
       pattern: DURATION_PATTERN,
       maxLength: 16,
@@ -54,7 +57,7 @@ export const ARCHIVE_RULES: readonly Rule[] = [
     scope: 'spec',
     path: 'spec.archive',
     cel: "!has(self.archive) || !has(self.options) || !has(self.options.extraArgs) || !self.options.extraArgs.exists(arg, arg.startsWith('--archive-'))",
-    message: 'archive and --archive flags in options.extraArgs exclude each other: use archive',
+    message: 'archive and --archive flags in options.extraArgs are mutually exclusive: use archive',
     holds: ({ spec: { archive, options } }) =>
       archive === undefined ||
       !(options?.extraArgs ?? []).some((arg) => arg.startsWith('--archive-')),

@@ -8,7 +8,7 @@ export const AUTH_RULES: readonly Rule[] = [
     path: 'spec.auth',
     cel: '!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || has(self.auth.rootSecretRef) || (has(self.tls) && has(self.tls.client) && (!has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth))',
     message:
-      'auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth: nobody could be root',
+      'auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth: otherwise root cannot authenticate',
     holds: ({ spec: { auth, tls } }) =>
       auth?.enabled !== true ||
       auth.rootSecretRef !== undefined ||

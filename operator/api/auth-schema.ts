@@ -3,7 +3,7 @@ import { objectName } from './pod-schema.ts';
 import { flag, record, type Schema } from './schema.ts';
 
 export const AUTH_SCHEMA: Schema = record(
-  "etcd's users and roles. Users are made with EtcdUser objects, or with etcdctl.",
+  "etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.",
   {
     enabled: flag('Enables authentication. Disabling it keeps users and roles.'),
     rootSecretRef: record(

@@ -16,7 +16,7 @@ export const AUTO_GROW_SCHEMA: Schema = record(
 );
 
 export const GROWN_SCHEMA: Schema = record(
-  'What storage.autoGrow has raised above the specification.',
+  'Sizes that storage.autoGrow has raised above spec.',
   {
     size: text('Size of each volume.', { maxLength: 32 }),
     quotaBackendBytes: text('Maximum size of the database.', { maxLength: 32 }),

@@ -2,23 +2,23 @@
 // docs/operator/conditions.md is made of them, too.
 
 export const BACKUP_CONDITION_MEANINGS = {
-  Complete: 'Of an EtcdBackup: it is stored.',
-  Scheduled: 'Of an EtcdBackupSchedule: backups are started at the times it names.',
+  Complete: 'On an EtcdBackup: the backup is stored.',
+  Scheduled: 'On an EtcdBackupSchedule: backups start on schedule.',
 } as const;
 export type BackupConditionType = keyof typeof BACKUP_CONDITION_MEANINGS;
 
 export const BACKUP_REASONS = {
   // Complete
   Stored: 'The backup is in its bucket. Nothing to do.',
-  Running: 'A Pod saves the backup; the message tells when that Pod is in trouble.',
+  Running: 'A Pod is saving the backup; the message reports any problem with it.',
   ClusterMissing: 'There is no EtcdCluster of this name in the namespace.',
   ClusterUnavailable: 'The EtcdCluster has no quorum. The backup waits for it.',
   OtherBackupRunning: 'Another backup of the same EtcdCluster is running. This one waits.',
-  AttemptFailed: 'The last attempt failed, with the reason in the message. There will be another.',
+  AttemptFailed: 'The last attempt failed, with the reason in the message. The operator retries.',
   AttemptsExhausted:
-    'As many attempts as spec.attempts allows have failed. The Pod of the last one is kept for its log. Create another EtcdBackup when the reason is gone.',
+    'All attempts (spec.attempts) have failed. The Pod of the last one is kept for its log. Create another EtcdBackup after fixing the cause.',
   // Scheduled
-  Scheduled: 'The next backup has a time.',
+  Scheduled: 'The next backup is scheduled.',
   Suspended: 'spec.suspend is set.',
   InvalidSchedule: 'schedule or timeZone cannot be read; the message says why.',
   // Both

@@ -19,7 +19,7 @@ const BACKUP_SPEC_FIELDS: Readonly<Record<string, Schema>> = {
     maximum: BACKUP_ATTEMPTS_MAX,
     default: 3,
   }),
-  timeout: text('Time that an attempt may take.', {
+  timeout: text('Timeout of each attempt.', {
     pattern: DURATION_PATTERN,
     maxLength: 16,
     default: '1h',
@@ -60,14 +60,14 @@ export const SCHEDULE_SPEC_SCHEMA: Schema = record(
       maxLength: 128,
     }),
     timeZone: text('Time zone, like Europe/Berlin.', { maxLength: 64, default: 'UTC' }),
-    suspend: flag('Whether to start no backups.', { default: false }),
+    suspend: flag('Suspends the schedule.', { default: false }),
     startingDeadline: text('Time after which a missed backup is skipped.', {
       pattern: DURATION_PATTERN,
       maxLength: 16,
       default: '30m',
     }),
     retention: record(
-      'Backups to keep: those that one of the numbers asks for. Others are deleted, with their files. Default: all.',
+      'Backups to keep: any that match at least one of these rules. Others are deleted, with their files. Default: all.',
       {
         latest: kept('Number of latest backups.'),
         hourly: kept('Number of hours whose last backup is kept.'),
@@ -109,7 +109,7 @@ export const BACKUP_SCHEMA: Schema = objectOf(
 
 export const SCHEDULE_SCHEMA: Schema = objectOf(
   'EtcdBackupSchedule',
-  'Makes an EtcdBackup at set times and deletes old ones.',
+  'Creates EtcdBackups on a schedule and deletes old ones.',
   SCHEDULE_SPEC_SCHEMA,
   SCHEDULE_STATUS_SCHEMA,
 );

@@ -10,7 +10,7 @@ const SECRET = (description: string): Schema =>
   record(description, { name: objectName('Name.') }, { required: ['name'] });
 
 export const S3_SCHEMA: Schema = record(
-  'Amazon S3, or a server with its API.',
+  'Amazon S3 or an S3-compatible server.',
   {
     bucket: text('Name of the bucket.', {
       pattern: '^[a-z0-9][-a-z0-9.]*[a-z0-9]$',
@@ -19,11 +19,11 @@ export const S3_SCHEMA: Schema = record(
     prefix: text('Path in the bucket.', { pattern: FILE_PATTERN }),
     endpoint: text('URL of a server other than Amazon S3.', { pattern: '^https?://[^ ]+$' }),
     region: text('Region.', { maxLength: 64 }),
-    pathStyle: flag('Whether requests name the bucket in their path (default: with endpoint).'),
+    pathStyle: flag('Whether to use path-style requests (default: with endpoint).'),
     credentialsSecretRef: SECRET(
       'Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: those of the ServiceAccount or the node).',
     ),
-    caSecretRef: SECRET('Secret with ca.crt: further CA certificates that verify the server.'),
+    caSecretRef: SECRET('Secret with ca.crt: additional CA certificates that verify the server.'),
     encryption: text('Server-side encryption.', { enum: ['AES256', 'aws:kms'] }),
     kmsKeyID: text('Key for aws:kms.', { maxLength: 2048 }),
   },

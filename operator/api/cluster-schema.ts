@@ -74,7 +74,7 @@ const STORAGE = record(
     ),
     autoGrow: AUTO_GROW_SCHEMA,
     storageClassName: objectName(
-      'Storage class (default: that of Kubernetes). When it changes, the members are replaced one at a time.',
+      'Storage class (default: the default StorageClass). When it changes, the members are replaced one at a time.',
     ),
     medium: text(
       'Disk: a PersistentVolumeClaim for each member. EmptyDir and Memory: disk or memory of the node; a member whose Pod is deleted loses its data and is replaced. Immutable.',
@@ -142,7 +142,7 @@ const OPTIONS = record(
     }),
     logLevel: text('Log level.', { enum: ['debug', 'info', 'warn', 'error'] }),
     extraArgs: list(
-      'Further flags, as --name=value. Flags that the operator sets or that are fields here are refused.',
+      'Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused.',
       text('One flag.', { maxLength: EXTRA_ARG_LENGTH_MAX }),
       EXTRA_ARGS_MAX,
     ),

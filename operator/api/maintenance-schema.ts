@@ -30,7 +30,7 @@ export const MAINTENANCE_SCHEMA: Schema = record('Maintenance of the database.',
   ),
 });
 
-export const SPACE_STATUS_SCHEMA: Schema = record('Work on the size of the database.', {
+export const SPACE_STATUS_SCHEMA: Schema = record('State of database maintenance.', {
   fullSince: text('Time since which a member has the alarm NOSPACE.', { maxLength: 32 }),
   compacted: text('Time of the last compaction for it.', { maxLength: 32 }),
   defragmenting: text('Name of the member that was defragmented last.'),

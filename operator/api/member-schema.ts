@@ -7,7 +7,7 @@ const SPEC: Schema = record(
   {
     clusterName: text('Name of its EtcdCluster.'),
     seed: flag('First member of a new cluster.', { default: false }),
-    adopted: flag('Created again for an existing volume.'),
+    adopted: flag('Recreated for an existing volume.'),
   },
   {
     required: ['clusterName'],

@@ -86,7 +86,7 @@ const CONTAINERS: Readonly<Record<string, Schema>> = {
     { key: 'name', maxItems: LIST_ITEMS_MAX },
   ),
   volumes: keyedList(
-    'Further volumes for etcd (volumeMounts), sidecars and initContainers. The data of the member is in the volume "data".',
+    'Additional volumes for etcd (volumeMounts), sidecars and initContainers. The data of the member is in the volume "data".',
     core('Volume', 'A volume.', 'pod.spec.volumes'),
     { key: 'name', maxItems: LIST_ITEMS_MAX },
   ),
@@ -96,7 +96,7 @@ const CONTAINERS: Readonly<Record<string, Schema>> = {
     { key: 'mountPath', maxItems: LIST_ITEMS_MAX },
   ),
   sidecars: keyedList(
-    'Further containers. A Pod is ready when all its containers are.',
+    'Additional containers. A Pod is ready when all its containers are.',
     core('Container', 'A container.', 'pod.spec.containers'),
     { key: 'name', maxItems: LIST_ITEMS_MAX },
   ),

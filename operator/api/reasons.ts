@@ -17,21 +17,21 @@ export const CONDITION_TYPES = [
 export type ConditionType = (typeof CONDITION_TYPES)[number];
 
 export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
-  Ready: 'The cluster is what spec asks for: quorum, every member healthy, nothing left to do.',
+  Ready: 'The cluster matches spec: quorum, every member healthy, nothing left to do.',
   Available:
     'A quorum of the voters answers a linearizable request. Unknown when the operator cannot tell.',
   Progressing:
-    'The operator is working towards spec. False with a reason when it is done or held up.',
+    'The operator is working towards spec. False with a reason when it is done or blocked.',
   Applied:
     'The API server has every object that the cluster needs, as the operator wrote it. False with the error from the API server, or the name of the conflicting writer.',
   Degraded: 'Something is wrong with a member although the cluster may serve.',
-  Protected: 'A PodDisruptionBudget keeps drains from taking the quorum.',
+  Protected: 'A PodDisruptionBudget prevents drains from causing quorum loss.',
   Secured:
-    'The certificates that spec.tls asks for are there and valid. Only on clusters with TLS. While members lack one that is valid, none is added, replaced or rolled.',
+    'The certificates required by spec.tls exist and are valid. Only on clusters with TLS. While members lack one that is valid, none is added, replaced or rolled.',
   Authenticated:
     'Authentication is enabled, as spec.auth requests. Only on clusters with users. False blocks no other work.',
   Archived:
-    'The log is in the archive of spec.archive, up to the last seconds. Only of clusters with one. While it is False everything else goes on.',
+    'The log is in the archive of spec.archive, up to the last seconds. Only on clusters with an archive. False blocks no other work.',
   RotatingAuthorities:
     'A CA is being rotated. Present only during the rotation; the message says what the next step waits for.',
 };
@@ -45,33 +45,33 @@ export const CONDITION_REASONS = {
   NoContact:
     'No member answers the operator, while Kubernetes says that Pods are ready. Look for network policies, DNS or certificates between operator and members. Members are left alone.',
   Bootstrapping:
-    'The first member has not reported yet. Wait; look at its Pod when this lasts minutes.',
+    'The first member has not reported yet. Check its Pod if this persists for minutes.',
   ScaledToZero: 'spec.replicas is 0: no Pods, volumes kept. Raise spec.replicas to serve again.',
   ClusterIdMismatch:
     'A member reports another cluster ID than status.clusterID. It is taken out of the client Service and otherwise left alone; find out what its volume holds before deleting it.',
   // Ready
-  AllMembersReady: 'Every member is healthy and as spec says. Nothing to do.',
-  MembersNotReady: 'Some members are not healthy or not there yet. See Degraded and Progressing.',
+  AllMembersReady: 'Every member is healthy and matches spec. Nothing to do.',
+  MembersNotReady: 'Some members are unhealthy or do not exist yet. See Degraded and Progressing.',
   // Progressing
-  Converged: 'The cluster is as spec says.',
+  Converged: 'The cluster matches spec.',
   Creating: 'The first member is being started.',
   BackupMissing:
-    'bootstrap.restore names an EtcdBackup that is not there, or not stored. The cluster starts when it is.',
+    'bootstrap.restore names an EtcdBackup that does not exist or is incomplete. The cluster starts once it is complete.',
   Restoring:
-    'The first member is being made from a backup, or is starting on it. The log of the container backup in its Pod tells how far it is.',
+    'The first member is being restored from a backup, or is starting on it. The log of the container backup in its Pod shows the progress.',
   RestoreFailed:
     'The first member does not have the keys of the backup, and so gets no clients and no other members. Delete the EtcdCluster with its volume, and try another backup.',
   ScalingOut: 'A member is being added: as a learner first, as a voter once it has caught up.',
   ScalingIn: 'A member is being removed.',
   VolumesAmbiguous:
-    'bootstrap.adoptVolumes is set, and there are volumes of more than one earlier cluster of this name. Delete those that are not wanted.',
-  Hibernating: 'Pods are being stopped, volumes stay.',
+    'bootstrap.adoptVolumes is set, and there are volumes of more than one earlier cluster of this name. Delete the unwanted ones.',
+  Hibernating: 'Pods are being stopped; volumes are kept.',
   Waking: 'Dormant members are being started.',
   Replacing: 'A member is being removed so that a new one can take its place.',
   ChangingEncryption:
     'Members are switching from plain text to TLS, or back. False when it cannot continue; the message says why.',
   RollQueued:
-    'A new version of the operator builds Pods differently, and other clusters roll first (--max-concurrent-rolls). The cluster serves and is repaired meanwhile. If this lasts, look for the cluster whose roll is stuck; any change of spec skips the queue.',
+    'A new version of the operator builds Pods differently, and other clusters roll first (--max-concurrent-rolls). The cluster serves and is repaired meanwhile. If this persists, look for the cluster whose roll is stuck; any change of spec skips the queue.',
   RollingConfiguration: 'Pods are being replaced one at a time, the leader last.',
   Upgrading: 'Pods are being replaced by ones of another version one at a time, the leader last.',
   RecoveringQuorum:
@@ -87,34 +87,34 @@ export const CONDITION_REASONS = {
   FreeingSpace:
     'The database is full (NOSPACE): its history is compacted, members are defragmented one at a time, then the alarm is disarmed.',
   GrowingStorage:
-    'The database is nearly full: its quota or the volumes are being raised, as storage.autoGrow asks.',
+    'The database is nearly full: its quota or the volumes are being raised by storage.autoGrow.',
   Repairing: 'A missing or changed object (a Pod, a Service, the budget) is being restored.',
   Deleting: 'The cluster is being deleted.',
   Paused: 'spec.paused is set: the operator only updates the status.',
   InvalidSpec:
-    'The specification breaks a rule, named in the message. What runs is left alone and nothing is done about it, Pods that go missing included, until the specification is corrected.',
+    'The specification breaks a rule, named in the message. The operator changes nothing, and does not recreate missing Pods, until the specification is corrected.',
   VersionSkew:
     'spec.version is not a step etcd allows from what is running: at most one minor up or down, and down only from 3.6 on. Change spec.version.',
   WaitingForHealth:
-    'The next step would cost the quorum or needs every voter healthy; it is taken when they are.',
+    'The next step would cause quorum loss or needs every voter healthy; it is taken when they are.',
   JoinDeadlineExceeded:
-    'A learner did not catch up in time and was removed. Another is tried after a while; look at its Pod (image, scheduling, volume).',
+    'A learner did not catch up in time and was removed. The operator retries with backoff; check the Pod (image, scheduling, volume).',
   ReplacementsExhausted:
     'As many members as replacement.maxPerHour allows were replaced; the next waits. Find out why members fail.',
   ImageUnavailable:
     'The image cannot be pulled. Correct spec.image or spec.version; a new member would not help.',
   PodRefused:
-    'The API server refuses the Pod that the specification describes; the message has its error. It was asked in a dry run: no running Pod was deleted for it. Correct the specification, or what refuses it (a quota, a policy, a webhook).',
+    'The API server refuses the Pod that the specification describes; the message has its error. This was a dry run: no running Pod was deleted. Correct the specification, or what refuses it (a quota, a policy, a webhook).',
   // Applied
-  AllApplied: 'Nothing was refused, and nothing is changed back. Nothing to do.',
+  AllApplied: 'Nothing was refused, and nothing is being reverted. Nothing to do.',
   NameTaken:
     'An object that the operator did not create has a name that the cluster needs. It is left alone. Delete or rename it, or give the EtcdCluster another name.',
   WriteRefused:
-    'The API server refuses an object; the message has its error. Tried again, at least every minute.',
+    'The API server refuses an object; the message has its error. The operator retries at least every minute.',
   Contested:
     'Another writer keeps reverting an object; the message names the fields and who sets them. Stop that writer. The operator restores it with backoff, at least every five minutes.',
   // Degraded
-  AllHealthy: 'No member is in trouble.',
+  AllHealthy: 'No member has a problem.',
   MemberUnhealthy:
     'A member does not answer or is not ready; it is replaced after replacement.unhealthyAfter.',
   MemberUnreachable:
@@ -122,19 +122,19 @@ export const CONDITION_REASONS = {
   VolumeLost:
     'The volume of a member is gone. Its Pod is not started again; the member is replaced.',
   VolumeTerminating:
-    'Somebody deleted the volume of a member. Kubernetes keeps it for as long as the Pod is there, so the Pod is not stopped: a new member joins first, and then takes its place. Nothing to do.',
+    'The volume of a member was deleted. Kubernetes keeps it while the Pod exists, so the Pod is not stopped: a new member joins first, and then takes its place. Nothing to do.',
   CorruptMember:
     'A member has the CORRUPT alarm. It is removed, and another joins with an empty volume.',
   CorruptMembers:
-    'So many members have the CORRUPT alarm that removing them would cost the quorum, or it is not known which. Nothing is touched; compare hashes (etcdctl endpoint hashkv) and restore.',
+    'So many members have the CORRUPT alarm that removing them would cause quorum loss, or it is not known which. Nothing is touched; compare hashes (etcdctl endpoint hashkv) and restore.',
   DatabaseQuotaExceeded:
-    'NOSPACE alarm: writes are refused. The event DatabaseFull names the largest prefixes. With maintenance.noSpaceRemedy the operator compacts, defragments and disarms, with storage.autoGrow it raises the quota and disarms; else do so by hand.',
+    'NOSPACE alarm: writes are refused. The event DatabaseFull names the largest prefixes. With maintenance.noSpaceRemedy the operator compacts, defragments and disarms, with storage.autoGrow it raises the quota and disarms; otherwise do so manually.',
   OutOfMemory:
-    'A member is killed for its memory limit. Raise resources.limits.memory; replacing would not help.',
+    'A member was killed for exceeding its memory limit. Raise resources.limits.memory; replacing would not help.',
   VolumeNotShrunk:
     'storage.size is less than a new volume needs for the database of this member: volumes stay as they are. Raise storage.size, or compact and defragment.',
   VolumeNotGrown:
-    'A volume is smaller than storage.size, or than storage.autoGrow asks for, and was not grown when that was asked for: its storage class may not allow it (allowVolumeExpansion), see the events. It is asked again every five minutes; nothing waits for it.',
+    'A volume is smaller than storage.size, or than storage.autoGrow requires, and its expansion failed: its storage class may not allow it (allowVolumeExpansion), see the events. The operator retries every five minutes; other work continues.',
   GrowthLimitReached:
     'The database uses more than 80 % of its quota, and storage.autoGrow.limit allows no larger one. Raise the limit, or delete keys.',
   UnknownMember:
@@ -142,13 +142,13 @@ export const CONDITION_REASONS = {
   // Protected
   BudgetApplied: 'The budget is in place.',
   BudgetDisabled: 'disruption.podDisruptionBudget is Disabled.',
-  PolicyApiMissing: 'The API server does not have policy/v1: drains are not held back.',
+  PolicyApiMissing: 'The API server does not have policy/v1: drains are not blocked.',
   // Secured
-  CertificatesValid: 'Every certificate is there, valid, and renewed in time. Nothing to do.',
+  CertificatesValid: 'Every certificate exists, is valid, and is renewed in time. Nothing to do.',
   PlainTextAccepted:
     'TLS is being turned on or off, and a port accepts both. The message says what delays the change: switch these clients to the new scheme.',
   CertificatesPending:
-    'Certificates are being issued. Wait; see Applied when this lasts, or the Certificate that the message names.',
+    'Certificates are being issued. Wait; see Applied if this persists, or the Certificate that the message names.',
   CertManagerNotInstalled:
     'spec.tls names an issuer of cert-manager, and the API server has no Certificates. Install cert-manager; it is found within seconds.',
   SecretMissing:
@@ -156,7 +156,7 @@ export const CONDITION_REASONS = {
   SecretInvalid:
     'A Secret of spec.tls cannot be used; the message says why. Running members keep using the files they have read.',
   // RotatingAuthorities
-  Overlap: 'The new CA is trusted beside the old one. Nothing to do.',
+  Overlap: 'The new CA is trusted alongside the old one. Nothing to do.',
   Reissue:
     'The new CA signs all certificates. Clients that still present a certificate from the old CA block the next step: have them reload their files.',
   Retire: 'The old CA is no longer trusted. Nothing to do.',
@@ -169,16 +169,16 @@ export const CONDITION_REASONS = {
   AuthEnabled: 'Authentication is enabled. Nothing to do.',
   AuthPending: 'Authentication is being enabled or disabled, or a user is being updated. Wait.',
   AuthRequiredNotConfigured:
-    'Members require authentication, but spec.auth does not enable it: somebody ran "etcdctl auth enable", or the data was restored with its users. Set auth.enabled, and auth.rootSecretRef to a Secret with the present password of root.',
+    'Members require authentication, but spec.auth does not enable it: someone ran "etcdctl auth enable", or the data was restored with its users. Set auth.enabled, and auth.rootSecretRef to a Secret with the current password of root.',
   LoginRefused:
-    "Members reject the operator's password and that of root in auth.rootSecretRef. Put the present password of root there; it can be changed afterwards.",
+    "Members reject the operator's password and that of root in auth.rootSecretRef. Put the current password of root there; it can be changed afterwards.",
   RootSecretMissing:
     'There is no Secret with the name in auth.rootSecretRef. Create it with password; it is found within seconds.',
   RootSecretInvalid: 'The password of root cannot be used; the message says why.',
   // Archived
   LogArchived: 'Every moment since the first base can be restored. Nothing to do.',
   ArchivePending:
-    'The leader has not begun the archive yet, or does not answer at port 2381 (network policies). Wait; when this lasts, its log says why.',
+    'The leader has not begun the archive yet, or does not answer at port 2381 (network policies). Wait; if this persists, its log says why.',
   ArchiveBehind:
     'The leader cannot write to the archive: what was written since would be lost with the cluster. Its log says why, most often keys, certificates or a bucket that is missing. Members catch up by themselves for as long as they remember what is missing (64 MiB).',
   BaseNotVerified:
@@ -196,23 +196,25 @@ export const EVENT_REASONS = {
   MemberPromoted: 'A learner became a voter.',
   MemberUpdated: 'The peer URL of a member was updated.',
   MemberRemoved: 'A member was removed from the member list.',
-  MemberDeleted: 'The objects of a removed member were deleted, or kept as retention says.',
+  MemberDeleted:
+    'The objects of a removed member were deleted, or kept according to storage.retention.',
   PhaseChanged: 'The status of an EtcdMember was updated.',
   LeaderMoved: 'Leadership was transferred before a planned action.',
   PodCreated: 'A Pod was created.',
   PodNotCreated:
-    'The API server refuses to create a Pod (a quota, a policy, a webhook). Tried again.',
+    'The API server refuses to create a Pod (a quota, a policy, a webhook). The operator retries.',
   PodDeleted: 'A Pod was deleted; the message says why.',
   PodUpdated: 'Labels or annotations of a running Pod were changed.',
   VolumeCreated: 'A PersistentVolumeClaim was created.',
-  VolumeNotCreated: 'The API server refuses to create a volume. Tried again.',
+  VolumeNotCreated: 'The API server refuses to create a volume. The operator retries.',
   VolumeReleased: 'The volume of a removed member is kept, and labeled as released.',
   VolumeMarked: 'A PersistentVolumeClaim got labels or annotations of spec.storage.',
   VolumesKept: 'A cluster starts empty while volumes of an earlier one of its name are kept.',
-  VolumeAdopted: 'A volume of an earlier cluster was taken over, as bootstrap.adoptVolumes asks.',
+  VolumeAdopted: 'A volume of an earlier cluster was adopted (bootstrap.adoptVolumes).',
   VolumeGrown: 'Expansion of a volume was requested.',
-  VolumeNotGrown: 'The API server refuses to grow a volume; the message says why. Tried again.',
-  QuotaRaised: 'The quota of the database was raised, as storage.autoGrow asks.',
+  VolumeNotGrown:
+    'The API server refuses to grow a volume; the message says why. The operator retries.',
+  QuotaRaised: 'The quota of the database was raised by storage.autoGrow.',
   GrowthLimitReached:
     'The database is nearly full, and storage.autoGrow.limit allows no larger quota.',
   VolumeDeleted: 'The PersistentVolumeClaim of a removed member was deleted.',
@@ -221,12 +223,12 @@ export const EVENT_REASONS = {
     'The API server would refuse the Pod that the specification describes: nothing is rolled.',
   ServiceApplied: 'A Service was created or changed.',
   AuthorityRotation: 'The CA rotation reached its next step.',
-  CertificateRequested: 'cert-manager was asked for a certificate.',
+  CertificateRequested: 'The operator requested a certificate from cert-manager.',
   CertificateIssued: 'A Secret got a new certificate, or another CA to trust.',
   SecretCreated: 'A Secret with a password was created.',
   AuthEnabled: 'Authentication was enabled.',
   AuthDisabled: 'Authentication was disabled.',
-  KeysDeleted: 'The keys of a deleted EtcdUser were deleted, as its whenDeleted asks.',
+  KeysDeleted: 'The keys of a deleted EtcdUser were deleted (whenDeleted: Delete).',
   UserChanged: 'A user or a role of etcd was created, changed or deleted.',
   BudgetApplied: 'The PodDisruptionBudget was created or changed.',
   BudgetDeleted: 'The PodDisruptionBudget was deleted.',
@@ -234,9 +236,9 @@ export const EVENT_REASONS = {
   DatabaseFull:
     'A member raised the NOSPACE alarm: writes are refused. The message names the largest prefixes.',
   Compacted: 'The history of the keys was compacted.',
-  DowngradeEnabled: 'The cluster was told that members of an older version will come.',
-  DowngradeCanceled: 'The cluster was told that no members of an older version will come.',
-  DowngradeRefused: 'The cluster cannot go back to the version that spec asks for.',
+  DowngradeEnabled: 'The operator enabled a downgrade.',
+  DowngradeCanceled: 'The operator canceled a downgrade.',
+  DowngradeRefused: 'The cluster cannot be downgraded to spec.version.',
   DataCompared: 'The hashes of all members were compared before the next one was upgraded.',
   UpgradeHalted: 'The data of the members differs: no further Pod is replaced.',
   Defragmented: 'The operator requested defragmentation of a member.',
@@ -246,29 +248,29 @@ export const EVENT_REASONS = {
   FinalizerAdded: 'The operator added its finalizer.',
   FinalizerRemoved: 'The operator removed its finalizer.',
   QuorumLost: 'Fewer voters than a quorum are alive.',
-  QuorumRestored: 'The quorum is back.',
+  QuorumRestored: 'The quorum is restored.',
   RecoveryStarted: 'A recovery from one member was requested, and has started.',
   RecoveryRefused: 'A requested recovery is not possible; the message says why.',
   RecoveryFailed: 'The quorum was not recovered; the message says why. Request it again.',
   QuorumRecovered: 'The quorum was recovered from one member; new members join it.',
   MemberUnhealthy: 'A member stopped answering.',
   InvalidSpec: 'The specification was refused.',
-  RestoreStarted: 'The cluster starts again from a backup. Its volumes are kept.',
-  RestoreRefused: 'The cluster does not start again from a backup; the message says why.',
+  RestoreStarted: 'The cluster is being restored from a backup. Its volumes are kept.',
+  RestoreRefused: 'The operator refused to restore the cluster; the message says why.',
   Restored: 'A new cluster has the keys of the backup that it starts from.',
   ArchiveBehind: 'The leader cannot write to the archive of the log.',
   BaseVerified: 'A base of the archive was restored as a test, and its HashKV was right.',
   BaseNotVerified: 'The newest base of the archive is damaged, or could not be verified.',
   UpgradeBackupCreated: 'An EtcdBackup was created before a change of version or image.',
   ArchiveCaughtUp: 'The archive of the log is complete again.',
-  BackupStarted: 'A Pod was started that saves a backup.',
+  BackupStarted: 'The operator started a backup Pod.',
   BackupStored: 'A backup was stored.',
-  BackupRetried: 'An attempt at a backup failed; there will be another.',
-  BackupFailed: 'A backup failed for good.',
+  BackupRetried: 'A backup attempt failed; the operator retries.',
+  BackupFailed: 'A backup failed permanently.',
   BackupScheduled: 'A schedule created an EtcdBackup.',
   BackupSkipped: 'A backup that was due was not started within startingDeadline.',
-  BackupExpired: 'A backup is deleted, as the retention of its schedule asks.',
+  BackupExpired: 'A backup expired under the retention of its schedule.',
   BackupDeleted: 'The files of an expired backup were deleted.',
-  BackupNotDeleted: 'The files of an expired backup could not be deleted. Tried again.',
+  BackupNotDeleted: 'The files of an expired backup could not be deleted. The operator retries.',
 } as const;
 export type EventReason = keyof typeof EVENT_REASONS;

@@ -61,7 +61,7 @@ const SHAPE_RULES: readonly Rule[] = [
     scope: 'object',
     path: 'metadata.name',
     cel: `self.metadata.name.size() <= ${CLUSTER_NAME_LENGTH_MAX} && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')`,
-    message: `the name has at most ${CLUSTER_NAME_LENGTH_MAX} characters and starts with a letter: names of Services are made from it`,
+    message: `the name has at most ${CLUSTER_NAME_LENGTH_MAX} characters and starts with a letter: names of Services are derived from it`,
     holds: ({ metadata: { name } }) =>
       name.length <= CLUSTER_NAME_LENGTH_MAX && /^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(name),
   },
@@ -69,7 +69,7 @@ const SHAPE_RULES: readonly Rule[] = [
     scope: 'spec',
     path: 'spec.version',
     cel: `int(self.version.split('.')[0]) > 3 || (int(self.version.split('.')[0]) == 3 && (${minor('self.version')} > 5 || (${minor('self.version')} == 5 && int(self.version.split('-')[0].split('.')[2]) >= 11)))`,
-    message: `version is at least ${VERSION_MIN}, the first with the health endpoints that probes ask`,
+    message: `version is at least ${VERSION_MIN}, the first with the health endpoints that probes use`,
     holds: ({ spec: { version } }) =>
       version === undefined || compareVersions(version, VERSION_MIN) >= 0,
   },
@@ -155,7 +155,7 @@ const CHANGE_RULES: readonly Rule[] = [
     scope: 'spec',
     path: 'spec.storage.medium',
     cel: 'self.storage.medium == oldSelf.storage.medium',
-    message: 'storage.medium cannot be changed: make a new cluster and restore into it',
+    message: 'storage.medium cannot be changed: create a new cluster and restore into it',
     holds: ({ spec }, old) =>
       old === undefined ||
       (spec.storage?.medium ?? 'Disk') === (old.spec.storage?.medium ?? 'Disk'),

@@ -129,7 +129,7 @@ export function checkSchema(schema: Schema, value: unknown, path: string): reado
 function checkNumberOrText(schema: Schema, value: unknown, path: string): readonly Problem[] {
   if (typeof value === 'number') return checkWhole(schema, value, path);
   if (typeof value === 'string') return checkText(schema, value, path);
-  return [{ path, message: 'must be a number or a text' }];
+  return [{ path, message: 'must be a number or a string' }];
 }
 
 function checkText(schema: Schema, value: string, path: string): readonly Problem[] {

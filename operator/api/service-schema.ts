@@ -66,7 +66,7 @@ export const SERVICE_SCHEMA: Schema = record(
     ),
     ...FROM_OUTSIDE,
     ports: keyedList(
-      'Further ports, like those of sidecars. The port client (2379) always exists.',
+      'Additional ports, like those of sidecars. The port client (2379) always exists.',
       EXTRA_PORT,
       {
         key: 'name',

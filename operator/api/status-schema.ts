@@ -20,7 +20,7 @@ const RECOVERY = record(
   {
     survivor: text('Name of the member whose data was kept.'),
     phase: text('Phase of the recovery.', { enum: [...RECOVERY_PHASES] }),
-    started: text('Time of its start.', { maxLength: 32 }),
+    started: text('Start time.', { maxLength: 32 }),
     phaseSince: text('Time of the last change of phase.', { maxLength: 32 }),
   },
   { required: ['survivor', 'phase', 'started', 'phaseSince'] },
@@ -70,7 +70,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     'Ports that accept both TLS and plain text while TLS is being enabled or disabled.',
     {
       ports: list('client, peer.', text('A port.', { enum: [...SURFACES] }), 2),
-      since: text('Time from which all members are called in the new way.', { maxLength: 32 }),
+      since: text('Time from which all members use the new URL scheme.', { maxLength: 32 }),
     },
     { required: ['ports', 'since'] },
   ),
@@ -91,7 +91,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     'CA rotation in progress.',
     {
       phase: text('Step.', { enum: [...ROTATION_PHASES] }),
-      since: text('Time of its beginning.', { maxLength: 32 }),
+      since: text('Start time.', { maxLength: 32 }),
     },
     { required: ['phase', 'since'] },
   ),
@@ -113,7 +113,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
   joinFailures: whole('Consecutive learners that failed to become voters.'),
   lastJoinFailure: text('Time of the last such failure.', { maxLength: 32 }),
   restoring: record(
-    'Backup that the cluster starts again from, until it has.',
+    'Backup that the cluster is being restored from.',
     { backupName: text('Name of the EtcdBackup.') },
     { required: ['backupName'] },
   ),

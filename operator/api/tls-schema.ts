@@ -51,7 +51,7 @@ export const TLS_SCHEMA: Schema = record(
         { pattern: DURATION_PATTERN, maxLength: 16, default: DEFAULTS.reloadWithin },
       ),
       names: list(
-        'Further DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it.',
+        'Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it.',
         text('A name or an address.', { pattern: NAME_PATTERN }),
         LIST_ITEMS_MAX,
       ),

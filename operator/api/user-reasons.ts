@@ -1,7 +1,7 @@
 // Owns the reasons of the condition of EtcdUser; docs/operator/conditions.md is made of them, too.
 
 export const USER_CONDITION_MEANINGS = {
-  Ready: 'Of an EtcdUser: the user is in etcd as asked, and its Secret is there.',
+  Ready: 'On an EtcdUser: the user matches its spec in etcd, and its Secret exists.',
 } as const;
 export type UserConditionType = keyof typeof USER_CONDITION_MEANINGS;
 
@@ -9,7 +9,8 @@ export const USER_REASONS = {
   UserReady: 'The user may do what spec.permissions says, and nothing else. Nothing to do.',
   UserPending: 'The user, its role or its Secret is being created or changed. Wait.',
   ClusterMissing: 'There is no EtcdCluster of this name in the namespace.',
-  ClusterUnavailable: 'The EtcdCluster does not answer; the message says why. Tried again.',
+  ClusterUnavailable:
+    'The EtcdCluster does not answer; the message says why. The operator retries.',
   AuthNotEnabled: 'The EtcdCluster has authentication disabled. Set its spec.auth.enabled.',
   UsernameTaken:
     'Another EtcdUser has this username on the same cluster, and keeps it. Delete one, or create another with its own username.',

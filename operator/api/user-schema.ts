@@ -7,12 +7,12 @@ import { type CelRule, keyedList, list, record, type Schema, text, whole } from 
 const KEY = { maxLength: 1024 } as const;
 
 const PERMISSION = record(
-  'Keys, and what may be done with them: one of prefix and key.',
+  'Keys and the access granted to them: one of prefix and key.',
   {
     prefix: text('All keys that begin with this; an empty one is all keys.', KEY),
     key: text('One key, or the first of a range.', { ...KEY, minLength: 1 }),
     rangeEnd: text('First key after the range that begins with key.', { ...KEY, minLength: 1 }),
-    access: text('What may be done.', {
+    access: text('Access to grant.', {
       enum: ['read', 'write', 'readwrite'],
       default: 'readwrite',
     }),

@@ -9,7 +9,7 @@ export function backupMetrics(backups: Iterable<EtcdBackup>): readonly Metric[] 
     new Metric(`etcd_ts_backup_${name}`, 'gauge', help);
   const last = gauge('last_success_timestamp_seconds', 'When the last backup was stored.');
   const size = gauge('last_size_bytes', 'Size of the last backup that was stored.');
-  const duration = gauge('last_duration_seconds', 'Time that the last stored backup took.');
+  const duration = gauge('last_duration_seconds', 'Duration of the last successful backup.');
   const failures = gauge('failures', 'Backups that failed since the last one was stored.');
   const byCluster = new Map<string, EtcdBackup[]>();
   for (const backup of backups) {

@@ -35,19 +35,19 @@ export type ParseOutcome =
 /** The image of members has all programs. */
 const AGENT_IMAGE: string = `${DEFAULTS.repository}:v${DEFAULTS.version}`;
 
-export const USAGE: string = `etcd-ts-operator: keeps the EtcdClusters of a Kubernetes cluster as their specifications ask.
+export const USAGE: string = `etcd-ts-operator: reconciles the EtcdClusters of a Kubernetes cluster.
 
-  --watch-namespace NAME             look at this namespace only (WATCH_NAMESPACE; default: all)
+  --watch-namespace NAME             watch only this namespace (WATCH_NAMESPACE; default: all)
   --kubeconfig FILE                  how to reach the API server (KUBECONFIG; default: the Pod's service account)
-  --leader-elect=true|false          act only while holding the Lease etcd-ts-operator (default true)
-  --leader-election-namespace NAME   where the Lease is (POD_NAMESPACE; default: the one of the service account)
-  --health-probe-bind-address ADDR   /healthz and /readyz (default :8081, 0 for none)
-  --metrics-bind-address ADDR        /metrics (default :8080, 0 for none)
-  --cluster-domain NAME              the end of names in cluster DNS, for certificates (default: as in /etc/resolv.conf)
+  --leader-elect=true|false          act only while holding the Lease etcd-ts-operator (default: true)
+  --leader-election-namespace NAME   namespace of the Lease (POD_NAMESPACE; default: that of the service account)
+  --health-probe-bind-address ADDR   /healthz and /readyz (default: :8081, 0 for none)
+  --metrics-bind-address ADDR        /metrics (default: :8080, 0 for none)
+  --cluster-domain NAME              cluster DNS domain, for certificates (default: as in /etc/resolv.conf)
   --agent-image IMAGE                image of the Pods that save and restore backups (AGENT_IMAGE; default: ${AGENT_IMAGE})
-  --workers N                        clusters that are worked on at a time (default 4)
-  --max-concurrent-rolls N           clusters that roll at a time after an operator upgrade (default 1, 0 pauses these rolls)
-  --log-level LEVEL                  debug, info, warn or error (default info)
+  --workers N                        clusters to reconcile concurrently (default: 4)
+  --max-concurrent-rolls N           clusters that roll at a time after an operator upgrade (default: 1, 0 pauses these rolls)
+  --log-level LEVEL                  debug, info, warn or error (default: info)
 `;
 
 const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
@@ -101,8 +101,10 @@ function build(
   const maxConcurrentRolls = Number(text('max-concurrent-rolls') ?? 1);
   const logLevel = LOG_LEVELS.find((level) => level === (text('log-level') ?? 'info'));
   const leaderElect = text('leader-elect') ?? 'true';
-  if (probeAddress === undefined) return refuse('--health-probe-bind-address is no address');
-  if (metricsAddress === undefined) return refuse('--metrics-bind-address is no address');
+  if (probeAddress === undefined)
+    return refuse('--health-probe-bind-address must be host:port, :port or 0');
+  if (metricsAddress === undefined)
+    return refuse('--metrics-bind-address must be host:port, :port or 0');
   if (!Number.isInteger(workers) || workers < 1 || workers > 1000) {
     return refuse('--workers must be a number from 1 to 1000');
   }

@@ -44,22 +44,31 @@ export class OperatorMetrics {
   constructor() {
     const queueSeconds = (name: string, help: string): Metric =>
       new Metric(name, 'histogram', help, QUEUE_BUCKETS);
-    this.#rounds = counter('controller_runtime_reconcile_total', 'Rounds by result.');
-    this.#errors = counter('controller_runtime_reconcile_errors_total', 'Rounds that failed.');
+    this.#rounds = counter('controller_runtime_reconcile_total', 'Reconciles by result.');
+    this.#errors = counter('controller_runtime_reconcile_errors_total', 'Failed reconciles.');
     this.#seconds = new Metric(
       'controller_runtime_reconcile_time_seconds',
       'histogram',
-      'Time a round took.',
+      'Duration of reconciles.',
       RECONCILE_BUCKETS,
     );
-    this.#workersMax = gauge('controller_runtime_max_concurrent_reconciles', 'Rounds at a time.');
+    this.#workersMax = gauge(
+      'controller_runtime_max_concurrent_reconciles',
+      'Maximum number of concurrent reconciles.',
+    );
     this.#adds = counter('workqueue_adds_total', 'Additions to the queue.');
-    this.#waited = queueSeconds('workqueue_queue_duration_seconds', 'Time from due to taken.');
-    this.#worked = queueSeconds('workqueue_work_duration_seconds', 'Time from taken to done.');
-    this.#retries = counter('workqueue_retries_total', 'Returns to the queue after a failure.');
+    this.#waited = queueSeconds(
+      'workqueue_queue_duration_seconds',
+      'Time that an item waits in the queue.',
+    );
+    this.#worked = queueSeconds(
+      'workqueue_work_duration_seconds',
+      'Time spent processing an item.',
+    );
+    this.#retries = counter('workqueue_retries_total', 'Retries after a failure.');
     this.#requests = counter('rest_client_requests_total', 'Requests to the API server.');
     this.#acts = counter('etcd_ts_operator_events_total', 'Events recorded, by reason.');
-    this.#isLeader = gauge('leader_election_master_status', '1 while this operator acts.');
+    this.#isLeader = gauge('leader_election_master_status', '1 while this operator is the leader.');
     for (const result of ['success', 'error', 'requeue', 'requeue_after']) {
       this.#rounds.add({ ...CONTROLLER, result }, 0);
     }
@@ -121,15 +130,15 @@ export class OperatorMetrics {
 }
 
 function queueMetrics(queue: WorkQueue, nowMs: number): readonly Metric[] {
-  const depth = gauge('workqueue_depth', 'Clusters that wait for a round.');
-  const active = gauge('controller_runtime_active_workers', 'Rounds under way.');
+  const depth = gauge('workqueue_depth', 'Clusters waiting to be reconciled.');
+  const active = gauge('controller_runtime_active_workers', 'Reconciles in progress.');
   const unfinished = gauge(
     'workqueue_unfinished_work_seconds',
-    'Time since they were taken, of all rounds under way.',
+    'Total running time of all reconciles in progress.',
   );
   const longest = gauge(
     'workqueue_longest_running_processor_seconds',
-    'Time since it was taken, of the longest round under way.',
+    'Running time of the longest reconcile in progress.',
   );
   const ages = queue.workingSinceMs().map((sinceMs) => (nowMs - sinceMs) / 1000);
   unfinished.set(
@@ -148,14 +157,17 @@ function clusterMetrics(clusters: Iterable<EtcdCluster>): readonly Metric[] {
     members: gauge('etcd_ts_cluster_members', 'Members of the member list, learners included.'),
     healthy: gauge('etcd_ts_cluster_ready_replicas', 'Voters that are healthy.'),
     condition: gauge('etcd_ts_cluster_condition', '1 when the condition is True.'),
-    joinFailures: gauge('etcd_ts_cluster_join_failures', 'Learners given up in a row.'),
+    joinFailures: gauge(
+      'etcd_ts_cluster_join_failures',
+      'Consecutive learners that failed to join.',
+    ),
     volumeSize: gauge(
       'etcd_ts_cluster_volume_size_bytes',
-      'Size of volumes that is asked for: storage.size, or what storage.autoGrow has raised it to.',
+      'Requested volume size: storage.size, or what storage.autoGrow has raised it to.',
     ),
     expiry: gauge(
       'etcd_ts_cluster_certificate_expiry_timestamp_seconds',
-      'When the certificate in each Secret ends.',
+      'When the certificate in each Secret expires.',
     ),
     recovered: gauge(
       'etcd_ts_cluster_recovered_timestamp_seconds',

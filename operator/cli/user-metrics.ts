@@ -8,12 +8,12 @@ export function userMetrics(users: Iterable<EtcdUser>): readonly Metric[] {
   const ready = new Metric(
     'etcd_ts_user_ready',
     'gauge',
-    '1 when an EtcdUser is in etcd as asked, and its Secret is there.',
+    '1 when an EtcdUser matches its spec in etcd, and its Secret exists.',
   );
   const expiry = new Metric(
     'etcd_ts_user_certificate_expiry_timestamp_seconds',
     'gauge',
-    'When the certificate of an EtcdUser ends.',
+    'When the certificate of an EtcdUser expires.',
   );
   for (const { metadata, spec, status } of users) {
     const { namespace = 'default', name } = metadata;

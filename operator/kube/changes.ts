@@ -147,7 +147,7 @@ async function writeMemberStatus(
 ): Promise<void> {
   const { resourceVersion, status } = change;
   const member = writer.caches.EtcdMember.get(namespace, name);
-  if (member?.metadata.uid !== uid) throw new KubeError(`the member ${name} is another one`);
+  if (member?.metadata.uid !== uid) throw new KubeError(`the member ${name} has been replaced`);
   await writer.replaceStatus({
     ...member,
     metadata: { ...member.metadata, resourceVersion },

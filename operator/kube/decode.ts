@@ -188,7 +188,7 @@ function decodeContainer(container: Json): ContainerStatus {
 
 /** Items of a list come without apiVersion and kind. */
 function whole<T>(raw: unknown, apiVersion: string, kind: string): T {
-  if (!isJson(raw)) throw new KubeError(`a ${kind} that is no object`);
+  if (!isJson(raw)) throw new KubeError(`a ${kind} that is not an object`);
   const spec = recordAt(raw, 'spec');
   const object = { ...raw, apiVersion, kind, metadata: decodeMeta(raw), spec };
   // See the head of this file: the schema of the API server stands for the fields inside.

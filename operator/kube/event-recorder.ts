@@ -123,7 +123,7 @@ export class EventRecorder {
     const attempts = event.attempts + 1;
     if (this.#signal.aborted || attempts >= EVENT_ATTEMPTS_MAX || isFinal(error)) {
       const fields = { error: errorText(error), attempts, ...event.subject };
-      this.#log('warn', 'an event was not written', fields);
+      this.#log('warn', 'failed to write an event', fields);
       return;
     }
     // Behind the others: it may be the only one that cannot be written.

@@ -100,7 +100,7 @@ export class LeaderElection {
       const given = { ...this.#seen, holder: '', durationMs: RELEASED_LEASE_MS };
       await this.#write(given, AbortSignal.timeout(this.#timing.deadlineMs));
     } catch (error) {
-      this.#options.log('warn', 'the lease was not released', { error: errorText(error) });
+      this.#options.log('warn', 'failed to release the lease', { error: errorText(error) });
     }
   }
 
@@ -117,7 +117,7 @@ export class LeaderElection {
       return await Promise.race([this.#takeOrRenew(controller.signal), given]);
     } catch (error) {
       const level = error instanceof KubeError && error.isConflict ? 'info' : 'warn';
-      this.#options.log(level, 'the lease was not taken', { error: errorText(error) });
+      this.#options.log(level, 'failed to acquire the lease', { error: errorText(error) });
       return false;
     } finally {
       controller.abort();

@@ -39,7 +39,7 @@ export function foreignError(found: Json, { kind, metadata }: KubeObject): KubeE
   const whose =
     owner !== undefined
       ? `it belongs to ${String(owner['kind'])} ${String(owner['name'])}`
-      : `it was created by ${writer ?? 'somebody else'}`;
+      : `it was created by ${writer ?? 'another client'}`;
   const message = `${kind} ${metadata.name} is not this cluster's and is left alone: ${whose}`;
   return new KubeError(message, { status: 409, reason: FOREIGN });
 }

@@ -146,7 +146,7 @@ export class ObjectWriter {
     if (marks === undefined) throw conflict;
     const ref = { ...refOf(found), namespace: metadata.namespace ?? 'default' };
     await this.patch(kind, ref, { metadata: marks });
-    return `put back ${Object.keys(marks).join(' and ')} of ${kind} ${metadata.name}`;
+    return `restored ${Object.keys(marks).join(' and ')} of ${kind} ${metadata.name}`;
   }
 
   async #get(kind: Kind, { namespace, name }: ObjectName): Promise<Json | undefined> {

@@ -47,10 +47,10 @@ export class StrayMembers {
       const current = await writer.read('EtcdCluster', { namespace, name, uid });
       if (current === undefined) return;
       await makeChange(writer, cluster, { kind: 'releaseMember', ...member });
-      log('info', 'let go a member of an earlier cluster of this name', fields);
+      log('info', 'removed the finalizer of a member of an earlier cluster of this name', fields);
     } catch (error) {
       const problem = { ...fields, error: errorText(error) };
-      log('warn', 'a member of an earlier cluster was not let go', problem);
+      log('warn', 'failed to remove the finalizer of a member of an earlier cluster', problem);
     }
   }
 }

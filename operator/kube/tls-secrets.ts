@@ -87,7 +87,7 @@ export class TlsSecrets {
     const { namespace = 'default', name } = template.metadata;
     const before = uid === undefined ? undefined : await this.#read(namespace, name, signal);
     if (before?.facts.uid !== uid) {
-      throw new KubeError(`the Secret ${name} is another one`, { status: 409 });
+      throw new KubeError(`the Secret ${name} has been replaced`, { status: 409 });
     }
     const origin =
       'source' in template

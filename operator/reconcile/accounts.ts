@@ -55,19 +55,19 @@ function split<T>(all: readonly T[], isFirst: (each: T) => boolean): readonly [T
 export function textOf(change: AuthCall): string {
   switch (change.call) {
     case 'enable':
-      return 'every call needs a user from now on';
+      return 'all requests now require authentication';
     case 'disable':
-      return 'calls need no user any more; users and roles are kept';
+      return 'requests no longer require authentication; users and roles are kept';
     case 'userAdd':
       return `user ${change.user}: added`;
     case 'userPassword':
-      return `user ${change.user}: has the password of its Secret`;
+      return `user ${change.user}: set the password from its Secret`;
     case 'userDelete':
       return `user ${change.user}: deleted`;
     case 'userGrantRole':
-      return `user ${change.user}: has the role ${change.role}`;
+      return `user ${change.user}: granted role ${change.role}`;
     case 'userRevokeRole':
-      return `user ${change.user}: has the role ${change.role} no more`;
+      return `user ${change.user}: revoked role ${change.role}`;
     case 'roleAdd':
       return `role ${change.role}: added`;
     case 'roleDelete':

@@ -18,7 +18,7 @@ export function adoptMembers(view: ClusterView): readonly Action[] {
   return [...names].sort().map((name) => ({
     kind: 'createMember',
     member: buildMember(view.context, name, { seed: false, adopted: true }),
-    event: warning('MemberAdopted', `${name} had no EtcdMember; it is recorded again`),
+    event: warning('MemberAdopted', `${name} had no EtcdMember; recreated it`),
   }));
 }
 

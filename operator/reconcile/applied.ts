@@ -56,7 +56,7 @@ function obstacleTo({ observed }: ClusterView, action: Action): Obstacle | undef
   // A Pod that is needed again has failed: that is told of its member.
   if (action.kind === 'createPod' || !isContested(outcome)) return undefined;
   const text = action.event.message.replace(/^restored /, '');
-  return { reason: 'Contested', text: `again and again: ${text}` };
+  return { reason: 'Contested', text: `changed repeatedly: ${text}` };
 }
 
 /** A cluster with nothing left to decide is not done while an object that it needs is not there. */

@@ -28,7 +28,7 @@ export function judgeArchive(view: ClusterView): ConditionDraft | undefined {
   const before = findCondition(cluster.status?.conditions, type);
   const reason = Object.keys(STATUSES).find((each): each is Reason => each === before?.reason);
   if (list === undefined || before === undefined || reason === undefined) {
-    return draft('ArchivePending', 'no leader tells of the archive');
+    return draft('ArchivePending', 'no leader reports the state of the archive');
   }
   return draft(reason, before.message);
 }

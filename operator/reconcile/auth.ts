@@ -117,7 +117,12 @@ export function judgeAuth(view: ClusterView): ConditionDraft | undefined {
   }
   const trouble = troubleOf(view);
   if (trouble === undefined && clusterId !== undefined) {
-    return { type, status: 'True', reason: 'AuthEnabled', message: 'every call needs a user' };
+    return {
+      type,
+      status: 'True',
+      reason: 'AuthEnabled',
+      message: 'all requests require authentication',
+    };
   }
   const { reason, message } = trouble ?? { reason: 'AuthPending', message: 'not started yet' };
   const isUnknown = reason === 'NoContact';

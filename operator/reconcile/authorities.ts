@@ -153,7 +153,7 @@ export function judgeRotation(view: ClusterView): ConditionDraft | undefined {
 }
 
 const TOLD: Readonly<Record<RotationPhase, string>> = {
-  Overlap: 'new certificate authorities are trusted beside the old ones',
+  Overlap: 'new certificate authorities are trusted alongside the old ones',
   Reissue: 'the new certificate authorities sign all certificates',
   Retire: 'the old certificate authorities are no longer trusted',
 };

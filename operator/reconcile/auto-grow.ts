@@ -27,7 +27,7 @@ export function growStorage(view: ClusterView): Step | undefined {
   if (next.kind === 'volumes') {
     // Each volume has an event of its own.
     const latches = { grown: { ...grown, size: quantityOf(next.bytes) } };
-    return { actions: [], reason, message: `volumes are to have ${after}`, latches };
+    return { actions: [], reason, message: `expanding volumes to ${after}`, latches };
   }
   const message = `raising the quota of the database from ${formatBytes(before)} to ${after}`;
   return {

@@ -61,7 +61,7 @@ function makeSeed(view: ClusterView): Step | undefined {
   // Volumes of this cluster without a cluster ID: the status was lost. adopt.ts records their
   // members again, and those that a member list shows.
   if (membersOfClaims(view).length > 0 || view.list !== undefined) {
-    return { actions: [], reason: 'Creating', message: 'finding members that are there' };
+    return { actions: [], reason: 'Creating', message: 'discovering existing members' };
   }
   const seedsLost = cluster.status?.seedsLost ?? 0;
   const name = memberName(context.name, `${context.uid}/seed/${seedsLost}`);

@@ -15,7 +15,7 @@ export function keepRequests(view: ClusterView): readonly Action[] {
     // What is somebody else's is never written to.
     if (isThere && !seen.isOwn) return [];
     if (isThere && seen.template === annotations?.[ANNOTATION_APPLIED_HASH]) return [];
-    const event = normal('CertificateRequested', `${name}: cert-manager is asked for it`);
+    const event = normal('CertificateRequested', `${name}: requested from cert-manager`);
     const action: Action = { kind: 'applyCertificate', certificate, event };
     return inChain(name, [isThere ? { ...action, isRoutine: true } : action]);
   });

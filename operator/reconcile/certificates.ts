@@ -117,7 +117,9 @@ function newAuthority({ cluster, nowMs }: ClusterView, seen: PresentSecret): Cha
   if (request !== undefined && request !== ROTATION_ABORTED && request !== seen.request) {
     return { why: `replaced, as ${ANNOTATION_ROTATE_CA} asks` };
   }
-  return isDue(seen, nowMs) ? { why: 'replaced: two thirds of its time are over' } : undefined;
+  return isDue(seen, nowMs)
+    ? { why: 'replaced: two thirds of its lifetime have passed' }
+    : undefined;
 }
 
 /** Why there should be another certificate, if all who are shown it trust the one who signs it. */
@@ -187,7 +189,7 @@ export function judgeSecured(view: ClusterView): ConditionDraft | undefined {
   const { encrypted, opened } = view.context;
   if (opened.length > 0) {
     const message =
-      whyStillOpen(view) ?? `members take TLS and plain text for ${opened.join(' and ')} traffic`;
+      whyStillOpen(view) ?? `members accept TLS and plain text for ${opened.join(' and ')} traffic`;
     return { type: 'Secured', status: 'False', reason: 'PlainTextAccepted', message };
   }
   if (encrypted.length === 0) return undefined;

@@ -38,7 +38,7 @@ export function replaceCorrupt(view: ClusterView): Step | undefined {
     return stop(`${corrupt.map(({ name }) => name).join(', ')}: the rest would lose the quorum`);
   }
   if (second !== undefined && view.counts.voters - corrupt.length < corrupt.length + 1) {
-    return stop(`${corrupt.length} members are corrupt: it is not clear who is right`);
+    return stop(`${corrupt.length} members are corrupt: cannot determine which data is correct`);
   }
   if (!mayReplace(view)) return stop(`${first.name} waits for replacement.maxPerHour`);
   const event = warning('PhaseChanged', `${first.name} is corrupt and will be replaced`);

@@ -24,7 +24,7 @@ function stopPods({ observed, spec }: ClusterView): Step | undefined {
   const actions = running.map((pod) => deletePod(pod, 'the cluster is deleted'));
   if (actions.length > 0) return step(actions, 'stopping Pods');
   const mustWait = spec.storage.whenDeleted === 'Delete' && observed.pods.length > 0;
-  return mustWait ? step([], `waiting for ${observed.pods.length} Pods to end`) : undefined;
+  return mustWait ? step([], `waiting for ${observed.pods.length} Pods to terminate`) : undefined;
 }
 
 function deleteVolumes({ observed, spec, context }: ClusterView): Step | undefined {

@@ -26,10 +26,10 @@ export function lowerVersion(view: ClusterView): Step | undefined {
   if (saving !== undefined) return saving;
   const version = parseVersion(lowerTo);
   const target = `${version?.major}.${version?.minor}.0`;
-  const event = normal('DowngradeEnabled', `the cluster gets ready for version ${target}`);
+  const event = normal('DowngradeEnabled', `enabled the downgrade to version ${target}`);
   const refusal = warning('DowngradeRefused', `no downgrade to ${target}`);
   return {
-    ...step(`getting ready for ${lowerTo}`),
+    ...step(`preparing the downgrade to ${lowerTo}`),
     actions: [{ kind: 'maintain', work: { kind: 'downgrade', version: target }, event, refusal }],
   };
 }

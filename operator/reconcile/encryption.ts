@@ -26,7 +26,7 @@ export function changeEncryption(view: ClusterView): Step | undefined {
     const refusal = changing.includes('peer') ? whyNotBoth(view) : undefined;
     if (refusal !== undefined) return wait(refusal, false);
     const ports = SURFACES.filter((port) => opened.includes(port) || changing.includes(port));
-    const message = `members will take TLS and plain text for ${ports.join(' and ')} traffic`;
+    const message = `members will accept TLS and plain text for ${ports.join(' and ')} traffic`;
     return { ...wait(message), encryption: { encrypted, opened: { ports, since } } };
   }
   // Whoever was not rolled yet does not take both, or takes both still.
@@ -37,7 +37,7 @@ export function changeEncryption(view: ClusterView): Step | undefined {
   const moved = opened.includes('peer') ? movePeer(view, wanted) : undefined;
   if (moved !== undefined) return moved;
   if (changing.length > 0) {
-    const message = 'members are called in the new way';
+    const message = 'members now use the new URL scheme';
     return {
       ...wait(message),
       encryption: { encrypted: wanted, opened: { ports: opened, since } },
@@ -45,7 +45,7 @@ export function changeEncryption(view: ClusterView): Step | undefined {
   }
   // The rest of the work does not wait for programs.
   if (whyStillOpen(view) !== undefined) return undefined;
-  return { ...wait('members will take the new way alone'), encryption: { encrypted } };
+  return { ...wait('members will accept only the new URL scheme'), encryption: { encrypted } };
 }
 
 /** Why a port takes both still, though nothing more is to be done; undefined when it need not. */
@@ -89,7 +89,7 @@ function movePeer(
   const url = urlOf(next);
   const event = normal('MemberUpdated', `${next.name} is called at ${url}`);
   const action = { kind: 'memberUpdate', memberId: next.listed.id, peerUrl: url, event } as const;
-  return { ...wait(`${late.length} members are called in the old way`), actions: [action] };
+  return { ...wait(`${late.length} members still use the old URL scheme`), actions: [action] };
 }
 
 /** etcd's own image opens a port for members once, in one way or the other. */
@@ -97,7 +97,7 @@ function whyNotBoth({ members, observed }: ClusterView): string | undefined {
   const others = members.filter(({ name }) => observed.loaded?.get(name)?.lastCalls.length === 0);
   const [first] = others;
   if (first !== undefined) {
-    return `${first.name} runs an image that cannot take both at the port for peers: change spec.image first`;
+    return `${first.name} runs an image that cannot accept both on the peer port: change spec.image first`;
   }
   const isKnown = members.every(({ name }) => observed.loaded?.has(name) === true);
   return isKnown ? undefined : 'waiting for the metrics of all members';

@@ -55,7 +55,10 @@ function tooSmall(view: ClusterView): readonly MemberView[] {
 function growClaim({ spec }: ClusterView, { claim, name }: MemberView): readonly Action[] {
   if (claim === undefined) return [];
   const [has, wants] = [claim.spec.resources.requests.storage, spec.storage.size];
-  const event = normal('VolumeGrown', `asked for ${wants} instead of ${has} for ${name}`);
+  const event = normal(
+    'VolumeGrown',
+    `requested expansion of the volume of ${name} from ${has} to ${wants}`,
+  );
   const refusal = warning('VolumeNotGrown', `the volume of ${name} stays at ${has}`);
   const { name: claimName, uid = '' } = claim.metadata;
   return [{ kind: 'growClaim', name: claimName, uid, size: wants, event, refusal }];

@@ -19,7 +19,7 @@ function fallAsleep(view: ClusterView): Step | undefined {
   const going = awake.filter(isVolumeGoing);
   if (going.length > 0) {
     const names = going.map(({ name }) => name).join(', ');
-    const message = `volumes of ${names} are being deleted, and go with their Pods`;
+    const message = `volumes of ${names} are being deleted, and will be lost with their Pods`;
     return { actions: [], reason: 'VolumeTerminating', message, isMoving: false };
   }
   const actions = awake.map((member) => moveTo(view, member, 'Dormant'));
@@ -32,7 +32,7 @@ function fallAsleep(view: ClusterView): Step | undefined {
   return {
     actions: [],
     reason: 'Hibernating',
-    message: `waiting for ${stopping.length} Pods to end`,
+    message: `waiting for ${stopping.length} Pods to terminate`,
   };
 }
 

@@ -30,7 +30,7 @@ export function noteKept(view: ClusterView): readonly Action[] {
   const names = keptVolumes(view).map(({ metadata }) => metadata.name);
   if (names.length === 0) return [];
   const how = 'to use them, delete this EtcdCluster and create it with bootstrap.adoptVolumes';
-  const event = warning('VolumesKept', `starting empty beside ${names.join(', ')}; ${how}`);
+  const event = warning('VolumesKept', `starting empty, without using ${names.join(', ')}; ${how}`);
   return [{ kind: 'recordEvent', event }];
 }
 
@@ -42,7 +42,7 @@ export function adoptVolumes(view: ClusterView): Step | undefined {
     const names = kept.map(
       ({ metadata: { name, labels } }) => `${name} of ${labels?.[LABEL_CLUSTER_UID]}`,
     );
-    const message = `volumes of several earlier clusters are there; delete those that are not wanted: ${names.join(', ')}`;
+    const message = `volumes of several earlier clusters exist; delete the unwanted ones: ${names.join(', ')}`;
     return { actions: [], reason: 'VolumesAmbiguous', message, isMoving: false };
   }
   const actions = kept.map(({ metadata: { name, uid = '' } }): Action => {

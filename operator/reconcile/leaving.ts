@@ -166,12 +166,15 @@ export function moveLeader(
   if (heir?.listed === undefined || leader.listed === undefined) return undefined;
   // It is asked of the leader, and of nobody else.
   if (leader.answer === undefined) return undefined;
-  const event = normal('LeaderMoved', `leadership goes from ${leader.name} to ${heir.name}`);
+  const event = normal(
+    'LeaderMoved',
+    `transferring leadership from ${leader.name} to ${heir.name}`,
+  );
   const ids = { leaderId: leader.listed.id, targetId: heir.listed.id };
   return {
     actions: [{ kind: 'moveLeader', ...ids, event }],
     reason,
-    message: `handing leadership to ${heir.name}`,
+    message: `transferring leadership to ${heir.name}`,
   };
 }
 

@@ -56,7 +56,7 @@ function isReclaimable(usage: Usage): boolean {
 function tell(view: ClusterView, space: SpaceStatus): Step {
   const event = warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
   return {
-    ...step('looking for what fills the database', [
+    ...step('finding the largest prefixes', [
       { kind: 'maintain', work: { kind: 'survey' }, event },
     ]),
     latches: { space: { ...space, fullSince: formatTime(view.nowMs) } },

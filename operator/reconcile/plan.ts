@@ -194,7 +194,7 @@ function rest(view: ClusterView, versionProblem: string | undefined): Step {
     const names = leaving.map(({ name }) => name).join(', ');
     return still(
       'WaitingForHealth',
-      `${names} cannot be removed: the quorum would be at risk, or it leads out of reach`,
+      `${names} cannot be removed: the quorum would be at risk, or it is the leader and unreachable`,
     );
   }
   return still('Converged', 'cluster matches spec');

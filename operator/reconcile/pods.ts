@@ -64,7 +64,7 @@ function keepPod(view: ClusterView, member: MemberView): readonly Action[] {
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return [];
   if (!isAwake(view, member)) {
     const isRestarting = view.cluster.status?.restoring !== undefined;
-    const why = isRestarting ? 'the cluster starts again from a backup' : 'spec.replicas is 0';
+    const why = isRestarting ? 'the cluster is being restored from a backup' : 'spec.replicas is 0';
     return [deletePod(pod, why)];
   }
   if (!shallRun(view, member)) return [];
@@ -86,7 +86,7 @@ function renewEndedPod(view: ClusterView, member: MemberView, pod: Pod): readonl
   const verdict = judgeSuccessor(view, pod);
   if (verdict.kind === 'unknown') return [checkPod(view, member)];
   if (verdict.kind === 'refused') return [];
-  return [deletePod(pod, `it ended (${pod.status?.phase}) and is created again`)];
+  return [deletePod(pod, `it ended (${pod.status?.phase}) and will be recreated`)];
 }
 
 export function isAwake(view: ClusterView, { phase }: MemberView): boolean {
@@ -220,7 +220,7 @@ function updatePod(view: ClusterView, member: MemberView, pod: Pod): readonly Ac
   const isMarked = Object.keys(lost).length === 0;
   if (!changed && !newRole && isMarked) return [];
   const told = [
-    isMarked ? '' : 'labels put back',
+    isMarked ? '' : 'labels restored',
     newRole ? `role ${role}` : '',
     changed ? (member.isBooted ? 'sealed' : 'new initial cluster') : '',
   ];

@@ -79,7 +79,7 @@ function fence(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   const others = view.members.filter(({ name }) => name !== survivor.name);
   const known = others.filter(({ object }) => object.status?.removed !== true);
   if (view.list !== undefined && known.length === others.length) {
-    return fail(view, recovery, 'the quorum is back');
+    return fail(view, recovery, 'the quorum is restored');
   }
   if (known.length > 0) {
     return wait(
@@ -99,7 +99,7 @@ function fence(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   const { pod } = survivor;
   if (pod === undefined) return enter(view, recovery, 'Forcing');
   if (isVolumeGoing(survivor)) {
-    return fail(view, recovery, 'its volume is being deleted, and goes with its Pod');
+    return fail(view, recovery, 'its volume is being deleted, and will be lost with its Pod');
   }
   const refused = awaitSuccessor(view, survivor, 'RecoveringQuorum');
   return refused ?? wait(`stopping ${survivor.name}`, stop(survivor));
@@ -122,14 +122,17 @@ function force(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   if (pod === undefined && object.status?.forcedFor !== started) {
     // The record comes first, over what was seen: an operator that dies here, or knows less than
     // there is, never makes a second such Pod.
-    const event = normal('PhaseChanged', `${name} becomes a cluster of its own`);
+    const event = normal('PhaseChanged', `${name} becomes a single-member cluster`);
     const record = changePhase(view, survivor, { phase: 'Voter', forcedFor: started }, event);
-    return wait(`starting ${name} as a cluster of its own`, [record, startForced(view, survivor)]);
+    return wait(`starting ${name} as a single-member cluster`, [
+      record,
+      startForced(view, survivor),
+    ]);
   }
   const hasEnded = pod?.status?.phase === 'Failed' || pod?.status?.phase === 'Succeeded';
   const { memberList } = view.observed;
   if (pod === undefined || hasEnded) return enter(view, recovery, 'Restarting');
-  if (memberList.kind === 'unknown') return wait(`${name} is becoming a cluster of its own`);
+  if (memberList.kind === 'unknown') return wait(`${name} is becoming a single-member cluster`);
   const [entry, ...rest] = memberList.entries;
   const isAlone = entry !== undefined && memberOfUrls(view.context, entry) === name;
   if (!isAlone || rest.length > 0) return wait(`${name} still has other members`);
@@ -144,7 +147,7 @@ function startForced(view: ClusterView, { place, name }: MemberView): Action {
   return {
     kind: 'createPod',
     pod: forcedPod(buildPod(view.context, { place, role: 'none', initialCluster })),
-    event: normal('PodCreated', `started ${name} as a cluster of its own`),
+    event: normal('PodCreated', `started ${name} as a single-member cluster`),
     refusal: warning('PodNotCreated', `${name} was not started`),
   };
 }

@@ -53,7 +53,7 @@ export function renewBrokenPod(view: ClusterView): Step | undefined {
       ...(broken.object.status?.unhealthySince === undefined || isLeaving(broken)
         ? []
         : [changePhase(view, fresh, { phase: broken.phase }, event)]),
-      deletePod(broken.pod, 'it does not run, and spec has changed since it was made'),
+      deletePod(broken.pod, 'it is not running, and spec has changed since it was created'),
     ],
     reason: 'Repairing',
     message: `replacing the Pod of ${broken.name}`,

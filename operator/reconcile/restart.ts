@@ -40,7 +40,7 @@ export function answerRestartRequest(view: ClusterView): readonly Action[] {
   const why = refusalOf(view);
   const event =
     status?.restoring !== undefined
-      ? normal('RestoreStarted', `starting again from ${status.restoring.backupName}`)
+      ? normal('RestoreStarted', `restoring the cluster from ${status.restoring.backupName}`)
       : why === undefined
         ? undefined
         : warning('RestoreRefused', `not restored: ${why}`);
@@ -54,7 +54,10 @@ export function beginRestart(view: ClusterView): Step | undefined {
   const backupName = metadata.annotations?.[ANNOTATION_RESTORE];
   if (backupName === undefined || status?.restoring !== undefined) return undefined;
   if (refusalOf(view) !== undefined) return undefined;
-  return { ...wait(`starting again from ${backupName}`), latches: { restoring: { backupName } } };
+  return {
+    ...wait(`restoring the cluster from ${backupName}`),
+    latches: { restoring: { backupName } },
+  };
 }
 
 /** Once nothing runs any more. */
@@ -66,7 +69,7 @@ export function giveMembersUp(view: ClusterView): Step | undefined {
   if (known.length === 0) return wait(`releasing the volumes of ${members.length} members`);
   const change = { phase: 'Leaving', leaveReason: 'Removed', removed: true } as const;
   const actions = known.map((member) => {
-    const text = `removed ${member.name}: the cluster starts again from a backup`;
+    const text = `removed ${member.name}: the cluster is being restored from a backup`;
     return changePhase(view, withoutMarks(member), change, warning('MemberRemoved', text));
   });
   // Names are never used twice, those of first members neither.

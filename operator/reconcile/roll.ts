@@ -43,7 +43,7 @@ function roll(
   const victim = old.find((member) => !member.isLeader) ?? old[0];
   if (victim?.pod === undefined) return undefined;
   if (isVolumeGoing(victim) && !canRemove(view, victim)) {
-    const message = `the volume of ${victim.name} is being deleted, and goes with its Pod`;
+    const message = `the volume of ${victim.name} is being deleted, and will be lost with its Pod`;
     return { actions: [], reason: 'VolumeTerminating', message, isMoving: false };
   }
   const saving = hasOldImage(view, victim) ? awaitUpgradeBackup(view) : undefined;

@@ -33,12 +33,14 @@ function scaleOut(view: ClusterView): Step | undefined {
     );
   }
   if (view.strangers.some((entry) => entry.isLearner)) {
-    return hold('the member list has a learner that is not of this cluster, and etcd allows one');
+    return hold(
+      'the member list has a learner that does not belong to this cluster, and etcd allows one',
+    );
   }
   const backoffMs = joinBackoffMs(cluster.status?.joinFailures ?? 0);
   const waitMs = (parseTime(cluster.status?.lastJoinFailure) ?? 0) + backoffMs - nowMs;
   if (backoffMs > 0 && waitMs > 0) {
-    const message = `the last learner failed; another is tried in ${formatDuration(waitMs)}`;
+    const message = `the last learner failed; retrying in ${formatDuration(waitMs)}`;
     return { actions: [], reason: 'JoinDeadlineExceeded', message, isMoving: false };
   }
   const name = unusedName(view);
@@ -87,7 +89,7 @@ function scaleIn(view: ClusterView): Step | undefined {
   const victim = [...stayingVoters(view)].sort((a, b) => compareVictims(view, a, b))[0];
   if (victim === undefined) return undefined;
   if (!canRemove(view, victim)) {
-    return hold(`removing ${victim.name} would cost the quorum`);
+    return hold(`removing ${victim.name} would cause quorum loss`);
   }
   const event = normal('PhaseChanged', `${victim.name} will be removed`);
   const change = { phase: 'Leaving', leaveReason: 'ScaleIn' } as const;

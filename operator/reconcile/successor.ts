@@ -46,7 +46,7 @@ export function awaitSuccessor(
   if (verdict.kind === 'accepted') return undefined;
   const actions = verdict.kind === 'unknown' ? [checkPod(view, member)] : [];
   if (verdict.refusal === undefined) {
-    return { actions, reason, message: 'asking the API server about the new Pod' };
+    return { actions, reason, message: 'validating the new Pod with a dry run' };
   }
   return { actions, reason: 'PodRefused', message: verdict.refusal, isMoving: false };
 }

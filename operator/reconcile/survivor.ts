@@ -19,7 +19,7 @@ export function answerTo(view: ClusterView): Answer | undefined {
   if (view.list !== undefined) return refused('a quorum answers, and nothing has to be recovered');
   if (!view.isQuorumLost) return undefined;
   if (view.spec.storage.medium !== 'Disk') {
-    return refused(`with storage.medium ${view.spec.storage.medium} data goes with the Pods`);
+    return refused(`with storage.medium ${view.spec.storage.medium} data is deleted with the Pods`);
   }
   const possible = view.members.filter(hasVoterData);
   if (asked !== ANY) {

@@ -27,7 +27,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'increase(etcd_server_leader_changes_seen_total[15m]) >= 4',
     for: '5m',
     severity: 'warning',
-    summary: 'etcd changes its leader all the time.',
+    summary: 'etcd changes its leader frequently.',
     description: 'Look at disk sync times, at the round trips between members, and at CPU limits.',
   },
   {
@@ -43,8 +43,8 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'increase(etcd_server_proposals_failed_total[15m]) > 5',
     for: '5m',
     severity: 'warning',
-    summary: 'etcd loses proposals.',
-    description: 'Writes fail, for want of a leader most of the time.',
+    summary: 'etcd proposals are failing.',
+    description: 'Writes fail, usually because there is no leader.',
   },
   {
     alert: 'EtcdDatabaseNearlyFull',
@@ -60,7 +60,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'process_open_fds / process_max_fds > 0.8 and on (namespace, pod) etcd_server_has_leader',
     for: '10m',
     severity: 'warning',
-    summary: 'An etcd member is running out of files.',
+    summary: 'An etcd member is running out of file descriptors.',
     description: 'Count the connections of its clients.',
   },
 ];
@@ -79,7 +79,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     expr: 'etcd_ts_cluster_condition{type="Degraded"} == 1',
     for: '15m',
     severity: 'warning',
-    summary: 'A member of an EtcdCluster is in trouble, and the operator did not mend it.',
+    summary: 'A member of an EtcdCluster is degraded, and the operator has not repaired it.',
     description:
       'The condition Degraded names the member and the reason; docs/operator/conditions.md has what to do.',
   },
@@ -122,7 +122,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     expr: 'increase(controller_runtime_reconcile_errors_total[15m]) > 10',
     for: '15m',
     severity: 'warning',
-    summary: 'The etcd operator fails again and again.',
+    summary: 'The etcd operator keeps failing to reconcile.',
     description: 'Its log has the cause: permissions, admission, or an unreachable API server.',
   },
   {
@@ -130,7 +130,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     expr: 'max(leader_election_master_status) == 0',
     for: '5m',
     severity: 'critical',
-    summary: 'No etcd operator acts.',
+    summary: 'No etcd operator is the leader.',
     description: 'None holds the Lease etcd-ts-operator. Look at the logs of the operators.',
   },
 ];

@@ -35,21 +35,21 @@ export const MEMBERS_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Members with a leader',
-          description: 'Fewer than there are: the others are cut off, or there is no quorum.',
+          description: 'If not all: the others are partitioned, or there is no quorum.',
           unit: 'none',
           expressions: [`sum(etcd_server_has_leader{${MEMBER}})`],
           isNumber: true,
         },
         {
           title: 'Leaders',
-          description: 'One for each cluster that is chosen.',
+          description: 'One for each selected cluster.',
           unit: 'none',
           expressions: [`sum(etcd_server_is_leader{${MEMBER}})`],
           isNumber: true,
         },
         {
           title: 'Learners',
-          description: 'Members that catch up; none for long.',
+          description: 'Members that are catching up; normally zero.',
           unit: 'none',
           expressions: [`sum(etcd_server_is_learner{${MEMBER}})`],
           isNumber: true,
@@ -71,13 +71,13 @@ export const MEMBERS_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Heartbeats that were late',
+          title: 'Late heartbeats',
           description: 'The leader could not send in time: disk or CPU.',
           unit: 'ops',
           expressions: [perPod('etcd_server_heartbeat_send_failures_total')],
         },
         {
-          title: 'Alarms of space: used part of the quota',
+          title: 'Quota usage',
           description: 'At 1 the cluster refuses writes (NOSPACE).',
           unit: 'percentunit',
           expressions: [
@@ -91,7 +91,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'RPC rate',
-          description: 'Unary calls that were begun, and those that failed.',
+          description: 'Started and failed unary calls.',
           unit: 'ops',
           expressions: [
             `sum(rate(grpc_server_started_total{${MEMBER},grpc_type="unary"}${RATE}))`,
@@ -118,7 +118,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
         },
         {
           title: 'Slow: applies and read indexes',
-          description: 'Requests that took longer than etcd thinks right.',
+          description: 'Requests that exceeded the warning threshold.',
           unit: 'ops',
           expressions: [
             perPod('etcd_server_slow_apply_total'),
@@ -127,7 +127,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
         },
         {
           title: 'Watchers',
-          description: 'Those that cannot keep up are slow, and are served from the store.',
+          description: 'Slow watchers have fallen behind and are served from the store.',
           unit: 'none',
           expressions: [
             `sum by (pod) (etcd_debugging_mvcc_watcher_total{${MEMBER}})`,
@@ -150,7 +150,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Proposals that wait, and that failed',
+          title: 'Pending and failed proposals',
           description:
             'Waiting ones pile up where the disk is slow; they fail where there is no leader.',
           unit: 'short',
@@ -161,7 +161,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
         },
         {
           title: 'Round trip between members, p99',
-          description: 'A tenth of the heartbeat interval and more wants a look at the network.',
+          description: 'Check the network if this exceeds a tenth of the heartbeat interval.',
           unit: 's',
           expressions: [
             `histogram_quantile(0.99, sum by (pod, To, le) (rate(etcd_network_peer_round_trip_time_seconds_bucket{${MEMBER}}${RATE})))`,
@@ -174,7 +174,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
       panels: [
         {
           title: 'Database size',
-          description: 'On disk, and in use: the difference is what defragmenting gives back.',
+          description: 'On disk, and in use: the difference is what defragmentation frees.',
           unit: 'bytes',
           expressions: [
             `etcd_mvcc_db_total_size_in_bytes{${MEMBER}}`,
@@ -193,7 +193,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
         },
         {
           title: 'Keys',
-          description: 'Keys that are there now.',
+          description: 'Current number of keys.',
           unit: 'short',
           expressions: [`etcd_debugging_mvcc_keys_total{${MEMBER}}`],
         },
@@ -237,7 +237,7 @@ export const MEMBERS_DASHBOARD: Dashboard = {
         },
         {
           title: 'Open files',
-          description: 'Of what the process may open.',
+          description: 'Share of the file descriptor limit.',
           unit: 'percentunit',
           expressions: [`process_open_fds{${MEMBER}} / process_max_fds{${MEMBER}}`],
         },
@@ -288,8 +288,8 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           isNumber: true,
         })),
         {
-          title: 'Members wanted and healthy',
-          description: 'A gap that stays is explained by the conditions of the EtcdCluster.',
+          title: 'Desired and healthy members',
+          description: 'A persistent gap is explained by the conditions of the EtcdCluster.',
           unit: 'none',
           expressions: [
             `etcd_ts_cluster_desired_replicas{${CLUSTER}}`,
@@ -304,7 +304,7 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           expressions: [`etcd_ts_cluster_member_db_size_bytes{${CLUSTER}}`],
         },
         {
-          title: 'Learners given up in a row',
+          title: 'Consecutive learner failures',
           description: 'New members do not come up: look at their Pods.',
           unit: 'none',
           expressions: [`etcd_ts_cluster_join_failures{${CLUSTER}}`],
@@ -315,13 +315,13 @@ export const OPERATOR_DASHBOARD: Dashboard = {
       title: 'Operator',
       panels: [
         {
-          title: 'Rounds',
+          title: 'Reconciles',
           description: 'By result.',
           unit: 'ops',
           expressions: [`sum by (result) (rate(controller_runtime_reconcile_total${RATE}))`],
         },
         {
-          title: 'Time of a round, p99',
+          title: 'Reconcile duration, p99',
           description:
             'Rounds wait for members and the API server: seconds mean that one of them is slow.',
           unit: 's',
@@ -330,7 +330,7 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           ],
         },
         {
-          title: 'Rounds that failed',
+          title: 'Failed reconciles',
           description: 'The log of the operator says why.',
           unit: 'ops',
           expressions: [`sum(rate(controller_runtime_reconcile_errors_total${RATE}))`],
@@ -343,7 +343,7 @@ export const OPERATOR_DASHBOARD: Dashboard = {
           expressions: ['sum(workqueue_depth)', 'sum(controller_runtime_active_workers)'],
         },
         {
-          title: 'Longest round under way',
+          title: 'Longest running reconcile',
           description: 'More than 20 s: something hangs.',
           unit: 's',
           expressions: ['max(workqueue_longest_running_processor_seconds)'],
@@ -363,7 +363,7 @@ export const OPERATOR_DASHBOARD: Dashboard = {
         },
         {
           title: 'Leader',
-          description: 'One of the operators acts.',
+          description: 'Exactly one operator should be the leader.',
           unit: 'none',
           expressions: ['sum(leader_election_master_status)'],
         },

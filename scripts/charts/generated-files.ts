@@ -289,7 +289,7 @@ ${documentsText(plainObjects(root, TEAM_NAMESPACE, values))}`;
 function protectionManifest(root: string): string {
   const values = { deletionProtection: { enabled: true } };
   const objects = plainObjects(root, OPERATOR_NAMESPACE, values);
-  return `# Refuses to delete members and their volumes, for everybody but the operator and Kubernetes. For Kubernetes 1.30 and later.
+  return `# Refuses to delete members and their volumes, for everyone except the operator and Kubernetes. For Kubernetes 1.30 and later.
 # Generated from charts/etcd-ts-operator by \`npm run gen:charts\`; edits are overwritten.
 ${documentsText(objects.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy')))}`;
 }

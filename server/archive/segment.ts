@@ -151,7 +151,7 @@ function readRecords(file: RecordSource): SegmentContents {
       }));
     } else throw new DecodeError(`record of type ${reader.type}`);
   }
-  if (about === undefined) throw new DecodeError('it says nothing of itself');
+  if (about === undefined) throw new DecodeError('it has no metadata');
   if (reader.offset !== file.sizeBytes()) {
     throw new DecodeError(`no record follows offset ${reader.offset}`);
   }

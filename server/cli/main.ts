@@ -96,7 +96,7 @@ function superviseFailures(logger: Logger): void {
     process.on(event, (error: unknown) => {
       // By name: the class comes with native code, which is not loaded for every command.
       const isStore = error instanceof Error && error.name === 'StoreFatalError';
-      fail(logger, isStore ? 'etcd server cannot go on' : message, error);
+      fail(logger, isStore ? 'etcd server cannot continue' : message, error);
     });
   };
   supervise('uncaughtException', 'uncaught error');

@@ -24,7 +24,9 @@ export function buildConfig(sources: UrlSources): ServerConfig {
   const autoCompaction = readAutoCompaction(values);
   const name = values.text('name');
   if (name === DEFAULT_NAME) {
-    notes.push(warnNote('set --name: members with the default name are taken for one', { name }));
+    notes.push(
+      warnNote('set --name: members with the default name cannot be distinguished', { name }),
+    );
   }
   const config: ServerConfig = {
     name,

@@ -149,7 +149,7 @@ const MEMBER: readonly FlagRow[] = [
     'backend-batch-limit',
     'int',
     '0',
-    'Most requests in one batch of the store (0: 64, the maximum).',
+    'Maximum number of requests per backend batch (0: 64, the maximum).',
   ],
   ['max-txn-ops', 'uint', '128', 'Maximum number of operations in a transaction.'],
   ['max-request-bytes', 'uint', '1572864', 'Maximum size of a client request in bytes.'],
@@ -157,7 +157,7 @@ const MEMBER: readonly FlagRow[] = [
     'max-concurrent-streams',
     'uint32',
     '4294967295',
-    'Streams one client connection may have open (4294967295: 10000).',
+    'Maximum concurrent streams per client connection (4294967295: 10000).',
   ],
   // Not in etcd, which holds whatever its clients do not read.
   [
@@ -519,7 +519,7 @@ const FEATURES: readonly FlagRow[] = [
     'corrupt-auto-recover',
     'bool',
     'false',
-    'Send the data of the leader to a member with other data than the quorum, before a CORRUPT alarm.',
+    'Repair a member that diverges from the quorum with a snapshot before raising a CORRUPT alarm.',
   ],
   [
     'corrupt-check-time',
@@ -571,7 +571,7 @@ const FEATURES: readonly FlagRow[] = [
       choices: ['write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'],
     },
   ],
-  ['enable-v2', 'bool', 'false', 'Serve the v2 API of etcd 3.5, for old programs.'],
+  ['enable-v2', 'bool', 'false', 'Serve the v2 API of etcd 3.5, for legacy clients.'],
 ];
 
 /** What etcd does not have; docs/operations.md, "Point-in-time restore". */
@@ -584,12 +584,12 @@ const ARCHIVE: readonly FlagRow[] = [
   ],
   ['archive-s3-endpoint', 'string', '', 'URL of an S3 server other than Amazon S3.'],
   ['archive-s3-region', 'string', '', 'Region of the bucket (default: AWS_REGION).'],
-  ['archive-s3-ca-file', 'path', '', 'Further CA certificates that verify the S3 server.'],
+  ['archive-s3-ca-file', 'path', '', 'Additional CA certificates that verify the S3 server.'],
   [
     'archive-s3-path-style',
     'bool',
     'true',
-    'With archive-s3-endpoint: name the bucket in the path of requests instead of the host.',
+    'With archive-s3-endpoint: use path-style instead of virtual-hosted requests.',
   ],
   [
     'archive-s3-keys-dir',

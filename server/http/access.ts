@@ -80,7 +80,7 @@ function misdirected(host: string): string {
 etcd got the request, but does not know the name in its Host header.
 
 Any of these helps:
-- Use TLS: HTTPS requests are taken whatever name they use.
+- Use TLS: HTTPS requests are accepted with any host name.
 - Add the name to the list of known ones:
   - e.g. etcd --host-whitelist ${JSON.stringify(host)}
 

@@ -74,7 +74,11 @@ export class ProcessMetrics {
   collect(): string {
     this.#collectProcess();
     this.#collectMemory();
-    this.#set('go_goroutines', 'What the loop waits for.', getActiveResourcesInfo().length);
+    this.#set(
+      'go_goroutines',
+      'Active resources of the event loop.',
+      getActiveResourcesInfo().length,
+    );
     this.#set('go_sched_gomaxprocs_threads', 'Processors usable.', availableParallelism());
     this.#set('go_gc_gogc_percent', 'Always 100: V8 decides itself.', 100);
     return this.#gc.print('go_gc_duration_seconds');
@@ -122,7 +126,7 @@ export class ProcessMetrics {
     const grown = Math.max(0, heapUsed - this.#heapUsedBytes);
     this.#heapUsedBytes = heapUsed;
     this.#metrics
-      .counter('go_memstats_alloc_bytes_total', 'What the heap grew between scrapes.')
+      .counter('go_memstats_alloc_bytes_total', 'Heap growth between scrapes.')
       .add(grown);
   }
 

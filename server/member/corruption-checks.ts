@@ -61,7 +61,7 @@ export class CorruptionChecks {
     this.#logger = deps.logger;
     this.#recovered = deps.member.registry.counter(
       'etcd_server_corrupt_members_recovered_total',
-      'Members that got the data of this leader in place of other data than the quorum has.',
+      'Diverged members that this leader repaired with a snapshot.',
     );
   }
 
@@ -88,7 +88,7 @@ export class CorruptionChecks {
       this.#isOutvoted = !this.#isOfQuorum(own, peers);
       if (this.#isOutvoted) {
         this.#logger.warn(
-          'this member has other data than the quorum; waiting for the leader to send its data',
+          'this member has diverged from the quorum; waiting for the leader to send its data',
         );
       }
       return;
@@ -258,7 +258,7 @@ export class CorruptionChecks {
     if (!raft.renew(id)) return true;
     node.wake();
     this.#recovery.begun(id, nowMs);
-    this.#logger.warn('member has other data than the quorum; sending it the data of the leader', {
+    this.#logger.warn('member has diverged from the quorum; sending it the data of the leader', {
       'member-id': id.toString(16),
     });
     return true;
@@ -268,7 +268,7 @@ export class CorruptionChecks {
     for (const peer of peers) {
       if (!isEqual(own, peer) || !this.#recovery.isDone(peer.id)) continue;
       this.#recovered.inc();
-      this.#logger.info('recovered a member that had other data than the quorum', {
+      this.#logger.info('recovered a member that had diverged from the quorum', {
         'member-id': peer.id.toString(16),
       });
     }

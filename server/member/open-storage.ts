@@ -155,7 +155,7 @@ async function judge(
   if (forceNewCluster !== undefined) return { kind: 'storeOnly' };
   throw new StartError(
     `the write-ahead log in ${wal} is missing, but ${member} has data: put the log back, start once ` +
-      `with --force-new-cluster to go on without it, or ${REPAIR}`,
+      `with --force-new-cluster to continue without it, or ${REPAIR}`,
   );
 }
 
@@ -335,7 +335,7 @@ async function finishCreation(
     const present = metadata.clusterId.toString(16);
     const wanted = found.clusterId.toString(16);
     throw new StartError(
-      `the log was made for cluster ${present}, the configuration names ${wanted}; remove the data directory`,
+      `the log belongs to cluster ${present}, the configuration names ${wanted}; remove the data directory`,
     );
   }
   return writeBootstrap(wal, found);

@@ -45,9 +45,12 @@ export function findLog(directory: string, snapshots: SnapDirectory, logger: Log
       record.index <= start.index
     )
       throw error;
-    logger.warn('the file of the newest snapshot is missing or damaged; going on from its record', {
-      'snapshot-index': record.index,
-    });
+    logger.warn(
+      'the file of the newest snapshot is missing or damaged; continuing from its WAL record',
+      {
+        'snapshot-index': record.index,
+      },
+    );
     const { confState } = record;
     return { start: record, confState, snapshotData: EMPTY_BYTES, contents: read(record) };
   }

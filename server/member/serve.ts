@@ -253,7 +253,7 @@ export class RunningServer {
 
   /** The disk failed, or an invariant broke: nothing in memory may be acknowledged any more. */
   #fail(error: unknown): void {
-    this.#logger.fatal('etcd server cannot go on', { error });
+    this.#logger.fatal('etcd server cannot continue', { error });
     this.#host.onFatal(error);
   }
 

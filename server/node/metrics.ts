@@ -66,17 +66,17 @@ export function createNodeMetrics(registry: MetricRegistry): NodeMetrics {
     ),
     snapshotSeconds: registry.histogram(
       'etcd_disk_backend_snapshot_duration_seconds',
-      'Time of database snapshots.',
+      'Duration of database snapshots.',
       exponentialBounds(0.01, 2, 17),
     ),
     ...createSnapMetrics(registry),
     learnersPromoted: count(
       'etcd_server_learner_promote_successes',
-      'Learners promoted while this member led.',
+      'Learners promoted while this member was the leader.',
     ),
     applySeconds: registry.histogram(
       'etcd_server_apply_duration_seconds',
-      'Time of applying a batch of entries.',
+      'Duration of applying a batch of entries.',
       exponentialBounds(0.0001, 2, 20),
       { version: 'v3', op: 'batch', success: 'true' },
     ),
@@ -112,22 +112,22 @@ function createSnapMetrics(
   const disk = (name: string, help: string): Histogram =>
     registry.histogram(name, help, DISK_BOUNDS);
   return {
-    snapFsyncSeconds: disk('etcd_snap_fsync_duration_seconds', 'Time of .snap file syncs.'),
+    snapFsyncSeconds: disk('etcd_snap_fsync_duration_seconds', 'Duration of .snap file syncs.'),
     snapEncodeSeconds: disk(
       'etcd_debugging_snap_save_marshalling_duration_seconds',
-      'Time of encoding snapshots.',
+      'Duration of encoding snapshots.',
     ),
     snapSaveSeconds: disk(
       'etcd_debugging_snap_save_total_duration_seconds',
-      'Time of saving snapshots.',
+      'Duration of saving snapshots.',
     ),
     snapDbFsyncSeconds: disk(
       'etcd_snap_db_fsync_duration_seconds',
-      'Time of syncs of received databases.',
+      'Duration of syncs of received databases.',
     ),
     snapDbSaveSeconds: registry.histogram(
       'etcd_snap_db_save_total_duration_seconds',
-      'Time of receiving and saving databases.',
+      'Duration of receiving and saving databases.',
       exponentialBounds(0.1, 2, 10),
     ),
   };
@@ -135,7 +135,7 @@ function createSnapMetrics(
 
 /** Why promotions of learners failed, one counter for each reason. */
 export function countFailedPromotion(registry: MetricRegistry, reason: string): void {
-  const help = 'Promotions that failed while this member led.';
+  const help = 'Promotions that failed while this member was the leader.';
   registry.counter('etcd_server_learner_promote_failures', help, { Reason: reason }).inc();
 }
 
@@ -159,12 +159,12 @@ function createMaintenanceMetrics(
   return {
     hashSeconds: registry.histogram(
       'etcd_mvcc_hash_duration_seconds',
-      'Time of hashing the whole store.',
+      'Duration of hashing the whole store.',
       hashBounds,
     ),
     hashKvSeconds: registry.histogram(
       'etcd_mvcc_hash_rev_duration_seconds',
-      'Time of hashing the keys at a revision.',
+      'Duration of hashing the keys at a revision.',
       hashBounds,
     ),
     compactionPauseMs: registry.histogram(
@@ -174,7 +174,7 @@ function createMaintenanceMetrics(
     ),
     compactionTotalMs: registry.histogram(
       'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds',
-      'Time of compactions from beginning to end.',
+      'Total duration of compactions.',
       exponentialBounds(100, 2, 14),
     ),
     compactionLast: registry.gauge(
@@ -208,13 +208,13 @@ export function registerCounters(registry: MetricRegistry, readers: MetricReader
 
 const GAUGE_HELP: Readonly<Record<string, string>> = {
   etcd_server_has_leader: 'Whether a leader is known: 1 or 0.',
-  etcd_server_is_leader: 'Whether this member leads: 1 or 0.',
+  etcd_server_is_leader: 'Whether this member is the leader: 1 or 0.',
   etcd_server_is_learner: 'Whether this member is a learner: 1 or 0.',
   etcd_server_proposals_committed_total: 'Index of the last committed entry.',
   etcd_server_proposals_applied_total: 'Index of the last applied entry.',
-  etcd_server_proposals_pending: 'Proposals that wait for their apply.',
+  etcd_server_proposals_pending: 'Proposals waiting to be applied.',
   etcd_server_quota_backend_bytes: 'Storage quota in bytes.',
-  etcd_mvcc_db_total_size_in_bytes: 'Bytes the database takes.',
+  etcd_mvcc_db_total_size_in_bytes: 'Size of the database in bytes.',
   etcd_mvcc_db_total_size_in_use_in_bytes: 'Bytes of live records.',
   etcd_disk_wal_write_bytes_total: 'Bytes written to the WAL.',
 };

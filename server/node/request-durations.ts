@@ -121,7 +121,7 @@ export class RequestDurations {
   #rangeSeries(success: Outcome): Histogram {
     return this.#registry.histogram(
       'etcd_server_range_duration_seconds',
-      'Time of reading ranges from the store.',
+      'Duration of reading ranges from the store.',
       RANGE_BOUNDS,
       { success },
     );

@@ -20,7 +20,7 @@ import { CALLS_GRACE_MS } from './limits.ts';
 
 export const GRPC_PROXY: ProxyCommand = {
   name: 'grpc-proxy',
-  about: 'Passes gRPC calls on to a cluster, with a cache for reads and shared watches.',
+  about: 'Forwards gRPC calls to a cluster, with a cache for reads and shared watches.',
   flags: GRPC_PROXY_FLAGS,
   isDebug: (values) => values.isOn('debug'),
   start: startGrpcProxy,
@@ -161,7 +161,7 @@ function syncEndpoints(client: EtcdClient, intervalMs: number, logger: Logger): 
       const endpoints = await client.syncEndpoints();
       if (endpoints.join() !== before) logger.info('endpoints of the cluster', { endpoints });
     } catch (error) {
-      logger.warn('failed to ask for the members', { error: messageOf(error) });
+      logger.warn('failed to list members', { error: messageOf(error) });
     }
   }, intervalMs);
 }

@@ -1,7 +1,7 @@
 // Owns a network between members that a test can break: every member's advertised peer port is a
 // proxy's. A connection's first request names its sender (X-Server-From), so that each direction
 // between two members is a link of its own. Links hold bytes back or deliver them late, as TCP does
-// over a bad network; they never lose a part of a stream. Only a blackhole does, as in etcd's tests.
+// over a bad network; they never lose a part of a stream. Only a blackhole does.
 
 import { createServer, type Server, Socket } from 'node:net';
 import type { Prng } from '../../server/base/prng.ts';

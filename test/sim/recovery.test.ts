@@ -137,7 +137,7 @@ describe('a store that was changed', () => {
     cluster.corrupt(must(victim, 'a follower'));
     await cluster.run(10);
     expect(new Set(cluster.hashes()).size).toBe(1);
-    expect(cluster.logs.join('\n')).toContain('recovered a member that had other data');
+    expect(cluster.logs.join('\n')).toContain('recovered a member that had diverged');
     expect(cluster.registry.print()).toContain('etcd_server_corrupt_members_recovered_total 1');
     expect(victim?.process?.parts?.alarms.list()).toEqual([]);
   });

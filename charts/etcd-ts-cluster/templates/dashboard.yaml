@@ -94,7 +94,7 @@ data:
           "id": 2,
           "type": "stat",
           "title": "Members with a leader",
-          "description": "Fewer than there are: the others are cut off, or there is no quorum.",
+          "description": "If not all: the others are partitioned, or there is no quorum.",
           "gridPos": {
             "x": 0,
             "y": 1,
@@ -128,7 +128,7 @@ data:
           "id": 3,
           "type": "stat",
           "title": "Leaders",
-          "description": "One for each cluster that is chosen.",
+          "description": "One for each selected cluster.",
           "gridPos": {
             "x": 6,
             "y": 1,
@@ -162,7 +162,7 @@ data:
           "id": 4,
           "type": "stat",
           "title": "Learners",
-          "description": "Members that catch up; none for long.",
+          "description": "Members that are catching up; normally zero.",
           "gridPos": {
             "x": 12,
             "y": 1,
@@ -263,7 +263,7 @@ data:
         {
           "id": 7,
           "type": "timeseries",
-          "title": "Heartbeats that were late",
+          "title": "Late heartbeats",
           "description": "The leader could not send in time: disk or CPU.",
           "gridPos": {
             "x": 8,
@@ -297,7 +297,7 @@ data:
         {
           "id": 8,
           "type": "timeseries",
-          "title": "Alarms of space: used part of the quota",
+          "title": "Quota usage",
           "description": "At 1 the cluster refuses writes (NOSPACE).",
           "gridPos": {
             "x": 16,
@@ -343,7 +343,7 @@ data:
           "id": 10,
           "type": "timeseries",
           "title": "RPC rate",
-          "description": "Unary calls that were begun, and those that failed.",
+          "description": "Started and failed unary calls.",
           "gridPos": {
             "x": 0,
             "y": 14,
@@ -490,7 +490,7 @@ data:
           "id": 13,
           "type": "timeseries",
           "title": "Slow: applies and read indexes",
-          "description": "Requests that took longer than etcd thinks right.",
+          "description": "Requests that exceeded the warning threshold.",
           "gridPos": {
             "x": 0,
             "y": 22,
@@ -533,7 +533,7 @@ data:
           "id": 14,
           "type": "timeseries",
           "title": "Watchers",
-          "description": "Those that cannot keep up are slow, and are served from the store.",
+          "description": "Slow watchers have fallen behind and are served from the store.",
           "gridPos": {
             "x": 8,
             "y": 22,
@@ -629,7 +629,7 @@ data:
         {
           "id": 17,
           "type": "timeseries",
-          "title": "Proposals that wait, and that failed",
+          "title": "Pending and failed proposals",
           "description": "Waiting ones pile up where the disk is slow; they fail where there is no leader.",
           "gridPos": {
             "x": 8,
@@ -673,7 +673,7 @@ data:
           "id": 18,
           "type": "timeseries",
           "title": "Round trip between members, p99",
-          "description": "A tenth of the heartbeat interval and more wants a look at the network.",
+          "description": "Check the network if this exceeds a tenth of the heartbeat interval.",
           "gridPos": {
             "x": 16,
             "y": 31,
@@ -718,7 +718,7 @@ data:
           "id": 20,
           "type": "timeseries",
           "title": "Database size",
-          "description": "On disk, and in use: the difference is what defragmenting gives back.",
+          "description": "On disk, and in use: the difference is what defragmentation frees.",
           "gridPos": {
             "x": 0,
             "y": 40,
@@ -804,7 +804,7 @@ data:
           "id": 22,
           "type": "timeseries",
           "title": "Keys",
-          "description": "Keys that are there now.",
+          "description": "Current number of keys.",
           "gridPos": {
             "x": 16,
             "y": 40,
@@ -1028,7 +1028,7 @@ data:
           "id": 29,
           "type": "timeseries",
           "title": "Open files",
-          "description": "Of what the process may open.",
+          "description": "Share of the file descriptor limit.",
           "gridPos": {
             "x": 16,
             "y": 57,

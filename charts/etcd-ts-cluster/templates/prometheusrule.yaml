@@ -30,7 +30,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: etcd changes its leader all the time.
+            summary: etcd changes its leader frequently.
             description: Look at disk sync times, at the round trips between members, and at CPU limits.
         - alert: EtcdSlowSync
           expr: >-
@@ -48,8 +48,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: etcd loses proposals.
-            description: Writes fail, for want of a leader most of the time.
+            summary: etcd proposals are failing.
+            description: Writes fail, usually because there is no leader.
         - alert: EtcdDatabaseNearlyFull
           expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.9
           for: 10m
@@ -66,6 +66,6 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: An etcd member is running out of files.
+            summary: An etcd member is running out of file descriptors.
             description: Count the connections of its clients.
 {{- end }}

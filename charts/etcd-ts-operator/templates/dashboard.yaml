@@ -230,8 +230,8 @@ data:
         {
           "id": 6,
           "type": "timeseries",
-          "title": "Members wanted and healthy",
-          "description": "A gap that stays is explained by the conditions of the EtcdCluster.",
+          "title": "Desired and healthy members",
+          "description": "A persistent gap is explained by the conditions of the EtcdCluster.",
           "gridPos": {
             "x": 0,
             "y": 5,
@@ -316,7 +316,7 @@ data:
         {
           "id": 8,
           "type": "timeseries",
-          "title": "Learners given up in a row",
+          "title": "Consecutive learner failures",
           "description": "New members do not come up: look at their Pods.",
           "gridPos": {
             "x": 16,
@@ -361,7 +361,7 @@ data:
         {
           "id": 10,
           "type": "timeseries",
-          "title": "Rounds",
+          "title": "Reconciles",
           "description": "By result.",
           "gridPos": {
             "x": 0,
@@ -395,7 +395,7 @@ data:
         {
           "id": 11,
           "type": "timeseries",
-          "title": "Time of a round, p99",
+          "title": "Reconcile duration, p99",
           "description": "Rounds wait for members and the API server: seconds mean that one of them is slow.",
           "gridPos": {
             "x": 8,
@@ -429,7 +429,7 @@ data:
         {
           "id": 12,
           "type": "timeseries",
-          "title": "Rounds that failed",
+          "title": "Failed reconciles",
           "description": "The log of the operator says why.",
           "gridPos": {
             "x": 16,
@@ -506,7 +506,7 @@ data:
         {
           "id": 14,
           "type": "timeseries",
-          "title": "Longest round under way",
+          "title": "Longest running reconcile",
           "description": "More than 20 s: something hangs.",
           "gridPos": {
             "x": 8,
@@ -609,7 +609,7 @@ data:
           "id": 17,
           "type": "timeseries",
           "title": "Leader",
-          "description": "One of the operators acts.",
+          "description": "Exactly one operator should be the leader.",
           "gridPos": {
             "x": 8,
             "y": 30,

@@ -32,7 +32,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: A member of an EtcdCluster is in trouble, and the operator did not mend it.
+            summary: A member of an EtcdCluster is degraded, and the operator has not repaired it.
             description: >-
               The condition Degraded names the member and the reason; docs/operator/conditions.md has
               what to do.
@@ -80,7 +80,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The etcd operator fails again and again.
+            summary: The etcd operator keeps failing to reconcile.
             description: 'Its log has the cause: permissions, admission, or an unreachable API server.'
         - alert: EtcdOperatorHasNoLeader
           expr: max(leader_election_master_status) == 0
@@ -88,6 +88,6 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No etcd operator acts.
+            summary: No etcd operator is the leader.
             description: None holds the Lease etcd-ts-operator. Look at the logs of the operators.
 {{- end }}

@@ -5,7 +5,7 @@ export interface EtcdBackupSpec {
   readonly clusterName: string;
   /** Where backups are stored. */
   readonly bucket: {
-    /** Amazon S3, or a server with its API. */
+    /** Amazon S3 or an S3-compatible server. */
     readonly s3?: {
       /** Name of the bucket. */
       readonly bucket: string;
@@ -15,14 +15,14 @@ export interface EtcdBackupSpec {
       readonly endpoint?: string;
       /** Region. */
       readonly region?: string;
-      /** Whether requests name the bucket in their path (default: with endpoint). */
+      /** Whether to use path-style requests (default: with endpoint). */
       readonly pathStyle?: boolean;
       /** Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: those of the ServiceAccount or the node). */
       readonly credentialsSecretRef?: {
         /** Name. */
         readonly name: string;
       };
-      /** Secret with ca.crt: further CA certificates that verify the server. */
+      /** Secret with ca.crt: additional CA certificates that verify the server. */
       readonly caSecretRef?: {
         /** Name. */
         readonly name: string;
@@ -44,7 +44,7 @@ export interface EtcdBackupSpec {
   readonly serviceAccountName?: string;
   /** Number of attempts. */
   readonly attempts?: number;
-  /** Time that an attempt may take. */
+  /** Timeout of each attempt. */
   readonly timeout?: string;
 }
 
@@ -81,13 +81,13 @@ export interface EtcdBackupStatus {
     readonly type: string;
     /** Whether it holds. */
     readonly status: 'True' | 'False' | 'Unknown';
-    /** Generation it was judged at. */
+    /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
     /** When status changed. */
     readonly lastTransitionTime: string;
-    /** One word why, from the documented table. */
+    /** Machine-readable reason, from the documented table. */
     readonly reason: string;
-    /** The same for people. */
+    /** Human-readable message. */
     readonly message: string;
   }[];
 }
@@ -97,11 +97,11 @@ export interface EtcdBackupScheduleSpec {
   readonly schedule: string;
   /** Time zone, like Europe/Berlin. */
   readonly timeZone?: string;
-  /** Whether to start no backups. */
+  /** Suspends the schedule. */
   readonly suspend?: boolean;
   /** Time after which a missed backup is skipped. */
   readonly startingDeadline?: string;
-  /** Backups to keep: those that one of the numbers asks for. Others are deleted, with their files. Default: all. */
+  /** Backups to keep: any that match at least one of these rules. Others are deleted, with their files. Default: all. */
   readonly retention?: {
     /** Number of latest backups. */
     readonly latest?: number;
@@ -122,7 +122,7 @@ export interface EtcdBackupScheduleSpec {
     readonly clusterName: string;
     /** Where backups are stored. */
     readonly bucket: {
-      /** Amazon S3, or a server with its API. */
+      /** Amazon S3 or an S3-compatible server. */
       readonly s3?: {
         /** Name of the bucket. */
         readonly bucket: string;
@@ -132,14 +132,14 @@ export interface EtcdBackupScheduleSpec {
         readonly endpoint?: string;
         /** Region. */
         readonly region?: string;
-        /** Whether requests name the bucket in their path (default: with endpoint). */
+        /** Whether to use path-style requests (default: with endpoint). */
         readonly pathStyle?: boolean;
         /** Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: those of the ServiceAccount or the node). */
         readonly credentialsSecretRef?: {
           /** Name. */
           readonly name: string;
         };
-        /** Secret with ca.crt: further CA certificates that verify the server. */
+        /** Secret with ca.crt: additional CA certificates that verify the server. */
         readonly caSecretRef?: {
           /** Name. */
           readonly name: string;
@@ -161,7 +161,7 @@ export interface EtcdBackupScheduleSpec {
     readonly serviceAccountName?: string;
     /** Number of attempts. */
     readonly attempts?: number;
-    /** Time that an attempt may take. */
+    /** Timeout of each attempt. */
     readonly timeout?: string;
   };
 }
@@ -179,13 +179,13 @@ export interface EtcdBackupScheduleStatus {
     readonly type: string;
     /** Whether it holds. */
     readonly status: 'True' | 'False' | 'Unknown';
-    /** Generation it was judged at. */
+    /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
     /** When status changed. */
     readonly lastTransitionTime: string;
-    /** One word why, from the documented table. */
+    /** Machine-readable reason, from the documented table. */
     readonly reason: string;
-    /** The same for people. */
+    /** Human-readable message. */
     readonly message: string;
   }[];
 }

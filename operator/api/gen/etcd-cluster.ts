@@ -32,7 +32,7 @@ export interface EtcdClusterSpec {
       /** Size up to which volumes may grow, like 100Gi. The quota grows up to half of it. */
       readonly limit: string;
     };
-    /** Storage class (default: that of Kubernetes). When it changes, the members are replaced one at a time. */
+    /** Storage class (default: the default StorageClass). When it changes, the members are replaced one at a time. */
     readonly storageClassName?: string;
     /** Disk: a PersistentVolumeClaim for each member. EmptyDir and Memory: disk or memory of the node; a member whose Pod is deleted loses its data and is replaced. Immutable. */
     readonly medium?: 'Disk' | 'EmptyDir' | 'Memory';
@@ -66,7 +66,7 @@ export interface EtcdClusterSpec {
     readonly maxRequestBytes?: number;
     /** Log level. */
     readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
-    /** Further flags, as --name=value. Flags that the operator sets or that are fields here are refused. */
+    /** Additional flags, as --name=value. Flags that the operator sets or that are fields here are refused. */
     readonly extraArgs?: readonly string[];
   };
   /** Resource requests and limits of etcd. */
@@ -101,11 +101,11 @@ export interface EtcdClusterSpec {
     readonly automountServiceAccountToken?: boolean;
     /** Environment variables of etcd. Names that begin with ETCD_ are refused: use options. */
     readonly env?: readonly PassedOn[];
-    /** Further volumes for etcd (volumeMounts), sidecars and initContainers. The data of the member is in the volume "data". */
+    /** Additional volumes for etcd (volumeMounts), sidecars and initContainers. The data of the member is in the volume "data". */
     readonly volumes?: readonly PassedOn[];
     /** Mounts of these volumes in the etcd container. */
     readonly volumeMounts?: readonly PassedOn[];
-    /** Further containers. A Pod is ready when all its containers are. */
+    /** Additional containers. A Pod is ready when all its containers are. */
     readonly sidecars?: readonly PassedOn[];
     /** Containers that run to completion before etcd starts. */
     readonly initContainers?: readonly PassedOn[];
@@ -183,7 +183,7 @@ export interface EtcdClusterSpec {
       readonly clientCertAuth?: boolean;
       /** Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. */
       readonly reloadWithin?: string;
-      /** Further DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it. */
+      /** Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it. */
       readonly names?: readonly string[];
     };
     /** The peer port. It always uses mutual TLS. */
@@ -211,7 +211,7 @@ export interface EtcdClusterSpec {
       };
     };
   };
-  /** etcd's users and roles. Users are made with EtcdUser objects, or with etcdctl. */
+  /** etcd's users and roles. Create users with EtcdUser objects, or with etcdctl. */
   readonly auth?: {
     /** Enables authentication. Disabling it keeps users and roles. */
     readonly enabled?: boolean;
@@ -223,7 +223,7 @@ export interface EtcdClusterSpec {
   };
   /** Continuous archive of the log, from which any moment can be restored. Needs the image of etcd-ts. A change rolls the members. */
   readonly archive?: {
-    /** Amazon S3, or a server with its API. */
+    /** Amazon S3 or an S3-compatible server. */
     readonly s3: {
       /** Name of the bucket. */
       readonly bucket: string;
@@ -233,14 +233,14 @@ export interface EtcdClusterSpec {
       readonly endpoint?: string;
       /** Region. */
       readonly region?: string;
-      /** Whether requests name the bucket in their path (default: with endpoint). */
+      /** Whether to use path-style requests (default: with endpoint). */
       readonly pathStyle?: boolean;
       /** Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: those of the ServiceAccount or the node). */
       readonly credentialsSecretRef?: {
         /** Name. */
         readonly name: string;
       };
-      /** Secret with ca.crt: further CA certificates that verify the server. */
+      /** Secret with ca.crt: additional CA certificates that verify the server. */
       readonly caSecretRef?: {
         /** Name. */
         readonly name: string;
@@ -250,7 +250,7 @@ export interface EtcdClusterSpec {
       /** Key for aws:kms. */
       readonly kmsKeyID?: string;
     };
-    /** Interval at which the leader writes: what a total disaster may cost. */
+    /** Interval at which the leader writes: the most data that losing all members can cost. */
     readonly interval?: string;
     /** How far back a moment can be restored; 0s deletes nothing. */
     readonly retention?: string;
@@ -273,7 +273,7 @@ export interface EtcdClusterSpec {
     readonly loadBalancerSourceRanges?: readonly string[];
     /** Local preserves client addresses and only uses nodes with a member (default: Cluster). */
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
-    /** Further ports, like those of sidecars. The port client (2379) always exists. */
+    /** Additional ports, like those of sidecars. The port client (2379) always exists. */
     readonly ports?: readonly {
       /** Name. */
       readonly name: string;
@@ -346,7 +346,7 @@ export interface EtcdClusterSpec {
     readonly restore?: {
       /** Name of an EtcdBackup in the same namespace. */
       readonly backupName?: string;
-      /** Amazon S3, or a server with its API. */
+      /** Amazon S3 or an S3-compatible server. */
       readonly s3?: {
         /** Name of the bucket. */
         readonly bucket: string;
@@ -356,14 +356,14 @@ export interface EtcdClusterSpec {
         readonly endpoint?: string;
         /** Region. */
         readonly region?: string;
-        /** Whether requests name the bucket in their path (default: with endpoint). */
+        /** Whether to use path-style requests (default: with endpoint). */
         readonly pathStyle?: boolean;
         /** Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: those of the ServiceAccount or the node). */
         readonly credentialsSecretRef?: {
           /** Name. */
           readonly name: string;
         };
-        /** Secret with ca.crt: further CA certificates that verify the server. */
+        /** Secret with ca.crt: additional CA certificates that verify the server. */
         readonly caSecretRef?: {
           /** Name. */
           readonly name: string;
@@ -414,7 +414,7 @@ export interface EtcdClusterStatus {
   readonly opened?: {
     /** client, peer. */
     readonly ports: readonly ('client' | 'peer')[];
-    /** Time from which all members are called in the new way. */
+    /** Time from which all members use the new URL scheme. */
     readonly since: string;
   };
   /** Certificates of the cluster. */
@@ -430,7 +430,7 @@ export interface EtcdClusterStatus {
   readonly caRotation?: {
     /** Step. */
     readonly phase: 'Overlap' | 'Reissue' | 'Retire';
-    /** Time of its beginning. */
+    /** Start time. */
     readonly since: string;
   };
   /** Cluster ID, hexadecimal. */
@@ -470,13 +470,13 @@ export interface EtcdClusterStatus {
     readonly type: string;
     /** Whether it holds. */
     readonly status: 'True' | 'False' | 'Unknown';
-    /** Generation it was judged at. */
+    /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
     /** When status changed. */
     readonly lastTransitionTime: string;
-    /** One word why, from the documented table. */
+    /** Machine-readable reason, from the documented table. */
     readonly reason: string;
-    /** The same for people. */
+    /** Human-readable message. */
     readonly message: string;
   }[];
   /** Times of recent replacements, for maxPerHour. */
@@ -485,7 +485,7 @@ export interface EtcdClusterStatus {
   readonly joinFailures?: number;
   /** Time of the last such failure. */
   readonly lastJoinFailure?: string;
-  /** Backup that the cluster starts again from, until it has. */
+  /** Backup that the cluster is being restored from. */
   readonly restoring?: {
     /** Name of the EtcdBackup. */
     readonly backupName: string;
@@ -525,12 +525,12 @@ export interface EtcdClusterStatus {
     readonly survivor: string;
     /** Phase of the recovery. */
     readonly phase: 'Fencing' | 'Forcing' | 'Restarting' | 'Done' | 'Failed';
-    /** Time of its start. */
+    /** Start time. */
     readonly started: string;
     /** Time of the last change of phase. */
     readonly phaseSince: string;
   };
-  /** Work on the size of the database. */
+  /** State of database maintenance. */
   readonly space?: {
     /** Time since which a member has the alarm NOSPACE. */
     readonly fullSince?: string;
@@ -541,7 +541,7 @@ export interface EtcdClusterStatus {
     /** Time of that. */
     readonly defragmentedAt?: string;
   };
-  /** What storage.autoGrow has raised above the specification. */
+  /** Sizes that storage.autoGrow has raised above spec. */
   readonly grown?: {
     /** Size of each volume. */
     readonly size?: string;

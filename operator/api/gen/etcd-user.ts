@@ -13,7 +13,7 @@ export interface EtcdUserSpec {
     readonly key?: string;
     /** First key after the range that begins with key. */
     readonly rangeEnd?: string;
-    /** What may be done. */
+    /** Access to grant. */
     readonly access?: 'read' | 'write' | 'readwrite';
   }[];
   /** Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd"). */
@@ -37,13 +37,13 @@ export interface EtcdUserStatus {
     readonly type: string;
     /** Whether it holds. */
     readonly status: 'True' | 'False' | 'Unknown';
-    /** Generation it was judged at. */
+    /** Generation that the condition is based on. */
     readonly observedGeneration?: number;
     /** When status changed. */
     readonly lastTransitionTime: string;
-    /** One word why, from the documented table. */
+    /** Machine-readable reason, from the documented table. */
     readonly reason: string;
-    /** The same for people. */
+    /** Human-readable message. */
     readonly message: string;
   }[];
 }

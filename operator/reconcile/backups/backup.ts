@@ -113,7 +113,8 @@ function follow(situation: Situation, backup: EtcdBackup, pod: Pod): BackupStep 
   if (pod.metadata.deletionTimestamp !== undefined) return undefined;
   if (phase === 'Succeeded') {
     const result = readReport(report);
-    if (result === undefined) return fail(situation, backup, 'its Pod gave no report', [remove]);
+    if (result === undefined)
+      return fail(situation, backup, 'its Pod reported no result', [remove]);
     return {
       subject: backup,
       acts: [remove],

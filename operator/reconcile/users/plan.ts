@@ -119,7 +119,7 @@ function whoseSecret({ user, login, certificate }: ObservedUser): Verdict | unde
     return { reason: 'ClusterUnavailable', message: `Secret ${name}: ${secret.message}` };
   }
   if (secret?.kind !== 'present' || secret.isOwn) return undefined;
-  return { reason: 'SecretTaken', message: `Secret ${name} is not of this EtcdUser` };
+  return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
 }
 
 function readyText({ user, cluster }: ObservedUser): string {

@@ -146,7 +146,7 @@ export class RenewalConnection {
     for (;;) {
       const head = this.#reader.next();
       if (head === undefined) return;
-      if (this.#sentCount === 0) throw new ProtocolError('an answer that nobody asked for');
+      if (this.#sentCount === 0) throw new ProtocolError('unsolicited response');
       const renewal = this.#renewals[this.#head] as Renewal;
       const outcome = this.#outcome(head, renewal.id);
       this.#head++;

@@ -191,7 +191,7 @@ class SnapshotExchange {
   /** Resolves when the chunk is with the system, and its memory free for the next. */
   async #write(chunk: Uint8Array): Promise<number> {
     const timer = setTimeout(
-      () => this.#request.destroy(new Error('snapshot receiver takes nothing')),
+      () => this.#request.destroy(new Error('snapshot receiver is not reading')),
       this.#stallMs,
     );
     const written = new Promise<void>((resolve, reject) => {

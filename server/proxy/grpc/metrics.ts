@@ -21,6 +21,9 @@ export function createProxyMetrics(registry: MetricRegistry): ProxyMetrics {
     ),
     cacheKeys: registry.gauge(name('cache_keys'), 'Answers in the cache.'),
     cacheHits: registry.gauge(name('cache_hits'), 'Serializable reads answered from the cache.'),
-    cacheMisses: registry.gauge(name('cache_misses'), 'Serializable reads passed on.'),
+    cacheMisses: registry.gauge(
+      name('cache_misses'),
+      'Serializable reads forwarded to the cluster.',
+    ),
   };
 }

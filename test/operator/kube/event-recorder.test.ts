@@ -86,7 +86,7 @@ describe('an event that was not written', () => {
     await vi.advanceTimersByTimeAsync(300_000);
     await recorder.flush();
     expect(asked).toHaveLength(ATTEMPTS);
-    expect(warnings).toEqual(['an event was not written']);
+    expect(warnings).toEqual(['failed to write an event']);
   });
 
   it('is given up at once when the answer will not change', async () => {
@@ -94,7 +94,7 @@ describe('an event that was not written', () => {
     record('a');
     await recorder.flush();
     expect(asked).toEqual(['a']);
-    expect(warnings).toEqual(['an event was not written']);
+    expect(warnings).toEqual(['failed to write an event']);
   });
 
   it('holds up no other', async () => {

@@ -82,7 +82,7 @@ spec:
                   properties:
                     s3:
                       type: object
-                      description: Amazon S3, or a server with its API.
+                      description: Amazon S3 or an S3-compatible server.
                       properties:
                         bucket:
                           type: string
@@ -105,7 +105,7 @@ spec:
                           maxLength: 64
                         pathStyle:
                           type: boolean
-                          description: 'Whether requests name the bucket in their path (default: with endpoint).'
+                          description: 'Whether to use path-style requests (default: with endpoint).'
                         credentialsSecretRef:
                           type: object
                           description: >-
@@ -121,7 +121,7 @@ spec:
                             - name
                         caSecretRef:
                           type: object
-                          description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                          description: 'Secret with ca.crt: additional CA certificates that verify the server.'
                           properties:
                             name:
                               type: string
@@ -176,7 +176,7 @@ spec:
                   default: 3
                 timeout:
                   type: string
-                  description: Time that an attempt may take.
+                  description: Timeout of each attempt.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 16
                   default: 1h
@@ -266,7 +266,7 @@ spec:
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation it was judged at.
+                        description: Generation that the condition is based on.
                         format: int64
                       lastTransitionTime:
                         type: string
@@ -274,11 +274,11 @@ spec:
                         description: When status changed.
                       reason:
                         type: string
-                        description: One word why, from the documented table.
+                        description: Machine-readable reason, from the documented table.
                         maxLength: 128
                       message:
                         type: string
-                        description: The same for people.
+                        description: Human-readable message.
                         maxLength: 32768
                     required:
                       - type

@@ -50,7 +50,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Makes an EtcdBackup at set times and deletes old ones.
+          description: Creates EtcdBackups on a schedule and deletes old ones.
           required:
             - spec
           properties:
@@ -78,7 +78,7 @@ spec:
                   default: UTC
                 suspend:
                   type: boolean
-                  description: Whether to start no backups.
+                  description: Suspends the schedule.
                   default: false
                 startingDeadline:
                   type: string
@@ -89,7 +89,7 @@ spec:
                 retention:
                   type: object
                   description: >-
-                    Backups to keep: those that one of the numbers asks for. Others are deleted,
+                    Backups to keep: any that match at least one of these rules. Others are deleted,
                     with their files. Default: all.
                   properties:
                     latest:
@@ -138,7 +138,7 @@ spec:
                       properties:
                         s3:
                           type: object
-                          description: Amazon S3, or a server with its API.
+                          description: Amazon S3 or an S3-compatible server.
                           properties:
                             bucket:
                               type: string
@@ -161,9 +161,7 @@ spec:
                               maxLength: 64
                             pathStyle:
                               type: boolean
-                              description: >-
-                                Whether requests name the bucket in their path (default: with
-                                endpoint).
+                              description: 'Whether to use path-style requests (default: with endpoint).'
                             credentialsSecretRef:
                               type: object
                               description: >-
@@ -179,7 +177,9 @@ spec:
                                 - name
                             caSecretRef:
                               type: object
-                              description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                              description: >-
+                                Secret with ca.crt: additional CA certificates that verify the
+                                server.
                               properties:
                                 name:
                                   type: string
@@ -234,7 +234,7 @@ spec:
                       default: 3
                     timeout:
                       type: string
-                      description: Time that an attempt may take.
+                      description: Timeout of each attempt.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 16
                       default: 1h
@@ -280,7 +280,7 @@ spec:
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation it was judged at.
+                        description: Generation that the condition is based on.
                         format: int64
                       lastTransitionTime:
                         type: string
@@ -288,11 +288,11 @@ spec:
                         description: When status changed.
                       reason:
                         type: string
-                        description: One word why, from the documented table.
+                        description: Machine-readable reason, from the documented table.
                         maxLength: 128
                       message:
                         type: string
-                        description: The same for people.
+                        description: Human-readable message.
                         maxLength: 32768
                     required:
                       - type

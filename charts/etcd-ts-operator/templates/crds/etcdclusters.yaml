@@ -171,8 +171,8 @@ spec:
                     storageClassName:
                       type: string
                       description: >-
-                        Storage class (default: that of Kubernetes). When it changes, the members
-                        are replaced one at a time.
+                        Storage class (default: the default StorageClass). When it changes, the
+                        members are replaced one at a time.
                       maxLength: 253
                       pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                     medium:
@@ -278,7 +278,7 @@ spec:
                     extraArgs:
                       type: array
                       description: >-
-                        Further flags, as --name=value. Flags that the operator sets or that are
+                        Additional flags, as --name=value. Flags that the operator sets or that are
                         fields here are refused.
                       items:
                         type: string
@@ -1848,7 +1848,7 @@ spec:
                     volumes:
                       type: array
                       description: >-
-                        Further volumes for etcd (volumeMounts), sidecars and initContainers. The
+                        Additional volumes for etcd (volumeMounts), sidecars and initContainers. The
                         data of the member is in the volume "data".
                       items:
                         type: object
@@ -2569,7 +2569,7 @@ spec:
                         - mountPath
                     sidecars:
                       type: array
-                      description: Further containers. A Pod is ready when all its containers are.
+                      description: Additional containers. A Pod is ready when all its containers are.
                       items:
                         type: object
                         description: A container.
@@ -5052,8 +5052,8 @@ spec:
                         names:
                           type: array
                           description: >-
-                            Further DNS names and IP addresses for the certificate with auto: those
-                            under which clients outside of the cluster reach it.
+                            Additional DNS names and IP addresses for the certificate with auto:
+                            those under which clients outside of the cluster reach it.
                           items:
                             type: string
                             description: A name or an address.
@@ -5119,7 +5119,7 @@ spec:
                             - issuerRef
                 auth:
                   type: object
-                  description: etcd's users and roles. Users are made with EtcdUser objects, or with etcdctl.
+                  description: etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.
                   properties:
                     enabled:
                       type: boolean
@@ -5146,7 +5146,7 @@ spec:
                   properties:
                     s3:
                       type: object
-                      description: Amazon S3, or a server with its API.
+                      description: Amazon S3 or an S3-compatible server.
                       properties:
                         bucket:
                           type: string
@@ -5169,7 +5169,7 @@ spec:
                           maxLength: 64
                         pathStyle:
                           type: boolean
-                          description: 'Whether requests name the bucket in their path (default: with endpoint).'
+                          description: 'Whether to use path-style requests (default: with endpoint).'
                         credentialsSecretRef:
                           type: object
                           description: >-
@@ -5185,7 +5185,7 @@ spec:
                             - name
                         caSecretRef:
                           type: object
-                          description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                          description: 'Secret with ca.crt: additional CA certificates that verify the server.'
                           properties:
                             name:
                               type: string
@@ -5208,7 +5208,9 @@ spec:
                         - bucket
                     interval:
                       type: string
-                      description: 'Interval at which the leader writes: what a total disaster may cost.'
+                      description: >-
+                        Interval at which the leader writes: the most data that losing all members
+                        can cost.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 16
                       default: 5s
@@ -5288,7 +5290,9 @@ spec:
                         - Local
                     ports:
                       type: array
-                      description: Further ports, like those of sidecars. The port client (2379) always exists.
+                      description: >-
+                        Additional ports, like those of sidecars. The port client (2379) always
+                        exists.
                       items:
                         type: object
                         description: A port.
@@ -5509,7 +5513,7 @@ spec:
                           maxLength: 253
                         s3:
                           type: object
-                          description: Amazon S3, or a server with its API.
+                          description: Amazon S3 or an S3-compatible server.
                           properties:
                             bucket:
                               type: string
@@ -5532,9 +5536,7 @@ spec:
                               maxLength: 64
                             pathStyle:
                               type: boolean
-                              description: >-
-                                Whether requests name the bucket in their path (default: with
-                                endpoint).
+                              description: 'Whether to use path-style requests (default: with endpoint).'
                             credentialsSecretRef:
                               type: object
                               description: >-
@@ -5550,7 +5552,9 @@ spec:
                                 - name
                             caSecretRef:
                               type: object
-                              description: 'Secret with ca.crt: further CA certificates that verify the server.'
+                              description: >-
+                                Secret with ca.crt: additional CA certificates that verify the
+                                server.
                               properties:
                                 name:
                                   type: string
@@ -5629,7 +5633,7 @@ spec:
                     int(self.version.split('.')[0]) > 3 || (int(self.version.split('.')[0]) == 3 &&
                     (int(self.version.split('.')[1]) > 5 || (int(self.version.split('.')[1]) == 5 &&
                     int(self.version.split('-')[0].split('.')[2]) >= 11)))
-                  message: version is at least 3.5.11, the first with the health endpoints that probes ask
+                  message: version is at least 3.5.11, the first with the health endpoints that probes use
                 - rule: '!(self.replicas == 0 && self.storage.medium != ''Disk'')'
                   message: replicas 0 keeps the volumes, and mediums EmptyDir and Memory have none to keep
                 - rule: >-
@@ -5836,8 +5840,8 @@ spec:
                     has(self.auth.rootSecretRef) || (has(self.tls) && has(self.tls.client) &&
                     (!has(self.tls.client.clientCertAuth) || self.tls.client.clientCertAuth))
                   message: >-
-                    auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth: nobody
-                    could be root
+                    auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth:
+                    otherwise root cannot authenticate
                 - rule: >-
                     !has(self.archive) || !has(self.archive.interval) ||
                     (duration(self.archive.interval) >= duration('1s') &&
@@ -5846,7 +5850,9 @@ spec:
                 - rule: >-
                     !has(self.archive) || !has(self.options) || !has(self.options.extraArgs) ||
                     !self.options.extraArgs.exists(arg, arg.startsWith('--archive-'))
-                  message: 'archive and --archive flags in options.extraArgs exclude each other: use archive'
+                  message: >-
+                    archive and --archive flags in options.extraArgs are mutually exclusive: use
+                    archive
                 - rule: >-
                     !has(self.bootstrap) || !has(self.bootstrap.restore) ||
                     ((has(self.bootstrap.restore.backupName) ? 1 : 0) +
@@ -5879,7 +5885,7 @@ spec:
                     monitoring.podMonitor is not supported yet: scrape the port named metrics of
                     Pods with the label etcd-ts.io/cluster
                 - rule: self.storage.medium == oldSelf.storage.medium
-                  message: 'storage.medium cannot be changed: make a new cluster and restore into it'
+                  message: 'storage.medium cannot be changed: create a new cluster and restore into it'
             status:
               type: object
               description: Last observed state of the cluster.
@@ -5928,7 +5934,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     since:
                       type: string
-                      description: Time from which all members are called in the new way.
+                      description: Time from which all members use the new URL scheme.
                       maxLength: 32
                   required:
                     - ports
@@ -5971,7 +5977,7 @@ spec:
                         - Retire
                     since:
                       type: string
-                      description: Time of its beginning.
+                      description: Start time.
                       maxLength: 32
                   required:
                     - phase
@@ -6090,7 +6096,7 @@ spec:
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation it was judged at.
+                        description: Generation that the condition is based on.
                         format: int64
                       lastTransitionTime:
                         type: string
@@ -6098,11 +6104,11 @@ spec:
                         description: When status changed.
                       reason:
                         type: string
-                        description: One word why, from the documented table.
+                        description: Machine-readable reason, from the documented table.
                         maxLength: 128
                       message:
                         type: string
-                        description: The same for people.
+                        description: Human-readable message.
                         maxLength: 32768
                     required:
                       - type
@@ -6132,7 +6138,7 @@ spec:
                   maxLength: 32
                 restoring:
                   type: object
-                  description: Backup that the cluster starts again from, until it has.
+                  description: Backup that the cluster is being restored from.
                   properties:
                     backupName:
                       type: string
@@ -6216,7 +6222,7 @@ spec:
                         - Failed
                     started:
                       type: string
-                      description: Time of its start.
+                      description: Start time.
                       maxLength: 32
                     phaseSince:
                       type: string
@@ -6229,7 +6235,7 @@ spec:
                     - phaseSince
                 space:
                   type: object
-                  description: Work on the size of the database.
+                  description: State of database maintenance.
                   properties:
                     fullSince:
                       type: string
@@ -6249,7 +6255,7 @@ spec:
                       maxLength: 32
                 grown:
                   type: object
-                  description: What storage.autoGrow has raised above the specification.
+                  description: Sizes that storage.autoGrow has raised above spec.
                   properties:
                     size:
                       type: string
@@ -6283,7 +6289,7 @@ spec:
                 self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: >-
                 the name has at most 50 characters and starts with a letter: names of Services are
-                made from it
+                derived from it
             - rule: >-
                 !has(self.status) || ((!has(self.status.encrypted) || !('client' in
                 self.status.encrypted)) && (!has(self.status.opened) || !('client' in

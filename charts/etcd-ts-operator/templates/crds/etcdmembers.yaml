@@ -72,7 +72,7 @@ spec:
                   default: false
                 adopted:
                   type: boolean
-                  description: Created again for an existing volume.
+                  description: Recreated for an existing volume.
               required:
                 - clusterName
               x-kubernetes-validations:
@@ -101,6 +101,10 @@ spec:
                   type: string
                   description: UID of the volume with its data.
                   maxLength: 64
+                image:
+                  type: string
+                  description: Image that it restarts with while an upgrade waits for its backup.
+                  maxLength: 1024
                 booted:
                   type: boolean
                   description: Whether it has ever answered, so that its volume has data.

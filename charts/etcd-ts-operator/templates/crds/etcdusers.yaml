@@ -82,7 +82,7 @@ spec:
                   description: Permissions of the user.
                   items:
                     type: object
-                    description: 'Keys, and what may be done with them: one of prefix and key.'
+                    description: 'Keys and the access granted to them: one of prefix and key.'
                     properties:
                       prefix:
                         type: string
@@ -100,7 +100,7 @@ spec:
                         minLength: 1
                       access:
                         type: string
-                        description: What may be done.
+                        description: Access to grant.
                         enum:
                           - read
                           - write
@@ -184,7 +184,7 @@ spec:
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation it was judged at.
+                        description: Generation that the condition is based on.
                         format: int64
                       lastTransitionTime:
                         type: string
@@ -192,11 +192,11 @@ spec:
                         description: When status changed.
                       reason:
                         type: string
-                        description: One word why, from the documented table.
+                        description: Machine-readable reason, from the documented table.
                         maxLength: 128
                       message:
                         type: string
-                        description: The same for people.
+                        description: Human-readable message.
                         maxLength: 32768
                     required:
                       - type
