@@ -37,6 +37,11 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['1000 watchers x 1000 puts/s: put to event, p99', FAN_OUT],
   ['100 watchers x 10 000 puts/s: events', FAN_OUT],
   ['100 watchers x 10 000 puts/s: put to event, p99', FAN_OUT],
+  [
+    'stalled watchers: 1 M events caught up',
+    "It took 24 s on a machine with five times more work than processors. About half of the profile is RocksDB's scan on the event " +
+      'loop, a fifth is writes, under a tenth garbage collection. Not tried: scanning ahead in a thread, as a start does.',
+  ],
   ['RangeStream of 1 GiB', RANGE_STREAM],
   ['RangeStream of 1 GiB: memory growth', RANGE_STREAM],
   ['put, one client, 1 member: p99', LONE_CLIENT],
