@@ -12,6 +12,7 @@ import { Maintenance } from './maintenance.ts';
 import type { CallOptions } from './method.ts';
 import type { TlsOptions } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
+import { Top } from './top.ts';
 import { Watches } from './watch.ts';
 
 export interface ClientOptions {
@@ -46,6 +47,8 @@ export class EtcdClient implements AsyncDisposable {
   readonly leases: Leases;
   readonly cluster: Cluster;
   readonly maintenance: Maintenance;
+  /** Hot keys and size by prefix; etcd-ts only. */
+  readonly top: Top;
   readonly auth: Auth;
   /** Makes calls of any method: for programs that pass on the calls of others. */
   readonly caller: Caller;
@@ -82,6 +85,7 @@ export class EtcdClient implements AsyncDisposable {
     this.leases = new Leases(caller);
     this.cluster = new Cluster(caller);
     this.maintenance = new Maintenance(caller);
+    this.top = new Top(caller);
     this.auth = new Auth(caller);
   }
 

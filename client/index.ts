@@ -46,4 +46,5 @@ export { type WatchValueOptions, watchValue } from './recipes/watch-value.ts';
 export { Session, type SessionOptions } from './session.ts';
 export { readTlsFiles, type TlsFiles, type TlsOptions } from './tls.ts';
 export type { Credentials } from './token.ts';
+export type { HotKeysOptions, PrefixSizesOptions, Top, TopOptions } from './top.ts';
 export { isCompaction, WatchCanceledError, type Watcher, type WatchOptions } from './watch.ts';

@@ -22,6 +22,7 @@ import { optionsCommand } from './commands/options.ts';
 import { putCommand } from './commands/put.ts';
 import { roleCommand } from './commands/role.ts';
 import { snapshotCommand } from './commands/snapshot.ts';
+import { topCommand } from './commands/top.ts';
 import { txnCommand } from './commands/txn.ts';
 import { userCommand } from './commands/user.ts';
 import { versionCommand } from './commands/version.ts';
@@ -50,6 +51,7 @@ const program: Command = {
     snapshotCommand,
     moveLeaderCommand,
     downgradeCommand,
+    topCommand,
     lockCommand,
     electCommand,
     authCommand,

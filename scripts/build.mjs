@@ -13,7 +13,8 @@ const STAMP = join(ROOT, 'dist/built-from');
 /** What the compiler knows of dist/: it writes anew only what has changed since. */
 const COMPILED = join(ROOT, 'dist/.tsbuildinfo');
 
-const SOURCES = JSON.parse(readFileSync(join(ROOT, 'tsconfig.build.json'), 'utf8')).include;
+const { include } = JSON.parse(readFileSync(join(ROOT, 'tsconfig.build.json'), 'utf8'));
+const SOURCES = [...include, 'console'];
 const SETTINGS = ['package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
 
 const wanted = fingerprint();
@@ -32,7 +33,7 @@ function fingerprint() {
   const hash = createHash('sha256').update(process.version);
   const files = SOURCES.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true })
-      .filter((file) => /\.(?:[cm]?ts|json)$/.test(file))
+      .filter((file) => /\.(?:[cm]?tsx?|json|css|html|svg)$/.test(file))
       .map((file) => join(folder, file)),
   );
   for (const file of [...SETTINGS, ...files.sort()]) {

@@ -30,7 +30,7 @@ interface Allowed {
 const END_TO_END_TESTS_MIN = 348;
 
 const SERVER =
-  'base proto raft mvcc lease auth alarm v2 identity apply storage http2 cluster discovery node archive rpc http listen config log tracing';
+  'base proto raft mvcc lease auth alarm v2 identity apply storage http2 cluster discovery node archive rpc http listen config log tracing console';
 
 const IMPORTS: Readonly<Record<string, Allowed>> = {
   process: { values: [] },
@@ -64,6 +64,12 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
   'server/config': { values: server('base') },
   'server/log': { values: ['process', ...server('base')] },
   'server/tracing': { values: server('base'), types: server('config rpc') },
+  'server/console': {
+    values: server('base proto auth mvcc cluster rpc http'),
+    types: server('lease node'),
+  },
+  // The types of its API, and the arithmetic of intervals.
+  console: { values: server('console') },
   'server/member': { values: ['process', 'bucket', ...server(SERVER)] },
   'server/proxy': {
     values: [
@@ -151,6 +157,10 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'etcd-ts/operator/api': ['test'],
   vitest: ['test', '.'],
   rolldown: ['scripts', 'test'],
+  preact: ['console'],
+  diff: ['console'],
+  'playwright-core': ['test'],
+  'axe-core': ['test'],
   'fast-check': ['test'],
   '@marcbachmann/cel-js': ['test'],
   'dns-packet': ['test'],
@@ -170,7 +180,7 @@ const PURE_MODULES = ['node:net', 'node:path'];
 const SYNC = [...server('raft lease auth alarm v2'), 'operator/model', 'operator/reconcile'];
 
 /** Folders under server/ that may use Buffer: they hold bytes of the network or the disk. */
-const BUFFER = server('storage proto identity rpc listen http cli config log member proxy');
+const BUFFER = server('storage console proto identity rpc listen http cli config log member proxy');
 
 const IMPURE =
   /(?<![.\w#$])(?:Date|performance|crypto|setTimeout|setInterval|setImmediate|clearTimeout|clearInterval|clearImmediate|queueMicrotask|process|console|fetch)(?![\w$]|\s*\??:)|Math\.random/;

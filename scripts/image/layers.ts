@@ -48,7 +48,7 @@ export const PROGRAMS: Readonly<Record<string, string>> = {
 
 /** Folders of dist/ that run in the image. */
 const BUILT = [
-  ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin'],
+  ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin', 'console'],
   'scripts/image/healthcheck.js',
 ];
 
@@ -159,7 +159,8 @@ function appEntries(root: string): readonly Entry[] {
       ? [top]
       : readdirSync(top, { recursive: true, encoding: 'utf8' }).map((file) => join(top, file));
     for (const source of files) {
-      if (!/\.js(?:\.map)?$/.test(source) || !statSync(source).isFile()) continue;
+      if (!/\.(?:js|js\.map|html|css|svg|txt)$/.test(source) || !statSync(source).isFile())
+        continue;
       const path = `${APP_ROOT}${source.slice(root.length)}`;
       entries.push({ kind: 'copy', path, mode: 0o644, source });
     }

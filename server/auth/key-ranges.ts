@@ -34,6 +34,11 @@ export class KeyRanges {
     return this.#begins.length;
   }
 
+  /** Ascending; an empty end means that there is none. */
+  list(): (readonly [begin: Uint8Array, end: Uint8Array])[] {
+    return this.#begins.map((begin, i) => [begin, this.#ends[i] ?? NO_END]);
+  }
+
   /** Whether every key that a request names is in here. */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     const at = this.#lastFrom(key);

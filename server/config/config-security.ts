@@ -2,6 +2,7 @@
 // port. etcd: client/pkg/transport/listener.go, server/embed/etcd.go.
 
 import type { AuthTokenConfig, EndpointUrl, TlsConfig, TlsVersion } from './config.ts';
+import { checkConsoleUrl } from './config-console.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import type { ConfigUrls } from './config-urls.ts';
 import { isSecure } from './endpoint-url.ts';
@@ -141,6 +142,7 @@ function checkClientUrls(urls: ConfigUrls, tls: TlsConfig, notes: LogNote[]): vo
       notes.push(warnNote(message, fields));
     }
   }
+  for (const url of urls.listenConsoleUrls) checkConsoleUrl(url, tls);
   for (const url of urls.listenMetricsUrls) {
     if (!isSecure(url) || hasCertificate(tls) || tls.auto) continue;
     throw new ConfigError(

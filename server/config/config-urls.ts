@@ -4,6 +4,7 @@
 import { addressOf } from '../base/address.ts';
 import { at } from '../base/assert.ts';
 import type { EndpointUrl, InitialMember } from './config.ts';
+import { withLoopback } from './config-console.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { checkBindUrls, checkHostUrls, parseEndpointUrl, UrlError } from './endpoint-url.ts';
 import { FLAGS, type FlagValues } from './flag-values.ts';
@@ -14,6 +15,7 @@ export interface ConfigUrls {
   readonly listenClientUrls: readonly EndpointUrl[];
   readonly listenClientHttpUrls: readonly EndpointUrl[];
   readonly listenMetricsUrls: readonly EndpointUrl[];
+  readonly listenConsoleUrls: readonly EndpointUrl[];
   readonly initialAdvertisePeerUrls: readonly EndpointUrl[];
   readonly advertiseClientUrls: readonly EndpointUrl[];
   readonly initialCluster: readonly InitialMember[];
@@ -70,6 +72,7 @@ export function buildUrls(sources: UrlSources): ConfigUrls {
     listenClientUrls,
     listenClientHttpUrls,
     listenMetricsUrls,
+    listenConsoleUrls: checkedBind(values.urls('listen-console-urls').map(withLoopback)),
     initialAdvertisePeerUrls: peer,
     advertiseClientUrls: client,
     initialCluster: parseInitialCluster(initialClusterText),

@@ -158,6 +158,7 @@ export interface ServerConfig {
   /** When not empty, all HTTP leaves listenClientUrls for these. */
   readonly listenClientHttpUrls: readonly EndpointUrl[];
   readonly listenMetricsUrls: readonly EndpointUrl[];
+  readonly listenConsoleUrls: readonly EndpointUrl[];
   /** Write-ahead log segments to keep; 0: all. */
   readonly maxWalFiles: number;
   /** Resolved: positive is the limit in bytes, negative means no quota. Never 0. */

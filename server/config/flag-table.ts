@@ -473,6 +473,12 @@ const MONITORING: readonly FlagRow[] = [
     '',
     'Additional URLs that serve /metrics and health checks only.',
   ],
+  [
+    'listen-console-urls',
+    'urls',
+    '',
+    'URLs that serve the web console; http://:2390 listens on loopback (empty: off).',
+  ],
 ];
 
 const LOGGING: readonly FlagRow[] = [

@@ -61,10 +61,18 @@ export function createCallAccess(
  * do so. Throws EtcdError. etcd: server.go promoteMember.
  */
 export function checkPromotion(access: MemberAccess, authorization: string | undefined): void {
+  access.rules.checkAdmin(identityOfToken(access, authorization));
+}
+
+/** For requests that are no gRPC calls. Throws invalidAuthToken. */
+export function identityOfToken(
+  access: MemberAccess,
+  authorization: string | undefined,
+): Identity | undefined {
   const metadata = (name: string): string | undefined =>
     name === 'authorization' ? authorization : undefined;
   const peer = { secure: false, commonName: '' };
-  access.rules.checkAdmin(access.identityOf({ metadata, peer }));
+  return access.identityOf({ metadata, peer });
 }
 
 /** One processor is left for everything else. */

@@ -17,6 +17,7 @@ export async function checkListeners(config: ServerConfig): Promise<void> {
     ...config.listenClientUrls,
     ...config.listenClientHttpUrls,
     ...config.listenMetricsUrls,
+    ...config.listenConsoleUrls,
   ];
   await check(config, config.listenPeerUrls, { tls: peerTls, endpoint: 'peer' });
   await check(config, clientUrls, { tls: clientTls, endpoint: 'client' });

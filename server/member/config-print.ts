@@ -35,6 +35,7 @@ export function configFields(config: ServerConfig): LogFields {
     'advertise-client-urls': urlTexts(config.advertiseClientUrls),
     'listen-client-urls': urlTexts(config.listenClientUrls),
     'listen-metrics-urls': urlTexts(config.listenMetricsUrls),
+    'listen-console-urls': urlTexts(config.listenConsoleUrls),
     cors: config.cors,
     'host-whitelist': config.hostWhitelist,
     'initial-cluster': printInitialCluster(config.initialCluster),

@@ -256,6 +256,10 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
   const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
   return {
     members: () => book.members(),
+    status: () => ({
+      appliedIndex: member.node.appliedIndex,
+      sizeBytes: member.storage.backend.sizeBytes(),
+    }),
     versions: () => ({
       etcdserver,
       etcdcluster: book.clusterVersion ?? 'not_decided',

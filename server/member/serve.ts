@@ -52,6 +52,7 @@ export class RunningServer {
   #tracing: Tracing | undefined = undefined;
   #services: Services | undefined = undefined;
   #network: PeerNetwork | undefined = undefined;
+  #consoleListeners: Listeners | undefined = undefined;
   #peerListeners: Listeners | undefined = undefined;
   #stopping: Promise<void> | undefined = undefined;
   #closingLog: Promise<void> | undefined = undefined;
@@ -124,6 +125,11 @@ export class RunningServer {
       await this.#checks.whenRecovered();
       member.indexKeeper.start();
       this.#archiver = await this.#startArchive(member);
+      if (config.listenConsoleUrls.length > 0) {
+        const { openConsole } = await import('./open-console.ts');
+        const parts = { member, leases, services: this.#services, network: this.#network };
+        this.#consoleListeners = await openConsole(parts, options, this.#logger);
+      }
       this.#serve();
       this.#services.gateway?.serve();
     } catch (error) {
@@ -169,7 +175,9 @@ export class RunningServer {
   async halt(): Promise<void> {
     const member = this.#member;
     if (member === undefined) return;
-    const closed = [...this.#open, this.#peerListeners].map((listeners) => listeners?.close(0));
+    const closed = [...this.#open, this.#peerListeners, this.#consoleListeners].map((listeners) =>
+      listeners?.close(0),
+    );
     this.#network?.transport.stop();
     member.duties.stop();
     member.node.halt();
@@ -204,6 +212,7 @@ export class RunningServer {
     member.duties.stop();
     this.#services?.health.set(false);
     this.#serve();
+    await this.#consoleListeners?.close(0);
     const closed = this.#open.map((listeners) => listeners.close(CALLS_GRACE_MS));
     this.#services?.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
     await Promise.all(closed);

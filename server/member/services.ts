@@ -39,6 +39,7 @@ import { ResponseHeaderWriter } from '../rpc/response-header.ts';
 import { createWatchService } from '../rpc/watch-service.ts';
 import type { Tracing } from '../tracing/tracing.ts';
 import { createPasswords } from './call-access.ts';
+import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { GRPC_OVERHEAD_BYTES } from './limits.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
 import { timeOf } from './member-host.ts';
@@ -51,6 +52,7 @@ export interface Services {
   /** For --listen-metrics-urls. */
   readonly metricsHttp: HttpHandler;
   readonly health: HealthState;
+  readonly top: LazyTop;
   /** The JSON form of the API; undefined without --enable-grpc-gateway. */
   readonly gateway: Gateway | undefined;
   /** Stops watching the process. */
@@ -75,10 +77,13 @@ export function createServices(
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
   const grpc = createGrpcServer(member, logging, { tracing, recent });
   const revision = (): number => store.revision;
-  const register = (table: ServiceTable): void =>
-    grpc.register(awaitTokens(host.wrapService?.(table) ?? table, access));
+  const register = (table: ServiceTable): ServiceTable => {
+    const served = awaitTokens(host.wrapService?.(table) ?? table, access);
+    grpc.register(served);
+    return served;
+  };
   const shared = { proposer: node, access, header };
-  register(
+  const kv = register(
     createKvService({
       ...shared,
       reader,
@@ -116,9 +121,11 @@ export function createServices(
       logger: logging.logger('rpc/auth-service.ts'),
     }),
   );
+  const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
+  register(top.table);
   grpc.register(createHealthService(health));
   registerMemberMetrics(member);
-  return { grpc, health, ...createHttp(member, logging, { grpc, reader, passwords, recent }) };
+  return { grpc, top, health, ...createHttp(member, logging, { grpc, reader, passwords, recent }) };
 }
 
 /** What the HTTP side shares with the gRPC services. */
@@ -133,7 +140,7 @@ function createHttp(
   member: MemberParts,
   logging: Logging,
   { grpc, reader, passwords, recent }: SharedParts,
-): Omit<Services, 'grpc' | 'health'> {
+): Omit<Services, 'grpc' | 'health' | 'top'> {
   const { config, registry } = member;
   const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
   const gateway = config.enableGrpcGateway ? createGateway(grpc, config) : undefined;
@@ -177,7 +184,7 @@ function connectionOptions(concurrentStreamsMax: number): ConnectionOptions {
   return concurrentStreamsMax === STREAMS_UNLIMITED ? {} : { concurrentStreamsMax };
 }
 
-function createGateway(grpc: GrpcServer, config: MemberParts['config']): Gateway {
+export function createGateway(grpc: GrpcServer, config: MemberParts['config']): Gateway {
   const ports = { open: grpc.local.open.bind(grpc.local) };
   const limit = config.maxConcurrentStreams;
   return new Gateway(ports, {

@@ -16,7 +16,7 @@ interface Source {
 
 const TOP = [
   ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin'],
-  ...['testing', 'scripts', 'bench', 'test'],
+  ...['testing', 'console', 'scripts', 'bench', 'test'],
 ];
 const SKIPPED: ReadonlySet<string> = new Set([
   'node_modules',
@@ -28,7 +28,7 @@ const SKIPPED: ReadonlySet<string> = new Set([
 
 export const allFiles: readonly string[] = walk(ROOT);
 export const sources: readonly Source[] = allFiles
-  .filter((path) => /\.m?[jt]s$/.test(path))
+  .filter((path) => /\.m?[jt]sx?$/.test(path))
   .filter((path) => TOP.includes(path.split('/')[0] ?? '') || !path.includes('/'))
   .filter((path) => !isGenerated(path))
   .map(readSource);

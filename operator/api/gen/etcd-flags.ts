@@ -88,6 +88,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['learner-standby-after', 'duration'],
   ['listen-client-http-urls', 'text'],
   ['listen-client-urls', 'text'],
+  ['listen-console-urls', 'text'],
   ['listen-metrics-urls', 'text'],
   ['listen-peer-urls', 'text'],
   ['log-format', 'text'],

@@ -28,6 +28,9 @@ import type { Done, LeaseRenewal, LeaseTimes, PeerHashKv, PeerNodePort } from '.
 
 export const PROMOTE_PREFIX = '/members/promote/';
 
+/** Beyond etcd: what the console of another member shows of this one. */
+export const STATUS_PATH = '/etcd-ts/status';
+
 export class MemberRoutes {
   readonly #context: TransportContext;
   readonly #node: PeerNodePort;
@@ -56,6 +59,11 @@ export class MemberRoutes {
       response,
       `{"etcdserver":${goJsonString(etcdserver)},"etcdcluster":${goJsonString(etcdcluster)}${tail}}`,
     );
+  }
+
+  status(request: IncomingMessage, response: ServerResponse): void {
+    if (!allowsMethod(request, response, 'GET')) return;
+    answerJson(response, JSON.stringify(this.#node.status()));
   }
 
   async promote(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {

@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { AssertionError } from '../../base/assert.ts';
 import { answerError } from './http-exchange.ts';
 import { SERVER_HEADERS_TIMEOUT_MS, SERVER_KEEP_ALIVE_MS } from './limits.ts';
-import { MemberRoutes, PROMOTE_PREFIX } from './member-routes.ts';
+import { MemberRoutes, PROMOTE_PREFIX, STATUS_PATH } from './member-routes.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { serveMessage, serveStream } from './raft-routes.ts';
 import { SnapshotRoute } from './snapshot-route.ts';
@@ -74,6 +74,8 @@ function createRouter(transport: PeerTransport, node: PeerNodePort): Router {
         return await members.leaseTimeToLive(request, response);
       case '/downgrade/enabled':
         return await members.downgradeEnabled(request, response);
+      case STATUS_PATH:
+        return members.status(request, response);
       case '/version':
         return members.version(request, response);
       default:

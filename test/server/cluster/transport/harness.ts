@@ -169,6 +169,7 @@ export class FakeSnapshots implements SnapshotPort {
 
 export const idleNode: PeerNodePort = {
   members: () => [],
+  status: () => ({ appliedIndex: 0, sizeBytes: 0 }),
   versions: () => ({ etcdserver: '3.7.1', etcdcluster: '3.7.0', storage: '3.7.0' }),
   promote: () => undefined,
   hashKv: () => undefined,

@@ -1,0 +1,27 @@
+// Owns how numbers are written. English and Chinese group digits alike.
+
+const NUMBERS = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
+const SIZE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+
+export function showNumber(value: number): string {
+  return NUMBERS.format(value);
+}
+
+/** In powers of 1000, as etcdctl has it. */
+export function showSize(bytes: number): string {
+  const power = Math.max(
+    0,
+    SIZE_UNITS.findLastIndex((_, i) => bytes >= 1000 ** i),
+  );
+  return `${showNumber(bytes / 1000 ** power)} ${SIZE_UNITS[power]}`;
+}
+
+export function showMs(ms: number): string {
+  return `${showNumber(ms)} ms`;
+}
+
+/** In hexadecimal, as etcdctl takes it. */
+export function showLease(decimalId: string): string {
+  const id = BigInt(decimalId);
+  return id.toString(16).padStart(id < 0n ? 0 : 16, '0');
+}

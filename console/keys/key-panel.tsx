@@ -1,0 +1,89 @@
+// Owns one key: its value and revisions, and the way to edit or delete it.
+import { useMemo, useState } from 'preact/hooks';
+import type { Binary, Session } from '../../server/console/api.ts';
+import { contains } from '../../server/console/intervals.ts';
+import { showKey } from '../binary.ts';
+import { showLease, showSize } from '../format.ts';
+import { deleteKey, type KeyValue, readKey } from '../gateway.ts';
+import { POLL_MS } from '../limits.ts';
+import { Confirm } from '../parts/confirm.tsx';
+import { Facts, Problem } from '../parts/display.tsx';
+import { linkToChange } from '../route.ts';
+import { t } from '../texts/language.ts';
+import { useQuery } from '../use-query.ts';
+import { showValue } from '../value.ts';
+import { KeyEditor } from './key-editor.tsx';
+
+interface Props {
+  readonly name: Binary;
+  /** Undefined for the latest. */
+  readonly revision: number | undefined;
+  readonly session: Session;
+  readonly mayEdit: boolean;
+}
+
+export function KeyPanel({ name, revision, session, mayEdit }: Props) {
+  const load = (signal: AbortSignal) => readKey(name, revision ?? 0, signal);
+  const { data, error, reload } = useQuery(revision, load, revision ? undefined : POLL_MS);
+  // The key as it was at the click guards the change, whatever is loaded meanwhile.
+  const [edited, setEdited] = useState<KeyValue>();
+  const [deleted, setDeleted] = useState<KeyValue>();
+  const finish = (): void => {
+    setEdited(undefined);
+    setDeleted(undefined);
+    reload();
+  };
+  const isWritable = mayEdit && contains(session.write, name);
+  const isEditing = isWritable && edited !== undefined;
+  return (
+    <>
+      <div class="bar">
+        <h2 class="grow">{showKey(name)}</h2>
+        {data && isWritable && !isEditing && (
+          <>
+            <button type="button" onClick={() => setEdited(data)}>
+              {t.edit}
+            </button>
+            <button type="button" class="bad" onClick={() => setDeleted(data)}>
+              {t.delete}
+            </button>
+          </>
+        )}
+      </div>
+      <Problem error={error} />
+      {isEditing && <KeyEditor name={name} opened={edited} latest={data} onDone={finish} />}
+      {!isEditing && data && <Details kv={data} firstRevision={session.firstRevision} />}
+      {data === null && <p class="empty">{t.noSuchKey}</p>}
+      {deleted && (
+        <Confirm
+          verb={t.delete}
+          question={t.askDelete(showKey(name))}
+          act={() => deleteKey(deleted)}
+          onClose={finish}
+        />
+      )}
+    </>
+  );
+}
+
+function Details({ kv, firstRevision }: { kv: KeyValue; firstRevision: number }) {
+  const { key, value, modRevision } = kv;
+  const { format, text } = useMemo(() => showValue(value), [value]);
+  const facts = {
+    [t.createRevision]: kv.createRevision,
+    [t.modRevision]: modRevision,
+    [t.version]: kv.version,
+    [t.size]: showSize(value.length),
+    [t.lease]: kv.lease === undefined ? t.none : showLease(kv.lease),
+  };
+  return (
+    <>
+      <Facts facts={facts} />
+      <div class="bar">
+        <span class="badge info">{t[format]}</span>
+        {modRevision > firstRevision && <a href={linkToChange(key, modRevision)}>{t.lastChange}</a>}
+      </div>
+      <pre>{text}</pre>
+    </>
+  );
+}

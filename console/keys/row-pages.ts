@@ -1,0 +1,48 @@
+// Owns the rows of one tree at one revision, of which the pages fetched last are kept.
+import type { Outline, Tree, TreeRow } from '../../server/console/api.ts';
+import { PAGE_ROWS, PAGES_MAX } from '../limits.ts';
+import { ask } from '../requests.ts';
+
+export class RowPages {
+  readonly tree: Tree;
+  readonly #outline: Outline;
+  readonly #pages = new Map<number, readonly TreeRow[]>();
+
+  constructor(tree: Tree, outline: Outline) {
+    this.tree = tree;
+    this.#outline = outline;
+  }
+
+  /** With the pages around a row, so that it replaces the tree before it without a blank frame. */
+  static async open(tree: Tree, row: number, signal: AbortSignal): Promise<RowPages> {
+    const pages = new RowPages(tree, await ask('outline', tree, signal));
+    for (const page of pages.missingNear(row)) await pages.load(page, signal);
+    return pages;
+  }
+
+  get rowCount(): number {
+    return this.#outline.rowCount;
+  }
+
+  at(row: number): TreeRow | undefined {
+    return this.#pages.get(Math.floor(row / PAGE_ROWS))?.[row % PAGE_ROWS];
+  }
+
+  /** Of the row's page and its neighbors, the most urgent first. */
+  missingNear(row: number): number[] {
+    const own = Math.floor(Math.min(row, this.rowCount - 1) / PAGE_ROWS);
+    return [own, own + 1, own - 1].filter(
+      (page) => page >= 0 && page * PAGE_ROWS < this.rowCount && !this.#pages.has(page),
+    );
+  }
+
+  async load(page: number, signal: AbortSignal): Promise<void> {
+    const { marks, stride } = this.#outline;
+    const first = page * PAGE_ROWS;
+    const from = marks[Math.floor(first / stride)];
+    if (from === undefined) throw new RangeError(`the tree has no row ${first}`);
+    const request = { ...this.tree, from, skip: first % stride, limit: PAGE_ROWS };
+    this.#pages.set(page, await ask('rows', request, signal));
+    for (const old of [...this.#pages.keys()].slice(0, -PAGES_MAX)) this.#pages.delete(old);
+  }
+}

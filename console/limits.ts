@@ -1,0 +1,35 @@
+// Owns the bounds and intervals of the page.
+
+/** Often enough to feel live, and to count seconds down. */
+export const POLL_MS = 1000;
+
+/** The text of /metrics is large: two minutes of it, at this pace. */
+export const METRICS_POLL_MS = 2000;
+export const SAMPLES_MAX = 60;
+
+/** One count of hot keys; the next follows after POLL_MS. */
+export const HOT_COUNT_MS = 2000;
+
+/** What fits on a screen. */
+export const TOP_ROWS_MAX = 15;
+
+/** Several screens of the tree in a request, and a few megabytes of them in memory. */
+export const PAGE_ROWS = 256;
+export const PAGES_MAX = 64;
+
+/** Following the latest revision walks the whole tree each time; larger ones wait for a click. */
+export const FOLLOWED_ROWS_MAX = 20_000;
+
+/** Browsers limit the height of an element, Firefox to 17 million pixels. */
+export const TRACK_PIXELS_MAX = 8_000_000;
+
+/** A watch shows the start of its newest values, and is drawn a few times a second. */
+export const EVENTS_MAX = 200;
+export const PREVIEW_LENGTH_MAX = 120;
+export const WATCH_DRAW_MS = 200;
+
+/** After this, two values are shown as replaced altogether. */
+export const DIFF_TIMEOUT_MS = 200;
+
+/** Deeper than any Kubernetes object, and far from the end of the stack. */
+export const MESSAGE_DEPTH_MAX = 32;

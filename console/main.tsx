@@ -1,0 +1,28 @@
+// Owns the start of the page: the sign-in form where the member asks for it, else the console.
+import { render } from 'preact';
+import { POLL_MS } from './limits.ts';
+import { Problem } from './parts/display.tsx';
+import { applyPreferences, Preferences } from './preferences.tsx';
+import { SignInRequired } from './requests.ts';
+import { Shell } from './shell.tsx';
+import { SignIn } from './sign-in.tsx';
+import { useApi } from './use-query.ts';
+
+function App() {
+  const { data, error, reload } = useApi('session', {}, POLL_MS);
+  const preferences = <Preferences onChange={draw} />;
+  if (error instanceof SignInRequired) return <SignIn onDone={reload}>{preferences}</SignIn>;
+  if (data === undefined) return <Problem error={error} />;
+  return (
+    <Shell session={data} error={error}>
+      {preferences}
+    </Shell>
+  );
+}
+
+function draw(): void {
+  applyPreferences();
+  render(<App />, document.body);
+}
+
+draw();

@@ -1,0 +1,59 @@
+// Owns talking to the member, and the token. It is kept for this tab only and is no cookie, so the
+// browser never sends it by itself.
+import type { Api } from '../server/console/api.ts';
+import { t } from './texts/language.ts';
+
+const TOKEN = 'token';
+
+export class SignInRequired extends Error {}
+
+interface PostOptions {
+  readonly signal?: AbortSignal;
+  readonly mode?: 'read' | 'write';
+}
+
+/** Rejects with a message for the user. */
+export async function post(
+  path: string,
+  body: string,
+  { signal, mode = 'read' }: PostOptions = {},
+): Promise<Response> {
+  const authorization = sessionStorage.getItem(TOKEN);
+  const headers = { 'x-etcd-console': mode, ...(authorization !== null && { authorization }) };
+  const response = await fetch(path, {
+    method: 'POST',
+    headers,
+    body,
+    signal: signal ?? null,
+  }).catch((cause) => {
+    throw new Error(t.disconnected, { cause });
+  });
+  if (response.ok) return response;
+  const { message = `HTTP ${response.status}` } = await response.json().catch(() => ({}));
+  throw response.status === 401 ? new SignInRequired(message) : new Error(message);
+}
+
+export async function postJson<Answer>(
+  path: string,
+  request: object,
+  options?: PostOptions,
+): Promise<Answer> {
+  return (await post(path, JSON.stringify(request), options)).json() as Promise<Answer>;
+}
+
+export function ask<Path extends keyof Api>(
+  path: Path,
+  request: Api[Path][0],
+  signal: AbortSignal,
+): Promise<Api[Path][1]> {
+  return postJson(`api/${path}`, request, { signal });
+}
+
+export async function signIn(name: string, password: string): Promise<void> {
+  const { token } = await postJson<{ token: string }>('v3/auth/authenticate', { name, password });
+  sessionStorage.setItem(TOKEN, token);
+}
+
+export function forgetToken(): void {
+  sessionStorage.removeItem(TOKEN);
+}

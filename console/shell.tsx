@@ -1,0 +1,91 @@
+// Owns what surrounds every view: navigation, who is signed in, and the switch for editing.
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Session } from '../server/console/api.ts';
+import { Brand, Problem } from './parts/display.tsx';
+import { Icon } from './parts/icon.tsx';
+import { forgetToken } from './requests.ts';
+import { useRoute } from './route.ts';
+import { t } from './texts/language.ts';
+import { Access } from './views/access.tsx';
+import { Compare } from './views/compare.tsx';
+import { Keys } from './views/keys.tsx';
+import { Leases } from './views/leases.tsx';
+import { Members } from './views/members.tsx';
+import { Metrics } from './views/metrics.tsx';
+import { Top } from './views/top.tsx';
+import { Watch } from './views/watch.tsx';
+
+const VIEWS = [
+  ['members', Members],
+  ['keys', Keys],
+  ['compare', Compare],
+  ['watch', Watch],
+  ['leases', Leases],
+  ['access', Access],
+  ['top', Top],
+  ['metrics', Metrics],
+] as const;
+
+interface Props {
+  readonly session: Session;
+  readonly error: unknown;
+  readonly children: ComponentChildren;
+}
+
+export function Shell({ session, error, children }: Props) {
+  const { view, params } = useRoute();
+  const [mayEdit, setMayEdit] = useState(false);
+  const [current, View] = VIEWS.find(([name]) => name === view) ?? VIEWS[0];
+  const title = `${t[current]} · ${session.member} · etcd-ts`;
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  return (
+    <div class="shell">
+      <header class="sidebar">
+        <Brand />
+        <nav>
+          {VIEWS.map(([name]) => (
+            <a key={name} class="choice" href={`#${name}`} aria-current={name === current}>
+              <Icon name={name} />
+              {t[name]}
+            </a>
+          ))}
+        </nav>
+        {session.user !== '' && (
+          <button type="button" onClick={signOut}>
+            {t.signOut}
+          </button>
+        )}
+        {children}
+      </header>
+      <main tabIndex={0}>
+        <div class="bar">
+          <h1 class="grow">{t[current]}</h1>
+          <small>
+            {session.user && `${session.user} @ `}
+            {session.member} · {t.revision} {session.revision}
+          </small>
+          <span class={mayEdit ? 'badge bad' : 'badge info'}>
+            {mayEdit ? t.readWrite : t.readOnly}
+          </span>
+          {session.write.length > 0 && (
+            <label>
+              <input type="checkbox" checked={mayEdit} onChange={() => setMayEdit(!mayEdit)} />{' '}
+              {t.allowEditing}
+            </label>
+          )}
+        </div>
+        <Problem error={error} />
+        <View params={params} session={session} mayEdit={mayEdit} />
+      </main>
+    </div>
+  );
+}
+
+/** Loads the page again, so that nothing the user saw stays in it. */
+function signOut(): void {
+  forgetToken();
+  location.replace(location.pathname);
+}

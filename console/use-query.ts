@@ -1,0 +1,72 @@
+// Owns the life of a component's requests: reads that follow their inputs, and actions.
+import { useEffect, useState } from 'preact/hooks';
+import type { Api } from '../server/console/api.ts';
+import { ask } from './requests.ts';
+
+interface Outcome<Data> {
+  /** Stays while the next answer loads, and when a repetition fails. */
+  readonly data?: Data | undefined;
+  readonly error?: unknown;
+}
+
+export interface Query<Data> extends Outcome<Data> {
+  readonly isLoading: boolean;
+  readonly reload: () => void;
+}
+
+/**
+ * Loads whenever `inputs` differ as JSON, and again `pauseMs` after each answer while the tab is
+ * visible. A request that is no longer wanted is aborted, which ends the member's work on it.
+ */
+export function useQuery<Data>(
+  inputs: unknown,
+  load: (signal: AbortSignal) => Promise<Data>,
+  pauseMs?: number,
+): Query<Data> {
+  const [round, setRound] = useState(0);
+  const [outcome, setOutcome] = useState<Outcome<Data> & { id?: string }>({});
+  const id = JSON.stringify([inputs, round]);
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    let data: Data | undefined;
+    const run = async (): Promise<void> => {
+      try {
+        data = await load(signal);
+        if (!signal.aborted) setOutcome({ id, data });
+      } catch (error) {
+        if (!signal.aborted) setOutcome({ id, data, error });
+      }
+      // A hidden tab gets no frames.
+      if (pauseMs !== undefined) setTimeout(() => requestAnimationFrame(start), pauseMs);
+    };
+    const start = (): void => {
+      if (!signal.aborted) void run();
+    };
+    start();
+    return () => controller.abort();
+  }, [id, pauseMs]);
+  return { ...outcome, isLoading: outcome.id !== id, reload: () => setRound((last) => last + 1) };
+}
+
+export function useApi<Path extends keyof Api>(
+  path: Path,
+  request: Api[Path][0],
+  pauseMs?: number,
+): Query<Api[Path][1]> {
+  return useQuery([path, request], (signal) => ask(path, request, signal), pauseMs);
+}
+
+/** What a form does when it is submitted. */
+export function useSubmit(act: () => Promise<void>) {
+  const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false });
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    setState({ isBusy: true });
+    act().then(
+      () => setState({ isBusy: false }),
+      (error) => setState({ isBusy: false, error }),
+    );
+  };
+  return { ...state, onSubmit };
+}

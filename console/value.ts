@@ -1,0 +1,39 @@
+// Owns how a value is shown: as a Kubernetes object, as JSON, as text or as a hex dump.
+import type { Binary } from '../server/console/api.ts';
+import { hexOf, maybeText } from './binary.ts';
+import { maybeObject } from './kubernetes/decode.ts';
+
+export interface ShownValue {
+  readonly format: 'kubernetes' | 'encrypted' | 'json' | 'text' | 'binary';
+  readonly text: string;
+}
+
+export function showValue(value: Binary): ShownValue {
+  if (value.startsWith('k8s:enc:')) return { format: 'encrypted', text: hexDump(value) };
+  const object = maybeObject(value);
+  if (object !== undefined) return { format: 'kubernetes', text: JSON.stringify(object, null, 2) };
+  const text = maybeText(value);
+  if (text === undefined) return { format: 'binary', text: hexDump(value) };
+  const json = maybeIndented(text);
+  return json === undefined ? { format: 'text', text } : { format: 'json', text: json };
+}
+
+/** Only when nothing is lost: parsing rounds large numbers and drops repeated names. */
+function maybeIndented(text: string): string | undefined {
+  if (!/^[[{]/.test(text)) return undefined;
+  try {
+    const parsed: unknown = JSON.parse(text);
+    // Go escapes <, > and &.
+    const plain = text.trimEnd().replace(/\\u00(?:3c|3e|26)/g, (code) => JSON.parse(`"${code}"`));
+    return JSON.stringify(parsed) === plain ? JSON.stringify(parsed, null, 2) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function hexDump(value: Binary): string {
+  return value.replace(/.{1,16}/gs, (line) => {
+    const hex = Array.from(line, hexOf).join(' ');
+    return `${hex.padEnd(16 * 3)} ${line.replace(/[^ -~]/g, '.')}\n`;
+  });
+}

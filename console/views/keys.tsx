@@ -1,0 +1,95 @@
+// Owns the view of keys: the tree at a revision beside the selected key.
+import { useState } from 'preact/hooks';
+import type { TreeRow } from '../../server/console/api.ts';
+import { showNumber } from '../format.ts';
+import { KeyEditor } from '../keys/key-editor.tsx';
+import { KeyPanel } from '../keys/key-panel.tsx';
+import { KeyTree } from '../keys/key-tree.tsx';
+import { useTree } from '../keys/use-tree.ts';
+import { Problem } from '../parts/display.tsx';
+import { ParamField, RevisionField } from '../parts/fields.tsx';
+import { setParams, type ViewProps } from '../route.ts';
+import { t } from '../texts/language.ts';
+
+export function Keys({ params, session, mayEdit }: ViewProps) {
+  const tree = useTree(params, session);
+  const { prefix, revision, isLatest } = tree;
+  const [isCreating, setCreating] = useState(false);
+  const isWritable = mayEdit && isLatest;
+  const { key } = params;
+  const choose = (row: TreeRow): void =>
+    row.isFolder ? tree.toggle(row.key) : setParams({ key: row.key });
+  const panel = key ? (
+    <KeyPanel
+      key={key}
+      name={key}
+      revision={isLatest ? undefined : revision}
+      session={session}
+      mayEdit={isWritable}
+    />
+  ) : (
+    <p class="empty">{t.selectKey}</p>
+  );
+  return (
+    <>
+      <div class="bar">
+        <ParamField name="prefix" value={prefix} />
+        <ParamField name="separator" value={tree.separator} />
+        <RevisionField
+          label={t.revision}
+          value={revision}
+          min={session.firstRevision}
+          max={session.revision}
+          onChange={tree.showRevision}
+        />
+        <button type="button" disabled={tree.isCurrent} onClick={tree.showLatest}>
+          {t.latest}
+        </button>
+        {isWritable && (
+          <button type="button" onClick={() => setCreating(true)}>
+            {t.newKey}
+          </button>
+        )}
+      </div>
+      <Problem error={tree.query.error} />
+      <div class="split">
+        <TreeCard tree={tree} selected={key} onChoose={choose} />
+        <section class="card" aria-label={t.details} tabIndex={0}>
+          {isWritable && isCreating ? (
+            <KeyEditor name={prefix} opened={null} onDone={() => setCreating(false)} />
+          ) : (
+            panel
+          )}
+        </section>
+      </div>
+    </>
+  );
+}
+
+interface CardProps {
+  readonly tree: ReturnType<typeof useTree>;
+  readonly selected: string | undefined;
+  readonly onChoose: (row: TreeRow) => void;
+}
+
+function TreeCard({ tree: { query, isLatest, onScrolled }, ...rest }: CardProps) {
+  const { data: pages, isLoading } = query;
+  return (
+    <div class="card">
+      {pages?.rowCount ? (
+        <KeyTree
+          key={pages.tree.prefix}
+          pages={pages}
+          isLatest={isLatest}
+          onScrolled={onScrolled}
+          {...rest}
+        />
+      ) : (
+        <p class="empty">{pages && t.noKeys}</p>
+      )}
+      <small>
+        {pages && t.rowCount(showNumber(pages.rowCount))} {isLoading && t.loading}
+      </small>
+    </div>
+  );
+}

@@ -1,0 +1,86 @@
+// Owns `etcdctl top`, which etcd does not have: hot keys and the largest prefixes.
+import { ClientError } from '../../client/client-error.ts';
+import { GrpcStatus } from '../../server/base/errors.ts';
+import { atEndpoint, CLUSTER_FLAG, endpointsToAsk } from '../endpoints.ts';
+import { applyEnvironment, clientSettings, timeoutOf, withSession } from '../global-flags.ts';
+import { Group } from '../groups.ts';
+import type { Command, Invocation } from '../line/command.ts';
+import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
+import { Display } from '../print/display.ts';
+import { hotKeysPrinter, prefixSizesPrinter } from '../print/top.ts';
+
+export const topCommand: Command = {
+  use: 'top <subcommand>',
+  short: 'Shows hot keys and the largest prefixes (etcd-ts only)',
+  group: Group.cluster,
+  sharedFlags: [{ name: 'limit', kind: 'int', initial: '20', usage: 'maximum number of rows' }],
+  commands: [
+    {
+      use: 'keys [prefix]',
+      short: 'Counts requests on each endpoint and shows the most requested keys',
+      flags: [
+        CLUSTER_FLAG,
+        { name: 'duration', kind: 'duration', initial: '5s', usage: 'how long to count' },
+      ],
+      run: (invocation) => keys(invocation).catch(explain),
+    },
+    {
+      use: 'prefixes [prefix]',
+      short: 'Shows the prefixes whose keys and values take the most space',
+      flags: [
+        {
+          name: 'separator',
+          kind: 'text',
+          initial: '/',
+          usage: 'separator of the levels of a key',
+        },
+        { name: 'depth', kind: 'int', initial: '1', usage: 'levels below the prefix to group by' },
+      ],
+      run: (invocation) => prefixes(invocation).catch(explain),
+    },
+  ],
+};
+
+async function keys(invocation: Invocation): Promise<void> {
+  const prefix = prefixOf(invocation);
+  applyEnvironment(invocation);
+  const { flags } = invocation;
+  const display = new Display(flags);
+  const settings = await clientSettings(invocation);
+  const durationMs = Math.ceil(flags.durationMs('duration'));
+  const timeoutMs = Math.max(durationMs, 0) + timeoutOf(invocation).timeoutMs;
+  const options = { prefix, durationMs, timeoutMs, limit: flags.int('limit') };
+  const counts = (await endpointsToAsk(invocation, settings)).map((endpoint) =>
+    atEndpoint(settings, endpoint, async ({ top }) => ({
+      endpoint,
+      ...(await top.hotKeys(endpoint, options)),
+    })),
+  );
+  display.show(hotKeysPrinter, await Promise.all(counts));
+}
+
+async function prefixes(invocation: Invocation): Promise<void> {
+  const prefix = prefixOf(invocation);
+  const { flags } = invocation;
+  await withSession(invocation, async ({ client, display, timeout }) => {
+    const sizes = await client.top.prefixSizes({
+      prefix,
+      separator: flags.text('separator'),
+      depth: flags.int('depth'),
+      limit: flags.int('limit'),
+      // Every value is read, which takes longer than the default allows.
+      ...(flags.changed('command-timeout') ? timeout : {}),
+    });
+    display.show(prefixSizesPrinter, sizes);
+  });
+}
+
+function prefixOf({ args }: Invocation): string {
+  if (args.length > 1) throw badArgs('top command accepts at most one prefix');
+  return args[0] ?? '';
+}
+
+function explain(error: unknown): never {
+  if (!(error instanceof ClientError) || error.status !== GrpcStatus.unimplemented) throw error;
+  throw new ExitError(Exit.badFeature, 'top is supported only by members that run etcd-ts');
+}

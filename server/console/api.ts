@@ -1,0 +1,170 @@
+// Owns the JSON that the page and its member exchange below /api/. Types only. They ship together,
+// so this is no public API.
+
+/** Bytes as a string with one character for each: strings then compare as keys do. */
+export type Binary = string;
+
+/** The keys from `begin` up to, and without, `end`. "\u0100" is the end of all keys. */
+export interface Interval {
+  readonly begin: Binary;
+  readonly end: Binary;
+}
+
+export interface Permissions {
+  readonly read: readonly Interval[];
+  readonly write: readonly Interval[];
+}
+
+export interface Session extends Permissions {
+  readonly member: string;
+  /** Empty while authentication is disabled. */
+  readonly user: string;
+  readonly isAdmin: boolean;
+  readonly revision: number;
+  /** The oldest revision that can be read. */
+  readonly firstRevision: number;
+}
+
+export interface MemberStatus {
+  readonly version: string;
+  /** Absent for the member that answers. */
+  readonly roundTripMs?: number;
+  /** Both are absent for a member that runs Go etcd. */
+  readonly appliedIndex?: number;
+  readonly sizeBytes?: number;
+}
+
+export interface MemberRow {
+  readonly id: string;
+  readonly name: string;
+  readonly role: 'leader' | 'follower' | 'learner';
+  readonly clientUrls: readonly string[];
+  readonly alarms: readonly string[];
+  /** Undefined when it is unreachable. */
+  readonly status: MemberStatus | undefined;
+}
+
+export interface Cluster {
+  readonly id: string;
+  readonly term: number;
+  /** From before the members were asked: what a member has applied less is its lag. */
+  readonly commitIndex: number;
+  readonly members: readonly MemberRow[];
+}
+
+/** Which tree is meant. Its rows are numbered as they are shown, from top to bottom. */
+export interface Tree {
+  readonly prefix: Binary;
+  /** Empty for a flat list. */
+  readonly separator: Binary;
+  readonly expanded: readonly Binary[];
+  readonly revision: number;
+}
+
+/** A place in a tree. A folder comes before the key of the same name. */
+export interface Mark {
+  readonly key: Binary;
+  readonly isFolder: boolean;
+}
+
+export interface TreeRow extends Mark {
+  readonly depth: number;
+  /** Where its own name begins in `key`. */
+  readonly nameOffset: number;
+  readonly isTruncated?: true;
+  /** Of a folder, at the current revision. */
+  readonly keyCount?: number;
+}
+
+/** `marks[i]` is row `i * stride`: any row is a short walk from one of them. */
+export interface Outline {
+  readonly rowCount: number;
+  readonly stride: number;
+  readonly marks: readonly Mark[];
+}
+
+export interface TreePage extends Tree {
+  readonly from: Mark;
+  readonly skip: number;
+  readonly limit: number;
+}
+
+export interface Comparison {
+  readonly prefix: Binary;
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Change {
+  readonly key: Binary;
+  readonly kind: 'created' | 'modified' | 'deleted';
+}
+
+export interface Listing<Row> {
+  readonly rows: readonly Row[];
+  readonly hasMore: boolean;
+}
+
+export interface LeaseRow {
+  /** Decimal. */
+  readonly id: string;
+  keyCount: number;
+  readonly keys: Binary[];
+}
+
+export interface LeaseTime {
+  readonly id: string;
+  readonly ttlSeconds: number;
+  readonly grantedSeconds: number;
+}
+
+export interface HotQuery {
+  readonly prefix: Binary;
+  readonly durationMs: number;
+  readonly limit: number;
+}
+
+export interface Traffic {
+  reads: number;
+  writes: number;
+}
+
+export interface HotKeys extends Traffic {
+  readonly keys: readonly (Traffic & { readonly key: Binary })[];
+}
+
+export interface SizeQuery {
+  readonly prefix: Binary;
+  readonly separator: Binary;
+  readonly depth: number;
+  readonly limit: number;
+}
+
+export interface PrefixSize {
+  readonly prefix: Binary;
+  keyCount: number;
+  sizeBytes: number;
+}
+
+export interface PrefixSizes {
+  readonly prefixes: readonly PrefixSize[];
+  readonly keyCount: number;
+  readonly sizeBytes: number;
+  readonly revision: number;
+}
+
+/** By path: the request and the response. */
+export interface Api {
+  session: [object, Session];
+  members: [object, Cluster];
+  outline: [Tree, Outline];
+  rows: [TreePage, readonly TreeRow[]];
+  changes: [Comparison, Listing<Change>];
+  leases: [{ prefix: Binary }, Listing<LeaseRow>];
+  'lease-times': [{ ids: readonly string[] }, readonly LeaseTime[]];
+  accounts: [object, { users: readonly string[]; roles: readonly string[] }];
+  user: [{ name: string }, Permissions & { roles: readonly string[] }];
+  role: [{ name: string }, Permissions];
+  'hot-keys': [HotQuery, HotKeys];
+  sizes: [SizeQuery, PrefixSizes];
+}

@@ -1,0 +1,86 @@
+// Owns checking the fields of requests, those of the page and those of the Top service alike.
+import type { Binary, HotQuery, SizeQuery, Tree, TreePage } from './api.ts';
+import { DEPTH_MAX, HOT_DURATION_MS_MAX, ROWS_MAX, SEPARATOR_BYTES_MAX } from './limits.ts';
+
+/** A request that is malformed; the message names the field. */
+export class FieldError extends Error {
+  override readonly name: string = 'FieldError';
+}
+
+function fieldOf(request: unknown, name: string): unknown {
+  return Reflect.get(Object(request), name);
+}
+
+export function text(request: unknown, name: string): string {
+  const value = fieldOf(request, name);
+  if (typeof value !== 'string') throw new FieldError(`${name} must be a string`);
+  return value;
+}
+
+/** A wider character would compare as one key and be searched for as another. */
+export function binary(request: unknown, name: string): Binary {
+  const value = text(request, name);
+  if (/[\u0100-\uffff]/.test(value)) throw new FieldError(`${name} must be a string of bytes`);
+  return value;
+}
+
+export function integer(
+  request: unknown,
+  name: string,
+  min: number,
+  max: number = Number.MAX_SAFE_INTEGER,
+): number {
+  const value = fieldOf(request, name);
+  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max)
+    return value;
+  throw new FieldError(`${name} must be an integer from ${min} to ${max}`);
+}
+
+export function texts(request: unknown, name: string, countMax: number): readonly string[] {
+  const value = fieldOf(request, name);
+  const isList = Array.isArray(value) && value.length <= countMax;
+  if (isList && value.every((item) => typeof item === 'string')) return value;
+  throw new FieldError(`${name} must be a list of at most ${countMax} strings`);
+}
+
+function separatorOf(request: unknown): Binary {
+  const separator = binary(request, 'separator');
+  if (separator.length <= SEPARATOR_BYTES_MAX) return separator;
+  throw new FieldError(`separator must have at most ${SEPARATOR_BYTES_MAX} bytes`);
+}
+
+export function treeOf(request: unknown): Tree {
+  return {
+    prefix: binary(request, 'prefix'),
+    separator: separatorOf(request),
+    expanded: texts(request, 'expanded', ROWS_MAX),
+    revision: integer(request, 'revision', 1),
+  };
+}
+
+export function treePageOf(request: unknown): TreePage {
+  const from = fieldOf(request, 'from');
+  return {
+    ...treeOf(request),
+    from: { key: binary(from, 'key'), isFolder: fieldOf(from, 'isFolder') === true },
+    skip: integer(request, 'skip', 0),
+    limit: integer(request, 'limit', 1, ROWS_MAX),
+  };
+}
+
+export function hotQueryOf(request: unknown): HotQuery {
+  return {
+    prefix: binary(request, 'prefix'),
+    durationMs: integer(request, 'durationMs', 1, HOT_DURATION_MS_MAX),
+    limit: integer(request, 'limit', 1, ROWS_MAX),
+  };
+}
+
+export function sizeQueryOf(request: unknown): SizeQuery {
+  return {
+    prefix: binary(request, 'prefix'),
+    separator: separatorOf(request),
+    depth: integer(request, 'depth', 1, DEPTH_MAX),
+    limit: integer(request, 'limit', 1, ROWS_MAX),
+  };
+}

@@ -1,0 +1,46 @@
+// Owns the bounds of the console's API and of the Top service.
+
+/** One slice of one scan runs in a turn: this is the most that scans add to a request's latency. */
+export const SCAN_SLICE_MS = 2;
+
+/** A browser opens six connections: enough for a few people at a time. */
+export const SCANS_MAX = 32;
+
+/** Each count that runs looks at every request. */
+export const HOT_COUNTS_MAX = 4;
+
+/** A count that was asked for by mistake ends by itself. */
+export const HOT_DURATION_MS_MAX = 300_000;
+
+/** Finds every key with more than a thousandth of the requests. */
+export const HOT_KEYS_MAX = 1024;
+
+/** Larger transactions are not decoded a second time: eight times the default of --max-txn-ops. */
+export const HOT_TXN_OPS_MAX = 1024;
+
+/** Keys in lists are truncated to this; it is more than Kubernetes' longest. */
+export const LISTED_KEY_BYTES_MAX = 1024;
+
+/** Of any list in one response; with the length above, about a megabyte. */
+export const ROWS_MAX = 1000;
+
+/** Marks of an outline are thinned out beyond either: a million rows get one for every 1024. */
+export const MARKS_MAX = 1024;
+export const MARK_BYTES_MAX: number = 256 * 1024;
+
+/** A key of nothing but separators must not become a million rows. */
+export const DEPTH_MAX = 64;
+
+/** Longer ones make searching a long key slow, and separate nothing in practice. */
+export const SEPARATOR_BYTES_MAX = 16;
+
+/** The leader is asked for the time to live of each lease that is shown. */
+export const LEASES_MAX = 100;
+export const LEASE_KEYS_MAX = 10;
+
+/** Parsing this much JSON takes a few milliseconds. */
+export const REQUEST_BYTES_MAX: number = 512 * 1024;
+
+/** A member that takes longer is shown as unreachable; its answer is one short line. */
+export const PEER_TIMEOUT_MS = 2000;
+export const PEER_ANSWER_BYTES_MAX = 4096;

@@ -1,0 +1,24 @@
+// Owns the files of the page. They are read once, so no request ever names a path on the disk.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { HttpResponse } from '../http/types.ts';
+
+const FILES = [
+  ['/', 'index.html', 'text/html'],
+  ['/main.js', 'main.js', 'text/javascript'],
+  ['/style.css', 'style.css', 'text/css'],
+  ['/icon.svg', 'icon.svg', 'image/svg+xml'],
+] as const;
+
+/** By path. Throws when the page is not built. */
+export function readPageFiles(): ReadonlyMap<string, HttpResponse> {
+  // By the package's name, which holds for sources, compiled modules and bundles.
+  const manifest = createRequire(import.meta.url).resolve('etcd-ts/package.json');
+  return new Map(
+    FILES.map(([path, file, type]) => {
+      const body = readFileSync(join(manifest, '../dist/console', file));
+      return [path, { status: 200, headers: { 'content-type': `${type}; charset=utf-8` }, body }];
+    }),
+  );
+}

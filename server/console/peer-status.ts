@@ -1,0 +1,39 @@
+// Owns asking another member how it is. The question goes to its peer port, which this member has
+// a certificate for, so that the browser needs to reach one member only.
+import { STATUS_PATH } from '../cluster/transport/member-routes.ts';
+import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
+import { answerText, askPeer } from '../cluster/transport/peer-question.ts';
+import type { MemberStatus } from './api.ts';
+import { integer, text } from './fields.ts';
+import { PEER_ANSWER_BYTES_MAX, PEER_TIMEOUT_MS } from './limits.ts';
+
+const GET = {
+  method: 'GET',
+  timeoutMs: PEER_TIMEOUT_MS,
+  answerBytesMax: PEER_ANSWER_BYTES_MAX,
+} as const;
+
+/** Undefined when none of its URLs answers. */
+export function askStatus(
+  connector: PeerConnector,
+  urls: readonly string[],
+): Promise<MemberStatus | undefined> {
+  return Promise.any(urls.map((url) => askAt(connector, url))).catch(() => undefined);
+}
+
+async function askAt(connector: PeerConnector, url: string): Promise<MemberStatus> {
+  const versions = await askPeer(connector, { ...GET, url, path: '/version' });
+  const version = text(JSON.parse(answerText(versions)), 'etcdserver');
+  const startMs = performance.now();
+  const answer = await askPeer(connector, { ...GET, url, path: STATUS_PATH });
+  const roundTripMs = performance.now() - startMs;
+  // Go etcd does not have the path.
+  if (answer.status !== 200) return { version, roundTripMs };
+  const status: unknown = JSON.parse(answerText(answer));
+  return {
+    version,
+    roundTripMs,
+    appliedIndex: integer(status, 'appliedIndex', 0),
+    sizeBytes: integer(status, 'sizeBytes', 0),
+  };
+}

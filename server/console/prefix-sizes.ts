@@ -1,0 +1,56 @@
+// Owns the largest prefixes. Keys come in order, so a prefix is complete when the next begins:
+// the sums are exact, and only the largest are kept.
+import { assert } from '../base/assert.ts';
+import { KeyValueReader } from '../mvcc/key-value.ts';
+import type { Binary, PrefixSize, PrefixSizes, SizeQuery } from './api.ts';
+import { folderEnd, listed } from './intervals.ts';
+import type { Scanner } from './scanner.ts';
+import type { Viewer } from './viewer.ts';
+
+/** Bytes of keys and current values, without history. */
+export async function measurePrefixes(
+  scanner: Scanner,
+  viewer: Viewer,
+  query: SizeQuery,
+): Promise<PrefixSizes> {
+  const { store } = scanner;
+  const { revision } = store;
+  const reader = new KeyValueReader();
+  const total = { keyCount: 0, sizeBytes: 0 };
+  let groups: PrefixSize[] = [];
+  const largest = (): PrefixSize[] =>
+    groups.sort((a, b) => b.sizeBytes - a.sizeBytes).slice(0, query.limit);
+  await scanner.scan(viewer, {
+    prefix: query.prefix,
+    revision,
+    visit: (key, row) => {
+      if (!store.index.at(row, revision)) return;
+      // Past the value cache, which keeps what clients read.
+      const stored = store.backend.getRevision(store.index.main, store.index.sub);
+      assert(stored !== undefined, 'a key that is not compacted has its record');
+      reader.read(stored);
+      const prefix = listed(groupOf(key, query));
+      let group = groups.at(-1);
+      if (group?.prefix !== prefix) {
+        if (groups.length >= 2 * query.limit) groups = largest();
+        group = { prefix, keyCount: 0, sizeBytes: 0 };
+        groups.push(group);
+      }
+      for (const sum of [group, total]) {
+        sum.keyCount++;
+        sum.sizeBytes += key.length + reader.valueEnd - reader.valueStart;
+      }
+    },
+  });
+  return { prefixes: largest(), ...total, revision };
+}
+
+/** A key with fewer levels is a group of its own. */
+function groupOf(key: Binary, { prefix, separator, depth }: SizeQuery): Binary {
+  let end = prefix.length;
+  for (let level = 0; level < depth; level++) {
+    end = folderEnd(key, separator, end);
+    if (end === 0) return key;
+  }
+  return key.slice(0, end);
+}

@@ -1,0 +1,72 @@
+// Owns what each path below /api/ answers. All of them only read.
+import type { AuthStore } from '../auth/auth-store.ts';
+import { EtcdError } from '../base/errors.ts';
+import type { Api, Cluster } from './api.ts';
+import { readChanges } from './changes.ts';
+import {
+  binary,
+  hotQueryOf,
+  integer,
+  sizeQueryOf,
+  text,
+  texts,
+  treeOf,
+  treePageOf,
+} from './fields.ts';
+import type { KeyTraffic } from './key-traffic.ts';
+import { readOutline, readRows } from './key-tree.ts';
+import { type LeaseDeps, leaseTimes, listLeases } from './leases.ts';
+import { LEASES_MAX } from './limits.ts';
+import { measurePrefixes } from './prefix-sizes.ts';
+import { rolePermissions, userPermissions, type Viewer } from './viewer.ts';
+
+export interface RouteDeps extends LeaseDeps {
+  readonly memberName: string;
+  readonly auth: AuthStore;
+  readonly traffic: KeyTraffic;
+  readonly cluster: () => Promise<Cluster>;
+}
+
+export type Route<Response> = (viewer: Viewer, request: unknown) => Response | Promise<Response>;
+
+export type Routes = { readonly [Path in keyof Api]: Route<Api[Path][1]> };
+
+export function createRoutes(deps: RouteDeps): Routes {
+  const { scanner, auth } = deps;
+  return {
+    session: ({ signal: _, ...account }) => ({
+      ...account,
+      member: deps.memberName,
+      revision: scanner.store.revision,
+      firstRevision: Math.max(scanner.store.compactRevision, 1),
+    }),
+    members: deps.cluster,
+    outline: (viewer, request) => readOutline(scanner, viewer, treeOf(request)),
+    rows: (viewer, request) => readRows(scanner, viewer, treePageOf(request)),
+    changes: (viewer, request) =>
+      readChanges(scanner, viewer, {
+        prefix: binary(request, 'prefix'),
+        from: integer(request, 'from', 1),
+        to: integer(request, 'to', 1),
+      }),
+    leases: (viewer, request) => listLeases(deps, viewer, binary(request, 'prefix')),
+    'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
+    'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
+    sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
+    // As with UserGet and RoleGet, users may look at themselves and at their own roles.
+    accounts: ({ isAdmin, user }) =>
+      isAdmin
+        ? { users: auth.userNames(), roles: auth.roleNames() }
+        : { users: [user], roles: auth.rolesOf(user) },
+    user: ({ isAdmin, user }, request) => {
+      const name = text(request, 'name');
+      if (!isAdmin && name !== user) throw new EtcdError('permissionDenied');
+      return { ...userPermissions(auth, name), roles: auth.rolesOf(name) };
+    },
+    role: ({ isAdmin, user }, request) => {
+      const name = text(request, 'name');
+      if (!isAdmin && !auth.hasRole(user, name)) throw new EtcdError('permissionDenied');
+      return rolePermissions(auth, name);
+    },
+  };
+}

@@ -1,0 +1,79 @@
+// Owns walking the key index for a viewer, in slices. Scans take turns, so that many of them hold
+// the event loop no longer than one.
+import type { Clock } from '../base/clock.ts';
+import { EtcdError } from '../base/errors.ts';
+import type { MvccStore } from '../mvcc/store.ts';
+import type { Scheduler } from '../node/scheduler.ts';
+import type { Binary } from './api.ts';
+import { binaryOf, boundOf, bytesOf, withPrefix } from './intervals.ts';
+import { SCAN_SLICE_MS, SCANS_MAX } from './limits.ts';
+import type { Viewer } from './viewer.ts';
+
+export interface Scan {
+  readonly prefix: Binary;
+  readonly from?: Binary;
+  /** The oldest revision that `visit` looks at. */
+  readonly revision: number;
+  /**
+   * Is given each key with its row of the index, deleted ones too. Returns a later key to skip to,
+   * END to stop, or nothing for the next. It must not search the index: that would move the walk.
+   */
+  readonly visit: (key: Binary, row: number) => Binary | undefined;
+}
+
+export class Scanner {
+  readonly store: MvccStore;
+  readonly #clock: Clock;
+  readonly #scheduler: Scheduler;
+  #lastTurn: Promise<void> = Promise.resolve();
+  #scanCount = 0;
+
+  constructor(store: MvccStore, clock: Clock, scheduler: Scheduler) {
+    this.store = store;
+    this.#clock = clock;
+    this.#scheduler = scheduler;
+  }
+
+  /** Rejects with compacted, futureRev or tooManyRequests, and when the viewer is gone. */
+  async scan({ read, signal }: Viewer, scan: Scan): Promise<void> {
+    if (this.#scanCount >= SCANS_MAX) throw new EtcdError('tooManyRequests');
+    this.#scanCount++;
+    try {
+      let from = scan.from ?? '';
+      for (const { begin, end } of withPrefix(read, scan.prefix)) {
+        if (from < begin) from = begin;
+        while (from < end) {
+          await this.#nextTurn();
+          signal.throwIfAborted();
+          if (this.store.isReady) from = this.#slice(from, end, scan);
+        }
+      }
+    } finally {
+      this.#scanCount--;
+    }
+  }
+
+  #nextTurn(): Promise<void> {
+    this.#lastTurn = this.#lastTurn.then(() => new Promise((done) => this.#scheduler.soon(done)));
+    return this.#lastTurn;
+  }
+
+  /** Returns where to go on. */
+  #slice(from: Binary, end: Binary, { revision, visit }: Scan): Binary {
+    if (revision < this.store.compactRevision) throw new EtcdError('compacted');
+    if (revision > this.store.revision) throw new EtcdError('futureRev');
+    const { index } = this.store;
+    const bound = boundOf(end);
+    const endMs = this.#clock.monotonicMs() + SCAN_SLICE_MS;
+    let isMore = index.walk(bytesOf(from), bound);
+    while (isMore) {
+      const row = index.walkId();
+      const key = binaryOf(index.keyView(row));
+      const next = visit(key, row);
+      if (next !== undefined && next >= end) return next;
+      if (this.#clock.monotonicMs() >= endMs) return next ?? `${key}\0`;
+      isMore = next === undefined ? index.walkNext() : index.walk(bytesOf(next), bound);
+    }
+    return end;
+  }
+}

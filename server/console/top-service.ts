@@ -1,0 +1,80 @@
+// Owns the gRPC service behind `etcdctl top`, and the scanner and counters that it shares with the
+// page.
+import type { AuthStore } from '../auth/auth-store.ts';
+import type { Clock } from '../base/clock.ts';
+import { GrpcStatus } from '../base/errors.ts';
+import type { MvccStore } from '../mvcc/store.ts';
+import type { Scheduler } from '../node/scheduler.ts';
+import {
+  decodeHotKeysRequest,
+  decodePrefixSizesRequest,
+  encodeHotKeysResponse,
+  encodePrefixSizesResponse,
+} from '../proto/gen/top.ts';
+import type { CallAccess } from '../rpc/access.ts';
+import type { ServiceTable, UnaryCall } from '../rpc/grpc/types.ts';
+import { FieldError, hotQueryOf, sizeQueryOf } from './fields.ts';
+import { binaryOf, bytesOf } from './intervals.ts';
+import { KeyTraffic } from './key-traffic.ts';
+import { measurePrefixes } from './prefix-sizes.ts';
+import { Scanner } from './scanner.ts';
+import { asViewer, type Viewer } from './viewer.ts';
+
+export interface TopDeps {
+  readonly store: MvccStore;
+  readonly auth: AuthStore;
+  readonly access: CallAccess;
+  readonly kv: ServiceTable;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+}
+
+/** Its methods answer the call, or reject with what it is to fail with. */
+export class TopService {
+  readonly scanner: Scanner;
+  readonly traffic: KeyTraffic;
+  readonly #deps: TopDeps;
+
+  constructor(deps: TopDeps) {
+    this.scanner = new Scanner(deps.store, deps.clock, deps.scheduler);
+    this.traffic = new KeyTraffic(deps.kv, deps.scheduler);
+    this.#deps = deps;
+  }
+
+  hotKeys(call: UnaryCall, message: Uint8Array): Promise<void> {
+    return this.#answer(call, async (viewer) => {
+      const request = decodeHotKeysRequest(message);
+      const query = hotQueryOf({ ...request, prefix: binaryOf(request.prefix) });
+      const hot = await this.traffic.count(viewer, query);
+      const keys = hot.keys.map((row) => ({ ...row, key: bytesOf(row.key) }));
+      return encodeHotKeysResponse({ ...hot, keys });
+    });
+  }
+
+  prefixSizes(call: UnaryCall, message: Uint8Array): Promise<void> {
+    return this.#answer(call, async (viewer) => {
+      const { prefix, separator, ...rest } = decodePrefixSizesRequest(message);
+      const query = sizeQueryOf({
+        ...rest,
+        prefix: binaryOf(prefix),
+        separator: binaryOf(separator),
+      });
+      const sizes = await measurePrefixes(this.scanner, viewer, query);
+      const prefixes = sizes.prefixes.map((row) => ({ ...row, prefix: bytesOf(row.prefix) }));
+      return encodePrefixSizesResponse({ ...sizes, prefixes });
+    });
+  }
+
+  async #answer(call: UnaryCall, work: (viewer: Viewer) => Promise<Uint8Array>): Promise<void> {
+    if (call.finished) return;
+    const { auth, access } = this.#deps;
+    const gone = new AbortController();
+    call.listener = { onCancelled: () => gone.abort() };
+    try {
+      call.respondBytes(await asViewer(auth, access.identityOf(call), gone.signal, work));
+    } catch (error) {
+      if (!(error instanceof FieldError)) throw error;
+      call.fail(GrpcStatus.invalidArgument, error.message);
+    }
+  }
+}

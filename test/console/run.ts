@@ -1,0 +1,33 @@
+// Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
+// members by roles and labels, and axe audits each view. A failure names the step.
+// `npm run test:console -- [views] [tls] [scroll] [--screenshots]`; CHROMIUM_BIN names the browser.
+import { chromium } from 'playwright-core';
+import { Tally } from '../support/tally.ts';
+import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
+import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
+import { withStage } from './stage.ts';
+import { VIEW_STEPS } from './view-steps.ts';
+
+const STORIES = [
+  ['views', { memberCount: 3 }, { ...VIEW_STEPS, ...ACCESS_STEPS }],
+  ['tls', TLS_SETTING, TLS_STEPS],
+  ['scroll', SCROLL_SETTING, SCROLL_STEPS],
+] as const;
+
+const named = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
+const tally = new Tally('console');
+const browser = await chromium.launch({
+  executablePath: process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium',
+});
+for (const [story, setting, steps] of STORIES) {
+  if (named.length > 0 && !named.includes(story)) continue;
+  await tally.tell(story, (told) =>
+    withStage(browser, setting, async (stage) => {
+      for (const [name, step] of Object.entries(steps)) {
+        await told.run(name, async () => String((await step(stage)) ?? ''));
+      }
+    }),
+  );
+}
+await browser.close();
+await tally.finish();

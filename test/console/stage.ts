@@ -1,0 +1,105 @@
+// Owns what the console's checks run on: members with a console, and a page that records every
+// error, violation of the CSP and request to another origin.
+import { deepStrictEqual } from 'node:assert';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import axe from 'axe-core';
+import type { Browser, Page } from 'playwright-core';
+import { EtcdClient } from '../../client/client.ts';
+import { freePort, freePorts } from '../support/free-ports.ts';
+import { MemberProcess } from '../support/member-process.ts';
+import { PATIENT } from '../support/server-process.ts';
+
+export interface Stage {
+  readonly page: Page;
+  readonly url: string;
+  readonly endpoint: string;
+  readonly client: EtcdClient;
+  readonly members: readonly MemberProcess[];
+}
+
+/** They build on each other, in this order. */
+export type Steps = Readonly<Record<string, (stage: Stage) => Promise<unknown>>>;
+
+export interface Setting {
+  readonly memberCount: number;
+  readonly scheme?: 'https';
+  readonly flags?: readonly string[];
+}
+
+export async function withStage(
+  browser: Browser,
+  { memberCount, scheme, flags = [] }: Setting,
+  play: (stage: Stage) => Promise<void>,
+): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-console-'));
+  const [peerPorts, clientPorts] = [await freePorts(memberCount), await freePorts(memberCount)];
+  const port = await freePort();
+  const url = `${scheme ?? 'http'}://127.0.0.1:${port}`;
+  const cluster = peerPorts.map((peer, i) => `infra${i}=http://127.0.0.1:${peer}`).join(',');
+  const members = peerPorts.map((peerPort, i) => {
+    const args = [`--name=infra${i}`, `--initial-cluster=${cluster}`, '--bcrypt-cost=4', ...flags];
+    if (i === 0) args.push(`--listen-console-urls=${url.replace('127.0.0.1', '')}`);
+    return new MemberProcess({
+      dataDir: join(folder, `${i}`),
+      clientPort: clientPorts[i] ?? 0,
+      peerPort,
+      args,
+    });
+  });
+  const endpoint = `127.0.0.1:${clientPorts[0]}`;
+  const client = new EtcdClient({ endpoints: [endpoint], ...PATIENT });
+  let page: Page | undefined;
+  try {
+    page = await browser.newPage({ viewport: { width: 1180, height: 680 }, locale: 'en-US' });
+    await Promise.all(members.map((member) => member.ready()));
+    const faults: string[] = [];
+    page.on('pageerror', (error) => faults.push(error.message));
+    page.on(
+      'console',
+      (line) => /Content.Security|Trusted/.test(line.text()) && faults.push(line.text()),
+    );
+    page.on('request', (request) => request.url().startsWith(url) || faults.push(request.url()));
+    await play({ page, url, endpoint, client, members });
+    deepStrictEqual(faults, []);
+  } finally {
+    client.close();
+    await Promise.all([page?.close(), ...members.map((member) => member.kill())]);
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+export async function open(page: Page, name: string): Promise<void> {
+  await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
+  await page.getByRole('heading', { name, level: 1 }).waitFor();
+}
+
+export function press(page: Page, name: string): Promise<void> {
+  return page.getByRole('button', { name, exact: true }).last().click();
+}
+
+export function see(page: Page, text: string | RegExp): Promise<void> {
+  return page.getByText(text).first().waitFor();
+}
+
+export async function enter(page: Page, label: string, text: string): Promise<void> {
+  const input = page.getByLabel(label, { exact: true }).first();
+  await input.fill(text);
+  await input.press('Tab');
+}
+
+/** Runs all of axe's rules; with --screenshots, also saves the picture for the docs. */
+export async function audit(page: Page, picture?: string): Promise<void> {
+  if (picture !== undefined && process.argv.includes('--screenshots')) {
+    await page.screenshot({ path: `docs/console/${picture}.png`, caret: 'initial' });
+  }
+  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
+  const violations = await page.evaluate<axe.Result[]>(
+    'axe.run({ preload: false }).then((all) => all.violations)',
+  );
+  deepStrictEqual(
+    violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`),
+    [],
+  );
+}
