@@ -1,6 +1,7 @@
 // Owns putting the gRPC proxy together: the services and the HTTP side over one client of the
 // cluster. etcd: server/etcdmain/grpc_proxy.go newGRPCProxyServer.
 import type { EtcdClient } from '../../../client/client.ts';
+import { KeySpace } from '../../../client/key-space.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import { utf8Bytes } from '../../base/bytes.ts';
 import { MetricRegistry } from '../../base/metrics.ts';
@@ -12,7 +13,6 @@ import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.t
 import { createHealthService, HealthState } from '../../rpc/health-service.ts';
 import { CACHE_AGE_MS_MAX, CACHE_BYTES_MAX, CACHE_ENTRIES_MAX } from '../limits.ts';
 import { createProxyHttp } from './http.ts';
-import { KeySpace } from './key-space.ts';
 import { createKvProxy } from './kv-service.ts';
 import { Leasing } from './leasing.ts';
 import { createMemberList } from './member-list.ts';

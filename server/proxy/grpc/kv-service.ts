@@ -1,6 +1,8 @@
 // Owns the KV service of the proxy: every call is passed on, in the namespace if there is one;
 // serializable ranges may be answered from the cache. Linearizable reads never are. etcd:
 // server/proxy/grpcproxy/kv.go.
+
+import type { KeySpace } from '../../../client/key-space.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import {
@@ -31,7 +33,6 @@ import {
   type TxnResponse,
 } from '../../proto/gen/rpc.ts';
 import type { ServiceTable, UnaryCall } from '../../rpc/grpc/types.ts';
-import type { KeySpace } from './key-space.ts';
 import type { KeyRange } from './leased-keys.ts';
 import type { Leasing } from './leasing.ts';
 import type { ProxyMetrics } from './metrics.ts';

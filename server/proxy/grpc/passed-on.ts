@@ -1,11 +1,12 @@
 // Owns which methods the proxy passes on as they are: all of leases, maintenance, users, locks and
 // elections, and the changes of members. etcd: server/proxy/grpcproxy, one file for each service.
+
+import type { KeySpace } from '../../../client/key-space.ts';
 import {
   decodeLeaseTimeToLiveResponse,
   encodeLeaseTimeToLiveResponse,
 } from '../../proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
-import type { KeySpace } from './key-space.ts';
 import { conversing, streaming } from './relay.ts';
 import { answering, type Upstream } from './upstream.ts';
 

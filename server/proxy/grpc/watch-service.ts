@@ -1,6 +1,7 @@
 // Owns the Watch service of the proxy: the watchers of each client stream, with ids of their own,
 // over watches at the cluster that they share. etcd: server/proxy/grpcproxy/watch.go, watcher.go.
 import type { CallFailure } from '../../../client/client-error.ts';
+import type { KeySpace } from '../../../client/key-space.ts';
 import { WatchCanceledError } from '../../../client/watch.ts';
 import { concatBytes, EMPTY_BYTES } from '../../base/bytes.ts';
 import { type Event, EventType } from '../../proto/gen/kv.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
 import { WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
-import type { KeySpace } from './key-space.ts';
 import { encodeEvents, type SharedBatch } from './shared-watch.ts';
 import { failFrom, tokenOf } from './upstream.ts';
 import type { PlacedWatcher, WatchGroups } from './watch-groups.ts';

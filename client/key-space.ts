@@ -1,8 +1,8 @@
-// Owns --namespace: clients see the keys below a prefix as if there were no others. Keys of
+// Owns a namespace: clients see the keys below a prefix as if there were no others. Keys of
 // requests get the prefix, keys of answers lose it. Pure. etcd: client/v3/namespace.
-import { concatBytes, prefixRangeEnd } from '../../base/bytes.ts';
-import { EtcdError } from '../../base/errors.ts';
-import type { KeyValue } from '../../proto/gen/kv.ts';
+import { concatBytes, prefixRangeEnd } from '../server/base/bytes.ts';
+import { EtcdError } from '../server/base/errors.ts';
+import type { KeyValue } from '../server/proto/gen/kv.ts';
 import type {
   DeleteRangeRequest,
   DeleteRangeResponse,
@@ -14,7 +14,7 @@ import type {
   ResponseOp,
   TxnRequest,
   TxnResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../server/proto/gen/rpc.ts';
 
 interface KeyRange {
   readonly key: Uint8Array;
