@@ -2,6 +2,7 @@
 // that is safe. Calls that only read are repeated when a member is unavailable; a write is sent
 // once, because its answer may be lost after it took effect. etcd: client/v3/retry_interceptor.go,
 // with the difference that nothing is sent before a member is connected.
+
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
 import { ERROR_TABLE, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../server/base/errors.ts';
@@ -19,6 +20,7 @@ import type { DialFailure } from './dial-failure.ts';
 import { RETRY_COUNT_MAX, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
 import type { TokenSource } from './token.ts';
+import { within } from './within.ts';
 
 export interface CallerTimeouts {
   readonly dialTimeoutMs: number;
@@ -82,7 +84,7 @@ export class Caller {
     request: Request,
     options: CallOptions = {},
   ): Promise<Response> {
-    const deadlineMs = this.#deadlineMs(options);
+    const deadlineMs = this.deadlineMs(options);
     return await this.withConnection(endpoint, { ...options, deadlineMs }, async (connection) => {
       for (let attempt = 1; ; attempt++) {
         const context = await this.#context(deadlineMs, options);
@@ -161,9 +163,10 @@ export class Caller {
     options: CallOptions,
     attempt: (connection: Connection, context: CallContext) => Promise<Response>,
   ): Promise<Response> {
-    const deadlineMs = this.#deadlineMs(options);
+    const deadlineMs = this.deadlineMs(options);
     const dialTimeoutMs = this.#timeouts.dialTimeoutMs;
     const { signal } = options;
+    const repeatable = method.repeatable || options.idempotent === true;
     let tokenRenewed = false;
     for (let count = 1; ; count++) {
       const context = await this.#context(deadlineMs, options);
@@ -178,17 +181,28 @@ export class Caller {
           tokenRenewed = true;
           continue;
         }
-        if (isUnavailable(failure)) this.pool.suspect(connection);
+        const needsVoter = this.#needsVoter(failure);
+        if (isUnavailable(failure) || needsVoter) this.pool.suspect(connection);
         const again =
           // While users and roles change all the time, a new token may be old already.
           (isStale && failure.message !== USER_EMPTY) ||
-          (method.repeatable && isUnavailable(failure)) ||
+          (repeatable && isUnavailable(failure)) ||
+          needsVoter ||
           wasNotSeen(failure);
         if (!again || count >= RETRY_COUNT_MAX) throw explained(failure, connection);
         if (Date.now() >= deadlineMs) throw deadlineExceeded(failure, dialFailuresOf(connection));
       }
       await this.#pause(count, deadlineMs, signal);
     }
+  }
+
+  /** A learner has refused the call unseen, and there are other members to ask. */
+  #needsVoter(failure: CallFailure): boolean {
+    return (
+      isEtcdError(failure) &&
+      failure.code === 'notSupportedForLearner' &&
+      this.pool.endpoints.length > 1
+    );
   }
 
   /** Each member is tried once without waiting; then the waits grow with each round. */
@@ -207,7 +221,9 @@ export class Caller {
     const metadata = new Metadata();
     metadata.set('client-api-version', API_VERSION);
     if (options.requireLeader === true) metadata.set('hasleader', 'true');
-    const token = options.token ?? (await this.tokens?.token());
+    const token =
+      options.token ??
+      (this.tokens && (await within(this.tokens.token(), options.signal, deadlineMs - Date.now())));
     if (token !== undefined && token !== '') metadata.set('token', token);
     const isTokenGiven = options.token !== undefined;
     const { signal, grpcOptions } = options;
@@ -225,7 +241,8 @@ export class Caller {
     return this.tokens.forget(context?.token);
   }
 
-  #deadlineMs(options: CallOptions): number {
+  /** When a call that begins now must end, in milliseconds since the epoch. */
+  deadlineMs(options: CallOptions): number {
     return Date.now() + (options.timeoutMs ?? this.#timeouts.requestTimeoutMs);
   }
 }

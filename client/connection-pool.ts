@@ -61,6 +61,7 @@ export class ConnectionPool {
    * pool.
    */
   borrow(endpoint: string): BorrowedConnection {
+    if (this.#closed) throw closed();
     const known = this.#connections.find((one) => one.endpoint.text === endpoint);
     if (known !== undefined) return { connection: known, giveBack: nothing };
     const connection = this.#open(endpoint);
@@ -91,6 +92,7 @@ export class ConnectionPool {
     if (connection.isImpossible) throw notConnected([connection]);
     connection.connect();
     while (!connection.ready) {
+      if (this.#closed) throw closed();
       if (Date.now() >= giveUpMs) throw tooLate([connection], options);
       await this.#change(giveUpMs, options.signal);
     }

@@ -1,13 +1,22 @@
 // Owns elections between sessions: a queue of candidates, each with a value, of which the first is
 // the leader. etcd: client/v3/concurrency/election.go.
+
 import { utf8Text } from '../server/base/bytes.ts';
 import { GrpcStatus } from '../server/base/errors.ts';
 import type { KeyValue } from '../server/proto/gen/kv.ts';
 import type { RangeResponse, ResponseHeader } from '../server/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
-import { compareCreate, deleteOp, putOp } from './op.ts';
-import { contenderKey, isInFront, takePlace, type WaitOptions, waitForFront } from './queue-key.ts';
+import { compareCreate, putOp } from './op.ts';
+import {
+  abandonPlace,
+  isInFront,
+  leavePlace,
+  takePlace,
+  type WaitOptions,
+  waitForFront,
+} from './queue-key.ts';
 import type { Session } from './session.ts';
+import { isCompaction } from './watch.ts';
 
 /** A leadership as it can be handed to another process. */
 export interface LeaderKey {
@@ -40,19 +49,20 @@ export class Election {
 
   /** Waits until this session leads. When this throws, the candidacy is withdrawn. */
   async campaign(value: string, options: WaitOptions = {}): Promise<void> {
-    const place = await takePlace(this.#session, this.#prefix, value, options);
+    const waiting = this.#session.until(options);
+    const place = await takePlace(this.#session, this.#prefix, value, waiting);
     const { key, createRevision, existing } = place;
     this.#leader = { key, createRevision };
     this.#header = place.header;
     try {
       if (existing !== undefined && utf8Text(existing.value) !== value) await this.proclaim(value);
       if (isInFront(place)) return;
-      await waitForFront(this.#session.client, this.#prefix, createRevision - 1, options);
+      await waitForFront(this.#session.client, this.#prefix, createRevision - 1, waiting);
       // The session may have ended meanwhile. etcd: such a candidate believes that it leads.
-      const mine = await this.#session.client.kv.get(key, options);
+      const mine = await this.#session.client.kv.get(key, waiting);
       if (mine.kvs[0]?.createRevision !== createRevision) throw notLeader();
     } catch (error) {
-      await this.resign();
+      await this.#withdraw();
       throw error;
     }
   }
@@ -71,13 +81,13 @@ export class Election {
     options: WaitOptions = {},
   ): Promise<Result> {
     const { signal } = this.#session.until(options);
+    const endTurn = await this.#session.turns.take(this.#prefix, signal);
     try {
       await this.campaign(value, { signal });
       signal.throwIfAborted();
       return await work({ signal, fencingToken: this.#leader?.createRevision ?? 0 });
     } finally {
-      this.#leader = undefined;
-      await this.#session.release(contenderKey(this.#prefix, this.#session));
+      await this.#withdraw().finally(endTurn);
     }
   }
 
@@ -100,12 +110,13 @@ export class Election {
   async resign(): Promise<void> {
     const leader = this.#leader;
     this.#leader = undefined;
-    if (leader === undefined) return;
-    const response = await this.#session.client.kv.txn({
-      compare: [compareCreate(leader.key, '=', leader.createRevision)],
-      success: [deleteOp(leader.key)],
-    });
-    this.#header = response.header;
+    if (leader !== undefined) this.#header = (await leavePlace(this.#session, leader)).header;
+  }
+
+  #withdraw(): Promise<void> {
+    const leader = this.#leader;
+    this.#leader = undefined;
+    return abandonPlace(this.#session, leader);
   }
 
   /** The leader's key and value. Throws when there is none. */
@@ -121,22 +132,32 @@ export class Election {
   async *observe(options: WaitOptions = {}): AsyncGenerator<RangeResponse, void, undefined> {
     while (options.signal?.aborted !== true) {
       const current = await this.#front(options);
-      const leader = current.kvs[0] ?? (await this.#nextCandidate(current, options));
-      if (leader === undefined) return;
-      const header = current.header;
-      yield { header, kvs: [leader], more: false, count: 0 };
-      yield* this.#follow(leader, options);
+      try {
+        const leader = current.kvs[0] ?? (await this.#nextCandidate(current, options));
+        if (leader === undefined) return;
+        const header = current.header;
+        yield { header, kvs: [leader], more: false, count: 0 };
+        // Not from the leader's last write, which may have been compacted long ago.
+        yield* this.#follow(
+          leader,
+          Math.max(leader.modRevision, header?.revision ?? 0) + 1,
+          options,
+        );
+      } catch (error) {
+        if (!isCompaction(error)) throw error;
+      }
     }
   }
 
   /** Every value the leader proclaims, until its key goes. */
   async *#follow(
     leader: KeyValue,
+    startRevision: number,
     options: WaitOptions,
   ): AsyncGenerator<RangeResponse, void, undefined> {
     const watcher = this.#session.client.watches.open(leader.key, {
       ...options,
-      startRevision: leader.modRevision + 1,
+      startRevision,
     });
     for await (const { header, events } of watcher) {
       for (const event of events) {

@@ -1,6 +1,7 @@
 // Owns keeping leases alive: all leases of a client share one stream, which is opened again on
 // another member when it breaks. A lease that could not be renewed before it ran out, or that the
 // server does not know, is lost, and its keeper says so. etcd: client/v3/lease.go.
+
 import { EventEmitter } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
@@ -22,6 +23,7 @@ import {
   UNKNOWN_TTL_SECONDS,
 } from './limits.ts';
 import { type CallOptions, reading } from './method.ts';
+import { within } from './within.ts';
 
 const KEEP_ALIVE = reading(
   '/etcdserverpb.Lease/LeaseKeepAlive',
@@ -82,6 +84,11 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   /** Stops renewing; the lease lives on for its time. */
   stop(): void {
     this.#end(undefined);
+  }
+
+  /** As `stop`. */
+  [Symbol.dispose](): void {
+    this.stop();
   }
 
   /** For the stream: the answer to a renewal of this lease that was sent at `askedMs`. */
@@ -161,8 +168,10 @@ export class KeepAliveStream {
 
   /** One renewal on a stream of its own, repeated while members are unavailable. */
   async once(id: bigint, options: CallOptions): Promise<LeaseKeepAliveResponse> {
+    const deadlineMs = this.#caller.deadlineMs(options);
     for (;;) {
-      const stream = await this.#caller.bidiStream(KEEP_ALIVE, options);
+      const timeoutMs = deadlineMs - Date.now();
+      const stream = await this.#caller.bidiStream(KEEP_ALIVE, { ...options, timeoutMs });
       try {
         return await firstAnswer(stream.call, id);
       } catch (error) {
@@ -172,7 +181,7 @@ export class KeepAliveStream {
       } finally {
         stream.release();
       }
-      await wait(KEEP_ALIVE_RECONNECT_MS);
+      await within(wait(KEEP_ALIVE_RECONNECT_MS), options.signal, deadlineMs - Date.now());
     }
   }
 
@@ -279,6 +288,7 @@ function isPassing(failure: CallFailure): boolean {
     status === GrpcStatus.unavailable ||
     status === GrpcStatus.internal ||
     status === GrpcStatus.canceled ||
+    status === GrpcStatus.deadlineExceeded ||
     status === GrpcStatus.unauthenticated
   );
 }

@@ -51,7 +51,13 @@ export class Leases {
     ttlSeconds: number,
     options: CallOptions & { readonly id?: bigint } = {},
   ): Promise<LeaseGrantResponse> {
-    return this.#caller.unary(GRANT, { ttl: ttlSeconds, id: options.id ?? 0n }, options);
+    const { id = 0n } = options;
+    // A second lease that nobody knows of has no keys, and expires.
+    return this.#caller.unary(
+      GRANT,
+      { ttl: ttlSeconds, id },
+      { idempotent: id === 0n, ...options },
+    );
   }
 
   /** Ends a lease; its keys go. */

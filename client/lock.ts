@@ -6,13 +6,23 @@ import { GrpcStatus } from '../server/base/errors.ts';
 import type { Compare, ResponseHeader } from '../server/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
 import { compareCreate } from './op.ts';
-import { isInFront, type Place, takePlace, type WaitOptions, waitForFront } from './queue-key.ts';
+import {
+  abandonPlace,
+  contenderKey,
+  isInFront,
+  leavePlace,
+  type Place,
+  takePlace,
+  type WaitOptions,
+  waitForFront,
+} from './queue-key.ts';
 import type { Session } from './session.ts';
 
 export class Mutex implements AsyncDisposable {
   readonly #session: Session;
   readonly #prefix: string;
-  #place: Place | undefined;
+  /** Only while the lock is held: a waiter must not pass for the owner. */
+  #place: (Place & { readonly endTurn: () => void }) | undefined;
   #header: ResponseHeader | undefined;
 
   constructor(session: Session, name: string) {
@@ -41,47 +51,67 @@ export class Mutex implements AsyncDisposable {
 
   /** Holds in transactions as long as the lock is owned. */
   isOwner(): Compare {
-    return compareCreate(this.key, '=', this.#place?.createRevision ?? -1);
+    return compareCreate(
+      contenderKey(this.#prefix, this.#session),
+      '=',
+      this.#place?.createRevision ?? -1,
+    );
   }
 
-  /** Waits for the lock. When this throws, the place in the queue is given up. */
+  /**
+   * Waits for the lock, also for other tasks of the same session: it is not reentrant.
+   * @throws ClientError when the signal is aborted or the session is lost. The place in the queue is
+   * given up then.
+   */
   async lock(options: WaitOptions = {}): Promise<void> {
-    const place = await takePlace(this.#session, this.#prefix, '', options);
-    this.#place = place;
-    this.#header = place.header;
-    if (isInFront(place)) return;
-    const { client } = this.#session;
-    try {
-      await waitForFront(client, this.#prefix, place.createRevision - 1, options);
-      const mine = await client.kv.get(place.key, options);
-      if (mine.kvs.length === 0) {
-        this.#place = undefined;
-        throw new ClientError(GrpcStatus.failedPrecondition, 'mutex: session is expired');
-      }
-      this.#header = mine.header;
-    } catch (error) {
-      await this.unlock();
-      throw error;
-    }
+    await this.#acquire('wait', this.#session.until(options));
   }
 
-  /** True when the lock was free; otherwise leaves the queue again. */
+  /** True when the lock was free; otherwise leaves the queue again. Throws as `lock` does. */
   async tryLock(options: WaitOptions = {}): Promise<boolean> {
-    const place = await takePlace(this.#session, this.#prefix, '', options);
-    this.#place = place;
-    this.#header = place.header;
-    if (isInFront(place)) return true;
-    await this.unlock();
-    return false;
+    if (this.#session.turns.isTaken(this.#prefix)) return false;
+    return await this.#acquire('leave', this.#session.until(options));
   }
 
+  /** Releases the lock, if held. When this throws, the session is orphaned and the lock expires. */
   async unlock(): Promise<void> {
     const place = this.#place;
     this.#place = undefined;
-    if (place !== undefined) await this.#session.client.kv.delete(place.key);
+    if (place !== undefined) await leavePlace(this.#session, place).finally(place.endTurn);
   }
 
+  /** As `unlock`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.unlock();
   }
+
+  async #acquire(whenHeld: 'wait' | 'leave', options: Required<WaitOptions>): Promise<boolean> {
+    const session = this.#session;
+    const endTurn = await session.turns.take(this.#prefix, options.signal);
+    let place: Place | undefined;
+    try {
+      place = await takePlace(session, this.#prefix, '', options);
+      if (!isInFront(place) && whenHeld === 'leave') return false;
+      this.#header = isInFront(place) ? place.header : await this.#wait(place, options);
+      if (session.lost.aborted) throw expired();
+      this.#place = { ...place, endTurn };
+      return true;
+    } catch (error) {
+      throw session.lost.aborted ? expired(error) : error;
+    } finally {
+      if (this.#place === undefined) await abandonPlace(session, place).finally(endTurn);
+    }
+  }
+
+  async #wait(place: Place, options: WaitOptions): Promise<ResponseHeader | undefined> {
+    const { client } = this.#session;
+    await waitForFront(client, this.#prefix, place.createRevision - 1, options);
+    const { kvs, header } = await client.kv.get(place.key, options);
+    if (kvs[0]?.createRevision !== place.createRevision) throw expired();
+    return header;
+  }
+}
+
+function expired(cause?: unknown): ClientError {
+  return new ClientError(GrpcStatus.failedPrecondition, 'mutex: session is expired', { cause });
 }

@@ -17,6 +17,11 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** Gives up when aborted. */
   readonly signal?: AbortSignal;
+  /**
+   * Retries a write as a read is retried. Only for writes that may take effect twice, or late, such
+   * as a transaction that compares a revision (default: false).
+   */
+  readonly idempotent?: boolean;
   /** The token of another user, for whom the call is made; the client's own is not sent. */
   readonly token?: string;
   /** Call options of @grpc/grpc-js other than the deadline, such as `interceptors`. */

@@ -1,6 +1,7 @@
 // Owns the queue that locks and elections have in common: every contender has a key under a prefix,
 // named after its lease; the one whose key was created first is in front, and the others wait for
 // the key before theirs to go. etcd: client/v3/concurrency/key.go, mutex.go.
+import { GrpcStatus } from '../server/base/errors.ts';
 import type { KeyValue } from '../server/proto/gen/kv.ts';
 import type {
   RangeResponse,
@@ -10,7 +11,8 @@ import type {
 } from '../server/proto/gen/rpc.ts';
 import { awaitChange } from './await-change.ts';
 import type { EtcdClient } from './client.ts';
-import { compareCreate, getOp, putOp } from './op.ts';
+import { canceled, toCallFailure } from './client-error.ts';
+import { compareCreate, deleteOp, getOp, putOp } from './op.ts';
 import type { Session } from './session.ts';
 
 export interface WaitOptions {
@@ -28,6 +30,15 @@ export interface Place {
   readonly header: ResponseHeader | undefined;
 }
 
+/** Failures after which a write is known not to have taken effect. */
+const REFUSALS: ReadonlySet<number> = new Set([
+  GrpcStatus.invalidArgument,
+  GrpcStatus.notFound,
+  GrpcStatus.permissionDenied,
+  GrpcStatus.resourceExhausted,
+  GrpcStatus.unauthenticated,
+]);
+
 export function contenderKey(prefix: string, session: Session): string {
   // Go prints a signed number, and one queue must not hold two keys of one lease.
   return `${prefix}${session.leaseId.toString(16)}`;
@@ -38,7 +49,11 @@ export function frontOp(prefix: string): RequestOp {
   return getOp(prefix, { prefix: true, sortTarget: 'create', sortOrder: 'ascend', limit: 1 });
 }
 
-/** Makes the session's key under `prefix` unless it is there. */
+/**
+ * Makes the session's key under `prefix` unless it is there. A key that nobody knows of would block
+ * the queue for as long as the session lives: so the write is not canceled, and the session is
+ * orphaned when its outcome stays unknown.
+ */
 export async function takePlace(
   session: Session,
   prefix: string,
@@ -46,15 +61,44 @@ export async function takePlace(
   options: WaitOptions,
 ): Promise<Place> {
   const key = contenderKey(prefix, session);
-  const response = await session.client.kv.txn(
-    {
-      compare: [compareCreate(key, '=', 0)],
-      success: [putOp(key, value, { lease: session.leaseId }), frontOp(prefix)],
-      failure: [getOp(key), frontOp(prefix)],
-    },
-    options,
-  );
-  return placeOf(key, response);
+  if (options.signal?.aborted === true) throw canceled(options.signal.reason);
+  const txn = {
+    compare: [compareCreate(key, '=', 0)],
+    success: [putOp(key, value, { lease: session.leaseId }), frontOp(prefix)],
+    failure: [getOp(key), frontOp(prefix)],
+  };
+  try {
+    return placeOf(key, await session.client.kv.txn(txn, { idempotent: true }));
+  } catch (error) {
+    if (!REFUSALS.has(toCallFailure(error).status)) session.orphan();
+    throw error;
+  }
+}
+
+/**
+ * Deletes the key if it is still this place: a delete that arrives late must not take the session's
+ * next one. Orphans the session when it throws, so that the key expires.
+ */
+export async function leavePlace(
+  session: Session,
+  { key, createRevision }: Pick<Place, 'key' | 'createRevision'>,
+): Promise<TxnResponse> {
+  const txn = { compare: [compareCreate(key, '=', createRevision)], success: [deleteOp(key)] };
+  try {
+    return await session.client.kv.txn(txn, { idempotent: true });
+  } catch (error) {
+    session.orphan();
+    throw error;
+  }
+}
+
+/** As `leavePlace`, for a caller with an outcome of its own to report. Never throws. */
+export async function abandonPlace(
+  session: Session,
+  place: Pick<Place, 'key' | 'createRevision'> | undefined,
+): Promise<void> {
+  if (place === undefined || session.lost.aborted) return;
+  await leavePlace(session, place).catch(() => undefined);
 }
 
 function placeOf(key: string, response: TxnResponse): Place {

@@ -1,11 +1,13 @@
 // Owns a session: a lease that is kept alive for as long as its owner lives, to which locks and
 // leaderships are tied. etcd: client/v3/concurrency/session.go.
 
+import { setMaxListeners } from 'node:events';
 import { isEtcdError } from '../server/base/errors.ts';
 import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './client-error.ts';
 import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 import { SESSION_TTL_SECONDS } from './limits.ts';
+import { Turns } from './turns.ts';
 
 export interface SessionOptions {
   /** How long locks outlive an owner that vanished. */
@@ -26,6 +28,8 @@ export class Session implements AsyncDisposable {
    * writes.
    */
   readonly lost: AbortSignal;
+  /** @internal */
+  readonly turns: Turns = new Turns();
   readonly #keeper: LeaseKeeper;
 
   private constructor(client: EtcdClient, leaseId: bigint, granted?: LeasePromise) {
@@ -35,6 +39,7 @@ export class Session implements AsyncDisposable {
     this.done = this.#keeper.done;
     const losing = new AbortController();
     this.lost = losing.signal;
+    setMaxListeners(0, this.lost);
     void this.done.then((failure) => losing.abort(failure));
   }
 
@@ -52,7 +57,7 @@ export class Session implements AsyncDisposable {
 
   /** Options for a wait that ends with `signal` or with this session. */
   until({ signal }: { readonly signal?: AbortSignal }): { readonly signal: AbortSignal } {
-    return { signal: AbortSignal.any(signal === undefined ? [this.lost] : [this.lost, signal]) };
+    return { signal: signal === undefined ? this.lost : AbortSignal.any([this.lost, signal]) };
   }
 
   /**
@@ -71,7 +76,7 @@ export class Session implements AsyncDisposable {
   /** Ends the session now, and everything tied to it. */
   async close(): Promise<void> {
     this.orphan();
-    await this.client.leases.revoke(this.leaseId);
+    await this.client.leases.revoke(this.leaseId, { idempotent: true });
   }
 
   /** As `close`, but a lease that is gone already is no error. */

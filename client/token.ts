@@ -7,7 +7,7 @@ import {
   decodeAuthenticateResponse,
   encodeAuthenticateRequest,
 } from '../server/proto/gen/rpc.ts';
-import { type CallOptions, type Method, writing } from './method.ts';
+import { type CallOptions, type Method, reading } from './method.ts';
 
 /**
  * Who calls: a user with a password, the bearer of a token made elsewhere (a JWT), or whoever the
@@ -28,7 +28,7 @@ export interface TokenSource {
   forget(refused?: string): boolean;
 }
 
-const AUTHENTICATE = writing(
+const AUTHENTICATE = reading(
   '/etcdserverpb.Auth/Authenticate',
   encodeAuthenticateRequest,
   decodeAuthenticateResponse,

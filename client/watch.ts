@@ -35,6 +35,7 @@ import {
   WATCH_QUEUE_MAX,
 } from './limits.ts';
 import { type BytesLike, reading } from './method.ts';
+import { FixedToken } from './token.ts';
 
 export interface WatchOptions extends KeyRangeOptions {
   /** First revision of interest; 0 for what comes. */
@@ -100,6 +101,8 @@ const PASSING_STATUSES: ReadonlySet<number> = new Set([
   GrpcStatus.internal,
   // A member that stops ends its streams with this.
   GrpcStatus.canceled,
+  // Of the request for a token: the stream itself has no deadline.
+  GrpcStatus.deadlineExceeded,
 ]);
 const PASSING_CODES: ReadonlySet<EtcdErrorCode> = new Set(['invalidAuthToken', 'authOldRevision']);
 
@@ -215,7 +218,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
         waitMs = RETRY_WAIT_MS;
       });
       if (signal.aborted) return;
-      const renewsToken = this.#streamOptions.token === undefined;
+      const renewsToken =
+        this.#streamOptions.token === undefined && !(this.#caller.tokens instanceof FixedToken);
       if (!isPassing(failure, { renewsToken, hasUser: this.#caller.tokens !== undefined })) {
         throw failure;
       }

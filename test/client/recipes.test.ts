@@ -106,6 +106,49 @@ describe('sessions and locks', () => {
     expect(second.fencingToken).toBeGreaterThan(fencingToken);
   });
 
+  it('keep two tasks of one session apart', async () => {
+    const [name, session] = [newName(), await Session.open(client)];
+    const tokens = await together(5, async () => {
+      await using mutex = new Mutex(session, name);
+      await mutex.lock();
+      expect(await new Mutex(session, name).tryLock()).toBe(false);
+      return mutex.fencingToken;
+    });
+    expect(new Set(tokens).size).toBe(5);
+  });
+
+  it('do not take a waiter for the owner, and end its wait with its session', async () => {
+    const [name, session] = [newName(), await Session.open(client)];
+    await new Mutex(await Session.open(client), name).lock();
+    const waiter = new Mutex(session, name);
+    const failed = expect(waiter.lock()).rejects.toThrow('session is expired');
+    await expect.poll(() => countOf(name)).toBe(2);
+    expect((await client.kv.txn({ compare: [waiter.isOwner()] })).succeeded).toBe(false);
+    await session.close();
+    await failed;
+  });
+
+  it('let a lock expire that could not be released', async () => {
+    await using cut = new EtcdClient({ endpoints: [server.endpoint], ...PATIENT });
+    const session = await Session.open(cut);
+    const mutex = new Mutex(session, newName());
+    await mutex.lock();
+    cut.setEndpoints(['no-port']);
+    await expect(mutex.unlock()).rejects.toThrow('no connection');
+    expect(session.lost.aborted).toBe(true);
+  });
+
+  it('observe a leader that was elected before the last compaction', async () => {
+    const election = new Election(await Session.open(client), newName());
+    await election.campaign('a');
+    await compactAll();
+    const observer = election.observe();
+    await observer.next();
+    await election.proclaim('b');
+    expect((await observer.next()).value?.kvs[0]?.version).toBe(2);
+    await observer.return();
+  });
+
   it('never let a writer in beside anybody', async () => {
     const lock = new ReadWriteLock(await Session.open(client), newName());
     const inside: string[] = [];

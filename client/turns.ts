@@ -1,0 +1,28 @@
+// Owns taking turns within a process. The contenders of one session have the same key in etcd, so
+// the server cannot keep them apart.
+import { within } from './within.ts';
+
+export class Turns {
+  /** By name; resolves when the current turn ends. */
+  readonly #taken: Map<string, Promise<void>> = new Map();
+
+  isTaken(name: string): boolean {
+    return this.#taken.has(name);
+  }
+
+  /** Waits for the turn, and returns the function that ends it, to be called once. */
+  async take(name: string, signal: AbortSignal): Promise<() => void> {
+    for (let other = this.#taken.get(name); other !== undefined; other = this.#taken.get(name)) {
+      await within(other, signal);
+    }
+    let wake: () => void;
+    const ended = new Promise<void>((resolve) => {
+      wake = resolve;
+    });
+    this.#taken.set(name, ended);
+    return () => {
+      this.#taken.delete(name);
+      wake();
+    };
+  }
+}
