@@ -16,6 +16,7 @@ import {
 } from './client-error.ts';
 import type { CallContext, Connection } from './connection.ts';
 import type { ConnectionPool } from './connection-pool.ts';
+import { countAttempt, publishConnection, traced } from './diagnostics.ts';
 import type { DialFailure } from './dial-failure.ts';
 import { RETRY_COUNT_MAX, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
@@ -72,8 +73,11 @@ export class Caller {
     request: Request,
     options: CallOptions = {},
   ): Promise<Response> {
-    return this.#repeat(method, options, (connection, context) =>
-      connection.unary(method, request, context),
+    return traced(method.path, (trace) =>
+      this.#repeat(method, options, (connection, context) => {
+        countAttempt(trace, connection.endpoint.text);
+        return connection.unary(method, request, context);
+      }),
     );
   }
 
@@ -85,16 +89,19 @@ export class Caller {
     options: CallOptions = {},
   ): Promise<Response> {
     const deadlineMs = this.deadlineMs(options);
-    return await this.withConnection(endpoint, { ...options, deadlineMs }, async (connection) => {
-      for (let attempt = 1; ; attempt++) {
-        const context = await this.#context(deadlineMs, options);
-        try {
-          return await connection.unary(method, request, context);
-        } catch (error) {
-          if (attempt > 1 || !this.#isTokenStale(error, context)) throw error;
+    return await traced(method.path, (trace) =>
+      this.withConnection(endpoint, { ...options, deadlineMs }, async (connection) => {
+        for (let attempt = 1; ; attempt++) {
+          const context = await this.#context(deadlineMs, options);
+          try {
+            countAttempt(trace, endpoint);
+            return await connection.unary(method, request, context);
+          } catch (error) {
+            if (attempt > 1 || !this.#isTokenStale(error, context)) throw error;
+          }
         }
-      }
-    });
+      }),
+    );
   }
 
   /** Runs `use` with a connection to `endpoint`, which need not be one of the client's. */
@@ -136,6 +143,7 @@ export class Caller {
 
   /** Says that a stream failed: a new token and another member are taken next time. */
   reportStreamFailure(connection: Connection, error: CallFailure): void {
+    publishConnection({ endpoint: connection.endpoint.text, kind: 'streamEnded', error });
     this.#isTokenStale(error);
     if (isUnavailable(error)) this.pool.suspect(connection);
   }

@@ -1,16 +1,19 @@
 // Owns putting the client together: one pool of connections, and one object per part of etcd's API
 // over it.
+
 import { Auth } from './auth.ts';
 import { Caller } from './caller.ts';
 import { Cluster } from './cluster.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import type { DialFailure } from './dial-failure.ts';
+import { toBytes } from './key-range.ts';
+import { KeySpace } from './key-space.ts';
 import { Kv } from './kv.ts';
 import { Leases } from './lease.ts';
 import { DIAL_TIMEOUT_MS, REQUEST_TIMEOUT_MS, SEND_BYTES_MAX } from './limits.ts';
 import { Maintenance } from './maintenance.ts';
-import type { CallOptions } from './method.ts';
-import type { TlsOptions } from './tls.ts';
+import type { BytesLike, CallOptions } from './method.ts';
+import type { TlsSource } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
 import { Top } from './top.ts';
 import { Watches } from './watch.ts';
@@ -19,7 +22,12 @@ export interface ClientOptions {
   /** `host:port`, `http://`, `https://`, `unix://` or `unixs://`; calls go to these in turn. */
   readonly endpoints: readonly string[];
   /** Needed for endpoints without a scheme to use TLS, and for certificates of ours. */
-  readonly tls?: TlsOptions;
+  readonly tls?: TlsSource;
+  /**
+   * A prefix that is added to the keys of requests and removed from those of responses, in `kv`,
+   * `watches`, `leases` and all recipes. Permissions in `auth` name whole keys (default: none).
+   */
+  readonly namespace?: BytesLike;
   readonly credentials?: Credentials;
   /** How long a call waits for a connected member. */
   readonly dialTimeoutMs?: number;
@@ -80,9 +88,11 @@ export class EtcdClient implements AsyncDisposable {
     this.#tokens = tokens;
     const caller = new Caller(this.#pool, timeouts, tokens);
     this.caller = caller;
-    this.kv = new Kv(caller);
-    this.watches = new Watches(caller, this.closed);
-    this.leases = new Leases(caller);
+    const prefix = toBytes(options.namespace ?? '');
+    const space = prefix.length === 0 ? undefined : new KeySpace(prefix);
+    this.kv = new Kv(caller, space);
+    this.watches = new Watches(caller, this.closed, space);
+    this.leases = new Leases(caller, space);
     this.cluster = new Cluster(caller);
     this.maintenance = new Maintenance(caller);
     this.top = new Top(caller);

@@ -9,12 +9,14 @@ type CreateArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
 
 export class ClosableCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
+  readonly #reload: () => ChannelCredentials;
   readonly #closed: AbortSignal;
 
-  /** Those of `inner` until `closed` is aborted. */
-  constructor(inner: ChannelCredentials, closed: AbortSignal) {
+  /** Those that `reload` returns for each connection, until `closed` is aborted. */
+  constructor(inner: ChannelCredentials, reload: () => ChannelCredentials, closed: AbortSignal) {
     super();
     this.#inner = inner;
+    this.#reload = reload;
     this.#closed = closed;
   }
 
@@ -29,19 +31,17 @@ export class ClosableCredentials extends ChannelCredentials {
   _createSecureConnector(...args: CreateArguments): experimental.SecureConnector {
     const connector = this.#inner._createSecureConnector(...args);
     return {
-      connect: (socket) => this.#connect(connector, socket),
+      connect: (socket) => this.#connect(args, socket),
       waitForReady: () => connector.waitForReady(),
       getCallCredentials: () => connector.getCallCredentials(),
       destroy: () => connector.destroy(),
     };
   }
 
-  async #connect(
-    connector: experimental.SecureConnector,
-    socket: Socket,
-  ): Promise<experimental.SecureConnectResult> {
+  async #connect(args: CreateArguments, socket: Socket): Promise<experimental.SecureConnectResult> {
     // The transport destroys the socket of a failed attempt.
     this.#closed.throwIfAborted();
-    return await connector.connect(socket);
+    const connector = this.#reload()._createSecureConnector(...args);
+    return await connector.connect(socket).finally(() => connector.destroy());
   }
 }

@@ -16,6 +16,7 @@ import { setImmediate } from '../process/real-timers.ts';
 import { GrpcStatus } from '../server/base/errors.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
+import { publishConnection } from './diagnostics.ts';
 import { badAddress, type DialFailure, findDialFailure } from './dial-failure.ts';
 import { type Endpoint, isSecure, parseEndpoint } from './endpoint.ts';
 import {
@@ -27,10 +28,10 @@ import {
   RECONNECT_WAIT_MS,
 } from './limits.ts';
 import type { Method } from './method.ts';
-import type { TlsOptions } from './tls.ts';
+import type { TlsOptions, TlsSource } from './tls.ts';
 
 export interface ConnectionOptions {
-  readonly tls?: TlsOptions | undefined;
+  readonly tls?: TlsSource | undefined;
   /** Pings the server after this long without traffic. */
   readonly keepAliveTimeMs?: number | undefined;
   readonly keepAliveTimeoutMs?: number | undefined;
@@ -64,6 +65,8 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #onReady: () => void;
   readonly #closing: AbortController;
+  #tls: TlsOptions | undefined;
+  #credentials: ChannelCredentials;
   #watching: boolean;
   #ready: boolean;
   #dialFailure: DialFailure | undefined;
@@ -74,10 +77,12 @@ export class Connection {
     this.endpoint = parseEndpoint(endpoint);
     this.suspectUntilMs = 0;
     this.#closing = new AbortController();
+    this.#tls = typeof options.tls === 'function' ? options.tls() : options.tls;
+    this.#credentials = credentialsOf(this.endpoint, this.#tls);
     this.#client = new Client(
       this.endpoint.target,
-      new ClosableCredentials(credentialsOf(this.endpoint, options.tls), this.#closing.signal),
-      channelOptions(this.endpoint, options),
+      new ClosableCredentials(this.#credentials, () => this.#reloadTls(), this.#closing.signal),
+      channelOptions(this.endpoint, options, this.#tls),
     );
     this.#sendBytesMax = options.sendBytesMax;
     this.#options = options;
@@ -193,12 +198,32 @@ export class Connection {
     );
   }
 
+  #reloadTls(): ChannelCredentials {
+    const source = this.#options.tls;
+    if (typeof source !== 'function') return this.#credentials;
+    try {
+      const tls = source();
+      this.#credentials = credentialsOf(this.endpoint, tls);
+      this.#tls = tls;
+    } catch (error) {
+      // Files are renewed one after the other: for a moment they may not match.
+      publishConnection({ endpoint: this.endpoint.text, kind: 'tlsReloadFailed', error });
+    }
+    return this.#credentials;
+  }
+
   /** Follows the channel's states for as long as it lives; an idle channel is told to connect. */
   #watchState(): void {
     const channel = this.#client.getChannel();
     const state = channel.getConnectivityState(true);
     const wasReady = this.#ready;
     this.#ready = state === connectivityState.READY;
+    if (this.#ready !== wasReady) {
+      publishConnection({
+        endpoint: this.endpoint.text,
+        kind: wasReady ? 'disconnected' : 'connected',
+      });
+    }
     if (this.#ready && !wasReady) this.#onReady();
     // A member that refuses our certificate is connected for a moment.
     if (state === connectivityState.TRANSIENT_FAILURE || (wasReady && !this.#ready)) this.#probe();
@@ -212,8 +237,8 @@ export class Connection {
     const nowMs = performance.now();
     if (nowMs < this.#probedMs + PROBE_INTERVAL_MS) return;
     this.#probedMs = nowMs;
-    const { tls, onDialFailure } = this.#options;
-    void findDialFailure(this.endpoint, tls, this.#closing.signal).then((failure) => {
+    const { onDialFailure } = this.#options;
+    void findDialFailure(this.endpoint, this.#tls, this.#closing.signal).then((failure) => {
       if (this.#closing.signal.aborted) return;
       this.#dialFailure = failure;
       if (failure !== undefined) onDialFailure?.(failure);
@@ -238,7 +263,11 @@ function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-function channelOptions(endpoint: Endpoint, options: ConnectionOptions): ClientOptions {
+function channelOptions(
+  endpoint: Endpoint,
+  options: ConnectionOptions,
+  tls: TlsOptions | undefined,
+): ClientOptions {
   return {
     'grpc.default_authority': endpoint.authority,
     // Shared channels of other clients would share their waits after a failure too.
@@ -253,9 +282,7 @@ function channelOptions(endpoint: Endpoint, options: ConnectionOptions): ClientO
     'grpc.keepalive_time_ms': options.keepAliveTimeMs ?? KEEP_ALIVE_TIME_MS,
     'grpc.keepalive_timeout_ms': options.keepAliveTimeoutMs ?? KEEP_ALIVE_TIMEOUT_MS,
     ...(options.keepAliveWithoutCalls === true ? { 'grpc.keepalive_permit_without_calls': 1 } : {}),
-    ...(options.tls?.serverName === undefined
-      ? {}
-      : { 'grpc.ssl_target_name_override': options.tls.serverName }),
+    ...(tls?.serverName === undefined ? {} : { 'grpc.ssl_target_name_override': tls.serverName }),
     ...options.grpcOptions,
   };
 }

@@ -10,6 +10,7 @@ export {
 export { type ClientOptions, EtcdClient } from './client.ts';
 export { type CallFailure, ClientError } from './client-error.ts';
 export { type Codec, jsonCodec, textCodec } from './codec.ts';
+export { type CallTrace, type ConnectionEvent, callChannel } from './diagnostics.ts';
 export type { DialFailure, DialFailureKind } from './dial-failure.ts';
 export { Election, type LeaderKey } from './election.ts';
 export type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
@@ -44,7 +45,7 @@ export { type RegisterOptions, type Registration, register } from './recipes/reg
 export { type Transaction, type TransactOptions, transact } from './recipes/stm.ts';
 export { type WatchValueOptions, watchValue } from './recipes/watch-value.ts';
 export { Session, type SessionOptions } from './session.ts';
-export { readTlsFiles, type TlsFiles, type TlsOptions } from './tls.ts';
+export { readTlsFiles, type TlsFiles, type TlsOptions, type TlsSource } from './tls.ts';
 export type { Credentials } from './token.ts';
 export type { HotKeysOptions, PrefixSizesOptions, Top, TopOptions } from './top.ts';
 export { isCompaction, WatchCanceledError, type Watcher, type WatchOptions } from './watch.ts';

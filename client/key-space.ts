@@ -2,7 +2,7 @@
 // requests get the prefix, keys of answers lose it. Pure. etcd: client/v3/namespace.
 import { concatBytes, prefixRangeEnd } from '../server/base/bytes.ts';
 import { EtcdError } from '../server/base/errors.ts';
-import type { KeyValue } from '../server/proto/gen/kv.ts';
+import type { Event, KeyValue } from '../server/proto/gen/kv.ts';
 import type {
   DeleteRangeRequest,
   DeleteRangeResponse,
@@ -80,6 +80,10 @@ export class KeySpace {
 
   keyValue(pair: KeyValue): KeyValue {
     return { ...pair, key: pair.key.subarray(this.#prefix.length) };
+  }
+
+  event({ type, kv, prevKv }: Event): Event {
+    return { type, kv: kv && this.keyValue(kv), prevKv: prevKv && this.keyValue(prevKv) };
   }
 
   rangeResponse(response: RangeResponse): RangeResponse {

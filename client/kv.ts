@@ -1,4 +1,5 @@
 // Owns reading and writing keys.
+
 import {
   type CompactionResponse,
   type DeleteRangeResponse,
@@ -21,7 +22,8 @@ import {
 } from '../server/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { toCallFailure } from './client-error.ts';
-import { type BytesLike, type CallOptions, reading, writing } from './method.ts';
+import type { KeySpace } from './key-space.ts';
+import { type BytesLike, type CallOptions, mapped, reading, writing } from './method.ts';
 import {
   type DeleteOptions,
   deleteRequest,
@@ -47,13 +49,16 @@ const DELETE = writing(
   decodeDeleteRangeResponse,
 );
 const TXN = writing(`${SERVICE}/Txn`, encodeTxnRequest, decodeTxnResponse);
-const READ_TXN = reading(`${SERVICE}/Txn`, encodeTxnRequest, decodeTxnResponse);
 const COMPACT = writing(`${SERVICE}/Compact`, encodeCompactionRequest, decodeCompactionResponse);
 
+const METHODS = { range: RANGE, stream: RANGE_STREAM, put: PUT, delete: DELETE, txn: TXN };
+
 export class Kv {
+  readonly #methods: typeof METHODS;
   readonly #caller: Caller;
 
-  constructor(caller: Caller) {
+  constructor(caller: Caller, space?: KeySpace) {
+    this.#methods = space === undefined ? METHODS : methodsIn(space);
     this.#caller = caller;
   }
 
@@ -63,7 +68,7 @@ export class Kv {
 
   /** As get, for a request made elsewhere. */
   range(request: RangeRequest, options: CallOptions = {}): Promise<RangeResponse> {
-    return this.#caller.unary(RANGE, request, options);
+    return this.#caller.unary(this.#methods.range, request, options);
   }
 
   /**
@@ -77,7 +82,7 @@ export class Kv {
   ): AsyncGenerator<RangeResponse, void, undefined> {
     const request = rangeRequest(key, options);
     const { call, connection, release } = await this.#caller.serverStream(
-      RANGE_STREAM,
+      this.#methods.stream,
       request,
       options,
     );
@@ -100,18 +105,18 @@ export class Kv {
     value: BytesLike,
     options: PutOptions & CallOptions = {},
   ): Promise<PutResponse> {
-    return this.#caller.unary(PUT, putRequest(key, value, options), options);
+    return this.#caller.unary(this.#methods.put, putRequest(key, value, options), options);
   }
 
   delete(key: BytesLike, options: DeleteOptions & CallOptions = {}): Promise<DeleteRangeResponse> {
-    return this.#caller.unary(DELETE, deleteRequest(key, options), options);
+    return this.#caller.unary(this.#methods.delete, deleteRequest(key, options), options);
   }
 
   /** All of `success` when every comparison holds, all of `failure` otherwise, at one revision. */
   txn(txn: TxnOptions, options: CallOptions = {}): Promise<TxnResponse> {
     const request = txnRequest(txn);
-    const method = [...request.success, ...request.failure].every(onlyReads) ? READ_TXN : TXN;
-    return this.#caller.unary(method, request, options);
+    const repeatable = [...request.success, ...request.failure].every(onlyReads);
+    return this.#caller.unary({ ...this.#methods.txn, repeatable }, request, options);
   }
 
   /** Forgets what was before `revision`. `physical` waits until the space is free. */
@@ -126,4 +131,17 @@ export class Kv {
 
 function onlyReads(op: RequestOp): boolean {
   return op.requestRange !== undefined;
+}
+
+function methodsIn(space: KeySpace): typeof METHODS {
+  const read = space.read.bind(space);
+  return {
+    range: mapped(RANGE, read, space.rangeResponse.bind(space)),
+    stream: mapped(RANGE_STREAM, read, ({ rangeResponse }) => ({
+      rangeResponse: rangeResponse && space.rangeResponse(rangeResponse),
+    })),
+    put: mapped(PUT, space.put.bind(space), space.putResponse.bind(space)),
+    delete: mapped(DELETE, space.delete.bind(space), space.deleteResponse.bind(space)),
+    txn: mapped(TXN, space.txn.bind(space), space.txnResponse.bind(space)),
+  };
 }

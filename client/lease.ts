@@ -1,4 +1,5 @@
 // Owns leases: granting, revoking, asking about them, and keeping them alive.
+
 import { EtcdError } from '../server/base/errors.ts';
 import {
   decodeLeaseGrantResponse,
@@ -17,6 +18,7 @@ import {
 } from '../server/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { KeepAliveStream, type LeaseKeeper, type LeasePromise } from './keep-alive.ts';
+import type { KeySpace } from './key-space.ts';
 import { type CallOptions, reading, writing } from './method.ts';
 
 const SERVICE = '/etcdserverpb.Lease';
@@ -39,9 +41,11 @@ const LEASES = reading(
 
 export class Leases {
   readonly #caller: Caller;
+  readonly #space: KeySpace | undefined;
   readonly #keepAlives: KeepAliveStream;
 
-  constructor(caller: Caller) {
+  constructor(caller: Caller, space?: KeySpace) {
+    this.#space = space;
     this.#caller = caller;
     this.#keepAlives = new KeepAliveStream(caller);
   }
@@ -66,11 +70,13 @@ export class Leases {
   }
 
   /** A time to live of -1 says that there is no such lease. */
-  timeToLive(
+  async timeToLive(
     id: bigint,
     options: CallOptions & { readonly keys?: boolean } = {},
   ): Promise<LeaseTimeToLiveResponse> {
-    return this.#caller.unary(TIME_TO_LIVE, { id, keys: options.keys ?? false }, options);
+    const request = { id, keys: options.keys ?? false };
+    const response = await this.#caller.unary(TIME_TO_LIVE, request, options);
+    return { ...response, keys: this.#space?.visibleKeys(response.keys) ?? response.keys };
   }
 
   list(options: CallOptions = {}): Promise<LeaseLeasesResponse> {

@@ -60,8 +60,8 @@ export class Mutex implements AsyncDisposable {
 
   /**
    * Waits for the lock, also for other tasks of the same session: it is not reentrant.
-   * @throws ClientError when the signal is aborted or the session is lost. The place in the queue is
-   * given up then.
+   * @throws ClientError when the signal is aborted or the session is lost. The place in the queue
+   * is given up then.
    */
   async lock(options: WaitOptions = {}): Promise<void> {
     await this.#acquire('wait', this.#session.until(options));

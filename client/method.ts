@@ -48,3 +48,16 @@ export function writing<Request, Response>(
 ): Method<Request, Response> {
   return { path, encode, decode, repeatable: false };
 }
+
+/** The same call, with each request and each response passed through a function. */
+export function mapped<Request, Response>(
+  method: Method<Request, Response>,
+  request: (message: Request) => Request,
+  response: (message: Response) => Response,
+): Method<Request, Response> {
+  return {
+    ...method,
+    encode: (message) => method.encode(request(message)),
+    decode: (bytes) => response(method.decode(bytes)),
+  };
+}

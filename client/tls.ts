@@ -14,6 +14,18 @@ export interface TlsOptions {
   readonly skipVerify?: boolean;
 }
 
+/**
+ * TLS options, or a function that is asked for them before each new connection, so that renewed
+ * certificates need no restart. If it throws, or certificate and key do not match, the previous
+ * ones are used; the first time, the client's constructor throws. `serverName` is read once.
+ * @example
+ * ```ts
+ * const tls = () => readTlsFiles({ ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' });
+ * ```
+ */
+export type TlsSource = TlsOptions | (() => TlsOptions);
+
+/** Paths of PEM files. */
 export interface TlsFiles {
   readonly ca?: string;
   readonly cert?: string;

@@ -28,6 +28,7 @@ import {
   toCallFailure,
 } from './client-error.ts';
 import { type KeyRangeOptions, keyRange } from './key-range.ts';
+import type { KeySpace } from './key-space.ts';
 import {
   FRAGMENT_EVENTS_MAX,
   RETRY_WAIT_MAX_MS,
@@ -91,6 +92,13 @@ export function isCompaction(error: unknown): boolean {
   return isEtcdError(reason) && reason.code === 'compacted';
 }
 
+/** What the watchers of a client share. */
+interface WatchSource {
+  readonly caller: Caller;
+  readonly closed: AbortSignal;
+  readonly space: KeySpace | undefined;
+}
+
 type WatchCall = ClientDuplexStream<WatchRequest, WatchResponse>;
 
 const WATCH = reading('/etcdserverpb.Watch/Watch', encodeWatchRequest, decodeWatchResponse);
@@ -108,6 +116,7 @@ const PASSING_CODES: ReadonlySet<EtcdErrorCode> = new Set(['invalidAuthToken', '
 
 export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   readonly #caller: Caller;
+  readonly #space: KeySpace | undefined;
   readonly #request: WatchCreateRequest;
   readonly #streamOptions: StreamOptions;
   readonly #queue: AsyncQueue<WatchResponse>;
@@ -122,9 +131,11 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   #failure: CallFailure | undefined;
   #fragments: Event[];
 
-  constructor(caller: Caller, key: BytesLike, options: WatchOptions, closed: AbortSignal) {
+  constructor({ caller, closed, space }: WatchSource, key: BytesLike, options: WatchOptions) {
+    this.#space = space;
     this.#caller = caller;
-    this.#request = createRequest(key, options);
+    const request = createRequest(key, options);
+    this.#request = space?.range(request) ?? request;
     const { requireLeader = true, token } = options;
     this.#streamOptions = { requireLeader, ...(token === undefined ? {} : { token }) };
     this.#queue = new AsyncQueue(() => this.#call?.resume());
@@ -285,7 +296,11 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     this.#fragments = [];
     const reached = events.at(-1)?.kv?.modRevision ?? revision;
     this.#nextRevision = Math.max(this.#nextRevision, reached + 1);
-    this.#queue.push({ ...response, events });
+    const space = this.#space;
+    this.#queue.push({
+      ...response,
+      events: space === undefined ? events : events.map((event) => space.event(event)),
+    });
     return undefined;
   }
 
@@ -298,19 +313,17 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
 
 /** Opens watches. */
 export class Watches {
-  readonly #caller: Caller;
-  readonly #closed: AbortSignal;
+  readonly #source: WatchSource;
 
   /** All watches end when `closed` is aborted. */
-  constructor(caller: Caller, closed: AbortSignal) {
-    this.#caller = caller;
-    this.#closed = closed;
+  constructor(caller: Caller, closed: AbortSignal, space?: KeySpace) {
+    this.#source = { caller, closed, space };
     setMaxListeners(0, closed);
   }
 
   /** Starts watching at once; see Watcher.whenCreated for when that is in force. */
   open(key: BytesLike, options: WatchOptions = {}): Watcher {
-    return new Watcher(this.#caller, key, options, this.#closed);
+    return new Watcher(this.#source, key, options);
   }
 }
 

@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
-import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
+import { readTlsFiles, type TlsFiles, type TlsOptions } from '../../client/tls.ts';
 import { messageOf } from '../../process/message-of.ts';
 import { freePort } from '../support/free-ports.ts';
-import { ServerProcess } from '../support/server-process.ts';
+import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool, type ToolEnd } from '../support/tool-process.ts';
 
 const FILES = resolve(import.meta.dirname, '../fixtures/tls');
@@ -53,6 +53,21 @@ async function outcome(endpoint: string, tls?: TlsOptions, dialTimeoutMs = 500):
 }
 
 describe('a client with TLS', () => {
+  it('takes new certificates, and keeps them while the files are broken', async () => {
+    let files: TlsFiles = CA;
+    await using client = new EtcdClient({
+      endpoints: [server.endpoint],
+      tls: () => readTlsFiles(files),
+      ...PATIENT,
+    });
+    await expect(client.kv.get('a', { timeoutMs: 300 })).rejects.toThrow();
+    files = { ...CA, ...OWN };
+    await client.kv.get('a');
+    files = { ...files, key: file('server.key') };
+    await server.restart();
+    await client.kv.get('a');
+  });
+
   it('reaches the server by any notation of it', async () => {
     const tls = readTlsFiles({ ...CA, ...OWN });
     expect(await outcome(`https://${server.endpoint}`, tls, PATIENT_MS)).toBe('answered');
