@@ -164,7 +164,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'fast-check': ['test'],
   '@marcbachmann/cel-js': ['test'],
   'dns-packet': ['test'],
-  etcd3: ['test'],
+  etcd3: ['bench', 'test'],
   cockatiel: ['test'],
 };
 

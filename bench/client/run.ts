@@ -1,0 +1,59 @@
+// Owns `npm run bench:client`: our client and npm's etcd3 in turn on one member, and a Markdown
+// table of the medians of their rounds.
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { putOp } from '../../client/op.ts';
+import { TestCluster } from '../../test/cluster/test-cluster.ts';
+import { ROOT } from '../../test/support/paths.ts';
+import { DRIVERS } from './drivers.ts';
+import { installedBytes } from './installed-size.ts';
+
+const ROUNDS = 3;
+const EVENTS = 100_000;
+const EVENTS_PER_TXN = 100;
+const NAMES = Object.keys(DRIVERS);
+const execute = promisify(execFile);
+
+process.stdout.write(await TestCluster.run([], compare), () => process.exit());
+
+async function compare(cluster: TestCluster): Promise<string> {
+  await cluster.found('ours', ['m']);
+  const { client, endpoint } = cluster.member('m');
+  const success = Array.from({ length: EVENTS_PER_TXN }, (_, key) => putOp(`events/${key}`, 'v'));
+  for (let count = 0; count < EVENTS; count += EVENTS_PER_TXN) await client.kv.txn({ success });
+  const rounds = NAMES.map((): Record<string, number>[] => []);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [index, name] of NAMES.entries()) {
+      const args = [join(import.meta.dirname, 'measure.js'), name, endpoint, String(EVENTS)];
+      const { stdout } = await execute(process.execPath, args, { timeout: 120_000 });
+      rounds[index]?.push(JSON.parse(stdout));
+    }
+  }
+  const rows = Object.keys(rounds[0]?.[0] ?? {}).map((title) => [
+    title,
+    ...rounds.map((own) => shown(median(own.map((figures) => figures[title] ?? Number.NaN)))),
+  ]);
+  const table = [['', ...NAMES], ['---', '---:', '---:'], ...rows, await sizeRow()];
+  return table.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
+
+async function sizeRow(): Promise<string[]> {
+  const { stdout } = await execute('npm', ['pack', '--dry-run', '--json', '--silent'], {
+    cwd: ROOT,
+  });
+  const published = JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path);
+  const sizes = [installedBytes(ROOT, published), installedBytes(join(ROOT, 'node_modules/etcd3'))];
+  return [
+    'whole package with required dependencies, MB',
+    ...sizes.map((bytes) => shown(bytes / 1e6)),
+  ];
+}
+
+function median(figures: number[]): number {
+  return figures.sort((a, b) => a - b)[figures.length >> 1] ?? Number.NaN;
+}
+
+function shown(figure: number): string {
+  return figure.toLocaleString('en', { maximumSignificantDigits: 3 });
+}
