@@ -118,6 +118,10 @@ export interface RolePermission extends KeyRangeOptions {
   readonly type: keyof typeof PermissionType;
 }
 
+/**
+ * Manages users and roles: `client.auth`. With authentication enabled, changes need the role root,
+ * and throw EtcdError `permissionDenied` otherwise.
+ */
 export class Auth {
   readonly #caller: Caller;
 
@@ -125,20 +129,48 @@ export class Auth {
     this.#caller = caller;
   }
 
-  /** Needs a user root with the role root. */
+  /**
+   * Needs a user root with the role root.
+   * @throws EtcdError `rootUserNotExist`, `rootRoleNotExist`.
+   * @example
+   * ```ts
+   * await client.auth.enable();
+   * ```
+   */
   enable(options: CallOptions = {}): Promise<AuthEnableResponse> {
     return this.#caller.unary(ENABLE, {}, options);
   }
 
+  /**
+   * Disables authentication; users and roles are kept.
+   * @example
+   * ```ts
+   * await client.auth.disable();
+   * ```
+   */
   disable(options: CallOptions = {}): Promise<AuthDisableResponse> {
     return this.#caller.unary(DISABLE, {}, options);
   }
 
+  /**
+   * Reports whether authentication is enabled.
+   * @example
+   * ```ts
+   * const { enabled } = await client.auth.status();
+   * ```
+   */
   status(options: CallOptions = {}): Promise<AuthStatusResponse> {
     return this.#caller.unary(STATUS, {}, options);
   }
 
-  /** Without a password the user is known by a certificate. */
+  /**
+   * Without a password the user is known by a certificate.
+   * @throws EtcdError `userAlreadyExist`.
+   * @example
+   * ```ts
+   * await client.auth.userAdd('app', password);
+   * ```
+   */
   userAdd(
     name: string,
     password: string | undefined,
@@ -156,18 +188,49 @@ export class Auth {
     );
   }
 
+  /**
+   * Returns the roles of a user.
+   * @throws EtcdError `userNotFound`.
+   * @example
+   * ```ts
+   * const { roles } = await client.auth.userGet('app');
+   * ```
+   */
   userGet(name: string, options: CallOptions = {}): Promise<AuthUserGetResponse> {
     return this.#caller.unary(USER_GET, { name }, options);
   }
 
+  /**
+   * Lists the names of all users.
+   * @example
+   * ```ts
+   * const { users } = await client.auth.userList();
+   * ```
+   */
   userList(options: CallOptions = {}): Promise<AuthUserListResponse> {
     return this.#caller.unary(USER_LIST, {}, options);
   }
 
+  /**
+   * Deletes a user.
+   * @throws EtcdError `userNotFound`.
+   * @example
+   * ```ts
+   * await client.auth.userDelete('app');
+   * ```
+   */
   userDelete(name: string, options: CallOptions = {}): Promise<AuthUserDeleteResponse> {
     return this.#caller.unary(USER_DELETE, { name }, options);
   }
 
+  /**
+   * Changes the password of a user.
+   * @throws EtcdError `userNotFound`.
+   * @example
+   * ```ts
+   * await client.auth.userChangePassword('app', password);
+   * ```
+   */
   userChangePassword(
     name: string,
     password: string,
@@ -176,6 +239,14 @@ export class Auth {
     return this.#caller.unary(USER_PASSWORD, { name, password, hashedPassword: '' }, options);
   }
 
+  /**
+   * Grants a role to a user.
+   * @throws EtcdError `userNotFound`, `roleNotFound`.
+   * @example
+   * ```ts
+   * await client.auth.userGrantRole('app', 'reader');
+   * ```
+   */
   userGrantRole(
     user: string,
     role: string,
@@ -184,6 +255,14 @@ export class Auth {
     return this.#caller.unary(USER_GRANT, { user, role }, options);
   }
 
+  /**
+   * Revokes a role from a user.
+   * @throws EtcdError `userNotFound`, `roleNotGranted`.
+   * @example
+   * ```ts
+   * await client.auth.userRevokeRole('app', 'reader');
+   * ```
+   */
   userRevokeRole(
     name: string,
     role: string,
@@ -192,22 +271,61 @@ export class Auth {
     return this.#caller.unary(USER_REVOKE, { name, role }, options);
   }
 
+  /**
+   * Adds a role without permissions.
+   * @throws EtcdError `roleAlreadyExist`.
+   * @example
+   * ```ts
+   * await client.auth.roleAdd('reader');
+   * ```
+   */
   roleAdd(name: string, options: CallOptions = {}): Promise<AuthRoleAddResponse> {
     return this.#caller.unary(ROLE_ADD, { name }, options);
   }
 
+  /**
+   * Returns the permissions of a role.
+   * @throws EtcdError `roleNotFound`.
+   * @example
+   * ```ts
+   * const { perm } = await client.auth.roleGet('reader');
+   * ```
+   */
   roleGet(role: string, options: CallOptions = {}): Promise<AuthRoleGetResponse> {
     return this.#caller.unary(ROLE_GET, { role }, options);
   }
 
+  /**
+   * Lists the names of all roles.
+   * @example
+   * ```ts
+   * const { roles } = await client.auth.roleList();
+   * ```
+   */
   roleList(options: CallOptions = {}): Promise<AuthRoleListResponse> {
     return this.#caller.unary(ROLE_LIST, {}, options);
   }
 
+  /**
+   * Deletes a role, and revokes it from its users.
+   * @throws EtcdError `roleNotFound`.
+   * @example
+   * ```ts
+   * await client.auth.roleDelete('reader');
+   * ```
+   */
   roleDelete(role: string, options: CallOptions = {}): Promise<AuthRoleDeleteResponse> {
     return this.#caller.unary(ROLE_DELETE, { role }, options);
   }
 
+  /**
+   * Grants a role access to a key or a range.
+   * @throws EtcdError `roleNotFound`.
+   * @example
+   * ```ts
+   * await client.auth.roleGrantPermission('reader', { key: 'a/', prefix: true, type: 'read' });
+   * ```
+   */
   roleGrantPermission(
     name: string,
     permission: RolePermission,
@@ -216,6 +334,14 @@ export class Auth {
     return this.#caller.unary(ROLE_GRANT, { name, perm: permissionOf(permission) }, options);
   }
 
+  /**
+   * Revokes the permission for exactly this range.
+   * @throws EtcdError `roleNotFound`, `permissionNotGranted`.
+   * @example
+   * ```ts
+   * await client.auth.roleRevokePermission('reader', { key: 'a/', prefix: true });
+   * ```
+   */
   roleRevokePermission(
     role: string,
     permission: KeyRangeOptions & { readonly key: BytesLike },

@@ -15,7 +15,13 @@ import { DIAL_FAILURES_TOLD_MAX } from './limits.ts';
 /** Where a failure was found: in the server's answer, or on this side of the connection. */
 export type FailureOrigin = 'server' | 'client';
 
-/** A failure without a row in the table of errors. */
+/**
+ * A failure without a row in the table of errors.
+ * @example
+ * ```ts
+ * const isLate = error instanceof ClientError && error.status === GrpcStatus.deadlineExceeded;
+ * ```
+ */
 export class ClientError extends Error {
   override readonly name: string = 'ClientError';
   readonly status: GrpcStatusCode;
@@ -40,6 +46,7 @@ export class ClientError extends Error {
   }
 }
 
+/** What a call rejects with. Both kinds have a gRPC `status`. */
 export type CallFailure = EtcdError | ClientError;
 
 const CODE_BY_TEXT: ReadonlyMap<string, EtcdErrorCode> = new Map(

@@ -18,6 +18,7 @@ import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from '
 import { Top } from './top.ts';
 import { Watches } from './watch.ts';
 
+/** Where and how an `EtcdClient` connects. Times are in milliseconds. */
 export interface ClientOptions {
   /** `host:port`, `http://`, `https://`, `unix://` or `unixs://`; calls go to these in turn. */
   readonly endpoints: readonly string[];
@@ -28,20 +29,24 @@ export interface ClientOptions {
    * `watches`, `leases` and all recipes. Permissions in `auth` name whole keys (default: none).
    */
   readonly namespace?: BytesLike;
+  /** Who calls (default: nobody, or the name in the client certificate). */
   readonly credentials?: Credentials;
-  /** How long a call waits for a connected member. */
+  /** How long a call waits for a connected member (default: 5,000 ms). */
   readonly dialTimeoutMs?: number;
-  /** How long a call waits in all, unless it says otherwise. */
+  /** How long a call waits in all, unless it says otherwise (default: 10,000 ms). */
   readonly requestTimeoutMs?: number;
   /**
    * Pings a silent server after this time. Servers cut off clients that ping more often than every
    * 5 s.
    */
   readonly keepAliveTimeMs?: number;
+  /** Closes a connection whose ping is not answered in this time (default: 5,000 ms). */
   readonly keepAliveTimeoutMs?: number;
   /** Pings also while there are no calls; servers cut off who does it too often. */
   readonly keepAliveWithoutCalls?: boolean;
+  /** The largest request, in bytes (default: 2 MiB). */
   readonly sendBytesMax?: number;
+  /** The largest response, in bytes (default: 2 GiB). */
   readonly receiveBytesMax?: number;
   /** Channel options of @grpc/grpc-js; they override those that the client sets. */
   readonly grpcOptions?: object;
@@ -49,6 +54,15 @@ export interface ClientOptions {
   readonly onDialFailure?: (failure: DialFailure) => void;
 }
 
+/**
+ * A client of one cluster. Every call may reject with `EtcdError`, for one of etcd's errors, or
+ * with `ClientError`, for a deadline, an abort or a lost connection.
+ * @example
+ * ```ts
+ * await using client = new EtcdClient({ endpoints: ['127.0.0.1:2379'] });
+ * await client.kv.put('greeting', 'hello');
+ * ```
+ */
 export class EtcdClient implements AsyncDisposable {
   readonly kv: Kv;
   readonly watches: Watches;
@@ -104,11 +118,19 @@ export class EtcdClient implements AsyncDisposable {
     return this.#closing.signal;
   }
 
+  /** The endpoints in use, as they were given. */
   get endpoints(): readonly string[] {
     return this.#pool.endpoints;
   }
 
-  /** Calls go to these from now on; watches and renewals of leases move there, too. */
+  /**
+   * Calls go to these from now on; watches and renewals of leases move there, too.
+   * @throws ClientError for an empty list or a malformed endpoint.
+   * @example
+   * ```ts
+   * client.setEndpoints(['10.0.0.4:2379']);
+   * ```
+   */
   setEndpoints(endpoints: readonly string[]): void {
     this.#pool.setEndpoints(endpoints);
   }
@@ -116,6 +138,10 @@ export class EtcdClient implements AsyncDisposable {
   /**
    * Takes the endpoints that the members themselves advertise; members that have not started have
    * none.
+   * @example
+   * ```ts
+   * const endpoints = await client.syncEndpoints();
+   * ```
    */
   async syncEndpoints(): Promise<readonly string[]> {
     const { members } = await this.cluster.memberList();
@@ -126,7 +152,14 @@ export class EtcdClient implements AsyncDisposable {
     return this.endpoints;
   }
 
-  /** Fetches the user's token now rather than with the first call. Nothing without credentials. */
+  /**
+   * Fetches the user's token now rather than with the first call. Nothing without credentials.
+   * @throws EtcdError `authFailed`.
+   * @example
+   * ```ts
+   * await client.authenticate();
+   * ```
+   */
   async authenticate(options: CallOptions = {}): Promise<void> {
     await this.#tokens?.token(options);
   }

@@ -38,6 +38,7 @@ const PROMOTE = writing(
 );
 const LIST = reading(`${SERVICE}/MemberList`, encodeMemberListRequest, decodeMemberListResponse);
 
+/** Lists and changes the members: `client.cluster`. */
 export class Cluster {
   readonly #caller: Caller;
 
@@ -45,13 +46,27 @@ export class Cluster {
     this.#caller = caller;
   }
 
-  /** Answered by one member alone, which may lag behind, when `linearizable` is false. */
+  /**
+   * Answered by one member alone, which may lag behind, when `linearizable` is false.
+   * @example
+   * ```ts
+   * const { members } = await client.cluster.memberList();
+   * ```
+   */
   memberList(
     options: CallOptions & { readonly linearizable?: boolean } = {},
   ): Promise<MemberListResponse> {
     return this.#caller.unary(LIST, { linearizable: options.linearizable ?? true }, options);
   }
 
+  /**
+   * Adds a member, which is to be started afterwards.
+   * @throws EtcdError `unhealthy`, `tooManyLearners`.
+   * @example
+   * ```ts
+   * await client.cluster.memberAdd(['http://10.0.0.4:2380'], { isLearner: true });
+   * ```
+   */
   memberAdd(
     peerUrls: readonly string[],
     options: CallOptions & { readonly isLearner?: boolean } = {},
@@ -60,10 +75,26 @@ export class Cluster {
     return this.#caller.unary(ADD, request, options);
   }
 
+  /**
+   * Removes a member, which then stops.
+   * @throws EtcdError `memberNotFound`, `unhealthy`.
+   * @example
+   * ```ts
+   * await client.cluster.memberRemove(member.id);
+   * ```
+   */
   memberRemove(id: bigint, options: CallOptions = {}): Promise<MemberRemoveResponse> {
     return this.#caller.unary(REMOVE, { id }, options);
   }
 
+  /**
+   * Changes the peer URLs of a member.
+   * @throws EtcdError `memberNotFound`.
+   * @example
+   * ```ts
+   * await client.cluster.memberUpdate(member.id, ['http://10.0.0.5:2380']);
+   * ```
+   */
   memberUpdate(
     id: bigint,
     peerUrls: readonly string[],
@@ -72,7 +103,14 @@ export class Cluster {
     return this.#caller.unary(UPDATE, { id, peerUrls }, options);
   }
 
-  /** Makes a learner that has caught up a voter. */
+  /**
+   * Makes a learner that has caught up a voter.
+   * @throws EtcdError `learnerNotReady`, `memberNotLearner`.
+   * @example
+   * ```ts
+   * await client.cluster.memberPromote(member.id);
+   * ```
+   */
   memberPromote(id: bigint, options: CallOptions = {}): Promise<MemberPromoteResponse> {
     return this.#caller.unary(PROMOTE, { id }, options);
   }

@@ -7,6 +7,7 @@ import { type Endpoint, isSecure, type SocketPlace } from './endpoint.ts';
 import { PROBE_TIMEOUT_MS } from './limits.ts';
 import type { TlsOptions } from './tls.ts';
 
+/** The reasons why a connection cannot be made. */
 export type DialFailureKind =
   /** Nobody listens there. */
   | 'refused'
@@ -27,6 +28,7 @@ export type DialFailureKind =
   | 'notEtcd'
   | 'other';
 
+/** Why one endpoint cannot be reached. */
 export interface DialFailure {
   readonly endpoint: string;
   readonly kind: DialFailureKind;

@@ -24,6 +24,14 @@ export interface LeaderKey {
   readonly createRevision: number;
 }
 
+/**
+ * Elects one leader among sessions, in the order of their arrival.
+ * @throws ClientError from `campaign` and `lead` when the session is lost or the signal is aborted.
+ * @example
+ * ```ts
+ * await new Election(session, 'scheduler').lead('node-a', ({ signal }) => schedule(signal));
+ * ```
+ */
 export class Election {
   readonly #session: Session;
   readonly #prefix: string;
@@ -91,7 +99,14 @@ export class Election {
     }
   }
 
-  /** Changes the leader's value without a new election. */
+  /**
+   * Changes the leader's value without a new election.
+   * @throws ClientError when this session is no longer a candidate.
+   * @example
+   * ```ts
+   * await election.proclaim('10.0.0.2:80');
+   * ```
+   */
   async proclaim(value: string): Promise<void> {
     const leader = this.#leader;
     if (leader === undefined) throw notLeader();
@@ -128,7 +143,13 @@ export class Election {
     return response;
   }
 
-  /** The leader's value, and every change of value or leader from then on, until aborted. */
+  /**
+   * The leader's value, and every change of value or leader from then on, until aborted.
+   * @example
+   * ```ts
+   * for await (const { kvs } of election.observe({ signal })) follow(kvs[0]);
+   * ```
+   */
   async *observe(options: WaitOptions = {}): AsyncGenerator<RangeResponse, void, undefined> {
     while (options.signal?.aborted !== true) {
       const current = await this.#front(options);

@@ -49,7 +49,13 @@ export interface LeasePromise {
   readonly askedMs: number;
 }
 
-/** Keeps one lease alive until it is stopped or the lease is lost. */
+/**
+ * Keeps one lease alive until it is stopped or the lease is lost.
+ * @example
+ * ```ts
+ * client.leases.keepAlive(id).on('lost', stopWorking);
+ * ```
+ */
 export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   readonly id: bigint;
   /** Resolves when the keeper ends, with the failure when the lease was lost. */

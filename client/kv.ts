@@ -53,6 +53,13 @@ const COMPACT = writing(`${SERVICE}/Compact`, encodeCompactionRequest, decodeCom
 
 const METHODS = { range: RANGE, stream: RANGE_STREAM, put: PUT, delete: DELETE, txn: TXN };
 
+/**
+ * Reads and writes keys: `client.kv`. A write that fails may have taken effect.
+ * @example
+ * ```ts
+ * await client.kv.put('a', '1');
+ * ```
+ */
 export class Kv {
   readonly #methods: typeof METHODS;
   readonly #caller: Caller;
@@ -62,6 +69,14 @@ export class Kv {
     this.#caller = caller;
   }
 
+  /**
+   * Reads a key or a range. A missing key is an empty `kvs`, not an error.
+   * @throws EtcdError `compacted`, `futureRev`, `emptyKey`.
+   * @example
+   * ```ts
+   * const { kvs } = await client.kv.get('jobs/', { prefix: true, limit: 10 });
+   * ```
+   */
   get(key: BytesLike, options: GetOptions & CallOptions = {}): Promise<RangeResponse> {
     return this.range(rangeRequest(key, options), options);
   }
@@ -75,6 +90,10 @@ export class Kv {
    * The same answer in parts, for ranges too large to be held at once; the last part alone has
    * header, more and count. Needs etcd 3.7. The revision is fixed by the first part. A failure ends
    * the iteration: parts are not asked for again.
+   * @example
+   * ```ts
+   * for await (const { kvs } of client.kv.getStream('jobs/', { prefix: true })) use(kvs);
+   * ```
    */
   async *getStream(
     key: BytesLike,
@@ -100,6 +119,14 @@ export class Kv {
     }
   }
 
+  /**
+   * Creates or replaces a key.
+   * @throws EtcdError `leaseNotFound`, `requestTooLarge`, `noSpace`, `emptyKey`.
+   * @example
+   * ```ts
+   * await client.kv.put('a', '1', { lease: session.leaseId });
+   * ```
+   */
   put(
     key: BytesLike,
     value: BytesLike,
@@ -108,18 +135,40 @@ export class Kv {
     return this.#caller.unary(this.#methods.put, putRequest(key, value, options), options);
   }
 
+  /**
+   * Deletes a key or a range, and returns the number of deleted keys.
+   * @throws EtcdError `emptyKey`.
+   * @example
+   * ```ts
+   * const { deleted } = await client.kv.delete('jobs/', { prefix: true });
+   * ```
+   */
   delete(key: BytesLike, options: DeleteOptions & CallOptions = {}): Promise<DeleteRangeResponse> {
     return this.#caller.unary(this.#methods.delete, deleteRequest(key, options), options);
   }
 
-  /** All of `success` when every comparison holds, all of `failure` otherwise, at one revision. */
+  /**
+   * All of `success` when every comparison holds, all of `failure` otherwise, at one revision.
+   * @throws EtcdError `tooManyOps`, `duplicateKey`.
+   * @example
+   * ```ts
+   * await client.kv.txn({ compare: [compareVersion('a', '=', 0)], success: [putOp('a', '1')] });
+   * ```
+   */
   txn(txn: TxnOptions, options: CallOptions = {}): Promise<TxnResponse> {
     const request = txnRequest(txn);
     const repeatable = [...request.success, ...request.failure].every(onlyReads);
     return this.#caller.unary({ ...this.#methods.txn, repeatable }, request, options);
   }
 
-  /** Forgets what was before `revision`. `physical` waits until the space is free. */
+  /**
+   * Forgets what was before `revision`. `physical` waits until the space is free.
+   * @throws EtcdError `compacted`, `futureRev`.
+   * @example
+   * ```ts
+   * await client.kv.compact(revision - 1000);
+   * ```
+   */
   compact(
     revision: number,
     options: CallOptions & { readonly physical?: boolean } = {},

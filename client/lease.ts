@@ -39,6 +39,7 @@ const LEASES = reading(
   decodeLeaseLeasesResponse,
 );
 
+/** Grants, renews and revokes leases: `client.leases`. TTLs are in seconds. */
 export class Leases {
   readonly #caller: Caller;
   readonly #space: KeySpace | undefined;
@@ -50,7 +51,14 @@ export class Leases {
     this.#keepAlives = new KeepAliveStream(caller);
   }
 
-  /** `id` 0 lets the server choose. The server may raise the time to live. */
+  /**
+   * `id` 0 lets the server choose. The server may raise the time to live.
+   * @throws EtcdError `leaseExist`.
+   * @example
+   * ```ts
+   * const { id } = await client.leases.grant(60);
+   * ```
+   */
   grant(
     ttlSeconds: number,
     options: CallOptions & { readonly id?: bigint } = {},
@@ -64,12 +72,25 @@ export class Leases {
     );
   }
 
-  /** Ends a lease; its keys go. */
+  /**
+   * Ends a lease; its keys go.
+   * @throws EtcdError `leaseNotFound`.
+   * @example
+   * ```ts
+   * await client.leases.revoke(id);
+   * ```
+   */
   revoke(id: bigint, options: CallOptions = {}): Promise<LeaseRevokeResponse> {
     return this.#caller.unary(REVOKE, { id }, options);
   }
 
-  /** A time to live of -1 says that there is no such lease. */
+  /**
+   * A time to live of -1 says that there is no such lease.
+   * @example
+   * ```ts
+   * const { ttl, keys } = await client.leases.timeToLive(id, { keys: true });
+   * ```
+   */
   async timeToLive(
     id: bigint,
     options: CallOptions & { readonly keys?: boolean } = {},
@@ -79,11 +100,24 @@ export class Leases {
     return { ...response, keys: this.#space?.visibleKeys(response.keys) ?? response.keys };
   }
 
+  /**
+   * Lists the IDs of all leases of the cluster.
+   * @example
+   * ```ts
+   * const { leases } = await client.leases.list();
+   * ```
+   */
   list(options: CallOptions = {}): Promise<LeaseLeasesResponse> {
     return this.#caller.unary(LEASES, {}, options);
   }
 
-  /** Renews once. Throws leaseNotFound for a lease that is gone. */
+  /**
+   * Renews once. Throws leaseNotFound for a lease that is gone.
+   * @example
+   * ```ts
+   * const { ttl } = await client.leases.keepAliveOnce(id);
+   * ```
+   */
   async keepAliveOnce(id: bigint, options: CallOptions = {}): Promise<LeaseKeepAliveResponse> {
     const response = await this.#keepAlives.once(id, options);
     if (response.ttl <= 0) throw new EtcdError('leaseNotFound');
@@ -93,11 +127,16 @@ export class Leases {
   /**
    * Renews whenever a third of the time to live has passed, until stopped or until the lease is
    * gone. Without `granted` it is taken to have 5 s until the first renewal is answered.
+   * @example
+   * ```ts
+   * using keeper = client.leases.keepAlive(id);
+   * ```
    */
   keepAlive(id: bigint, granted?: LeasePromise): LeaseKeeper {
     return this.#keepAlives.keep(id, granted);
   }
 
+  /** Stops all renewals; the leases expire after their TTLs. */
   close(): void {
     this.#keepAlives.close();
   }

@@ -18,6 +18,16 @@ import {
 } from './queue-key.ts';
 import type { Session } from './session.ts';
 
+/**
+ * A fair lock, shared with Go's clientv3 and `etcdctl lock`. It ends with its session, so guard
+ * writes with `isOwner()` or `fencingToken`.
+ * @example
+ * ```ts
+ * await using mutex = new Mutex(session, 'locks/report');
+ * await mutex.lock({ signal: AbortSignal.timeout(5000) });
+ * await client.kv.txn({ compare: [mutex.isOwner()], success: [putOp('report', text)] });
+ * ```
+ */
 export class Mutex implements AsyncDisposable {
   readonly #session: Session;
   readonly #prefix: string;

@@ -58,6 +58,7 @@ export interface MemberCallOptions extends CallOptions {
   readonly endpoint?: string;
 }
 
+/** Status, alarms, snapshots and defragmentation: `client.maintenance`. Sizes are in bytes. */
 export class Maintenance {
   readonly #caller: Caller;
 
@@ -65,37 +66,83 @@ export class Maintenance {
     this.#caller = caller;
   }
 
-  /** All alarms that are raised. */
+  /**
+   * All alarms that are raised.
+   * @example
+   * ```ts
+   * const { alarms } = await client.maintenance.alarms();
+   * ```
+   */
   alarms(options: CallOptions = {}): Promise<AlarmResponse> {
     const request = { action: AlarmAction.get, memberId: 0n, alarm: AlarmType.none };
     return this.#caller.unary(ALARM_LIST, request, options);
   }
 
+  /**
+   * Raises an alarm for a member.
+   * @example
+   * ```ts
+   * await client.maintenance.activateAlarm(alarm);
+   * ```
+   */
   activateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
     return this.#caller.unary(ALARM, { action: AlarmAction.activate, ...alarm }, options);
   }
 
+  /**
+   * Clears an alarm.
+   * @example
+   * ```ts
+   * for (const alarm of alarms) await client.maintenance.deactivateAlarm(alarm);
+   * ```
+   */
   deactivateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
     return this.#caller.unary(ALARM, { action: AlarmAction.deactivate, ...alarm }, options);
   }
 
-  /** The member's own view: version, size, leader, log, alarms. */
+  /**
+   * The member's own view: version, size, leader, log, alarms.
+   * @example
+   * ```ts
+   * const { leader, dbSize } = await client.maintenance.status({ endpoint });
+   * ```
+   */
   status(options: MemberCallOptions = {}): Promise<StatusResponse> {
     if (options.endpoint === undefined) return this.#caller.unary(STATUS, {}, options);
     return this.#caller.unaryAt(options.endpoint, STATUS, {}, options);
   }
 
-  /** May take minutes: waits for ever unless told otherwise. */
+  /**
+   * May take minutes: waits for ever unless told otherwise.
+   * @example
+   * ```ts
+   * await client.maintenance.defragment(endpoint);
+   * ```
+   */
   defragment(endpoint: string, options: CallOptions = {}): Promise<DefragmentResponse> {
     const patient = { timeoutMs: Number.POSITIVE_INFINITY, ...options };
     return this.#caller.unaryAt(endpoint, DEFRAGMENT, {}, patient);
   }
 
+  /**
+   * The hash of a member's whole store.
+   * @example
+   * ```ts
+   * const { hash } = await client.maintenance.hash(endpoint);
+   * ```
+   */
   hash(endpoint: string, options: CallOptions = {}): Promise<HashResponse> {
     return this.#caller.unaryAt(endpoint, HASH, {}, options);
   }
 
-  /** The hash of the keys' history up to `revision`; 0 for all of it. */
+  /**
+   * The hash of the keys' history up to `revision`; 0 for all of it.
+   * @throws EtcdError `compacted`, `futureRev`.
+   * @example
+   * ```ts
+   * const { hash } = await client.maintenance.hashKv(endpoint, revision);
+   * ```
+   */
   hashKv(
     endpoint: string,
     revision: number = 0,
@@ -104,7 +151,14 @@ export class Maintenance {
     return this.#caller.unaryAt(endpoint, HASH_KV, { revision }, options);
   }
 
-  /** `endpoint` must be the leader's, or one of the client's that happens to be. */
+  /**
+   * `endpoint` must be the leader's, or one of the client's that happens to be.
+   * @throws EtcdError `notLeader`, `badLeaderTransferee`.
+   * @example
+   * ```ts
+   * await client.maintenance.moveLeader(member.id, { endpoint });
+   * ```
+   */
   moveLeader(targetId: bigint, options: MemberCallOptions = {}): Promise<MoveLeaderResponse> {
     if (options.endpoint === undefined) {
       return this.#caller.unary(MOVE_LEADER, { targetId }, options);
@@ -112,6 +166,13 @@ export class Maintenance {
     return this.#caller.unaryAt(options.endpoint, MOVE_LEADER, { targetId }, options);
   }
 
+  /**
+   * Validates, enables or cancels a downgrade of the cluster's version.
+   * @example
+   * ```ts
+   * await client.maintenance.downgrade('validate', '3.6');
+   * ```
+   */
   downgrade(
     action: keyof typeof DowngradeAction,
     version: string,
@@ -123,6 +184,10 @@ export class Maintenance {
   /**
    * The whole store as a file, in parts; the last part is the SHA-256 of the rest. Throws when the
    * stream ends early. Waits for ever unless told otherwise.
+   * @example
+   * ```ts
+   * for await (const { blob } of client.maintenance.snapshot()) await file.write(blob);
+   * ```
    */
   async *snapshot(
     options: MemberCallOptions = {},

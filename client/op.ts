@@ -22,6 +22,7 @@ import {
 import { type KeyRangeOptions, keyRange, toBytes } from './key-range.ts';
 import type { BytesLike } from './method.ts';
 
+/** Which keys a read returns, at which revision and in which order. */
 export interface GetOptions extends KeyRangeOptions {
   /** Most keys in the answer; 0 for all. */
   readonly limit?: number;
@@ -39,6 +40,7 @@ export interface GetOptions extends KeyRangeOptions {
   readonly maxCreateRevision?: number;
 }
 
+/** The lease of a put, and whether it returns the previous value (`prevKv`). */
 export interface PutOptions {
   /** The key goes when this lease ends. */
   readonly lease?: bigint;
@@ -48,16 +50,19 @@ export interface PutOptions {
   readonly ignoreLease?: boolean;
 }
 
+/** The range of a delete, and whether it returns the deleted values (`prevKv`). */
 export interface DeleteOptions extends KeyRangeOptions {
   readonly prevKv?: boolean;
 }
 
+/** A transaction: `success` runs if all of `compare` hold, `failure` otherwise. */
 export interface TxnOptions {
   readonly compare?: readonly Compare[];
   readonly success?: readonly RequestOp[];
   readonly failure?: readonly RequestOp[];
 }
 
+/** The operator of a comparison; the stored side is on the left. */
 export type CompareSign = '=' | '!=' | '>' | '<';
 
 const RESULTS: Readonly<Record<CompareSign, number>> = {
@@ -110,46 +115,112 @@ export function txnRequest(options: TxnOptions): TxnRequest {
   });
 }
 
+/**
+ * A read in a transaction.
+ * @example
+ * ```ts
+ * await client.kv.txn({ success: [getOp('a'), getOp('b')] });
+ * ```
+ */
 export function getOp(key: BytesLike, options: GetOptions = {}): RequestOp {
   return createRequestOp({ requestRange: rangeRequest(key, options) });
 }
 
+/**
+ * A put in a transaction.
+ * @example
+ * ```ts
+ * await client.kv.txn({ success: [putOp('a', '1'), putOp('b', '2')] });
+ * ```
+ */
 export function putOp(key: BytesLike, value: BytesLike, options: PutOptions = {}): RequestOp {
   return createRequestOp({ requestPut: putRequest(key, value, options) });
 }
 
+/**
+ * A delete in a transaction.
+ * @example
+ * ```ts
+ * await client.kv.txn({ success: [deleteOp('old'), putOp('new', '1')] });
+ * ```
+ */
 export function deleteOp(key: BytesLike, options: DeleteOptions = {}): RequestOp {
   return createRequestOp({ requestDeleteRange: deleteRequest(key, options) });
 }
 
+/**
+ * A transaction in a transaction.
+ * @example
+ * ```ts
+ * txnOp({ compare: [compareVersion('a', '=', 0)], success: [putOp('a', '1')] });
+ * ```
+ */
 export function txnOp(options: TxnOptions): RequestOp {
   return createRequestOp({ requestTxn: txnRequest(options) });
 }
 
-/** Versions count the writes of a key since it was made; 0 for a key that is not there. */
+/**
+ * Versions count the writes of a key since it was made; 0 for a key that is not there.
+ * @example
+ * ```ts
+ * const exists = compareVersion('a', '>', 0);
+ * ```
+ */
 export function compareVersion(key: BytesLike, sign: CompareSign, version: number): Compare {
   return comparison(key, sign, { target: CompareTarget.version, version });
 }
 
-/** 0 for a key that is not there. */
+/**
+ * 0 for a key that is not there.
+ * @example
+ * ```ts
+ * const isMissing = compareCreate('a', '=', 0);
+ * ```
+ */
 export function compareCreate(key: BytesLike, sign: CompareSign, createRevision: number): Compare {
   return comparison(key, sign, { target: CompareTarget.create, createRevision });
 }
 
+/**
+ * Compares the revision of the last write; 0 for a missing key.
+ * @example
+ * ```ts
+ * const isUnchanged = compareMod('a', '=', kv.modRevision);
+ * ```
+ */
 export function compareMod(key: BytesLike, sign: CompareSign, modRevision: number): Compare {
   return comparison(key, sign, { target: CompareTarget.mod, modRevision });
 }
 
-/** False for a key that is not there, whatever the sign. */
+/**
+ * False for a key that is not there, whatever the sign.
+ * @example
+ * ```ts
+ * const isIdle = compareValue('state', '=', 'idle');
+ * ```
+ */
 export function compareValue(key: BytesLike, sign: CompareSign, value: BytesLike): Compare {
   return comparison(key, sign, { target: CompareTarget.value, value: toBytes(value) });
 }
 
+/**
+ * Compares the ID of the key's lease; 0n for none.
+ * @example
+ * ```ts
+ * const isMine = compareLease('a', '=', session.leaseId);
+ * ```
+ */
 export function compareLease(key: BytesLike, sign: CompareSign, lease: bigint): Compare {
   return comparison(key, sign, { target: CompareTarget.lease, lease });
 }
 
-/** The comparison for every key of a range. */
+/**
+ * The comparison for every key of a range.
+ * @example
+ * ```ts
+ * const isEmpty = compareRange(compareVersion('jobs/', '=', 0), { prefix: true });
+ * ```
+ */
 export function compareRange(compare: Compare, options: KeyRangeOptions): Compare {
   return { ...compare, ...keyRange(compare.key, options) };
 }

@@ -15,6 +15,7 @@ import { canceled, toCallFailure } from './client-error.ts';
 import { compareCreate, deleteOp, getOp, putOp } from './op.ts';
 import type { Session } from './session.ts';
 
+/** Ends a wait with ClientError (canceled). For a deadline, pass `AbortSignal.timeout(ms)`. */
 export interface WaitOptions {
   readonly signal?: AbortSignal;
 }

@@ -9,6 +9,7 @@ import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 import { SESSION_TTL_SECONDS } from './limits.ts';
 import { Turns } from './turns.ts';
 
+/** The lease of a session (default: a new one with a TTL of 60 s). */
 export interface SessionOptions {
   /** How long locks outlive an owner that vanished. */
   readonly ttlSeconds?: number;
@@ -17,6 +18,14 @@ export interface SessionOptions {
   readonly signal?: AbortSignal;
 }
 
+/**
+ * A lease that is renewed until it is closed or lost. Locks and elections are tied to one.
+ * @example
+ * ```ts
+ * await using session = await Session.open(client, { ttlSeconds: 10 });
+ * await work({ signal: session.lost });
+ * ```
+ */
 export class Session implements AsyncDisposable {
   readonly client: EtcdClient;
   readonly leaseId: bigint;
@@ -43,6 +52,7 @@ export class Session implements AsyncDisposable {
     void this.done.then((failure) => losing.abort(failure));
   }
 
+  /** Grants a lease and starts to renew it. Throws as `leases.grant` does. */
   static async open(client: EtcdClient, options: SessionOptions = {}): Promise<Session> {
     if (options.leaseId !== undefined) return new Session(client, options.leaseId);
     const ttlSeconds = options.ttlSeconds ?? SESSION_TTL_SECONDS;
@@ -73,7 +83,10 @@ export class Session implements AsyncDisposable {
     this.#keeper.stop();
   }
 
-  /** Ends the session now, and everything tied to it. */
+  /**
+   * Ends the session now, and everything tied to it.
+   * @throws EtcdError `leaseNotFound`.
+   */
   async close(): Promise<void> {
     this.orphan();
     await this.client.leases.revoke(this.leaseId, { idempotent: true });

@@ -32,7 +32,13 @@ export interface TlsFiles {
   readonly key?: string;
 }
 
-/** Reads PEM files. Errors of the file system pass through. */
+/**
+ * Reads PEM files. Errors of the file system pass through.
+ * @example
+ * ```ts
+ * new EtcdClient({ endpoints, tls: readTlsFiles({ ca: 'ca.crt' }) });
+ * ```
+ */
 export function readTlsFiles(files: TlsFiles): TlsOptions {
   return {
     ...(files.ca === undefined ? {} : { ca: readNamedFile(files.ca) }),

@@ -38,6 +38,7 @@ import {
 import { type BytesLike, reading } from './method.ts';
 import { FixedToken } from './token.ts';
 
+/** Which events a watch delivers, and from which revision. */
 export interface WatchOptions extends KeyRangeOptions {
   /** First revision of interest; 0 for what comes. */
   readonly startRevision?: number;
@@ -59,7 +60,13 @@ export interface WatchOptions extends KeyRangeOptions {
   readonly token?: string;
 }
 
-/** The server ended the watch. `compactRevision` is not 0 when the start was already compacted. */
+/**
+ * The server ended the watch. `compactRevision` is not 0 when the start was already compacted.
+ * @example
+ * ```ts
+ * if (error instanceof WatchCanceledError) resumeFrom(error.compactRevision);
+ * ```
+ */
 export class WatchCanceledError extends ClientError {
   override readonly name: string = 'WatchCanceledError';
   readonly compactRevision: number;
@@ -86,7 +93,13 @@ export class WatchCanceledError extends ClientError {
   }
 }
 
-/** Whether a read or a watch has failed because its revision was compacted. */
+/**
+ * Whether a read or a watch has failed because its revision was compacted.
+ * @example
+ * ```ts
+ * if (isCompaction(error)) await listAgain();
+ * ```
+ */
 export function isCompaction(error: unknown): boolean {
   const reason = error instanceof WatchCanceledError ? error.reason : error;
   return isEtcdError(reason) && reason.code === 'compacted';
@@ -114,6 +127,14 @@ const PASSING_STATUSES: ReadonlySet<number> = new Set([
 ]);
 const PASSING_CODES: ReadonlySet<EtcdErrorCode> = new Set(['invalidAuthToken', 'authOldRevision']);
 
+/**
+ * A watch that resumes after lost connections, and delivers each event once and in order.
+ * @throws WatchCanceledError from the iteration, after a compaction or without permission.
+ * @example
+ * ```ts
+ * for await (const { events } of client.watches.open('a')) use(events);
+ * ```
+ */
 export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   readonly #caller: Caller;
   readonly #space: KeySpace | undefined;
@@ -321,7 +342,13 @@ export class Watches {
     setMaxListeners(0, closed);
   }
 
-  /** Starts watching at once; see Watcher.whenCreated for when that is in force. */
+  /**
+   * Starts watching at once; see Watcher.whenCreated for when that is in force.
+   * @example
+   * ```ts
+   * await using watcher = client.watches.open('jobs/', { prefix: true });
+   * ```
+   */
   open(key: BytesLike, options: WatchOptions = {}): Watcher {
     return new Watcher(this.#source, key, options);
   }

@@ -8,6 +8,13 @@ import { compareCreate, getOp, putOp } from '../op.ts';
 import { contenderKey, type WaitOptions, waitForFront } from '../queue-key.ts';
 import type { Session } from '../session.ts';
 
+/**
+ * Blocks processes while a key exists. Its methods throw as reads and writes do.
+ * @example
+ * ```ts
+ * await new Barrier(client, 'migration').wait({ signal });
+ * ```
+ */
 export class Barrier {
   readonly #client: EtcdClient;
   readonly #key: string;
@@ -26,6 +33,7 @@ export class Barrier {
     return succeeded;
   }
 
+  /** Lets all waiters continue, whoever holds the barrier. */
   async release(): Promise<void> {
     await this.#client.kv.delete(this.#key);
   }
@@ -43,7 +51,15 @@ export class Barrier {
   }
 }
 
-/** For `count` sessions; it may be entered again once it was left. */
+/**
+ * For `count` sessions; it may be entered again once it was left.
+ * @example
+ * ```ts
+ * const barrier = new DoubleBarrier(session, 'round', 3);
+ * await barrier.enter();
+ * await barrier.leave();
+ * ```
+ */
 export class DoubleBarrier {
   readonly #session: Session;
   readonly #prefix: string;

@@ -14,6 +14,7 @@ import type { CallOptions } from '../method.ts';
 import { isCompaction, type Watcher } from '../watch.ts';
 import { IndexedMap, type Indexes } from './indexed-map.ts';
 
+/** How an informer decodes, indexes and reports values. */
 export interface InformerOptions<Value> {
   readonly codec: Codec<Value>;
   readonly indexes?: Indexes<Value>;
@@ -32,7 +33,15 @@ export interface InformerOptions<Value> {
 /** A key, and its record unless it was deleted. */
 type Change = readonly [key: string, kv: KeyValue | undefined];
 
-/** Keys must be UTF-8. Readers never see a part of a transaction. */
+/**
+ * A local copy of the keys under a prefix, kept current by a watch. Keys must be UTF-8. Readers
+ * never see a part of a transaction.
+ * @example
+ * ```ts
+ * await using web = await Informer.open(client, 'services/web/', { codec: textCodec });
+ * const addresses = [...web.values.values()];
+ * ```
+ */
 export class Informer<Value> implements AsyncDisposable {
   readonly #client: EtcdClient;
   readonly #prefix: string;
@@ -101,6 +110,7 @@ export class Informer<Value> implements AsyncDisposable {
     this.#currentMs = Math.max(this.#currentMs, askedMs);
   }
 
+  /** Ends the watch; the values stay as they are. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#running;

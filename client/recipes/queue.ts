@@ -11,7 +11,14 @@ import type { CallOptions } from '../method.ts';
 import { frontOp, type WaitOptions } from '../queue-key.ts';
 
 /**
- * For thousands of items, not millions: the server looks at all of a priority to find the oldest.
+ * A queue with priorities. For thousands of items, not millions: the server looks at all of a
+ * priority to find the oldest.
+ * @example
+ * ```ts
+ * const jobs = new Queue(client, 'jobs', textCodec);
+ * await jobs.push('resize', { priority: 1 });
+ * const job = await jobs.pop({ signal });
+ * ```
  */
 export class Queue<Value> {
   readonly #client: EtcdClient;

@@ -5,6 +5,7 @@ import type { EtcdClient } from '../client.ts';
 import { compareVersion, getOp, putOp } from '../op.ts';
 import type { WaitOptions } from '../queue-key.ts';
 
+/** How many permits there are in how many seconds. */
 export interface RateLimit {
   /** Permits in a window; an integer, at least 1. */
   readonly permits: number;
@@ -12,6 +13,13 @@ export interface RateLimit {
   readonly windowSeconds: number;
 }
 
+/**
+ * A rate limit in fixed windows that processes share. Its methods throw as writes do.
+ * @example
+ * ```ts
+ * await new RateLimiter(client, 'limits/mail', { permits: 100, windowSeconds: 60 }).acquire();
+ * ```
+ */
 export class RateLimiter {
   readonly #client: EtcdClient;
   readonly #key: string;

@@ -16,7 +16,14 @@ export interface HeldLock extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-/** Not reentrant: two calls of one session wait for each other as those of two sessions do. */
+/**
+ * A lock for many readers or one writer. Not reentrant: two calls of one session wait for each
+ * other as those of two sessions do.
+ * @example
+ * ```ts
+ * await using held = await new ReadWriteLock(session, 'locks/schema').read();
+ * ```
+ */
 export class ReadWriteLock {
   readonly #session: Session;
   readonly #prefix: string;

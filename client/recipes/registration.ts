@@ -6,17 +6,26 @@ import { RETRY_WAIT_MAX_MS } from '../limits.ts';
 import type { BytesLike } from '../method.ts';
 import { Session, type SessionOptions } from '../session.ts';
 
+/** The TTL of a registration (default: 60 s), and where its failures are reported. */
 export interface RegisterOptions extends Pick<SessionOptions, 'ttlSeconds'> {
   /** Called when the lease was lost, and for each failed attempt to register again. */
   readonly onError?: (error: unknown) => void;
 }
 
+/** A key that is kept alive until `close`. */
 export interface Registration extends AsyncDisposable {
   /** Deletes the key now. */
   close(): Promise<void>;
 }
 
-/** Resolves when the key is written. Throws when that first attempt fails. */
+/**
+ * Keeps a key alive while this process lives. Resolves when the key is written. Throws when that
+ * first attempt fails.
+ * @example
+ * ```ts
+ * await using entry = await register(client, 'services/web/a', address, { ttlSeconds: 10 });
+ * ```
+ */
 export async function register(
   client: EtcdClient,
   key: string,

@@ -9,6 +9,7 @@ import { compareMod, deleteOp, putOp } from '../op.ts';
 import type { WaitOptions } from '../queue-key.ts';
 import { isCompaction } from '../watch.ts';
 
+/** The store as one attempt of `transact` sees it. Writes are buffered until the commit. */
 export interface Transaction<Value> {
   /** Undefined for a key that does not exist. Sees the writes of this transaction. */
   get(key: string): Promise<Value | undefined>;
@@ -16,6 +17,7 @@ export interface Transaction<Value> {
   delete(key: string): void;
 }
 
+/** The codec and the isolation level of `transact`. */
 export interface TransactOptions<Value> extends WaitOptions {
   readonly codec: Codec<Value>;
   /**
@@ -29,6 +31,10 @@ export interface TransactOptions<Value> extends WaitOptions {
  * Runs `apply` until it commits, and returns its last result; so `apply` must have no other
  * effects. When it throws, nothing is written. A commit that fails is not retried: it may have
  * taken effect. The server limits the number of keys (--max-txn-ops, default: 128).
+ * @example
+ * ```ts
+ * await transact(client, { codec }, async (tx) => tx.put('n', ((await tx.get('n')) ?? 0) + 1));
+ * ```
  */
 export async function transact<Value, Result>(
   client: EtcdClient,

@@ -4,6 +4,7 @@ import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
 import type { WaitOptions } from '../queue-key.ts';
 
+/** How `watchValue` decodes values. */
 export interface WatchValueOptions<Value> extends WaitOptions {
   readonly codec: Codec<Value>;
   /** Called in place of a value that the codec refuses (default: the iteration throws). */
@@ -14,6 +15,10 @@ export interface WatchValueOptions<Value> extends WaitOptions {
  * Yields the current value, undefined while the key does not exist, and then the newest value after
  * each change: a slow consumer skips those in between. Throws when a read fails or the signal is
  * aborted.
+ * @example
+ * ```ts
+ * for await (const config of watchValue(client, 'config', { codec, signal })) apply(config);
+ * ```
  */
 export async function* watchValue<Value>(
   client: EtcdClient,
