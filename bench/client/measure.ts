@@ -1,5 +1,6 @@
 // Owns one round of one client library in a process of its own. Arguments: library, endpoint, and
 // the number of events under `events/`. Prints the figures as JSON, by the titles of their rows.
+import { flushOutput, writeOut } from '../../process/output.ts';
 import { DRIVERS } from './drivers.ts';
 
 const IN_FLIGHT = 64;
@@ -23,7 +24,9 @@ await measure('watch event', () =>
   driver.replay('events/', Number(events)).then(() => Number(events)),
 );
 figures['memory after the load, MB'] = process.memoryUsage.rss() / 1e6;
-process.stdout.write(JSON.stringify(figures), () => process.exit());
+writeOut(JSON.stringify(figures));
+await flushOutput();
+process.exit();
 
 async function measure(unit: string, run: () => Promise<number>): Promise<void> {
   const [beginMs, before] = [performance.now(), process.cpuUsage()];

@@ -1,9 +1,11 @@
 // Owns `npm run bench:client`: our client and npm's etcd3 in turn on one member, and a Markdown
 // table of the medians of their rounds.
+
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { putOp } from '../../client/op.ts';
+import { flushOutput, writeOut } from '../../process/output.ts';
 import { TestCluster } from '../../test/cluster/test-cluster.ts';
 import { ROOT } from '../../test/support/paths.ts';
 import { DRIVERS } from './drivers.ts';
@@ -15,7 +17,9 @@ const EVENTS_PER_TXN = 100;
 const NAMES = Object.keys(DRIVERS);
 const execute = promisify(execFile);
 
-process.stdout.write(await TestCluster.run([], compare), () => process.exit());
+writeOut(await TestCluster.run([], compare));
+await flushOutput();
+process.exit();
 
 async function compare(cluster: TestCluster): Promise<string> {
   await cluster.found('ours', ['m']);

@@ -2,10 +2,12 @@
 // twice and no lock is held twice. Method: three member processes behind relays. Every 50th kill is
 // a SIGKILL of a random member, the others kill a random relay. 100 kills; 1,000 with CI_FULL=1.
 // There is no second try: a violation is a bug however rare it is.
+
 import { randomInt } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import { EtcdClient } from '../../../client/index.ts';
 import { within } from '../../../client/within.ts';
+import { printLine } from '../../../process/output.ts';
 import { delay, expect, TestCluster } from '../../cluster/test-cluster.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
@@ -94,8 +96,7 @@ async function killAll(
     await until(`write after kill ${count}`, () => acknowledged.length > writes);
     await until(`step of the lock after kill ${count}`, () => lock.length > steps);
     await (isSigkill ? cluster.restart(member) : relay.start());
-    if (count % 100 === 0)
-      process.stdout.write(`${count} kills after ${Math.round(process.uptime())} s\n`);
+    if (count % 100 === 0) printLine(`${count} kills after ${Math.round(process.uptime())} s`);
   }
 }
 
