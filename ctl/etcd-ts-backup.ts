@@ -1,5 +1,7 @@
 // Owns the program etcd-ts-backup, which saves a snapshot of a cluster in a bucket and makes a
 // member from one: by hand, and as the operator's agent.
+
+import { runMain } from '../process/run-main.ts';
 import { deleteCommand, listCommand, restoreCommand, saveCommand } from './backup/commands.ts';
 import { versionCommand } from './commands/version.ts';
 import type { Command } from './line/command.ts';
@@ -17,4 +19,4 @@ const program: Command = {
   ],
 };
 
-await runProgram(program, process.argv.slice(2));
+runMain(() => runProgram(program, process.argv.slice(2)));

@@ -2,6 +2,7 @@
 
 import { enableCompileCache } from '../process/compile-cache.ts';
 import { printErrorLine } from '../process/output.ts';
+import { runMain } from '../process/run-main.ts';
 import { alarmCommand } from './commands/alarm.ts';
 import { authCommand } from './commands/auth.ts';
 import { checkCommand } from './commands/check.ts';
@@ -66,15 +67,19 @@ const program: Command = {
 };
 
 enableCompileCache();
-// Scripts choose the version of the API by this variable.
-const apiVersion = process.env['ETCDCTL_API'] ?? '';
-if (apiVersion === '2') {
-  // Loaded only for those who ask for it. Commands that it starts choose for themselves.
-  delete process.env['ETCDCTL_API'];
-  const { runV2Program } = await import('./v2/program.ts');
-  await runV2Program(process.argv.slice(2));
-} else if (apiVersion !== '' && apiVersion !== '3') {
-  printErrorLine(`unsupported API version: ${apiVersion}`);
-  process.exit(Exit.error);
+runMain(main);
+
+async function main(): Promise<void> {
+  // Scripts choose the version of the API by this variable.
+  const apiVersion = process.env['ETCDCTL_API'] ?? '';
+  if (apiVersion === '2') {
+    // Loaded only for those who ask for it. Commands that it starts choose for themselves.
+    delete process.env['ETCDCTL_API'];
+    const { runV2Program } = await import('./v2/program.ts');
+    await runV2Program(process.argv.slice(2));
+  } else if (apiVersion !== '' && apiVersion !== '3') {
+    printErrorLine(`unsupported API version: ${apiVersion}`);
+    process.exit(Exit.error);
+  }
+  await runProgram(program, process.argv.slice(2));
 }
-await runProgram(program, process.argv.slice(2));

@@ -1,4 +1,6 @@
 // Owns the program etcdutl: its commands, and starting it. etcd: etcdutl/ctl.go.
+
+import { runMain } from '../process/run-main.ts';
 import { versionCommand } from './commands/version.ts';
 import type { Command } from './line/command.ts';
 import { runProgram } from './line/program.ts';
@@ -33,4 +35,4 @@ const program: Command = {
   ],
 };
 
-await runProgram(program, process.argv.slice(2));
+runMain(() => runProgram(program, process.argv.slice(2)));

@@ -2,6 +2,7 @@
 import type { Command } from '../ctl/line/command.ts';
 import { COMPLETE } from '../ctl/line/completions.ts';
 import { runProgram } from '../ctl/line/program.ts';
+import { runMain } from '../process/run-main.ts';
 import { completionCommand } from './completion.ts';
 import { runCommand, shellCommand } from './etcdctl.ts';
 import { logsCommand } from './logs.ts';
@@ -43,4 +44,4 @@ const kubectl: Command = { use: 'kubectl', short: 'Controls Kubernetes.', comman
 
 const args = process.argv.slice(2);
 const isAsked = args[0] === COMPLETE;
-await runProgram(kubectl, isAsked ? [COMPLETE, NAME, ...args.slice(1)] : [NAME, ...args]);
+runMain(() => runProgram(kubectl, isAsked ? [COMPLETE, NAME, ...args.slice(1)] : [NAME, ...args]));

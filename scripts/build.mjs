@@ -44,9 +44,11 @@ function fingerprint() {
 
 /** Who removed a part of dist/ gets it back. */
 function countBuilt() {
-  const folders = SOURCES.map((folder) => join(ROOT, 'dist', folder)).filter(existsSync);
+  const folders = [...SOURCES, 'bundle']
+    .map((folder) => join(ROOT, 'dist', folder))
+    .filter(existsSync);
   const files = folders.flatMap((folder) => readdirSync(folder, { recursive: true }));
-  return files.filter((file) => file.endsWith('.js')).length;
+  return files.filter((file) => /\.c?js$/.test(file)).length;
 }
 
 function readStamp() {

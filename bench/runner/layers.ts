@@ -28,7 +28,11 @@ export async function runLayers(
   load: readonly string[],
   emit: Emit,
 ): Promise<void> {
-  const cluster = await Cluster.start(binary, 1, FLAGS);
+  // Layers are told by the paths of modules, which a bundle does not have.
+  process.env['ETCD_TS_UNBUNDLED'] = '1';
+  const cluster = await Cluster.start(binary, 1, FLAGS).finally(() => {
+    delete process.env['ETCD_TS_UNBUNDLED'];
+  });
   try {
     const time = ['--warmup', '0', '--seconds', String(SECONDS)];
     await runLoad(cluster, [...load, '--seconds', String(WARMUP_SECONDS), '--warmup', '0']);

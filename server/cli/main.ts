@@ -5,6 +5,7 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { readNamedFile } from '../../process/files.ts';
 import { messageOf } from '../../process/message-of.ts';
 import { writeError, writeOut } from '../../process/output.ts';
+import { runMain } from '../../process/run-main.ts';
 import type { Logger } from '../base/logger.ts';
 import { ConfigError, type LogNote } from '../config/config-error.ts';
 import { type LoadOutcome, loadConfig } from '../config/config-load.ts';
@@ -20,7 +21,7 @@ const CALLER = 'cli/main.ts';
 /** Commands that are no member. */
 const PROXIES: readonly string[] = ['gateway', 'grpc-proxy'];
 
-await main();
+runMain(main);
 
 async function main(): Promise<void> {
   if (PROXIES.includes(process.argv[2] ?? '')) {

@@ -146,7 +146,7 @@ function flags(options: MemberOptions): string[] {
 
 /** What the launcher reads, and nothing that a server would take for a flag. */
 function launcherEnvironment(): Record<string, string> {
-  const names = ['ETCD_TS_NODE', 'ETCD_TS_NODE_FLAGS', 'HOME'];
+  const names = ['ETCD_TS_NODE', 'ETCD_TS_NODE_FLAGS', 'ETCD_TS_UNBUNDLED', 'HOME'];
   return Object.fromEntries(names.flatMap((name) => entryOf(name)));
 }
 

@@ -18,15 +18,20 @@ function keyOf(segment: number): Uint8Array {
   return new RevisionKeyScratch().encode(main, 0, false);
 }
 
-for (let segment = lane; segment < segments.count; segment += PREFETCH_LANES) {
-  const end = segment + 1 < segments.count ? keyOf(segment + 1) : undefined;
-  const rows = generation.openStream('revisions', keyOf(segment), end);
-  for (let finished = false; !finished; ) {
-    const batch = rows.nextNow(PREFETCH_ROWS);
-    finished = batch.finished;
-    if (batch.rows.length > 0) ring.send(port, batch.rows);
+// No top-level await: this file is also bundled as CommonJS.
+void prefetch();
+
+async function prefetch(): Promise<void> {
+  for (let segment = lane; segment < segments.count; segment += PREFETCH_LANES) {
+    const end = segment + 1 < segments.count ? keyOf(segment + 1) : undefined;
+    const rows = generation.openStream('revisions', keyOf(segment), end);
+    for (let finished = false; !finished; ) {
+      const batch = rows.nextNow(PREFETCH_ROWS);
+      finished = batch.finished;
+      if (batch.rows.length > 0) ring.send(port, batch.rows);
+    }
+    ring.end(port);
+    await rows.close();
   }
-  ring.end(port);
-  await rows.close();
+  port.close();
 }
-port.close();

@@ -12,5 +12,5 @@ export function threadScript(name: string): URL {
  * not have.
  */
 export function canRunThreads(): boolean {
-  return EXTENSION === '.js' || 'typescript' in process.features;
+  return EXTENSION !== '.ts' || 'typescript' in process.features;
 }

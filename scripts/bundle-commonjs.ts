@@ -1,0 +1,53 @@
+// Owns CommonJS bundles: those that bin/etcd and bin/etcdctl start, and the npm package. A few files
+// that are read synchronously cost far less time and memory than hundreds of modules.
+import { resolve } from 'node:path';
+import { build, type RolldownOutput } from 'rolldown';
+
+/** Sources by the name of their bundled file. */
+export type Entries = Readonly<Record<string, string>>;
+
+export const SERVER_ENTRY: Entries = { etcd: 'server/cli/main.ts' };
+
+/** Threads and processes that a member starts by name, from the directory of its own code. */
+export const WORKER_ENTRIES: Entries = {
+  'prefetch-worker': 'server/storage/rocks/prefetch-worker.ts',
+  'snapshot-worker': 'server/storage/rocks/snapshot-worker.ts',
+  'verify-base': 'server/archive/verify-base.ts',
+};
+
+export const ETCDCTL_ENTRIES: Entries = {
+  etcdctl: 'ctl/etcdctl.ts',
+  'etcdctl-cached': 'ctl/etcdctl-cached.ts',
+};
+
+/** Native code, large packages for one feature, and what gRPC loads only for servers. */
+const EXTERNAL = [/^@(?:nxtedition|opentelemetry|kubernetes|aws-sdk)\//, '@grpc/proto-loader'];
+
+/** Without `minify`, stack traces name every function and the file marks each source's region. */
+export function bundleCommonJs(
+  entries: Entries,
+  { directory, minify }: { readonly directory: string; readonly minify: boolean },
+): Promise<RolldownOutput> {
+  return build({
+    input: entries,
+    cwd: resolve(import.meta.dirname, '../..'),
+    platform: 'node',
+    external: EXTERNAL,
+    transform: { target: 'node20' },
+    output: {
+      dir: directory,
+      format: 'cjs',
+      strict: true,
+      entryFileNames: '[name].cjs',
+      chunkFileNames: '[name]-[hash].cjs',
+      // Neither Jest nor a script from the code cache has import().
+      dynamicImportInCjs: false,
+      comments: false,
+      minify: minify && {
+        mangle: { keepNames: true },
+        compress: { target: 'node20', keepNames: { function: true, class: true } },
+      },
+    },
+    logLevel: 'silent',
+  });
+}
