@@ -6,26 +6,34 @@
 
 import { deepStrictEqual } from 'node:assert';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { toolPath } from '../../scripts/package/tools.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
 import { Tally } from '../support/tally.ts';
 import { recipeExamples } from './recipe-examples.ts';
 
-const PUBLINT = 'publint@0.3.25';
-const TYPES_CHECKER = '@arethetypeswrong/cli@0.18.5';
-/** Programs, the client and the operator; a test or a bench in it would double this. */
-const PACKED_BYTES_MAX = 3_000_000;
+/** All files of a project that installs nothing optional. */
+const INSTALLED_BYTES_MAX = 3_000_000;
+const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
 const TIMEOUT_MS = 300_000;
 const README_ENDPOINT = '127.0.0.1:2379';
 
 interface Packed {
   readonly filename: string;
-  readonly size: number;
+  readonly unpackedSize: number;
   readonly files: readonly { readonly path: string }[];
 }
 
@@ -39,30 +47,37 @@ try {
 await tally.finish();
 
 async function checkPackage(steps: Tally): Promise<void> {
-  const packing = await run(ROOT, 'npm', ['pack', '--json', '--pack-destination', folder]);
+  await run(ROOT, process.execPath, ['dist/scripts/build-package.js']);
+  const packing = await run(join(ROOT, 'dist/package'), 'npm', [
+    'pack',
+    '--json',
+    '--pack-destination',
+    folder,
+  ]);
   const [packed] = JSON.parse(packing.slice(packing.indexOf('['))) as readonly Packed[];
   if (packed === undefined) throw new Error(`npm packed nothing: ${packing}`);
   const archive = join(folder, packed.filename);
   await steps.run('has programs and modules, and no tests', async () => contentOf(packed));
-  await steps.run('publint', () => run(folder, 'npx', ['--yes', PUBLINT, '--strict', archive]));
+  await steps.run('publint', () => run(folder, toolPath('publint'), ['--strict', archive]));
   await steps.run('are the types wrong', async () => {
-    // Who requires it gets the module itself, as Node 20.19 and later allow.
-    const args = ['--yes', TYPES_CHECKER, archive, '--profile', 'esm-only', '--format', 'ascii'];
-    await run(folder, 'npx', args);
+    await run(folder, toolPath('attw'), [archive, '--format', 'ascii']);
     return '';
   });
   const project = join(folder, 'project');
   cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
-  await run(project, 'npm', [...install, archive, '@types/node@20']);
+  await run(project, 'npm', [...INSTALL, archive, '@types/node@20']);
   await checkProject(steps, project);
+  await checkSmallProject(steps, archive);
+  await steps.run('every export is documented', () =>
+    run(ROOT, process.execPath, ['dist/scripts/gen-api-docs.js', '--emit', 'none']),
+  );
 }
 
-function contentOf({ files, size }: Packed): string {
+function contentOf({ files, unpackedSize: size }: Packed): string {
   const wrong = files.filter(({ path }) => /^dist\/(?:test|bench|scripts)\//.test(path));
   if (wrong.length > 0) throw new Error(`it has ${wrong.map(({ path }) => path).join(', ')}`);
-  if (size > PACKED_BYTES_MAX) throw new Error(`it has ${size} bytes`);
+  if (size > INSTALLED_BYTES_MAX) throw new Error(`it has ${size} bytes`);
   return `${files.length} files, ${size} bytes`;
 }
 
@@ -73,16 +88,25 @@ async function checkProject(steps: Tally, project: string): Promise<void> {
   try {
     await member.ready();
     steps.pass('its server starts');
-    writeFileSync(join(project, 'readme.ts'), readmeLines(member.endpoint));
+    writeFileSync(join(project, 'readme.ts'), firstExample('README.md', member.endpoint));
+    writeFileSync(join(project, 'readme-zh.ts'), firstExample('README.zh-CN.md', member.endpoint));
+    writeFileSync(join(project, 'etcd3.ts'), firstExample('docs/etcd3.md', member.endpoint));
     const recipes = recipeExamples(member.endpoint);
     for (const { name, source } of recipes) writeFileSync(join(project, `${name}.ts`), source);
-    for (const settings of ['bundler', 'node20', 'nodenext']) {
+    for (const settings of ['bundler', 'node16', 'nodenext']) {
       await steps.run(`compiles with ${settings}`, async () => {
         const compiler = join(ROOT, 'node_modules/.bin/tsc');
         return run(project, compiler, ['-p', `tsconfig.${settings}.json`]);
       });
     }
-    for (const example of ['built/readme.js', 'built/module.js', 'required.cjs']) {
+    for (const example of [
+      'built/readme.js',
+      'built/readme-zh.js',
+      'built/etcd3.js',
+      'built/module.js',
+      'built/required-types.cjs',
+      'required.cjs',
+    ]) {
       await steps.run(`runs ${example}`, () =>
         run(project, process.execPath, [example, member.endpoint]),
       );
@@ -99,9 +123,48 @@ async function checkProject(steps: Tally, project: string): Promise<void> {
     await steps.run('etcdctl-ts reads what they wrote', () =>
       run(project, 'npx', ['etcdctl-ts', '--endpoints', member.endpoint, 'get', 'greeting']),
     );
+    await steps.run('etcdutl-ts reads a snapshot', async () => {
+      await run(project, 'npx', [
+        'etcdctl-ts',
+        '--endpoints',
+        member.endpoint,
+        'snapshot',
+        'save',
+        'saved.db',
+      ]);
+      return run(project, 'npx', ['etcdutl-ts', 'snapshot', 'status', 'saved.db']);
+    });
+    await steps.run('Jest requires it', () => run(project, toolPath('jest'), ['jest.spec.cjs']));
     await withoutStore(steps, project, member.endpoint);
   } finally {
     await member.stop();
+  }
+}
+
+/** Without optional packages: the examples that start their own etcd and need no test runner. */
+async function checkSmallProject(steps: Tally, archive: string): Promise<void> {
+  const project = join(folder, 'small');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{ "private": true }');
+  await steps.run('installs no other package', async () => {
+    await run(project, 'npm', [...INSTALL, '--omit=optional', archive]);
+    const files = readdirSync(join(project, 'node_modules'), { recursive: true, encoding: 'utf8' });
+    deepStrictEqual(
+      files.filter((file) => file.endsWith('/package.json')),
+      ['etcd-ts/package.json'],
+    );
+    return run(project, 'du', ['-sk', 'node_modules']);
+  });
+  for (const page of ['docs/testing.md', 'docs/embedding.md']) {
+    const blocks = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/```js\n(.*?)```/gs)];
+    for (const [index, [, source = '']] of blocks.entries()) {
+      if (/'(?:vitest|@jest\/globals)'/.test(source)) continue;
+      writeFileSync(join(project, 'example.mjs'), source);
+      await steps.run(`runs example ${index + 1} of ${page}`, async () => {
+        await run(project, process.execPath, ['example.mjs']);
+        return '';
+      });
+    }
   }
 }
 
@@ -120,12 +183,11 @@ async function withoutStore(steps: Tally, project: string, endpoint: string): Pr
   });
 }
 
-/** What README.md tells people to write. */
-function readmeLines(endpoint: string): string {
-  const [, lines] = /```ts\n(.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8')) ?? [];
-  if (lines === undefined) throw new Error('README.md has no TypeScript');
-  if (!lines.includes(README_ENDPOINT))
-    throw new Error(`README.md does not use ${README_ENDPOINT}`);
+/** What a page tells people to write. */
+function firstExample(page: string, endpoint: string): string {
+  const [, lines] = /```ts\n(.*?)```/s.exec(readFileSync(join(ROOT, page), 'utf8')) ?? [];
+  if (lines === undefined) throw new Error(`${page} has no TypeScript`);
+  if (!lines.includes(README_ENDPOINT)) throw new Error(`${page} does not use ${README_ENDPOINT}`);
   return lines.replaceAll(README_ENDPOINT, endpoint);
 }
 

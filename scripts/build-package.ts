@@ -1,0 +1,19 @@
+// Owns `npm run package`: lays out the npm package in dist/package. See docs/package.md.
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { writeCode } from './package/code.ts';
+import { licensesOf } from './package/licenses.ts';
+import { publishedManifest } from './package/manifest.ts';
+import { installTools } from './package/tools.ts';
+import { writeTypes } from './package/types.ts';
+
+const COPIED = ['bin', 'README.md', 'LICENSE'];
+
+const target = resolve('dist/package');
+installTools();
+rmSync(target, { recursive: true, force: true });
+const bundled = await writeCode(join(target, 'dist/bundle'));
+await writeTypes(join(target, 'dist/bundle'));
+for (const path of COPIED) cpSync(path, join(target, path), { recursive: true });
+writeFileSync(join(target, 'THIRD-PARTY-LICENSES'), licensesOf(bundled));
+writeFileSync(join(target, 'package.json'), JSON.stringify(publishedManifest(), undefined, 2));

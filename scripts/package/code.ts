@@ -1,0 +1,55 @@
+// Owns the JavaScript of the package: one CommonJS bundle that modules and programs share. The ES
+// modules pass its names on, so `import` and `require` give the same classes.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import {
+  bundleCommonJs,
+  ETCDCTL_ENTRIES,
+  SERVER_ENTRY,
+  WORKER_ENTRIES,
+} from '../bundle-commonjs.ts';
+import { PUBLIC_MODULES } from './manifest.ts';
+
+const ENTRIES = {
+  ...SERVER_ENTRY,
+  ...WORKER_ENTRIES,
+  ...ETCDCTL_ENTRIES,
+  ...Object.fromEntries(PUBLIC_MODULES.map(({ name, path }) => [name, `${path}.ts`])),
+  etcdutl: 'ctl/etcdutl.ts',
+  'etcd-ts-backup': 'ctl/etcd-ts-backup.ts',
+  'kubectl-etcd-ts': 'plugin/kubectl-etcd-ts.ts',
+  'remote-main': 'testing/remote-main.ts',
+};
+
+const KUBERNETES_CHECK = `try {
+  require.resolve('@kubernetes/client-node');
+} catch {
+  console.error('the kubectl plugin needs another package: npm install @kubernetes/client-node@1');
+  process.exit(1);
+}
+`;
+
+/** The files under dist/ that launchers and the plugin start. */
+const PROGRAMS = {
+  'ctl/etcdctl.cjs': "require('../bundle/etcdctl-cached.cjs');",
+  'ctl/etcdutl.js': "require('../bundle/etcdutl.cjs');",
+  'ctl/etcd-ts-backup.js': "require('../bundle/etcd-ts-backup.cjs');",
+  'plugin/kubectl-etcd-ts.js': `${KUBERNETES_CHECK}require('../bundle/kubectl-etcd-ts.cjs');`,
+};
+
+/** Returns the paths of all files that were bundled. */
+export async function writeCode(directory: string): Promise<readonly string[]> {
+  const { output } = await bundleCommonJs(ENTRIES, { directory, minify: true });
+  const chunks = output.filter((file) => file.type === 'chunk');
+  for (const { isEntry, name, exports } of chunks) {
+    if (!isEntry || !PUBLIC_MODULES.some((each) => each.name === name)) continue;
+    const text = `import all from './${name}.cjs';\nexport const { ${exports.join(', ')} } = all;\n`;
+    writeFileSync(join(directory, `${name}.mjs`), text);
+  }
+  for (const [path, code] of Object.entries(PROGRAMS)) {
+    const file = join(directory, '..', path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, `#!/usr/bin/env node\n${code}\n`, { mode: 0o755 });
+  }
+  return chunks.flatMap(({ moduleIds }) => moduleIds);
+}

@@ -1,0 +1,29 @@
+// Owns the tools that only packaging needs. Several use the JavaScript API of TypeScript 5, which
+// our compiler does not have, so they are installed in a project of their own.
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+const VERSIONS = {
+  '@arethetypeswrong/cli': '0.18.5',
+  jest: '30.5.2',
+  publint: '0.3.25',
+  rollup: '4.71.1',
+  'rollup-plugin-dts': '6.5.1',
+  typedoc: '0.28.20',
+  typescript: '5.9.3',
+};
+
+/** npm runs scripts in the root of the repository. */
+export const TOOLS: string = resolve('.cache/package-tools');
+
+export function installTools(): void {
+  mkdirSync(TOOLS, { recursive: true });
+  writeFileSync(join(TOOLS, 'package.json'), JSON.stringify({ dependencies: VERSIONS }));
+  const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
+  execFileSync('npm', ['install', '--prefix', TOOLS, ...flags]);
+}
+
+export function toolPath(name: string): string {
+  return join(TOOLS, 'node_modules/.bin', name);
+}

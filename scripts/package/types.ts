@@ -1,0 +1,32 @@
+// Owns the declarations of the package: only what public names reach, gRPC's types included.
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { PUBLIC_MODULES } from './manifest.ts';
+import { TOOLS } from './tools.ts';
+
+const DECLARATIONS = 'dist/types';
+
+export async function writeTypes(directory: string): Promise<void> {
+  const args = ['-p', 'tsconfig.types.json', '--noCheck', '--outDir', DECLARATIONS];
+  execFileSync('node_modules/.bin/tsc', args, { stdio: 'inherit' });
+  const requireTool = createRequire(join(TOOLS, 'package.json'));
+  const bundle = await requireTool('rollup').rollup({
+    input: Object.fromEntries(
+      PUBLIC_MODULES.map(({ name, path }) => [name, `${DECLARATIONS}/${path}.d.ts`]),
+    ),
+    external: (name: string) => isBuiltin(name),
+    treeshake: { moduleSideEffects: false },
+    // It warns of cycles in gRPC's types. test:package compiles against the result.
+    plugins: [requireTool('rollup-plugin-dts').dts({ respectExternal: true })],
+  });
+  await bundle.write({
+    dir: directory,
+    entryFileNames: '[name].d.cts',
+    chunkFileNames: 'types-[hash].d.cts',
+  });
+  for (const { name } of PUBLIC_MODULES) {
+    writeFileSync(join(directory, `${name}.d.mts`), `export * from './${name}.cjs';\n`);
+  }
+}
