@@ -43,6 +43,8 @@ export function bundleCommonJs(
       // Neither Jest nor a script from the code cache has import().
       dynamicImportInCjs: false,
       comments: false,
+      // One other character would double the memory that V8 keeps the source in.
+      charset: 'ascii',
       minify: minify && {
         mangle: { keepNames: true },
         compress: { target: 'node20', keepNames: { function: true, class: true } },

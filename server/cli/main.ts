@@ -46,9 +46,10 @@ async function main(): Promise<void> {
   writeNotes(logger, outcome.notes);
   superviseFailures(logger);
   try {
-    setCollectorFlag();
     // Loaded only now: --version and a bad flag answer without the server and its native code.
     const { serve } = await import('../member/serve-process.ts').catch(explainMissingStore);
+    // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
+    setCollectorFlag();
     await serve(outcome.config, logging);
   } catch (error) {
     fail(logger, 'failed to start etcd', error);
