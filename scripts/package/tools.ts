@@ -15,13 +15,13 @@ const VERSIONS = {
 };
 
 /** npm runs scripts in the root of the repository. */
-export const TOOLS: string = resolve('.cache/package-tools');
+export const TOOLS: string = resolve('node_modules/.cache/package-tools');
 
 export function installTools(): void {
   mkdirSync(TOOLS, { recursive: true });
   writeFileSync(join(TOOLS, 'package.json'), JSON.stringify({ dependencies: VERSIONS }));
   const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
-  execFileSync('npm', ['install', '--prefix', TOOLS, ...flags]);
+  execFileSync('npm', ['install', ...flags], { cwd: TOOLS });
 }
 
 export function toolPath(name: string): string {
