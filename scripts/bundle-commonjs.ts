@@ -1,4 +1,4 @@
-// Owns CommonJS bundles: those that bin/etcd and bin/etcdctl start, and the npm package. A few files
+// Owns CommonJS bundles: what bin/etcd and bin/etcdctl start, and the npm package. A few files
 // that are read synchronously cost far less time and memory than hundreds of modules.
 import { resolve } from 'node:path';
 import { build, type RolldownOutput } from 'rolldown';
