@@ -6,6 +6,7 @@ import type { Keyed, KeyPrefix } from './key-prefix.ts';
 
 /** Something that can be part of a transaction. */
 export interface IOperation {
+  /** The request as an operation of a transaction. */
   op(): Promise<IRequestOp>;
 }
 

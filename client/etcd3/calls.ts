@@ -8,16 +8,23 @@ export type ServiceName = keyof typeof Services;
 
 /** The messages that the server sends on a stream. */
 export interface IResponseStream<Response> {
+  /** A response arrived. */
   on(event: 'data', listener: (response: Response) => void): this;
+  /** The server sends no more responses. */
   on(event: 'end', listener: () => void): this;
+  /** The call ended with this gRPC status. */
   on(event: 'status', listener: (status: StatusObject) => void): this;
+  /** The call failed. */
   on(event: 'error', listener: (error: Error) => void): this;
 }
 
 /** The sending side of a stream. */
 export interface IRequestStream<Request> {
+  /** Sends a request. */
   write(request: Request): void;
+  /** Tells the server that no more requests follow. */
   end(): void;
+  /** Aborts the call in both directions. */
   cancel(): void;
 }
 
@@ -28,12 +35,14 @@ export interface IDuplexStream<Request, Response>
 
 /** What a mock implements: `exec` for unary calls, the rest for streams. */
 export interface ICallable<Resource> {
+  /** Makes a unary call. */
   exec<Response>(
     service: ServiceName,
     method: string,
     params: unknown,
     options?: CallOptions,
   ): Promise<Response>;
+  /** Calls `use` with a gRPC client of the service. */
   withConnection<Result>(
     service: ServiceName,
     use: (connection: {
@@ -42,6 +51,7 @@ export interface ICallable<Resource> {
       metadata: Metadata;
     }) => Promise<Result> | Result,
   ): Promise<Result>;
+  /** Reports that a stream on this connection failed. */
   markFailed(resource: Resource, error: Error): void;
   readonly callOptionsFactory: CallOptionsFactory | undefined;
 }

@@ -8,7 +8,9 @@ export const GROUP = 'etcd-ts.io';
 export const VERSION = 'v1alpha1';
 export const API_VERSION = 'etcd-ts.io/v1alpha1';
 
+/** The desired state of a cluster. */
 export type EtcdClusterSpec = Spec;
+/** The state of a cluster as the operator last observed it. */
 export type EtcdClusterStatus = Status;
 export type MemberStatusEntry = NonNullable<Status['members']>[number];
 
@@ -50,6 +52,7 @@ export interface ResolvedSpec {
   readonly paused: boolean;
 }
 
+/** An etcd cluster that the operator runs. */
 export interface EtcdCluster {
   readonly apiVersion: typeof API_VERSION;
   readonly kind: 'EtcdCluster';

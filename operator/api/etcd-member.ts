@@ -37,6 +37,7 @@ export function isLeavingPhase(phase: MemberPhase | undefined): boolean {
 export const LEAVE_REASONS = ['ScaleIn', 'Unhealthy', 'Corrupt', 'JoinFailed', 'Removed'] as const;
 export type LeaveReason = (typeof LEAVE_REASONS)[number];
 
+/** The desired state of a member. */
 export interface EtcdMemberSpec {
   readonly clusterName: string;
   /**
@@ -47,6 +48,7 @@ export interface EtcdMemberSpec {
   readonly adopted?: boolean;
 }
 
+/** The state of a member as the operator last observed it. */
 export interface EtcdMemberStatus {
   readonly phase?: MemberPhase;
   /** Hexadecimal, as etcdctl prints it. Set once the member list shows it. */
@@ -71,6 +73,7 @@ export interface EtcdMemberStatus {
   readonly forcedFor?: string;
 }
 
+/** The operator's record of one member of a cluster. */
 export interface EtcdMember {
   readonly apiVersion: typeof API_VERSION;
   readonly kind: 'EtcdMember';

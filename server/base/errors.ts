@@ -24,6 +24,7 @@ export const GrpcStatus = {
   unauthenticated: 16,
 } as const;
 
+/** A gRPC status as a number, such as 14 for Unavailable. */
 export type GrpcStatusCode = (typeof GrpcStatus)[keyof typeof GrpcStatus];
 
 /** Every error with a text of its own: [status, text]. A row never changes. */
@@ -135,6 +136,7 @@ export const ERROR_TABLE = {
   ],
 } as const;
 
+/** The name of one of etcd's errors, such as `'leaseNotFound'`. */
 export type EtcdErrorCode = keyof typeof ERROR_TABLE;
 
 /**

@@ -10,10 +10,15 @@ export type LogFields = Readonly<Record<string, unknown>>;
  * One method per level of etcd's logs. `fatal` logs only; leaving the process is the caller's act.
  */
 export interface Logger {
+  /** Details for finding a fault. */
   debug(message: string, fields?: LogFields): void;
+  /** Normal events, such as a start or an election. */
   info(message: string, fields?: LogFields): void;
+  /** Something is slow or was refused. */
   warn(message: string, fields?: LogFields): void;
+  /** An operation failed, and the member continues. */
   error(message: string, fields?: LogFields): void;
+  /** The member cannot continue. Only writes the line: the caller stops. */
   fatal(message: string, fields?: LogFields): void;
 }
 
