@@ -6,15 +6,7 @@
 
 import { deepStrictEqual } from 'node:assert';
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -63,7 +55,7 @@ async function checkPackage(steps: Tally): Promise<void> {
     await run(folder, toolPath('attw'), [archive, '--format', 'ascii']);
     return '';
   });
-  const project = join(folder, 'project');
+  const project = mkdtempSync(join(folder, 'project-'));
   cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
   await run(project, 'npm', [...INSTALL, archive, '@types/node@20']);
@@ -84,7 +76,7 @@ function contentOf({ files, unpackedSize: size }: Packed): string {
 async function checkProject(steps: Tally, project: string): Promise<void> {
   const [clientPort = 0, peerPort = 0] = await freePorts(2);
   const bin = join(project, 'node_modules/.bin/etcd-ts');
-  const member = new MemberProcess({ dataDir: join(folder, 'data'), clientPort, peerPort, bin });
+  const member = new MemberProcess({ dataDir: join(project, 'data'), clientPort, peerPort, bin });
   try {
     await member.ready();
     steps.pass('its server starts');
@@ -143,8 +135,7 @@ async function checkProject(steps: Tally, project: string): Promise<void> {
 
 /** Without optional packages: the examples that start their own etcd and need no test runner. */
 async function checkSmallProject(steps: Tally, archive: string): Promise<void> {
-  const project = join(folder, 'small');
-  mkdirSync(project);
+  const project = mkdtempSync(join(folder, 'small-'));
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
   await steps.run('installs no other package', async () => {
     await run(project, 'npm', [...INSTALL, '--omit=optional', archive]);
