@@ -7,7 +7,7 @@ import { publishedManifest } from './package/manifest.ts';
 import { installTools } from './package/tools.ts';
 import { writeTypes } from './package/types.ts';
 
-const COPIED = ['bin', 'README.md', 'LICENSE'];
+const COPIED = ['bin', 'dist/console', 'README.md', 'LICENSE'];
 
 const target = resolve('dist/package');
 installTools();
