@@ -171,6 +171,7 @@ export class EtcdClient implements AsyncDisposable {
     this.#pool.close();
   }
 
+  /** Closes the client at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     this.close();
     return Promise.resolve();

@@ -5,6 +5,7 @@ import type { BytesLike } from './method.ts';
 
 /** Converts between a program's values and the bytes in etcd. */
 export interface Codec<Value> {
+  /** Turns a value into what is stored. */
   encode(value: Value): BytesLike;
   /** Throws for bytes that are no such value: any client may have written them. */
   decode(bytes: Uint8Array): Value;

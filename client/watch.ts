@@ -205,6 +205,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     await this.#finished;
   }
 
+  /** Ends the watch at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.cancel();
   }

@@ -17,6 +17,7 @@ import { IndexedMap, type Indexes } from './indexed-map.ts';
 /** How an informer decodes, indexes and reports values. */
 export interface InformerOptions<Value> {
   readonly codec: Codec<Value>;
+  /** By index name, the function that says what a value is found under (default: none). */
   readonly indexes?: Indexes<Value>;
   /**
    * Called for each key of the first list, and for each change; `value` is undefined for a
@@ -116,6 +117,7 @@ export class Informer<Value> implements AsyncDisposable {
     await this.#running;
   }
 
+  /** Closes the informer at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -13,6 +13,7 @@ export interface HeldLock extends AsyncDisposable {
   readonly fencingToken: number;
   /** Holds in transactions as long as the lock is held. */
   isOwner(): Compare;
+  /** Releases the lock. */
   release(): Promise<void>;
 }
 

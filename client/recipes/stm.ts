@@ -13,7 +13,9 @@ import { isCompaction } from '../watch.ts';
 export interface Transaction<Value> {
   /** Undefined for a key that does not exist. Sees the writes of this transaction. */
   get(key: string): Promise<Value | undefined>;
+  /** Writes the key when the transaction commits. */
   put(key: string, value: Value): void;
+  /** Deletes the key when the transaction commits. */
   delete(key: string): void;
 }
 
