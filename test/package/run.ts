@@ -20,6 +20,7 @@ import { recipeExamples } from './recipe-examples.ts';
 /** All files of a project that installs nothing optional. */
 const INSTALLED_BYTES_MAX = 3_000_000;
 const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
+const EXAMPLES_NEED = ['@types/node@20', '@opentelemetry/api@1', '@opentelemetry/sdk-trace-base@2'];
 const TIMEOUT_MS = 300_000;
 const README_ENDPOINT = '127.0.0.1:2379';
 
@@ -58,7 +59,7 @@ async function checkPackage(steps: Tally): Promise<void> {
   const project = mkdtempSync(join(folder, 'project-'));
   cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  await run(project, 'npm', [...INSTALL, archive, '@types/node@20']);
+  await run(project, 'npm', [...INSTALL, archive, ...EXAMPLES_NEED]);
   await checkProject(steps, project);
   await checkSmallProject(steps, archive);
   await steps.run('every export is documented', () =>
