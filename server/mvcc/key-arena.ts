@@ -61,7 +61,8 @@ export class KeyArena {
       chunk[at + 4] = length >>> 24;
       at += 5;
     }
-    for (let i = 0; i < length; i++) chunk[at + i] = source[start + i] as number;
+    if (length === source.length) chunk.set(source, at);
+    else for (let i = 0; i < length; i++) chunk[at + i] = source[start + i] as number;
     return ref;
   }
 
