@@ -36,14 +36,23 @@ export function maybeCampaign(core: RaftCore, kind: CampaignKind): void {
 
 /**
  * Nobody listens where member `id` did. A follower of it takes its time as over, so that it votes
- * for others, and campaigns itself after the random part of its timeout alone, which keeps
- * candidates apart. Nothing is decided by this: a leader that is there after all keeps its quorum,
- * because voters that hear from it do not answer pre-votes.
+ * for others, and campaigns itself when its turn comes. Nothing is decided by this: a leader that
+ * is there after all keeps its quorum, because voters that hear from it do not answer pre-votes.
  */
 export function leaderGone(core: RaftCore, id: MemberId): void {
   if (core.role !== 'follower' || core.leader !== id || !core.config.preVote) return;
   core.isLeaderGone = true;
   core.electionElapsed = Math.max(core.electionElapsed, core.config.electionTicks);
+}
+
+/**
+ * How many voters campaign before member `id` when the leader is gone. All followers learn of that
+ * at once, so an order keeps them apart sooner than random timeouts do.
+ */
+export function turnOf(core: RaftCore, id: MemberId): number {
+  const { all } = core.members;
+  return all.filter((other) => !other.isLearner && other.id !== core.leader && other.id < id)
+    .length;
 }
 
 function campaign(core: RaftCore, kind: CampaignKind): void {
@@ -107,6 +116,16 @@ export function answerVoteRequest(core: RaftCore, message: Message): void {
     core.electionElapsed = 0;
     core.vote = message.from;
   }
+  // Under load the logs of followers differ: the longer one need not wait for the shorter to fail.
+  if (isPreVote && !granted && isNextAfter(core, message.from)) {
+    core.electionElapsed = 0;
+    maybeCampaign(core, 'preElection');
+  }
+}
+
+function isNextAfter(core: RaftCore, id: MemberId): boolean {
+  if (!core.isLeaderGone || core.role !== 'follower' || !core.isPromotable) return false;
+  return turnOf(core, core.id) === turnOf(core, id) + 1;
 }
 
 /**

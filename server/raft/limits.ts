@@ -70,3 +70,9 @@ export const MAX_MEMBERS = 256;
  * leader: long enough for answers from another continent at the usual tick of 100 ms.
  */
 export const GONE_RETRY_TICKS = 3;
+
+/**
+ * Ticks between the campaigns of followers whose leader is gone. Members do not tick together, so
+ * two ticks leave each at least one whole tick for its election.
+ */
+export const GONE_TURN_TICKS = 2;

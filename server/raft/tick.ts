@@ -1,8 +1,8 @@
 // Owns the passing of time: election timeouts, heartbeats, quorum checks and giving up a transfer.
 
 import type { RaftCore } from './core.ts';
-import { maybeCampaign } from './election.ts';
-import { GONE_RETRY_TICKS } from './limits.ts';
+import { maybeCampaign, turnOf } from './election.ts';
+import { GONE_RETRY_TICKS, GONE_TURN_TICKS } from './limits.ts';
 import { broadcastHeartbeat } from './replication.ts';
 import { NO_MEMBER } from './types.ts';
 
@@ -15,13 +15,16 @@ export function tickCore(core: RaftCore): void {
 
 function tickElection(core: RaftCore): void {
   core.electionElapsed++;
-  // Voters that still wait for a leader that is gone (Go members do) ignore pre-votes: they are
-  // asked again.
-  const isAskingAgain = core.isLeaderGone && core.role === 'preCandidate';
-  const timeout = isAskingAgain ? GONE_RETRY_TICKS : core.electionTimeout;
-  if (core.electionElapsed < timeout || !core.isPromotable) return;
+  if (core.electionElapsed < timeoutOf(core) || !core.isPromotable) return;
   core.electionElapsed = 0;
   maybeCampaign(core, core.config.preVote ? 'preElection' : 'election');
+}
+
+function timeoutOf(core: RaftCore): number {
+  if (!core.isLeaderGone) return core.electionTimeout;
+  // Voters that still wait for that leader (Go members do) ignore pre-votes: they are asked again.
+  if (core.role === 'preCandidate') return GONE_RETRY_TICKS;
+  return core.config.electionTicks + 1 + GONE_TURN_TICKS * turnOf(core, core.id);
 }
 
 function tickLeader(core: RaftCore): void {
