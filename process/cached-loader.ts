@@ -1,10 +1,14 @@
 // Owns loading the files of a CommonJS bundle with V8's code cache, which Node 20 does not do by
 // itself. A cache lies beside its file, so whoever can change it can change the code anyway. It is
 // written when the first run ends, and thus holds the functions that the run compiled.
-import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
+
+/** A cache ends with its CRC-32: V8 checks none, and aborts the process on damaged data. */
+const CHECKSUM_BYTES = 4;
 
 /** Runs `entry` and the files beside it that it requires. Packages are left to Node. */
 export function loadCached(entry: string): unknown {
@@ -41,21 +45,34 @@ function compile(filename: string): Script {
 
 function readCache(path: string): Buffer | undefined {
   try {
-    return readFileSync(path);
+    const file = readFileSync(path);
+    const data = file.subarray(0, -CHECKSUM_BYTES);
+    return file.readUInt32LE(data.length) === crc32(data) ? data : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Whole or not at all: V8 trusts what it reads, and commands run side by side. */
+/** Whole or not at all: commands run side by side. */
 function writeCache(path: string, script: Script): void {
   const partial = `${path}.${process.pid}`;
   try {
     // Fails before the work of serializing where the directory is read-only.
     writeFileSync(partial, '', { flag: 'wx', mode: 0o644 });
-    writeFileSync(partial, script.createCachedData(), { flush: true });
-    renameSync(partial, path);
+    try {
+      writeFileSync(partial, withChecksum(script.createCachedData()));
+      renameSync(partial, path);
+    } finally {
+      // On a full disk, every run would leave another one.
+      rmSync(partial, { force: true });
+    }
   } catch {
     // Without a cache the next start is slower, and nothing else.
   }
+}
+
+function withChecksum(data: Buffer): Buffer {
+  const file = Buffer.concat([data], data.length + CHECKSUM_BYTES);
+  file.writeUInt32LE(crc32(data), data.length);
+  return file;
 }
