@@ -123,7 +123,7 @@ const MESSAGES = ['process/message-of.ts', 'process/nearest-word.ts'];
 
 /** For the folders that have to go on under a test's fake timers. */
 const TIMERS = 'process/real-timers.ts';
-const TIMER_USERS = ['client', ...server('node listen rpc http cluster')];
+const TIMER_USERS = ['client', ...server('node listen rpc http cluster storage archive tracing')];
 
 /** For the folders that open paths which users give, and take nothing else from process. */
 const FILES = 'process/files.ts';
@@ -355,6 +355,22 @@ describe('output', () => {
       ({ path, folder }) => folder !== 'process' && !path.endsWith('.test.ts'),
     );
     expect(matches(programs, /\bprocess\.std(?:out|err)\.write\b|\bconsole\./)).toEqual([]);
+  });
+});
+
+describe('timers', () => {
+  it(`of a member come from ${TIMERS}, which fake timers do not reach`, () => {
+    // The proxies cannot be embedded.
+    const wrong = sources
+      .filter(({ path, folder }) => path.startsWith('server/') && folder !== 'server/proxy')
+      .flatMap(({ path, text, code }) => {
+        const real = /\{([^}]*)\} from '[./]*process\/real-timers/.exec(text)?.[1] ?? '';
+        const used = code.match(/(?<![.\w#$])(?:set|clear)(?:Timeout|Interval|Immediate)\b/g) ?? [];
+        return [...used, ...(text.match(/'node:timers\b/) ?? [])]
+          .filter((name) => !real.includes(name))
+          .map((name) => `${path} ${name}`);
+      });
+    expect(wrong).toEqual([]);
   });
 });
 

@@ -7,6 +7,7 @@ import { constants, setPriority } from 'node:os';
 import { extname, join } from 'node:path';
 import { makeDirectories } from '../../process/files.ts';
 import { messageOf } from '../../process/message-of.ts';
+import { clearInterval, setInterval } from '../../process/real-timers.ts';
 import { EXPORT_FREE_BYTES_MIN, EXPORT_LOOK_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
 import { VERIFY_MEMORY_BYTES_MIN, VERIFY_MS_MAX, VERIFY_ROOM_RATIO } from './limits.ts';

@@ -1,11 +1,12 @@
 // Owns how a new member finds the others through a running etcd cluster: it registers there, waits
 // until as many members as wanted have done so, and takes the first ones for its cluster. Waits for
 // as long as that takes. etcd: server/etcdserver/api/v3discovery JoinCluster.
-import { setTimeout as wait } from 'node:timers/promises';
+
 import { EtcdClient } from '../../client/client.ts';
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
 import type { Credentials } from '../../client/token.ts';
 import { messageOf } from '../../process/message-of.ts';
+import { sleep } from '../../process/real-timers.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
 import type { DiscoveryConfig } from '../config/config.ts';
 import type { KeyValue } from '../proto/gen/kv.ts';
@@ -147,7 +148,7 @@ class RegistryVisit {
       backoff: `${backoffMs / 1000}s`,
       error: messageOf(error),
     });
-    await wait(backoffMs);
+    await sleep(backoffMs);
   }
 
   #log(message: string, fields: LogFields): void {

@@ -4,6 +4,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { messageOf } from '../../process/message-of.ts';
+import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
 import { FAILPOINTS, type Failpoint } from '../base/failpoint.ts';
 import type { Logger } from '../base/logger.ts';
 import { FAILPOINT_TERMS_BYTES_MAX } from './limits.ts';

@@ -5,6 +5,7 @@
 
 import { type FileHandle, open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { clearInterval, setInterval } from '../../process/real-timers.ts';
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { EtcdError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';

@@ -3,7 +3,7 @@
 
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { sleep } from '../../process/real-timers.ts';
 import { syncDirectory } from './file-system.ts';
 import { RECEIVE_REST_MS_MAX, RECEIVE_RESTS_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
 import { NODE_FILE_SYSTEM } from './node-file-system.ts';
@@ -40,7 +40,7 @@ export async function receiveDatabase(
         if (restedMs < RECEIVE_RESTS_MS_MAX && mayRest()) {
           const restMs = Math.min(performance.now() - pieceStartMs, RECEIVE_REST_MS_MAX);
           restedMs += restMs;
-          await setTimeout(restMs);
+          await sleep(restMs);
         }
         pieceStartMs = performance.now();
       }

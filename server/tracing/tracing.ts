@@ -14,6 +14,7 @@ import {
   type SpanExporter,
   TraceIdRatioBasedSampler,
 } from '@opentelemetry/sdk-trace-base';
+import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
 import type { Clock } from '../base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';

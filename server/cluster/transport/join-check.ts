@@ -4,8 +4,8 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../process/message-of.ts';
+import { sleep } from '../../../process/real-timers.ts';
 import { addressOf } from '../../base/address.ts';
 import type { Logger } from '../../base/logger.ts';
 import { compareMembers, formatId, type Member } from '../member.ts';

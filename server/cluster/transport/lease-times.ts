@@ -1,7 +1,7 @@
 // Owns the leader's answer about a lease's time to live, written and read a slice per turn of the
 // event loop: a lease may have all keys of the store. The bytes are etcd's LeaseInternalResponse.
 
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { nextTurn } from '../../../process/real-timers.ts';
 import {
   createLeaseTimeToLiveResponse,
   createResponseHeader,

@@ -1,7 +1,7 @@
 // Owns giving the event loop back during a long job: the job works in slices and calls `pause`
 // between them.
 
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { nextTurn, sleep } from '../../../process/real-timers.ts';
 import type { Generation } from './generation.ts';
 import { FLUSH_POLL_MS, SLICE_MS } from './limits.ts';
 
@@ -27,7 +27,7 @@ export class Pacer {
    */
   async pauseFor(generation: Generation): Promise<void> {
     while (generation.isBehind()) {
-      await setTimeout(FLUSH_POLL_MS);
+      await sleep(FLUSH_POLL_MS);
       this.#startedAt = performance.now();
     }
     await this.pause();
@@ -35,7 +35,7 @@ export class Pacer {
 
   /** Always lets everything else have its turn. */
   async turn(): Promise<void> {
-    await setImmediate();
+    await nextTurn();
     this.#startedAt = performance.now();
   }
 }

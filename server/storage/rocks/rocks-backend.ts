@@ -7,8 +7,8 @@
 // While a defragmentation runs there is a `successor`: every write goes to both, and whatever the
 // successor does not have yet is copied from the live generation in slices (defragment.ts).
 
-import { setImmediate, setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../../process/message-of.ts';
+import { nextTurn, sleep } from '../../../process/real-timers.ts';
 import { AssertionError, assert } from '../../base/assert.ts';
 import type { Backend, MetaBucket, RevisionRecord } from '../../base/backend.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -282,7 +282,7 @@ export class RocksBackend implements Backend {
   async whenCommitted(signal?: AbortSignal): Promise<void> {
     this.#awaiting++;
     try {
-      while (this.#isStaged && signal?.aborted !== true) await setImmediate();
+      while (this.#isStaged && signal?.aborted !== true) await nextTurn();
     } finally {
       this.#awaiting--;
     }
@@ -403,7 +403,7 @@ export class RocksBackend implements Backend {
   async #awaitCommit(): Promise<void> {
     this.#awaiting++;
     const endMs = performance.now() + IMAGE_COMMIT_WAIT_MS;
-    while (this.#isStaged && performance.now() < endMs) await setTimeout(COMMIT_POLL_MS);
+    while (this.#isStaged && performance.now() < endMs) await sleep(COMMIT_POLL_MS);
     this.#awaiting--;
   }
 

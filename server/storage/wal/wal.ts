@@ -5,6 +5,8 @@
 // A failed write or sync ends the log: after a failed fsync the system may have dropped the data,
 // and a later one would report success for it. Nothing is acknowledged after that, `onFatal` is
 // called once and the process stops.
+
+import { setImmediate } from '../../../process/real-timers.ts';
 import { assert, must } from '../../base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
