@@ -7,7 +7,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import { SILENT_LOGGER } from '../../../server/base/logger.ts';
 import { ConfigError, type ServerFlags, startServer } from '../../../server/embed/index.ts';
+import { EntryType } from '../../../server/raft/types.ts';
 import { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';
+import { Wal } from '../../../server/storage/wal/wal.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { PATIENT } from '../../support/server-process.ts';
 
@@ -22,6 +24,19 @@ async function newFlags(others = ''): Promise<ServerFlags> {
     'initial-cluster': `default=${peer}${others}`,
   };
 }
+
+// First: the closed client of another test may still set a timer.
+it('writes to disk under fake timers', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'etcd-ts-embed-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const flags = { ...(await newFlags()), 'data-dir': directory };
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  await using server = await startServer({ flags });
+  expect(vi.getTimerCount()).toBe(0);
+  await using client = new EtcdClient({ endpoints: server.clientUrls, ...PATIENT });
+  await client.kv.put('a', '');
+});
 
 it('ends alone when its store fails, and starts again with all that it acknowledged', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcd-ts-embed-'));
@@ -43,6 +58,33 @@ it('ends alone when its store fails, and starts again with all that it acknowled
   expect((await client.kv.get('a')).count).toBe(1);
   await second.stop();
   expect(await second.closed).toBeUndefined();
+});
+
+// As etcd does: skipping it could leave this member with another quorum than the others have.
+it('refuses every start, and names the entry, if a committed configuration change is garbage', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'etcd-ts-embed-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const flags = { ...(await newFlags()), 'data-dir': directory };
+  await (await startServer({ flags })).stop();
+  const { wal, hardState, entries } = Wal.open(
+    join(directory, 'member/wal'),
+    { index: 0, term: 0 },
+    { onFatal: (error) => expect.unreachable(error.message) },
+  );
+  const index = entries.length + 1;
+  const entry = {
+    type: EntryType.confChange,
+    term: hardState.term,
+    index,
+    data: Uint8Array.of(255),
+  };
+  wal.append([entry], { ...hardState, commit: index }, true);
+  await new Promise<void>((done) => wal.close(done));
+  for (let round = 0; round < 2; round++) {
+    await expect(startServer({ flags })).rejects.toThrow(
+      `entry ${index} of the log cannot be applied`,
+    );
+  }
 });
 
 it('cancels a start that waits for a quorum, and frees its ports', async () => {
