@@ -18,7 +18,7 @@ import type { CallContext, Connection } from './connection.ts';
 import type { ConnectionPool } from './connection-pool.ts';
 import { countAttempt, publishConnection, traced } from './diagnostics.ts';
 import type { DialFailure } from './dial-failure.ts';
-import { RETRY_COUNT_MAX, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
+import { RETRY_COUNT_MAX, RETRY_JITTER_RATIO, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
 import type { TokenSource } from './token.ts';
 import { within } from './within.ts';
@@ -97,8 +97,9 @@ export class Caller {
             countAttempt(trace, endpoint);
             return await connection.unary(method, request, context);
           } catch (error) {
-            if (attempt > 1 || !this.#isTokenStale(error, context)) throw error;
+            if (!this.#isTokenStale(error, context) || !mayRenewToken(error, attempt)) throw error;
           }
+          await this.#pause(attempt, deadlineMs, options.signal);
         }
       }),
     );
@@ -132,6 +133,37 @@ export class Caller {
     return openStream(connection.serverStream(method, request, context), prepared);
   }
 
+  /**
+   * The answers of a stream that only reads. Until the first one it is opened again: with a new
+   * token, and once for each endpoint while members are unavailable.
+   */
+  async *responses<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+    options: StreamOptions,
+  ): AsyncGenerator<Response, void, undefined> {
+    const deadlineMs = Date.now() + (options.timeoutMs ?? Number.POSITIVE_INFINITY);
+    let hasBegun = false;
+    for (let count = 1; ; count++) {
+      const timeoutMs = deadlineMs - Date.now();
+      const stream = await this.serverStream(method, request, { ...options, timeoutMs });
+      try {
+        for await (const response of stream.call) {
+          hasBegun = true;
+          yield response;
+        }
+        return;
+      } catch (error) {
+        const failure = toCallFailure(error);
+        const isStale = this.reportStreamFailure(stream.connection, failure, options);
+        if (hasBegun || !this.#mayReopen(failure, isStale, count)) throw failure;
+      } finally {
+        stream.release();
+      }
+      await this.#pause(count, deadlineMs, options.signal);
+    }
+  }
+
   async bidiStream<Request, Response>(
     method: Method<Request, Response>,
     options: StreamOptions = {},
@@ -141,11 +173,19 @@ export class Caller {
     return openStream(connection.bidiStream(method, context), prepared);
   }
 
-  /** Says that a stream failed: a new token and another member are taken next time. */
-  reportStreamFailure(connection: Connection, error: CallFailure): void {
+  /**
+   * Says that a stream failed: a new token and another member are taken next time. True when it
+   * failed for a token or for permissions that will be current then.
+   */
+  reportStreamFailure(connection: Connection, error: CallFailure, options?: CallOptions): boolean {
     publishConnection({ endpoint: connection.endpoint.text, kind: 'streamEnded', error });
-    this.#isTokenStale(error);
     if (isUnavailable(error)) this.pool.suspect(connection);
+    return options?.token === undefined && this.#isTokenStale(error);
+  }
+
+  #mayReopen(failure: CallFailure, isStale: boolean, count: number): boolean {
+    if (isStale) return mayRenewToken(failure, count);
+    return isUnavailable(failure) && count <= this.pool.endpoints.length;
   }
 
   async #prepareStream(options: StreamOptions): Promise<PreparedStream> {
@@ -218,7 +258,8 @@ export class Caller {
     const members = this.pool.endpoints.length;
     if (count % members !== 0) return;
     const round = Math.min(count / members - 1, 10);
-    const waitMs = Math.min(RETRY_WAIT_MS * 2 ** round, RETRY_WAIT_MAX_MS);
+    const jitter = 1 + RETRY_JITTER_RATIO * (2 * Math.random() - 1);
+    const waitMs = Math.min(RETRY_WAIT_MS * 2 ** round, RETRY_WAIT_MAX_MS) * jitter;
     const boundedMs = Math.max(Math.min(waitMs, deadlineMs - Date.now()), 0);
     await wait(boundedMs, undefined, signal === undefined ? {} : { signal }).catch((error) => {
       throw canceled(error);
@@ -271,6 +312,11 @@ function openStream<Stream extends { cancel(): void }>(
     giveBack?.();
   };
   return { call, connection, release };
+}
+
+/** After attempt number `count` was refused for its token. One login settles a missing user. */
+function mayRenewToken(error: unknown, count: number): boolean {
+  return toCallFailure(error).message === USER_EMPTY ? count === 1 : count < RETRY_COUNT_MAX;
 }
 
 export function isUnavailable(failure: CallFailure): boolean {

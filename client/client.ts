@@ -17,6 +17,7 @@ import type { TlsSource } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
 import { Top } from './top.ts';
 import { Watches } from './watch.ts';
+import { within } from './within.ts';
 
 /** Where and how an `EtcdClient` connects. Times are in milliseconds. */
 export interface ClientOptions {
@@ -161,7 +162,9 @@ export class EtcdClient implements AsyncDisposable {
    * ```
    */
   async authenticate(options: CallOptions = {}): Promise<void> {
-    await this.#tokens?.token(options);
+    // Other calls wait for the same login, so the signal ends only this wait.
+    const { signal, ...login } = options;
+    if (this.#tokens !== undefined) await within(this.#tokens.token(login), signal);
   }
 
   /** Ends all watches and closes all connections. Leases are left to run out. */

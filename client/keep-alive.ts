@@ -172,7 +172,7 @@ export class KeepAliveStream {
     return keeper;
   }
 
-  /** One renewal on a stream of its own, repeated while members are unavailable. */
+  /** One renewal on a stream of its own, retried as a read is. */
   async once(id: bigint, options: CallOptions): Promise<LeaseKeepAliveResponse> {
     const deadlineMs = this.#caller.deadlineMs(options);
     for (;;) {
@@ -182,8 +182,8 @@ export class KeepAliveStream {
         return await firstAnswer(stream.call, id);
       } catch (error) {
         const failure = toCallFailure(error);
-        this.#caller.reportStreamFailure(stream.connection, failure);
-        if (!isUnavailable(failure) || options.signal?.aborted === true) throw failure;
+        const isStale = this.#caller.reportStreamFailure(stream.connection, failure, options);
+        if (!(isStale || isUnavailable(failure)) || options.signal?.aborted === true) throw failure;
       } finally {
         stream.release();
       }
@@ -221,7 +221,7 @@ export class KeepAliveStream {
     while (!signal.aborted) {
       const failure = await this.#serveOnce(signal);
       if (signal.aborted) return;
-      if (!isPassing(failure)) {
+      if (failure !== undefined && !isPassing(failure)) {
         this.#failAll(failure);
         return;
       }
@@ -229,7 +229,8 @@ export class KeepAliveStream {
     }
   }
 
-  async #serveOnce(signal: AbortSignal): Promise<CallFailure> {
+  /** Why the stream ended; undefined when it only needs a new token. */
+  async #serveOnce(signal: AbortSignal): Promise<CallFailure | undefined> {
     let stream: OpenStream<KeepAliveCall>;
     try {
       stream = await this.#caller.bidiStream(KEEP_ALIVE, { signal, requireLeader: true });
@@ -238,8 +239,7 @@ export class KeepAliveStream {
     }
     const failure = await this.#pump(stream.call);
     stream.release();
-    this.#caller.reportStreamFailure(stream.connection, failure);
-    return failure;
+    return this.#caller.reportStreamFailure(stream.connection, failure) ? undefined : failure;
   }
 
   async #pump(call: KeepAliveCall): Promise<CallFailure> {

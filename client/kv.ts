@@ -21,7 +21,6 @@ import {
   type TxnResponse,
 } from '../server/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
-import { toCallFailure } from './client-error.ts';
 import type { KeySpace } from './key-space.ts';
 import { type BytesLike, type CallOptions, mapped, reading, writing } from './method.ts';
 import {
@@ -88,8 +87,8 @@ export class Kv {
 
   /**
    * The same answer in parts, for ranges too large to be held at once; the last part alone has
-   * header, more and count. Needs etcd 3.7. The revision is fixed by the first part. A failure ends
-   * the iteration: parts are not asked for again.
+   * header, more and count. Needs etcd 3.7. The revision is fixed by the first part. A later
+   * failure ends the iteration: parts are not asked for again.
    * @example
    * ```ts
    * for await (const { kvs } of client.kv.getStream('jobs/', { prefix: true })) use(kvs);
@@ -100,22 +99,8 @@ export class Kv {
     options: GetOptions & CallOptions = {},
   ): AsyncGenerator<RangeResponse, void, undefined> {
     const request = rangeRequest(key, options);
-    const { call, connection, release } = await this.#caller.serverStream(
-      this.#methods.stream,
-      request,
-      options,
-    );
-    try {
-      for await (const message of call) {
-        const part: RangeResponse | undefined = message.rangeResponse;
-        if (part !== undefined) yield part;
-      }
-    } catch (error) {
-      const failure = toCallFailure(error);
-      this.#caller.reportStreamFailure(connection, failure);
-      throw failure;
-    } finally {
-      release();
+    for await (const part of this.#caller.responses(this.#methods.stream, request, options)) {
+      if (part.rangeResponse !== undefined) yield part.rangeResponse;
     }
   }
 

@@ -18,6 +18,9 @@ export const RETRY_COUNT_MAX = 100;
 /** Wait between two rounds over all members; doubled each round. An election takes about 1 s. */
 export const RETRY_WAIT_MS = 25;
 
+/** etcd: clientv3's default. Clients that failed together should not all retry together. */
+export const RETRY_JITTER_RATIO = 0.1;
+
 /** A member that is back should be found soon, and one that is down not be hammered. */
 export const RETRY_WAIT_MAX_MS = 1_000;
 

@@ -31,7 +31,7 @@ import {
   type StatusResponse,
 } from '../server/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
-import { ClientError, toCallFailure } from './client-error.ts';
+import { ClientError } from './client-error.ts';
 import { type CallOptions, reading, writing } from './method.ts';
 
 const SERVICE = '/etcdserverpb.Maintenance';
@@ -192,20 +192,10 @@ export class Maintenance {
   async *snapshot(
     options: MemberCallOptions = {},
   ): AsyncGenerator<SnapshotResponse, void, undefined> {
-    const { call, connection, release } = await this.#caller.serverStream(SNAPSHOT, {}, options);
     let remainingBytes = -1;
-    try {
-      for await (const message of call) {
-        const part: SnapshotResponse = message;
-        remainingBytes = part.remainingBytes;
-        yield part;
-      }
-    } catch (error) {
-      const failure = toCallFailure(error);
-      this.#caller.reportStreamFailure(connection, failure);
-      throw failure;
-    } finally {
-      release();
+    for await (const part of this.#caller.responses(SNAPSHOT, {}, options)) {
+      remainingBytes = part.remainingBytes;
+      yield part;
     }
     if (remainingBytes !== 0) {
       throw new ClientError(GrpcStatus.dataLoss, 'the snapshot ended early', { origin: 'server' });
