@@ -144,8 +144,8 @@ export class EtcdClient implements AsyncDisposable {
    * const endpoints = await client.syncEndpoints();
    * ```
    */
-  async syncEndpoints(): Promise<readonly string[]> {
-    const { members } = await this.cluster.memberList();
+  async syncEndpoints(options: CallOptions = {}): Promise<readonly string[]> {
+    const { members } = await this.cluster.memberList(options);
     const endpoints = members
       .filter((member) => !member.isLearner)
       .flatMap((member) => member.clientUrls);

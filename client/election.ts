@@ -6,6 +6,7 @@ import { GrpcStatus } from '../server/base/errors.ts';
 import type { KeyValue } from '../server/proto/gen/kv.ts';
 import type { RangeResponse, ResponseHeader } from '../server/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
+import type { CallOptions } from './method.ts';
 import { compareCreate, putOp } from './op.ts';
 import {
   abandonPlace,
@@ -63,7 +64,9 @@ export class Election {
     this.#leader = { key, createRevision };
     this.#header = place.header;
     try {
-      if (existing !== undefined && utf8Text(existing.value) !== value) await this.proclaim(value);
+      if (existing !== undefined && utf8Text(existing.value) !== value) {
+        await this.proclaim(value, waiting);
+      }
       if (isInFront(place)) return;
       await waitForFront(this.#session.client, this.#prefix, createRevision - 1, waiting);
       // The session may have ended meanwhile. etcd: such a candidate believes that it leads.
@@ -107,13 +110,14 @@ export class Election {
    * await election.proclaim('10.0.0.2:80');
    * ```
    */
-  async proclaim(value: string): Promise<void> {
+  async proclaim(value: string, options: CallOptions = {}): Promise<void> {
     const leader = this.#leader;
     if (leader === undefined) throw notLeader();
-    const response = await this.#session.client.kv.txn({
+    const txn = {
       compare: [compareCreate(leader.key, '=', leader.createRevision)],
       success: [putOp(leader.key, value, { lease: this.#session.leaseId })],
-    });
+    };
+    const response = await this.#session.client.kv.txn(txn, options);
     if (!response.succeeded) {
       this.#leader = undefined;
       throw notLeader();
@@ -122,10 +126,11 @@ export class Election {
   }
 
   /** Gives the leadership, or the place in the queue, to the next. */
-  async resign(): Promise<void> {
+  async resign(options: CallOptions = {}): Promise<void> {
     const leader = this.#leader;
     this.#leader = undefined;
-    if (leader !== undefined) this.#header = (await leavePlace(this.#session, leader)).header;
+    if (leader === undefined) return;
+    this.#header = (await leavePlace(this.#session, leader, options)).header;
   }
 
   #withdraw(): Promise<void> {
@@ -135,7 +140,7 @@ export class Election {
   }
 
   /** The leader's key and value. Throws when there is none. */
-  async leader(options: WaitOptions = {}): Promise<RangeResponse> {
+  async leader(options: CallOptions = {}): Promise<RangeResponse> {
     const response = await this.#front(options);
     if (response.kvs.length === 0) {
       throw new ClientError(GrpcStatus.notFound, 'election: no leader');
@@ -203,7 +208,7 @@ export class Election {
     return undefined;
   }
 
-  #front(options: WaitOptions): Promise<RangeResponse> {
+  #front(options: CallOptions): Promise<RangeResponse> {
     return this.#session.client.kv.get(this.#prefix, {
       ...options,
       prefix: true,

@@ -5,6 +5,7 @@
 import { GrpcStatus } from '../server/base/errors.ts';
 import type { Compare, ResponseHeader } from '../server/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
+import type { CallOptions } from './method.ts';
 import { compareCreate } from './op.ts';
 import {
   abandonPlace,
@@ -84,10 +85,11 @@ export class Mutex implements AsyncDisposable {
   }
 
   /** Releases the lock, if held. When this throws, the session is orphaned and the lock expires. */
-  async unlock(): Promise<void> {
+  async unlock(options: CallOptions = {}): Promise<void> {
     const place = this.#place;
     this.#place = undefined;
-    if (place !== undefined) await leavePlace(this.#session, place).finally(place.endTurn);
+    if (place === undefined) return;
+    await leavePlace(this.#session, place, options).finally(place.endTurn);
   }
 
   /** As `unlock`. */

@@ -13,7 +13,7 @@ export interface Method<Request, Response> {
 
 /** What a caller may say about any call. */
 export interface CallOptions {
-  /** Gives up after this time; Infinity waits for ever. */
+  /** Gives up after this time in ms; Infinity never does (default: 10,000; streams: none). */
   readonly timeoutMs?: number;
   /** Gives up when aborted. */
   readonly signal?: AbortSignal;

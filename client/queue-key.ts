@@ -12,6 +12,7 @@ import type {
 import { awaitChange } from './await-change.ts';
 import type { EtcdClient } from './client.ts';
 import { canceled, toCallFailure } from './client-error.ts';
+import type { CallOptions } from './method.ts';
 import { compareCreate, deleteOp, getOp, putOp } from './op.ts';
 import type { Session } from './session.ts';
 
@@ -83,10 +84,11 @@ export async function takePlace(
 export async function leavePlace(
   session: Session,
   { key, createRevision }: Pick<Place, 'key' | 'createRevision'>,
+  options: CallOptions = {},
 ): Promise<TxnResponse> {
   const txn = { compare: [compareCreate(key, '=', createRevision)], success: [deleteOp(key)] };
   try {
-    return await session.client.kv.txn(txn, { idempotent: true });
+    return await session.client.kv.txn(txn, { ...options, idempotent: true });
   } catch (error) {
     session.orphan();
     throw error;

@@ -7,15 +7,15 @@ import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './client-error.ts';
 import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 import { SESSION_TTL_SECONDS } from './limits.ts';
+import type { CallOptions } from './method.ts';
 import { Turns } from './turns.ts';
 
-/** The lease of a session (default: a new one with a TTL of 60 s). */
-export interface SessionOptions {
-  /** How long locks outlive an owner that vanished. */
+/** The lease of a session (default: a new one). `signal` and `timeoutMs` apply to its grant. */
+export interface SessionOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
+  /** How long locks outlive an owner that vanished, in seconds (default: 60). */
   readonly ttlSeconds?: number;
   /** An existing lease to use; it is not granted again. */
   readonly leaseId?: bigint;
-  readonly signal?: AbortSignal;
 }
 
 /**
@@ -56,12 +56,8 @@ export class Session implements AsyncDisposable {
   static async open(client: EtcdClient, options: SessionOptions = {}): Promise<Session> {
     if (options.leaseId !== undefined) return new Session(client, options.leaseId);
     const ttlSeconds = options.ttlSeconds ?? SESSION_TTL_SECONDS;
-    const { signal } = options;
     const askedMs = performance.now();
-    const { id, ttl } = await client.leases.grant(
-      ttlSeconds,
-      signal === undefined ? {} : { signal },
-    );
+    const { id, ttl } = await client.leases.grant(ttlSeconds, options);
     return new Session(client, id, { ttl, askedMs });
   }
 
@@ -74,8 +70,8 @@ export class Session implements AsyncDisposable {
    * Deletes a key of this session. If that fails the session is orphaned, so that the key expires
    * and does not block others for ever. Never throws.
    */
-  async release(key: string): Promise<void> {
-    if (!this.lost.aborted) await this.client.kv.delete(key).catch(() => this.orphan());
+  async release(key: string, options: CallOptions = {}): Promise<void> {
+    if (!this.lost.aborted) await this.client.kv.delete(key, options).catch(() => this.orphan());
   }
 
   /** Stops keeping the lease; it ends when its time is over. */
@@ -87,9 +83,9 @@ export class Session implements AsyncDisposable {
    * Ends the session now, and everything tied to it.
    * @throws EtcdError `leaseNotFound`.
    */
-  async close(): Promise<void> {
+  async close(options: CallOptions = {}): Promise<void> {
     this.orphan();
-    await this.client.leases.revoke(this.leaseId, { idempotent: true });
+    await this.client.leases.revoke(this.leaseId, { ...options, idempotent: true });
   }
 
   /** As `close`, but a lease that is gone already is no error. */

@@ -35,8 +35,9 @@ import {
   RETRY_WAIT_MS,
   WATCH_QUEUE_MAX,
 } from './limits.ts';
-import { type BytesLike, reading } from './method.ts';
+import { type BytesLike, type CallOptions, reading } from './method.ts';
 import { FixedToken } from './token.ts';
+import { within } from './within.ts';
 
 /** Which events a watch delivers, and from which revision. */
 export interface WatchOptions extends KeyRangeOptions {
@@ -176,15 +177,18 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   }
 
   /** Resolves when the server has the watch, with its answer: what is written later is seen. */
-  async whenCreated(): Promise<WatchResponse> {
+  async whenCreated(
+    options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {},
+  ): Promise<WatchResponse> {
     if (
       this.#createdBy === undefined &&
       this.#failure === undefined &&
       !this.#abort.signal.aborted
     ) {
-      await new Promise<void>((resolve) => {
+      const created = new Promise<void>((resolve) => {
         this.#created.add(resolve);
       });
+      await within(created, options.signal, options.timeoutMs);
     }
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#createdBy === undefined) throw canceled();

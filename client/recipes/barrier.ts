@@ -4,6 +4,7 @@ import { EventType } from '../../server/proto/gen/kv.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled } from '../client-error.ts';
+import type { CallOptions } from '../method.ts';
 import { compareCreate, getOp, putOp } from '../op.ts';
 import { contenderKey, type WaitOptions, waitForFront } from '../queue-key.ts';
 import type { Session } from '../session.ts';
@@ -25,17 +26,17 @@ export class Barrier {
   }
 
   /** False when it is held already. With a session it is released when that ends. */
-  async hold(session?: Session): Promise<boolean> {
-    const { succeeded } = await this.#client.kv.txn({
+  async hold(session?: Session, options: CallOptions = {}): Promise<boolean> {
+    const txn = {
       compare: [compareCreate(this.#key, '=', 0)],
       success: [putOp(this.#key, '', { lease: session?.leaseId ?? 0n })],
-    });
-    return succeeded;
+    };
+    return (await this.#client.kv.txn(txn, options)).succeeded;
   }
 
   /** Lets all waiters continue, whoever holds the barrier. */
-  async release(): Promise<void> {
-    await this.#client.kv.delete(this.#key);
+  async release(options: CallOptions = {}): Promise<void> {
+    await this.#client.kv.delete(this.#key, options);
   }
 
   /** Resolves when it is not held, or was released since this call, even if it is held again. */

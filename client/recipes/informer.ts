@@ -12,10 +12,11 @@ import { keyRange } from '../key-range.ts';
 import { LIST_PAGE_KEYS, REQUEST_TIMEOUT_MS, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from '../limits.ts';
 import type { CallOptions } from '../method.ts';
 import { isCompaction, type Watcher } from '../watch.ts';
+import { within } from '../within.ts';
 import { IndexedMap, type Indexes } from './indexed-map.ts';
 
-/** How an informer decodes, indexes and reports values. */
-export interface InformerOptions<Value> {
+/** How an informer decodes, indexes and reports values. `signal` and `timeoutMs` end `open`. */
+export interface InformerOptions<Value> extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
   readonly codec: Codec<Value>;
   /** By index name, the function that says what a value is found under (default: none). */
   readonly indexes?: Indexes<Value>;
@@ -123,7 +124,12 @@ export class Informer<Value> implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    await this.#list();
+    try {
+      await within(this.#list(), this.#options.signal, this.#options.timeoutMs);
+    } catch (error) {
+      this.#closing.abort();
+      throw error;
+    }
     this.#running = this.#run();
   }
 

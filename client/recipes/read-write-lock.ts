@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { EtcdError } from '../../server/base/errors.ts';
 import type { Compare } from '../../server/proto/gen/rpc.ts';
+import type { CallOptions } from '../method.ts';
 import { compareCreate } from '../op.ts';
 import { type WaitOptions, waitForFront } from '../queue-key.ts';
 import type { Session } from '../session.ts';
@@ -13,8 +14,8 @@ export interface HeldLock extends AsyncDisposable {
   readonly fencingToken: number;
   /** Holds in transactions as long as the lock is held. */
   isOwner(): Compare;
-  /** Releases the lock. */
-  release(): Promise<void>;
+  /** Releases the lock. Never throws: after a failure the session is orphaned. */
+  release(options?: CallOptions): Promise<void>;
 }
 
 /**
@@ -47,7 +48,7 @@ export class ReadWriteLock {
   async #acquire(kind: 'read' | 'write', options: WaitOptions): Promise<HeldLock> {
     const { client, leaseId } = this.#session;
     const key = `${this.#prefix}${kind}/${randomUUID()}`;
-    const release = (): Promise<void> => this.#session.release(key);
+    const release = (call?: CallOptions): Promise<void> => this.#session.release(key, call);
     try {
       // Not canceled: a put that arrived after the release would block the lock.
       const { header } = await client.kv.put(key, '', { lease: leaseId });

@@ -3,11 +3,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { EtcdClient } from '../client.ts';
 import { RETRY_WAIT_MAX_MS } from '../limits.ts';
-import type { BytesLike } from '../method.ts';
+import type { BytesLike, CallOptions } from '../method.ts';
 import { Session, type SessionOptions } from '../session.ts';
+import { within } from '../within.ts';
 
-/** The TTL of a registration (default: 60 s), and where its failures are reported. */
-export interface RegisterOptions extends Pick<SessionOptions, 'ttlSeconds'> {
+/** The TTL of a registration. `signal` and `timeoutMs` apply to the first attempt only. */
+export interface RegisterOptions
+  extends Pick<SessionOptions, 'ttlSeconds' | 'signal' | 'timeoutMs'> {
   /** Called when the lease was lost, and for each failed attempt to register again. */
   readonly onError?: (error: unknown) => void;
 }
@@ -15,7 +17,7 @@ export interface RegisterOptions extends Pick<SessionOptions, 'ttlSeconds'> {
 /** A key that is kept alive until `close`. */
 export interface Registration extends AsyncDisposable {
   /** Deletes the key now. */
-  close(): Promise<void>;
+  close(options?: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<void>;
 }
 
 /**
@@ -32,21 +34,28 @@ export async function register(
   value: BytesLike,
   options: RegisterOptions = {},
 ): Promise<Registration> {
+  const { signal: starting, timeoutMs, onError, ...lease } = options;
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, client.closed]);
   const open = async (): Promise<Session> => {
-    const opened = await Session.open(client, { ...options, signal });
+    const opened = await Session.open(client, { ...lease, signal });
     await client.kv.put(key, value, { lease: opened.leaseId }).catch((error: unknown) => {
       opened.orphan();
       throw error;
     });
     return opened;
   };
-  let session = await open();
+  const first = open();
+  let session = await within(first, starting, timeoutMs).catch((error: unknown) => {
+    closing.abort();
+    // The key may still be written. If it cannot be deleted then, it expires.
+    first.then((late) => late.close()).catch(() => undefined);
+    throw error;
+  });
   const keep = async (): Promise<void> => {
     let failure: unknown = await session.done;
     while (!signal.aborted) {
-      options.onError?.(failure);
+      onError?.(failure);
       try {
         session = await open();
         if (!signal.aborted) failure = await session.done;
@@ -57,11 +66,11 @@ export async function register(
     }
   };
   const kept = keep();
-  const close = async (): Promise<void> => {
+  const close = async (call?: CallOptions): Promise<void> => {
     closing.abort();
     session.orphan();
-    await kept;
-    await session[Symbol.asyncDispose]();
+    const closed = kept.then(() => session[Symbol.asyncDispose]());
+    await within(closed, call?.signal, call?.timeoutMs);
   };
   return { close, [Symbol.asyncDispose]: close };
 }
