@@ -24,7 +24,9 @@ export type FailureOrigin = 'server' | 'client';
  */
 export class ClientError extends Error {
   override readonly name: string = 'ClientError';
+  /** One of `GrpcStatus`. */
   readonly status: GrpcStatusCode;
+  /** Which side reported the failure. */
   readonly origin: FailureOrigin;
   /** Why members could not be reached, when that is the failure. */
   readonly dialFailures: readonly DialFailure[];

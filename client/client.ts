@@ -65,13 +65,19 @@ export interface ClientOptions {
  * ```
  */
 export class EtcdClient implements AsyncDisposable {
+  /** Reads, writes and transactions. */
   readonly kv: Kv;
+  /** Watches of keys and ranges. */
   readonly watches: Watches;
+  /** Grants, renewals and revocations of leases. */
   readonly leases: Leases;
+  /** The member list and its changes. */
   readonly cluster: Cluster;
+  /** Status, alarms, snapshots and defragmentation. */
   readonly maintenance: Maintenance;
   /** Hot keys and size by prefix; etcd-ts only. */
   readonly top: Top;
+  /** Users, roles and permissions. */
   readonly auth: Auth;
   /** Makes calls of any method: for programs that pass on the calls of others. */
   readonly caller: Caller;
@@ -167,7 +173,13 @@ export class EtcdClient implements AsyncDisposable {
     if (this.#tokens !== undefined) await within(this.#tokens.token(login), signal);
   }
 
-  /** Ends all watches and closes all connections. Leases are left to run out. */
+  /**
+   * Ends all watches and closes all connections. Leases are left to run out.
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => client.close());
+   * ```
+   */
   close(): void {
     this.#closing.abort();
     this.leases.close();

@@ -56,7 +56,14 @@ export class Election {
     return this.#header;
   }
 
-  /** Waits until this session leads. When this throws, the candidacy is withdrawn. */
+  /**
+   * Waits until this session leads. When this throws, the candidacy is withdrawn.
+   * @throws ClientError when the signal is aborted or the session is lost.
+   * @example
+   * ```ts
+   * await election.campaign('10.0.0.1:80', { signal });
+   * ```
+   */
   async campaign(value: string, options: WaitOptions = {}): Promise<void> {
     const waiting = this.#session.until(options);
     const place = await takePlace(this.#session, this.#prefix, value, waiting);
@@ -82,6 +89,11 @@ export class Election {
    * Campaigns, runs `work` as the leader, and resigns only after `work` has ended. Its signal is
    * aborted when the session is lost or `options.signal` is; its fencing token is larger for each
    * later leader.
+   * @throws What `campaign` or `work` throws.
+   * @example
+   * ```ts
+   * await election.lead('node-a', ({ signal }) => schedule(signal));
+   * ```
    */
   async lead<Result>(
     value: string,
@@ -125,7 +137,14 @@ export class Election {
     this.#header = response.header;
   }
 
-  /** Gives the leadership, or the place in the queue, to the next. */
+  /**
+   * Gives the leadership, or the place in the queue, to the next.
+   * @throws What a write throws. The session is orphaned then, so that the key expires.
+   * @example
+   * ```ts
+   * await election.resign({ timeoutMs: 2000 });
+   * ```
+   */
   async resign(options: CallOptions = {}): Promise<void> {
     const leader = this.#leader;
     this.#leader = undefined;
@@ -139,7 +158,14 @@ export class Election {
     return abandonPlace(this.#session, leader);
   }
 
-  /** The leader's key and value. Throws when there is none. */
+  /**
+   * The leader's key and value.
+   * @throws ClientError with the status `notFound` when there is none.
+   * @example
+   * ```ts
+   * const [leader] = (await election.leader()).kvs;
+   * ```
+   */
   async leader(options: CallOptions = {}): Promise<RangeResponse> {
     const response = await this.#front(options);
     if (response.kvs.length === 0) {
@@ -150,6 +176,7 @@ export class Election {
 
   /**
    * The leader's value, and every change of value or leader from then on, until aborted.
+   * @throws What reads and watches throw, except for a compaction.
    * @example
    * ```ts
    * for await (const { kvs } of election.observe({ signal })) follow(kvs[0]);

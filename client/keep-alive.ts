@@ -44,6 +44,7 @@ interface LeaseKeeperEvents {
  * What the server has promised: the lease lives for `ttl` seconds from some time after `askedMs`.
  */
 export interface LeasePromise {
+  /** In seconds. */
   readonly ttl: number;
   /** Of performance.now(). */
   readonly askedMs: number;
@@ -57,6 +58,7 @@ export interface LeasePromise {
  * ```
  */
 export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
+  /** The ID of the lease. */
   readonly id: bigint;
   /** Resolves when the keeper ends, with the failure when the lease was lost. */
   readonly done: Promise<CallFailure | undefined>;
@@ -87,7 +89,13 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     this.#schedule();
   }
 
-  /** Stops renewing; the lease lives on for its time. */
+  /**
+   * Stops renewing; the lease lives on for its time.
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => keeper.stop());
+   * ```
+   */
   stop(): void {
     this.#end(undefined);
   }

@@ -60,7 +60,13 @@ export class Mutex implements AsyncDisposable {
     return this.#place?.createRevision ?? 0;
   }
 
-  /** Holds in transactions as long as the lock is owned. */
+  /**
+   * Holds in transactions as long as the lock is owned.
+   * @example
+   * ```ts
+   * await client.kv.txn({ compare: [mutex.isOwner()], success: [putOp('report', text)] });
+   * ```
+   */
   isOwner(): Compare {
     return compareCreate(
       contenderKey(this.#prefix, this.#session),
@@ -73,18 +79,34 @@ export class Mutex implements AsyncDisposable {
    * Waits for the lock, also for other tasks of the same session: it is not reentrant.
    * @throws ClientError when the signal is aborted or the session is lost. The place in the queue
    * is given up then.
+   * @example
+   * ```ts
+   * await mutex.lock({ signal: AbortSignal.timeout(5000) });
+   * ```
    */
   async lock(options: WaitOptions = {}): Promise<void> {
     await this.#acquire('wait', this.#session.until(options));
   }
 
-  /** True when the lock was free; otherwise leaves the queue again. Throws as `lock` does. */
+  /**
+   * True when the lock was free; otherwise leaves the queue again. Throws as `lock` does.
+   * @example
+   * ```ts
+   * if (await mutex.tryLock()) await report().finally(() => mutex.unlock());
+   * ```
+   */
   async tryLock(options: WaitOptions = {}): Promise<boolean> {
     if (this.#session.turns.isTaken(this.#prefix)) return false;
     return await this.#acquire('leave', this.#session.until(options));
   }
 
-  /** Releases the lock, if held. When this throws, the session is orphaned and the lock expires. */
+  /**
+   * Releases the lock, if held. When this throws, the session is orphaned and the lock expires.
+   * @example
+   * ```ts
+   * await mutex.unlock({ timeoutMs: 2000 });
+   * ```
+   */
   async unlock(options: CallOptions = {}): Promise<void> {
     const place = this.#place;
     this.#place = undefined;

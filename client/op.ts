@@ -28,15 +28,23 @@ export interface GetOptions extends KeyRangeOptions {
   readonly limit?: number;
   /** The store as it was at this revision; 0 for now. */
   readonly revision?: number;
+  /** The direction of the sort (default: none, which ascends). */
   readonly sortOrder?: keyof typeof SortOrder;
+  /** The field to sort by (default: key). */
   readonly sortTarget?: keyof typeof SortTarget;
   /** Answered by the member alone, which may lag behind. */
   readonly serializable?: boolean;
+  /** Leaves out the values. */
   readonly keysOnly?: boolean;
+  /** Returns `count` and no keys. */
   readonly countOnly?: boolean;
+  /** Only keys last written at or after this revision. */
   readonly minModRevision?: number;
+  /** Only keys last written at or before this revision; 0 for no bound. */
   readonly maxModRevision?: number;
+  /** Only keys created at or after this revision. */
   readonly minCreateRevision?: number;
+  /** Only keys created at or before this revision; 0 for no bound. */
   readonly maxCreateRevision?: number;
 }
 
@@ -47,6 +55,7 @@ export interface PutOptions {
   readonly prevKv?: boolean;
   /** Keeps the value and changes the lease only. */
   readonly ignoreValue?: boolean;
+  /** Keeps the lease and changes the value only. */
   readonly ignoreLease?: boolean;
 }
 

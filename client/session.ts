@@ -27,7 +27,9 @@ export interface SessionOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'
  * ```
  */
 export class Session implements AsyncDisposable {
+  /** The client that renews the lease. */
   readonly client: EtcdClient;
+  /** Pass it as the `lease` of a put to tie a key to this session. */
   readonly leaseId: bigint;
   /** Resolves when the lease is not kept any more, with the failure when it was lost. */
   readonly done: Promise<CallFailure | undefined>;
@@ -52,7 +54,13 @@ export class Session implements AsyncDisposable {
     void this.done.then((failure) => losing.abort(failure));
   }
 
-  /** Grants a lease and starts to renew it. Throws as `leases.grant` does. */
+  /**
+   * Grants a lease and starts to renew it. Throws as `leases.grant` does.
+   * @example
+   * ```ts
+   * await using session = await Session.open(client, { ttlSeconds: 10 });
+   * ```
+   */
   static async open(client: EtcdClient, options: SessionOptions = {}): Promise<Session> {
     if (options.leaseId !== undefined) return new Session(client, options.leaseId);
     const ttlSeconds = options.ttlSeconds ?? SESSION_TTL_SECONDS;
@@ -61,7 +69,13 @@ export class Session implements AsyncDisposable {
     return new Session(client, id, { ttl, askedMs });
   }
 
-  /** Options for a wait that ends with `signal` or with this session. */
+  /**
+   * Options for a wait that ends with `signal` or with this session.
+   * @example
+   * ```ts
+   * const job = await jobs.pop(session.until({ signal }));
+   * ```
+   */
   until({ signal }: { readonly signal?: AbortSignal }): { readonly signal: AbortSignal } {
     return { signal: signal === undefined ? this.lost : AbortSignal.any([this.lost, signal]) };
   }
@@ -69,12 +83,22 @@ export class Session implements AsyncDisposable {
   /**
    * Deletes a key of this session. If that fails the session is orphaned, so that the key expires
    * and does not block others for ever. Never throws.
+   * @example
+   * ```ts
+   * await session.release('workers/a');
+   * ```
    */
   async release(key: string, options: CallOptions = {}): Promise<void> {
     if (!this.lost.aborted) await this.client.kv.delete(key, options).catch(() => this.orphan());
   }
 
-  /** Stops keeping the lease; it ends when its time is over. */
+  /**
+   * Stops keeping the lease; it ends when its time is over.
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => session.orphan());
+   * ```
+   */
   orphan(): void {
     this.#keeper.stop();
   }
@@ -82,6 +106,10 @@ export class Session implements AsyncDisposable {
   /**
    * Ends the session now, and everything tied to it.
    * @throws EtcdError `leaseNotFound`.
+   * @example
+   * ```ts
+   * await session.close({ timeoutMs: 2000 });
+   * ```
    */
   async close(options: CallOptions = {}): Promise<void> {
     this.orphan();

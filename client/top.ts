@@ -58,14 +58,26 @@ export class Top {
     this.#caller = caller;
   }
 
-  /** Counts the requests that one member receives, and returns the most requested keys. */
+  /**
+   * Counts the requests that one member receives, and returns the most requested keys.
+   * @example
+   * ```ts
+   * await client.top.hotKeys('10.0.0.1:2379', { durationMs: 5000, limit: 10 });
+   * ```
+   */
   hotKeys(endpoint: string, options: HotKeysOptions): Promise<HotKeysResponse> {
     const { prefix = '', durationMs, limit } = options;
     const request = { prefix: toBytes(prefix), durationMs, limit };
     return this.#caller.unaryAt(endpoint, HOT_KEYS, request, patient(options));
   }
 
-  /** The largest prefixes, by the bytes of their keys and current values. Reads every value. */
+  /**
+   * The largest prefixes, by the bytes of their keys and current values. Reads every value.
+   * @example
+   * ```ts
+   * const { prefixes } = await client.top.prefixSizes({ depth: 2, limit: 10 });
+   * ```
+   */
   prefixSizes(options: PrefixSizesOptions): Promise<PrefixSizesResponse> {
     const { prefix = '', separator = '/', depth = 1, limit } = options;
     const request = { prefix: toBytes(prefix), separator: toBytes(separator), depth, limit };

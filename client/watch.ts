@@ -50,12 +50,15 @@ export interface WatchOptions extends KeyRangeOptions {
    * delivered.
    */
   readonly progressNotify?: boolean;
+  /** Leaves out puts. */
   readonly noPut?: boolean;
+  /** Leaves out deletions. */
   readonly noDelete?: boolean;
   /** Lets the server split batches over the size of a message; they are joined again here. */
   readonly fragment?: boolean;
   /** Goes to another member when the one at hand loses its leader. On unless false. */
   readonly requireLeader?: boolean;
+  /** Ends the iteration without an error. */
   readonly signal?: AbortSignal;
   /** The token of another user, for whom the watch is opened. */
   readonly token?: string;
@@ -70,6 +73,7 @@ export interface WatchOptions extends KeyRangeOptions {
  */
 export class WatchCanceledError extends ClientError {
   override readonly name: string = 'WatchCanceledError';
+  /** The oldest revision that can still be watched; 0 unless a compaction is the reason. */
   readonly compactRevision: number;
   /** What the server said. */
   readonly response: WatchResponse;
@@ -176,7 +180,15 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     return this.#nextRevision;
   }
 
-  /** Resolves when the server has the watch, with its answer: what is written later is seen. */
+  /**
+   * Resolves when the server has the watch, with its answer: what is written later is seen.
+   * @throws What ended the watch; ClientError at the signal or deadline (default: none), which end
+   * only this wait.
+   * @example
+   * ```ts
+   * await watcher.whenCreated({ timeoutMs: 5000 });
+   * ```
+   */
   async whenCreated(
     options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {},
   ): Promise<WatchResponse> {
@@ -198,12 +210,22 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   /**
    * Asks for an empty batch that tells how far the watch is. Lost when the connection is; the
    * server may stay silent.
+   * @example
+   * ```ts
+   * setInterval(() => watcher.requestProgress(), 5000);
+   * ```
    */
   requestProgress(): void {
     this.#call?.write(createWatchRequest({ progressRequest: {} }));
   }
 
-  /** Ends the watch; the iteration ends after the batches that are already here. */
+  /**
+   * Ends the watch; the iteration ends after the batches that are already here.
+   * @example
+   * ```ts
+   * await watcher.cancel();
+   * ```
+   */
   async cancel(): Promise<void> {
     this.#abort.abort();
     await this.#finished;

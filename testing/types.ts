@@ -57,11 +57,22 @@ export interface TestMember {
    * ```
    */
   delay(method: string, ms: number): Promise<void>;
-  /** Ends the member as a crash does: connections break, and acknowledged writes are kept. */
+  /**
+   * Ends the member as a crash does: connections break, and acknowledged writes are kept.
+   * @example
+   * ```ts
+   * await etcd.kill();
+   * ```
+   */
   kill(): Promise<void>;
   /**
    * Starts the member again with its data, killing it first if it runs. Resolves when its ports are
    * open; calls wait until it has joined a quorum.
+   * @throws Error after `stop`.
+   * @example
+   * ```ts
+   * await etcd.restart();
+   * ```
    */
   restart(): Promise<void>;
 }
@@ -84,9 +95,20 @@ export interface TestServer extends AsyncDisposable {
   /**
    * Removes all faults, restarts killed members, disables authentication, and deletes all keys,
    * leases, users, roles and alarms. Connections stay open, and the revision keeps counting.
+   * @throws Error after `stop`.
+   * @example
+   * ```ts
+   * afterEach(etcd.reset);
+   * ```
    */
   reset(): Promise<void>;
-  /** Closes the clients, stops the members and frees their ports. Safe to call twice. */
+  /**
+   * Closes the clients, stops the members and frees their ports. Safe to call twice.
+   * @example
+   * ```ts
+   * afterAll(etcd.stop);
+   * ```
+   */
   stop(): Promise<void>;
 }
 
@@ -103,6 +125,10 @@ export interface TestCluster extends TestServer {
    * Waits for a leader that has a quorum and is known to every member that it can reach.
    *
    * @throws Error at once if kills and partitions leave no quorum, otherwise after 30 seconds.
+   * @example
+   * ```ts
+   * const { client } = await cluster.leader();
+   * ```
    */
   leader(): Promise<TestMember>;
   /**
@@ -115,7 +141,14 @@ export interface TestCluster extends TestServer {
    * ```
    */
   partition(...members: readonly TestMember[]): Promise<void>;
-  /** Ends all partitions. */
+  /**
+   * Ends all partitions.
+   * @throws Error after `stop`.
+   * @example
+   * ```ts
+   * await cluster.heal();
+   * ```
+   */
   heal(): Promise<void>;
   /** The same as {@link TestMember.kill}. */
   kill(member: TestMember): Promise<void>;

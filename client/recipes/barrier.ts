@@ -25,7 +25,13 @@ export class Barrier {
     this.#key = key;
   }
 
-  /** False when it is held already. With a session it is released when that ends. */
+  /**
+   * False when it is held already. With a session it is released when that ends.
+   * @example
+   * ```ts
+   * if (await barrier.hold(session)) await migrate();
+   * ```
+   */
   async hold(session?: Session, options: CallOptions = {}): Promise<boolean> {
     const txn = {
       compare: [compareCreate(this.#key, '=', 0)],
@@ -34,12 +40,24 @@ export class Barrier {
     return (await this.#client.kv.txn(txn, options)).succeeded;
   }
 
-  /** Lets all waiters continue, whoever holds the barrier. */
+  /**
+   * Lets all waiters continue, whoever holds the barrier.
+   * @example
+   * ```ts
+   * await barrier.release({ timeoutMs: 2000 });
+   * ```
+   */
   async release(options: CallOptions = {}): Promise<void> {
     await this.#client.kv.delete(this.#key, options);
   }
 
-  /** Resolves when it is not held, or was released since this call, even if it is held again. */
+  /**
+   * Resolves when it is not held, or was released since this call, even if it is held again.
+   * @example
+   * ```ts
+   * await barrier.wait({ signal: AbortSignal.timeout(60_000) });
+   * ```
+   */
   async wait(options: WaitOptions = {}): Promise<void> {
     let heldSince: number | undefined;
     for (;;) {
@@ -77,6 +95,10 @@ export class DoubleBarrier {
   /**
    * Waits until `count` sessions have entered. Throws when the session is lost, the signal is
    * aborted or the events since entering were compacted; this session is not counted then.
+   * @example
+   * ```ts
+   * await barrier.enter({ signal });
+   * ```
    */
   async enter(options: WaitOptions = {}): Promise<void> {
     try {
@@ -87,7 +109,14 @@ export class DoubleBarrier {
     }
   }
 
-  /** Waits until all have left, or have lost their sessions. */
+  /**
+   * Waits until all have left, or have lost their sessions.
+   * @throws ClientError when the signal is aborted; what reads and writes throw.
+   * @example
+   * ```ts
+   * await barrier.leave({ signal });
+   * ```
+   */
   async leave(options: WaitOptions = {}): Promise<void> {
     const { client } = this.#session;
     const { header } = await client.kv.delete(this.#key, options);

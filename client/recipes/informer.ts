@@ -66,7 +66,13 @@ export class Informer<Value> implements AsyncDisposable {
     this.#signal = AbortSignal.any([this.#closing.signal, client.closed]);
   }
 
-  /** Resolves when all keys are there. Throws when that first list fails. */
+  /**
+   * Resolves when all keys are there. Throws when that first list fails.
+   * @example
+   * ```ts
+   * const web = await Informer.open(client, 'web/', { codec: textCodec, timeoutMs: 30_000 });
+   * ```
+   */
   static async open<Value>(
     client: EtcdClient,
     prefix: string,
@@ -87,7 +93,13 @@ export class Informer<Value> implements AsyncDisposable {
     return this.#revision;
   }
 
-  /** The values that have `term` in an index. Throws RangeError for an unknown index. */
+  /**
+   * The values that have `term` in an index. Throws RangeError for an unknown index.
+   * @example
+   * ```ts
+   * const nearby = web.find('zone', 'eu-1');
+   * ```
+   */
   find(index: string, term: string): Value[] {
     return this.#map.find(index, term);
   }
@@ -95,6 +107,10 @@ export class Informer<Value> implements AsyncDisposable {
   /**
    * Resolves when the copy has every write that was acknowledged more than `maxAgeMs` ago (default:
    * 0); without a call if that is known already. Throws as a read does, after 10 s by default.
+   * @example
+   * ```ts
+   * await web.sync({ maxAgeMs: 1000 });
+   * ```
    */
   async sync(options: CallOptions & { readonly maxAgeMs?: number } = {}): Promise<void> {
     const { maxAgeMs = 0, timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
@@ -112,7 +128,13 @@ export class Informer<Value> implements AsyncDisposable {
     this.#currentMs = Math.max(this.#currentMs, askedMs);
   }
 
-  /** Ends the watch; the values stay as they are. */
+  /**
+   * Ends the watch; the values stay as they are.
+   * @example
+   * ```ts
+   * await web.close();
+   * ```
+   */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#running;

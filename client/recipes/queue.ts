@@ -33,6 +33,10 @@ export class Queue<Value> {
 
   /**
    * `priority` is 0 to 65535, and lower ones come first (default: 0). Throws RangeError for others.
+   * @example
+   * ```ts
+   * await jobs.push('resize', { priority: 1 });
+   * ```
    */
   async push(
     value: Value,
@@ -56,6 +60,11 @@ export class Queue<Value> {
    * Waits for the first item and removes it. Each is delivered at most once: it is lost with a
    * consumer that crashes. Throws what the codec throws; that item is removed too, so it blocks
    * nobody.
+   * @throws ClientError when the signal is aborted; what reads and writes throw.
+   * @example
+   * ```ts
+   * const job = await jobs.pop({ signal });
+   * ```
    */
   async pop(options: WaitOptions = {}): Promise<Value> {
     for (;;) {

@@ -35,12 +35,24 @@ export class RateLimiter {
     this.#limit = limit;
   }
 
-  /** False when this window has no permit left. Each call is a write to the cluster. */
+  /**
+   * False when this window has no permit left. Each call is a write to the cluster.
+   * @example
+   * ```ts
+   * if (!(await limiter.tryAcquire())) response.writeHead(429).end();
+   * ```
+   */
   async tryAcquire(options: WaitOptions = {}): Promise<boolean> {
     return (await this.#take(options)) === undefined;
   }
 
-  /** Waits for a permit. Those who wait are served in no particular order. */
+  /**
+   * Waits for a permit. Those who wait are served in no particular order.
+   * @example
+   * ```ts
+   * await limiter.acquire({ signal: AbortSignal.timeout(5000) });
+   * ```
+   */
   async acquire(options: WaitOptions = {}): Promise<void> {
     for (;;) {
       const refusedAt = await this.#take(options);

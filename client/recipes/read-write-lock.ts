@@ -35,12 +35,24 @@ export class ReadWriteLock {
     this.#prefix = `${name}/`;
   }
 
-  /** Waits for earlier writers. Throws when the session is lost or the signal aborted. */
+  /**
+   * Waits for earlier writers. Throws when the session is lost or the signal aborted.
+   * @example
+   * ```ts
+   * await using held = await lock.read({ signal });
+   * ```
+   */
   read(options: WaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('read', options);
   }
 
-  /** Waits for earlier readers and writers. Throws as `read` does. */
+  /**
+   * Waits for earlier readers and writers. Throws as `read` does.
+   * @example
+   * ```ts
+   * await using held = await lock.write({ signal });
+   * ```
+   */
   write(options: WaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('write', options);
   }

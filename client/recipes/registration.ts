@@ -16,7 +16,14 @@ export interface RegisterOptions
 
 /** A key that is kept alive until `close`. */
 export interface Registration extends AsyncDisposable {
-  /** Deletes the key now. */
+  /**
+   * Deletes the key now.
+   * @throws What a write throws. The key then expires with its lease.
+   * @example
+   * ```ts
+   * await entry.close({ timeoutMs: 2000 });
+   * ```
+   */
   close(options?: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<void>;
 }
 

@@ -3,7 +3,13 @@
 // Two rows say Unknown where one would expect another status: that is what grpc-go sends for them,
 // see the quirk notes.
 
-/** gRPC status codes by their names. */
+/**
+ * gRPC status codes by their names.
+ * @example
+ * ```ts
+ * const isUnavailable = error.status === GrpcStatus.unavailable;
+ * ```
+ */
 export const GrpcStatus = {
   ok: 0,
   canceled: 1,
@@ -141,9 +147,14 @@ export type EtcdErrorCode = keyof typeof ERROR_TABLE;
 
 /**
  * An error of the table: bad input or a failed operation, told to the client. Compare by `code`.
+ * @example
+ * ```ts
+ * const hasExpired = error instanceof EtcdError && error.code === 'leaseNotFound';
+ * ```
  */
 export class EtcdError extends Error {
   override readonly name: string = 'EtcdError';
+  /** Which of etcd's errors this is. */
   readonly code: EtcdErrorCode;
 
   /** `detail` follows the text of the table. */

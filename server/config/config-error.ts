@@ -1,7 +1,13 @@
 // Owns how configuration code reports: a refusal, and lines to be logged once there is a logger.
 import type { LogFields } from '../base/logger.ts';
 
-/** A configuration that is refused. Texts that etcd has are etcd's. */
+/**
+ * A configuration that is refused. Texts that etcd has are etcd's.
+ * @example
+ * ```ts
+ * await assert.rejects(startServer({ flags: { 'max-txn-ops': 'many' } }), ConfigError);
+ * ```
+ */
 export class ConfigError extends Error {
   override readonly name: string = 'ConfigError';
 }

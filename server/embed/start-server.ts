@@ -32,7 +32,13 @@ export interface EtcdServer extends AsyncDisposable {
    * or removed from its cluster, with the error if it failed. Never rejects.
    */
   readonly closed: Promise<Error | undefined>;
-  /** Transfers leadership, gives calls up to 5 seconds to finish, and stops. Safe to call twice. */
+  /**
+   * Transfers leadership, gives calls up to 5 seconds to finish, and stops. Safe to call twice.
+   * @example
+   * ```ts
+   * process.once('SIGTERM', server.stop);
+   * ```
+   */
   stop(): Promise<void>;
 }
 
