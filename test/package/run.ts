@@ -6,11 +6,20 @@
 
 import { deepStrictEqual } from 'node:assert';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { toolPath } from '../../scripts/package/tools.ts';
+import { TOOLS, toolPath } from '../../scripts/package/tools.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
@@ -21,6 +30,9 @@ import { recipeExamples } from './recipe-examples.ts';
 const INSTALLED_BYTES_MAX = 3_000_000;
 const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
 const EXAMPLES_NEED = ['@types/node@20', '@opentelemetry/api@1', '@opentelemetry/sdk-trace-base@2'];
+const COMPILER = join(ROOT, 'node_modules/.bin/tsc');
+/** Their examples start their own etcd. */
+const SERVER_PAGES = ['testing', 'embedding'];
 const TIMEOUT_MS = 300_000;
 const README_ENDPOINT = '127.0.0.1:2379';
 
@@ -61,6 +73,7 @@ async function checkPackage(steps: Tally): Promise<void> {
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
   await run(project, 'npm', [...INSTALL, archive, ...EXAMPLES_NEED]);
   await checkProject(steps, project);
+  await compileServerPages(steps, project);
   await checkSmallProject(steps, archive);
   await steps.run('every export is documented', () =>
     run(ROOT, process.execPath, ['dist/scripts/gen-api-docs.js', '--emit', 'none']),
@@ -87,10 +100,9 @@ async function checkProject(steps: Tally, project: string): Promise<void> {
     const recipes = recipeExamples(member.endpoint);
     for (const { name, source } of recipes) writeFileSync(join(project, `${name}.ts`), source);
     for (const settings of ['bundler', 'node16', 'nodenext']) {
-      await steps.run(`compiles with ${settings}`, async () => {
-        const compiler = join(ROOT, 'node_modules/.bin/tsc');
-        return run(project, compiler, ['-p', `tsconfig.${settings}.json`]);
-      });
+      await steps.run(`compiles with ${settings}`, () =>
+        run(project, COMPILER, ['-p', `tsconfig.${settings}.json`]),
+      );
     }
     for (const example of [
       'built/readme.js',
@@ -134,6 +146,32 @@ async function checkProject(steps: Tally, project: string): Promise<void> {
   }
 }
 
+/** As TypeScript, against the installed package and the real types of Vitest and Jest. */
+async function compileServerPages(steps: Tally, project: string): Promise<void> {
+  const pages = join(project, 'pages');
+  mkdirSync(join(pages, 'node_modules'));
+  symlinkSync(join(ROOT, 'node_modules/vitest'), join(pages, 'node_modules/vitest'));
+  symlinkSync(join(TOOLS, 'node_modules/@jest'), join(pages, 'node_modules/@jest'));
+  for (const page of SERVER_PAGES) {
+    for (const [index, source] of scriptsOf(page).entries()) {
+      writeFileSync(join(pages, `${page}-${index + 1}.ts`), source);
+    }
+  }
+  for (const [resolution, module] of Object.entries({ node16: 'node16', bundler: 'esnext' })) {
+    await steps.run(
+      `the examples of ${SERVER_PAGES.join(' and ')} compile with ${resolution}`,
+      () => run(pages, COMPILER, ['-p', '.', '--module', module, '--moduleResolution', resolution]),
+    );
+  }
+}
+
+function scriptsOf(page: string): readonly string[] {
+  const text = readFileSync(join(ROOT, `docs/${page}.md`), 'utf8');
+  const scripts = [...text.matchAll(/```js\n(.*?)```/gs)].map(([, source = '']) => source);
+  if (scripts.length === 0) throw new Error(`docs/${page}.md has no examples`);
+  return scripts;
+}
+
 /** Without optional packages: the examples that start their own etcd and need no test runner. */
 async function checkSmallProject(steps: Tally, archive: string): Promise<void> {
   const project = mkdtempSync(join(folder, 'small-'));
@@ -147,12 +185,11 @@ async function checkSmallProject(steps: Tally, archive: string): Promise<void> {
     );
     return run(project, 'du', ['-sk', 'node_modules']);
   });
-  for (const page of ['docs/testing.md', 'docs/embedding.md']) {
-    const blocks = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/```js\n(.*?)```/gs)];
-    for (const [index, [, source = '']] of blocks.entries()) {
+  for (const page of SERVER_PAGES) {
+    for (const [index, source] of scriptsOf(page).entries()) {
       if (/'(?:vitest|@jest\/globals)'/.test(source)) continue;
       writeFileSync(join(project, 'example.mjs'), source);
-      await steps.run(`runs example ${index + 1} of ${page}`, async () => {
+      await steps.run(`runs example ${index + 1} of docs/${page}.md`, async () => {
         await run(project, process.execPath, ['example.mjs']);
         return '';
       });
