@@ -228,12 +228,14 @@ async function checkRunning(root: string, config: Config): Promise<void> {
   execFileSync('chown', [config.config.User, `${root}.data`]);
   const [client, peer] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${client}`;
+  const consoleUrl = `http://127.0.0.1:${await freePort()}`;
   const member = spawn(
     'unshare',
     inside(root, config, [
       ...config.config.Cmd,
       `--listen-client-urls=${url}`,
       `--advertise-client-urls=${url}`,
+      `--listen-console-urls=${consoleUrl}`,
       `--listen-peer-urls=http://127.0.0.1:${peer}`,
       `--initial-advertise-peer-urls=http://127.0.0.1:${peer}`,
       `--initial-cluster=default=http://127.0.0.1:${peer}`,
@@ -253,6 +255,8 @@ async function checkRunning(root: string, config: Config): Promise<void> {
       run(['/usr/local/bin/etcdctl', `--endpoints=${url}`, ...CTL_TIMEOUTS, ...args]);
     check('etcdctl in the image writes', ctl('put', 'greeting', 'hello') === 'OK');
     check('etcdctl in the image reads', ctl('get', 'greeting', '--print-value-only') === 'hello');
+    const page = await (await fetch(consoleUrl)).text();
+    check('the server in the image serves the console', page.includes('<script'));
     check(
       'etcdutl in the image starts',
       run(['/usr/local/bin/etcdutl', 'version']).includes('etcdutl version'),
