@@ -3,24 +3,20 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-/** `parts`: the paths in `folder` that are published. Optional dependencies are not counted. */
-export function installedBytes(
-  folder: string,
-  parts: readonly string[] = ['.'],
-  counted: Set<string> = new Set(),
-): number {
+/** Optional dependencies are not counted. */
+export function installedBytes(folder: string, counted: Set<string> = new Set()): number {
   if (counted.has(folder)) return 0;
   counted.add(folder);
   const manifest = join(folder, 'package.json');
   const { dependencies = {} } = JSON.parse(readFileSync(manifest, 'utf8'));
-  let bytes = parts.reduce((sum, part) => sum + bytesOf(join(folder, part)), 0);
+  let bytes = bytesOf(folder);
   for (const name of Object.keys(dependencies)) {
     const found = createRequire(manifest)
       .resolve.paths(`${name}/`)
       ?.map((path) => join(path, name))
       .find(existsSync);
     if (found === undefined) throw new Error(`${name} is not installed`);
-    bytes += installedBytes(found, ['.'], counted);
+    bytes += installedBytes(found, counted);
   }
   return bytes;
 }

@@ -38,16 +38,14 @@ async function compare(cluster: TestCluster): Promise<string> {
     title,
     ...rounds.map((own) => shown(median(own.map((figures) => figures[title] ?? Number.NaN)))),
   ]);
-  const table = [['', ...NAMES], ['---', '---:', '---:'], ...rows, await sizeRow()];
+  const table = [['', ...NAMES], ['---', '---:', '---:'], ...rows, sizeRow()];
   return table.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
-async function sizeRow(): Promise<string[]> {
-  const { stdout } = await execute('npm', ['pack', '--dry-run', '--json', '--silent'], {
-    cwd: ROOT,
-  });
-  const published = JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path);
-  const sizes = [installedBytes(ROOT, published), installedBytes(join(ROOT, 'node_modules/etcd3'))];
+function sizeRow(): string[] {
+  const sizes = ['dist/package', 'node_modules/etcd3'].map((folder) =>
+    installedBytes(join(ROOT, folder)),
+  );
   return [
     'whole package with required dependencies, MB',
     ...sizes.map((bytes) => shown(bytes / 1e6)),
