@@ -25,7 +25,7 @@ beforeEach(() => {
   write('tsconfig.build.json', '{"include":["server","scripts"]}');
   for (const path of ['tsconfig.json', 'package-lock.json']) write(path, '{}');
   write('node_modules/.bin/tsc', COMPILER, 0o755);
-  mkdirSync(join(root, 'scripts'));
+  for (const folder of ['scripts', 'console']) mkdirSync(join(root, folder));
   cpSync(SCRIPT, join(root, 'scripts/build.mjs'));
 });
 
