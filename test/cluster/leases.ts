@@ -13,6 +13,8 @@ const HEALTH_WAIT_MS = 5200;
 
 /** More than one connection between two members carries at a time. */
 const LEASE_COUNT = 600;
+/** etcd forwards the renewals of a stream one by one: the last waits for all others. */
+const QUEUED = { timeoutMs: 120_000 };
 
 export async function runLeases(tally: Tally): Promise<void> {
   await tally.runBeside('keep-alives pass between members of ours and of etcd', () =>
@@ -73,7 +75,7 @@ async function betweenKinds(cluster: TestCluster): Promise<string> {
     if ((await cluster.leader()) !== leader) await cluster.moveLeader(leader);
     for (const member of cluster.members) {
       const renewed = await Promise.all(
-        ids.map((id) => retried('a renewal', () => member.client.leases.keepAliveOnce(id))),
+        ids.map((id) => retried('a renewal', () => member.client.leases.keepAliveOnce(id, QUEUED))),
       );
       expect(
         renewed.every(({ ttl }) => ttl === 600),
