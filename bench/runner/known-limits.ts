@@ -32,6 +32,12 @@ const RANGE_STREAM =
   '100 000 to 200 000 keys. Kept: one chunk a turn, in the slice that large reads share. Not tried: reading the next chunk in a thread, ' +
   'bypassing the value cache.';
 
+const HOT_PATH =
+  'Kept: output buffers used again, short responses encoded in one buffer, no string built for counting a request (together a read ' +
+  'from 7.0 to between 4.4 and 5.3 us on one host), CRC-32C over words (2.0 to 0.8 ns a byte). In vain: letting the heap grow further ' +
+  'between collections. The profile of a put is flat: writes 11 %, garbage collection 6 %, nothing else over 6 %. Absolute figures ' +
+  'moved by a factor of two on one host within a day.';
+
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['1000 watchers x 1000 puts/s: events', FAN_OUT],
   ['1000 watchers x 1000 puts/s: put to event, p99', FAN_OUT],
@@ -42,6 +48,10 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
     "It took 24 s on a machine with five times more work than processors. About half of the profile is RocksDB's scan on the event " +
       'loop, a fifth is writes, under a tenth garbage collection. Not tried: scanning ahead in a thread, as a start does.',
   ],
+  ['put, 1 member', HOT_PATH],
+  ['put, 3 members', HOT_PATH],
+  ['put: processor time', HOT_PATH],
+  ['range of one key: processor time', HOT_PATH],
   ['RangeStream of 1 GiB', RANGE_STREAM],
   ['RangeStream of 1 GiB: memory growth', RANGE_STREAM],
   ['put, one client, 1 member: p99', LONE_CLIENT],
@@ -49,7 +59,7 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['put, one client, 3 members: p99', LONE_WRITER],
   [
     '10 000 idle watchers on one prefix: memory of the server',
-    'The watchers take 16 MB; the program itself 95 MB before its first request, 60 of them code; the memtable of RocksDB up to 64 MB, ' +
+    'The watchers take 16 MB; the program itself 81 MB before its first request, 55 of them code; the memtable of RocksDB up to 64 MB, ' +
       'twice that for a moment while it is flushed (its binding takes a smaller one only with compression of all older data); the rest ' +
       'is garbage that V8 has not looked for yet. Tried and kept: values written are cached as bytes, a lone member keeps 500 log ' +
       'entries in memory: 22 to 50 MB less, and 7 % less processor time a put. Tried and not taken: --single-threaded-gc (35 MB ' +
