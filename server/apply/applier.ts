@@ -9,7 +9,7 @@
 import type { AlarmStore } from '../alarm/alarm-store.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
-import { assert } from '../base/assert.ts';
+import { broken } from '../base/assert.ts';
 import { EtcdError, isEtcdError } from '../base/errors.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { CompactionJob } from '../mvcc/background-jobs.ts';
@@ -205,7 +205,7 @@ export class Applier {
       case 'leaseRevoke':
         return revokeInSteps(store, lessor, this.#writer, command.request.id);
       default:
-        assert(false, `${command.kind} is applied in one go`);
+        broken(`${command.kind} is applied in one go`);
     }
   }
 
@@ -267,7 +267,7 @@ export class Applier {
         break;
       default:
         // Skipping it would let this member's state differ from the others' without a sign.
-        assert(isAuthCommand(command), `a command this version cannot apply: ${command.kind}`);
+        if (!isAuthCommand(command)) broken(`a command this version cannot apply: ${command.kind}`);
         return this.#auth(command);
     }
     return { kind: 'done' };

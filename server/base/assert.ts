@@ -16,6 +16,14 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
+/**
+ * Throws AssertionError. For checks on the path of every request: the message of an `assert` is
+ * built even when its condition holds.
+ */
+export function broken(message: string): never {
+  throw new AssertionError(message);
+}
+
 /** The value itself, where our own logic says it must be there. */
 export function must<T>(value: T | null | undefined, why: string): T {
   if (value === undefined || value === null) throw new AssertionError(`missing value: ${why}`);

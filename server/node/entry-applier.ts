@@ -7,7 +7,7 @@ import type { Applier } from '../apply/applier.ts';
 import type { ApplyJob } from '../apply/apply-job.ts';
 import { type Command, readIdentity } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
-import { assert, must } from '../base/assert.ts';
+import { broken, must } from '../base/assert.ts';
 import type { Backend } from '../base/backend.ts';
 import { utf8Bytes } from '../base/bytes.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
@@ -115,10 +115,9 @@ export class EntryApplier {
     const end = Math.min(entries.length, from + APPLY_ENTRIES_MAX);
     while (next < end && sizeBytes < APPLY_BYTES_MAX) {
       const entry = entries[next] as Entry;
-      assert(
-        entry.index === this.#appliedIndex + 1,
-        `entry ${entry.index} after applied ${this.#appliedIndex}`,
-      );
+      if (entry.index !== this.#appliedIndex + 1) {
+        broken(`entry ${entry.index} after applied ${this.#appliedIndex}`);
+      }
       if (!this.#mustApply(entry)) break;
       this.#appliedIndex = entry.index;
       this.#appliedTerm = entry.term;
@@ -213,7 +212,7 @@ export class EntryApplier {
       this.#events.onConfChange(entry);
       return true;
     }
-    assert(entry.type === EntryType.normal, `entry ${entry.index} of type ${entry.type}`);
+    if (entry.type !== EntryType.normal) broken(`entry ${entry.index} of type ${entry.type}`);
     if (entry.data.length === 0) {
       this.#events.onTermStarted(entry.term);
       return true;
@@ -267,11 +266,10 @@ export function readPosition(store: Pick<Backend, 'get'>): {
   };
 }
 
+// Without a DataView: asking a short array for its buffer makes V8 allocate one.
 function uint64Bytes(value: number): Uint8Array {
   const bytes = new Uint8Array(8);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, Math.floor(value / 2 ** 32));
-  view.setUint32(4, value >>> 0);
+  for (let i = 7, rest = value; rest > 0; i--, rest = Math.floor(rest / 256)) bytes[i] = rest % 256;
   return bytes;
 }
 

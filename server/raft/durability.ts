@@ -14,7 +14,7 @@
 // (etcd-io/raft compares terms instead and drops late acknowledgements; see newStorageAppendRespMsg
 // there.)
 
-import { assert } from '../base/assert.ts';
+import { broken } from '../base/assert.ts';
 import { type Message, MessageType } from './types.ts';
 
 interface Write {
@@ -126,10 +126,9 @@ export class Durability {
       else for (const message of write.messages) freed.push(message);
     }
     if (count > 0) this.#writes = this.#writes.slice(count);
-    assert(
-      this.#durableTo <= this.#handedOutTo,
-      `durable up to ${this.#durableTo}, handed out up to ${this.#handedOutTo}`,
-    );
+    if (this.#durableTo > this.#handedOutTo) {
+      broken(`durable up to ${this.#durableTo}, handed out up to ${this.#handedOutTo}`);
+    }
     return freed ?? NO_MESSAGES;
   }
 }

@@ -6,7 +6,7 @@
 //   slot        0    1    2    3
 //   lastIndex   5    7    9    -        start 1, count 2
 
-import { assert, at } from '../base/assert.ts';
+import { at, broken } from '../base/assert.ts';
 
 export class Inflights {
   readonly #capacity: number;
@@ -41,7 +41,9 @@ export class Inflights {
    * message taken.
    */
   add(lastIndex: number, sizeBytes: number): void {
-    assert(!this.isFull, `inflight window is full (${this.#count} messages, ${this.#bytes} bytes)`);
+    if (this.isFull) {
+      broken(`inflight window is full (${this.#count} messages, ${this.#bytes} bytes)`);
+    }
     const slot = (this.#start + this.#count) % this.#capacity;
     this.#lastIndexes[slot] = lastIndex;
     this.#sizes[slot] = sizeBytes;

@@ -6,7 +6,7 @@
 //
 // Invariant: applied <= applying <= committed <= lastIndex.
 
-import { assert, at } from '../base/assert.ts';
+import { at, broken } from '../base/assert.ts';
 import { Durability } from './durability.ts';
 import { MAX_COMMITTED_PER_READY } from './limits.ts';
 import { type MemoryLog, UNKNOWN_TERM } from './memory-log.ts';
@@ -95,7 +95,7 @@ export class RaftLog {
     }
     if (i < entries.length) {
       const from = index + 1 + i;
-      assert(from > this.#committed, `entry ${from} would replace a committed one`);
+      if (from <= this.#committed) broken(`entry ${from} would replace a committed one`);
       if (from <= memory.lastIndex) {
         memory.truncateFrom(from);
         this.durability.truncated(from);
@@ -123,7 +123,9 @@ export class RaftLog {
   /** Never lowers the commit index. */
   commitTo(index: number): void {
     if (index <= this.#committed) return;
-    assert(index <= this.lastIndex, `commit ${index} is beyond the last entry ${this.lastIndex}`);
+    if (index > this.lastIndex) {
+      broken(`commit ${index} is beyond the last entry ${this.lastIndex}`);
+    }
     this.#committed = index;
   }
 
@@ -185,16 +187,14 @@ export class RaftLog {
   appliedTo(index: number): void {
     const snapshot = this.#installing;
     if (snapshot !== undefined && this.#installHandedOut && index >= snapshot.metadata.index) {
-      assert(
-        this.durability.durableTo >= snapshot.metadata.index,
-        `snapshot ${snapshot.metadata.index} was installed before it was persisted`,
-      );
+      if (this.durability.durableTo < snapshot.metadata.index) {
+        broken(`snapshot ${snapshot.metadata.index} was installed before it was persisted`);
+      }
       this.#installing = undefined;
     }
-    assert(
-      index <= this.#applying,
-      `applied ${index}, but only ${this.#applying} was handed out for applying`,
-    );
+    if (index > this.#applying) {
+      broken(`applied ${index}, but only ${this.#applying} was handed out for applying`);
+    }
     if (index > this.#applied) this.#applied = index;
   }
 

@@ -9,7 +9,7 @@
 //
 // Invariant: entries[i].index === baseIndex + 1 + i, and terms never go down.
 
-import { assert, at } from '../base/assert.ts';
+import { at, broken } from '../base/assert.ts';
 import { InvalidRaftStateError } from './errors.ts';
 import type { Entry } from './types.ts';
 
@@ -83,10 +83,9 @@ export class MemoryLog {
   slice(from: number, to: number): Entry[] {
     const start = from - this.#baseIndex - 1;
     const end = to - this.#baseIndex - 1;
-    assert(
-      start >= 0 && start <= end && end <= this.#entries.length,
-      `log holds [${this.firstIndex}, ${this.lastIndex}], asked for [${from}, ${to})`,
-    );
+    if (start < 0 || start > end || end > this.#entries.length) {
+      broken(`log holds [${this.firstIndex}, ${this.lastIndex}], asked for [${from}, ${to})`);
+    }
     return this.#entries.slice(start, end);
   }
 
@@ -98,10 +97,9 @@ export class MemoryLog {
   /** Forgets `index` and everything after it. */
   truncateFrom(index: number): void {
     const length = index - this.#baseIndex - 1;
-    assert(
-      length >= 0 && length <= this.#entries.length,
-      `cannot cut [${this.firstIndex}, ${this.lastIndex}] at ${index}`,
-    );
+    if (length < 0 || length > this.#entries.length) {
+      broken(`cannot cut [${this.firstIndex}, ${this.lastIndex}] at ${index}`);
+    }
     this.#forgetBytes(length, this.#entries.length);
     this.#entries.length = length;
   }
@@ -113,7 +111,7 @@ export class MemoryLog {
   compact(index: number): void {
     if (index <= this.#baseIndex) return;
     const term = this.term(index);
-    assert(term !== UNKNOWN_TERM, `cannot compact [.., ${this.lastIndex}] to ${index}`);
+    if (term === UNKNOWN_TERM) broken(`cannot compact [.., ${this.lastIndex}] to ${index}`);
     const count = index - this.#baseIndex;
     this.#forgetBytes(0, count);
     this.#entries = this.#entries.slice(count);

@@ -5,7 +5,7 @@
 // The cycle and its order are described at `Ready` in types.ts. Idea: etcd-io/raft, RawNode with
 // asynchronous writes.
 
-import { assert } from '../base/assert.ts';
+import { broken } from '../base/assert.ts';
 import { applyChange } from './conf-change.ts';
 import { type RaftConfig, type RaftOptions, resolveConfig } from './config.ts';
 import { RaftCore } from './core.ts';
@@ -273,10 +273,9 @@ export class RawNode {
    * out.
    */
   persisted(token: number): void {
-    assert(
-      token >= this.#persistedToken && token <= this.#lastToken,
-      `persisted(${token}) after ${this.#persistedToken}, handed out ${this.#lastToken}`,
-    );
+    if (token < this.#persistedToken || token > this.#lastToken) {
+      broken(`persisted(${token}) after ${this.#persistedToken}, handed out ${this.#lastToken}`);
+    }
     this.#persistedToken = token;
     const core = this.#core;
     const freed = core.log.durability.persisted(token);
@@ -297,7 +296,7 @@ export class RawNode {
    */
   compact(index: number): void {
     const log = this.#core.log;
-    assert(index <= log.applied, `compact to ${index}, applied ${log.applied}`);
+    if (index > log.applied) broken(`compact to ${index}, applied ${log.applied}`);
     log.memory.compact(index);
   }
 

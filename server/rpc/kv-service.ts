@@ -5,7 +5,7 @@ import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome, ApplyResult, RangeResult, TxnResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { RoomWaiter } from '../base/answer-room.ts';
-import { assert } from '../base/assert.ts';
+import { broken } from '../base/assert.ts';
 import { EtcdError } from '../base/errors.ts';
 import { copyToSlab } from '../base/slab.ts';
 import type { Proposer } from '../node/api.ts';
@@ -307,7 +307,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
     const identity = caller instanceof EtcdError ? undefined : caller;
     const proposal = deps.proposer.prepare(PayloadField.txn, call.message, identity);
     const { command } = proposal;
-    assert(command.kind === 'txn', `a transaction was decoded as ${command.kind}`);
+    if (command.kind !== 'txn') broken(`a transaction was decoded as ${command.kind}`);
     const refusal = checkTxn(command.request, deps.txnOpsMax);
     if (refusal !== undefined) failWith(call, refusal);
     else if (isReadOnlyTxn(command.request)) readTxn(deps, call, command.request);
@@ -385,7 +385,7 @@ function compact(deps: KvServiceDeps, call: UnaryCall): void {
     requireAdmin(deps.access, call);
     const proposal = deps.proposer.prepare(PayloadField.compaction, call.message);
     const { command } = proposal;
-    assert(command.kind === 'compaction', `a compaction was decoded as ${command.kind}`);
+    if (command.kind !== 'compaction') broken(`a compaction was decoded as ${command.kind}`);
     const { physical } = command.request;
     deps.proposer.submit(proposal, {
       onOutcome: (outcome) => {

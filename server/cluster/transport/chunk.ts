@@ -1,7 +1,7 @@
 // Owns the frame of a chunk of an HTTP/1.1 body, as it is written (RFC 9112 7.1): its length in
 // hexadecimal digits, a line end, the bytes, a line end.
 
-import { assert } from '../../base/assert.ts';
+import { broken } from '../../base/assert.ts';
 import { allocateBytes } from '../../base/slab.ts';
 
 const CR = 0x0d;
@@ -22,7 +22,7 @@ export interface Chunk {
  * `insertedBytes` of the content are not to be in it, but to be sent in between.
  */
 export function allocateChunk(sizeBytes: number, insertedBytes: number): Chunk {
-  assert(sizeBytes > 0, `a chunk of ${sizeBytes} bytes`);
+  if (sizeBytes <= 0) broken(`a chunk of ${sizeBytes} bytes`);
   const digits = sizeBytes.toString(16);
   const start = digits.length + LINE_END_BYTES;
   const end = start + sizeBytes - insertedBytes;

@@ -3,7 +3,7 @@
 // long log made its leader allocate twice that log outside V8's heap, for which V8 collected the
 // whole heap four times a second, 10 to 20 ms each.
 
-import { assert } from '../../base/assert.ts';
+import { broken } from '../../base/assert.ts';
 
 /** How many bytes a frame takes: of the buffer, and beside it. */
 export interface FrameSize {
@@ -41,7 +41,7 @@ export class FrameOutput {
    */
   finish(trailerBytes: number): readonly Uint8Array[] {
     const end = this.offset + trailerBytes;
-    assert(end === this.bytes.length, `frames end at ${this.offset} of ${this.bytes.length}`);
+    if (end !== this.bytes.length) broken(`frames end at ${this.offset} of ${this.bytes.length}`);
     this.#pieces.push(this.#pieceStart === 0 ? this.bytes : this.bytes.subarray(this.#pieceStart));
     return this.#pieces;
   }

@@ -9,7 +9,7 @@
 
 import { messageOf } from '../../../process/message-of.ts';
 import { nextTurn, sleep } from '../../../process/real-timers.ts';
-import { AssertionError, assert } from '../../base/assert.ts';
+import { AssertionError, assert, broken } from '../../base/assert.ts';
 import type { Backend, MetaBucket, RevisionRecord } from '../../base/backend.ts';
 import type { Logger } from '../../base/logger.ts';
 import { copyLiveRecords } from './defragment.ts';
@@ -143,10 +143,9 @@ export class RocksBackend implements Backend {
 
   putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
     const state = this.#state;
-    assert(
-      state.isNext(main, sub),
-      `revision ${main}_${sub} does not come after ${state.lastMain}_${state.lastSub}`,
-    );
+    if (!state.isNext(main, sub)) {
+      broken(`revision ${main}_${sub} does not come after ${state.lastMain}_${state.lastSub}`);
+    }
     state.lastMain = main;
     state.lastSub = sub;
     const key = this.#revisionKey.encode(main, sub, tombstone);
