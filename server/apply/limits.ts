@@ -55,8 +55,8 @@ export const VALUE_COMPARISON_COST = 20;
  */
 export const COMPARISON_COST_MAX = 100_000_000;
 
-/** Sets of columns kept for the next ranges: more are rarely read at the same time. */
-export const SPARE_COLUMNS_MAX = 4;
+/** Sets of columns kept for the next ranges: each list that waits for its turn holds one. */
+export const SPARE_COLUMNS_MAX = 32;
 
 /**
  * Columns that grew beyond this are let go, so that one huge range does not hold its memory for

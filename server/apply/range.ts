@@ -24,14 +24,18 @@ export function selectOptions(request: RangeRequest, withTotal: boolean): Select
   };
 }
 
-/** Reads a whole range in one go. Throws EtcdError (compacted, futureRev). */
+/**
+ * Reads a range in one go. A chunk of a stream is not `isWhole`: it has no total, and its values
+ * are not cached. Throws EtcdError (compacted, futureRev).
+ */
 export function executeRange(
   store: MvccStore,
   request: RangeRequest,
-  withTotal: boolean = true,
+  isWhole: boolean = true,
 ): RangeResult {
   const columns = takeColumns();
-  store.select(request.key, request.rangeEnd, selectOptions(request, withTotal), columns);
+  store.select(request.key, request.rangeEnd, selectOptions(request, isWhole), columns);
+  columns.isReadOnce = !isWhole;
   if (hasRevisionFilters(request)) filterRows(request, columns, 0);
   const result = assembleRange(store, request, columns);
   giveColumns(columns);
@@ -102,6 +106,7 @@ function sortRows(
   const { sortTarget } = request;
   const sign = sortSign(request);
   if (sign === 0) return undefined;
+  if (columns.count <= 1 && sortTarget !== SortTarget.value) return undefined;
   const rows = Array.from({ length: columns.count }, (_, i) => i);
   if (sortTarget === SortTarget.value) return sortByValue(store, columns, rows, sign);
   if (sortTarget === SortTarget.key) rows.reverse();

@@ -68,12 +68,13 @@ export class EventBatch {
     for (let i = 0; i < items.length; i++) {
       const item = items[i] as number;
       const filter = this.#tombstones[item] === true ? NO_DELETE : NO_PUT;
-      if ((flags & filter) === 0) events.push(this.#event(item, withPrev));
+      if ((flags & filter) === 0) events.push(this.event(item, withPrev));
     }
     return events;
   }
 
-  #event(item: number, withPrev: boolean): WatchEvent {
+  /** The event at a position; made once. */
+  event(item: number, withPrev: boolean): WatchEvent {
     const known = withPrev ? this.#withPrev[item] : this.#plain[item];
     if (known !== undefined) return known;
     const main = this.#mains[item] as number;
@@ -98,4 +99,11 @@ export class EventBatch {
     const row = source.index.find(storedKey(value, this.#reader));
     return row === 0 ? undefined : source.valueAt(row, main - 1);
   }
+}
+
+/** The events from `revision` on; the list itself, which others share, where that is all. */
+export function eventsFrom(events: WatchEvent[], revision: number): WatchEvent[] {
+  let first = 0;
+  while (first < events.length && (events[first] as WatchEvent).modRevision < revision) first++;
+  return first === 0 ? events : events.slice(first);
 }

@@ -82,24 +82,24 @@ class RowLoader {
 
   #loadRow(piece: PieceReader, isFirst: boolean): void {
     const { index } = this;
-    const key = this.#readKey(piece);
+    const shared = piece.number();
+    const key = this.#readKey(piece, shared);
     const goesOn = isFirst && this.#row !== 0 && equalBytes(index.keyView(this.#row), key);
-    let row = goesOn ? this.#row : 0;
+    const row = goesOn ? this.#row : index.appendKey(key, shared);
     const head = piece.number();
     for (let count = Math.floor(head / 2); count > 0; count--) {
       const main = piece.number();
       const sub = piece.number();
       const version = piece.number();
       const create = version === 0 ? 0 : main - piece.number();
-      row = index.append(row, key, main, sub, create, version);
+      index.appendRecord(row, main, sub, create, version);
     }
     this.#row = row;
     if (head % 2 === 1) this.leases.set(row, piece.lease());
   }
 
   /** The next key, valid until the next call. */
-  #readKey(piece: PieceReader): Uint8Array {
-    const shared = piece.number();
+  #readKey(piece: PieceReader, shared: number): Uint8Array {
     const own = piece.number();
     const length = shared + own;
     if (length > this.#buffer.length) {

@@ -1,105 +1,94 @@
-// Owns the bytes of all keys in the index, packed into large chunks, and their reuse after a key is
-// gone. A key is named by a 31-bit reference instead of a JavaScript object: at a million keys
-// objects would cost more than the keys. References are chunk number (14 bits) and offset in 8-byte
-// units (17 bits); 0 names no key.
+// Owns the bytes of all keys in the index. A key is named by the reference of its block instead of
+// a JavaScript object: at a million keys objects would cost more than the keys. Neighbours mostly
+// begin alike, so a key may take its first bytes from a prefix that many share:
 //
-// Stored form: one byte of length when it is below 255, else 255 and four bytes little endian; then
-// the bytes. A freed block links to the next free one of its size class through its first four
-// bytes.
+//   short key   | length < 128 | bytes |
+//   long key    | 255 | length (4) | bytes |
+//   suffix      | 128 + own length | shared length | prefix (4) | own bytes |
+//   prefix      | length | users (4) | bytes |               freed with its last user
+//
+//   prefix "/registry/pods/shop/web-"   <- 24 shared + "a1"     /registry/pods/shop/web-a1
+//                                       <- 20 shared + "db-0"   /registry/pods/shop/db-0
 
-import { assert } from '../base/assert.ts';
-import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
+import { ArenaBlocks, offsetOf, readWord, writeWord } from './arena-blocks.ts';
+import { ByteSlab } from './key-value.ts';
+import { PREFIX_BYTES_MAX, PREFIX_GAIN_BYTES_MIN, SUFFIX_BYTES_MAX } from './limits.ts';
 
-const UNIT_SHIFT = 3;
-const OFFSET_BITS = 17;
-const OFFSET_MASK = (1 << OFFSET_BITS) - 1;
-const LONG_LENGTH = 255;
+// First bytes.
+const SUFFIX = 128;
+const LONG = 255;
 
-/**
- * Blocks up to this many units have a free list of their own size; longer ones share lists, see
- * `#classOf`.
- */
-const EXACT_UNITS = 32;
-const CLASSES = EXACT_UNITS + 64;
+const LONG_HEAD_BYTES = 5;
+const SUFFIX_HEAD_BYTES = 6;
+const PREFIX_HEAD_BYTES = 5;
 
 export class KeyArena {
-  readonly #chunks: Uint8Array[] = [];
-  /** Heads of the free lists, by size class. */
-  readonly #free: Uint32Array = new Uint32Array(CLASSES);
-  /** Chunk numbers whose own-chunk key is gone. */
-  readonly #freeChunks: number[] = [];
-  /** The chunk that new blocks are cut from, and the first unit of it that is unused. */
-  #current = -1;
-  #top = 0;
-  #usedBytes = 0;
-  #reservedBytes = 0;
+  readonly #blocks: ArenaBlocks = new ArenaBlocks();
+  /** For views of keys with a prefix; not the common slab, where answers would keep them alive. */
+  readonly #joined: ByteSlab = new ByteSlab();
+  // The key that `#open` read last. Its byte i is in `#prefix` while i < `#shared`, and from there
+  // at `#base + i` of its own chunk.
+  #length = 0;
+  #shared = 0;
+  #prefix = 0;
+  #base = 0;
 
-  /** Bytes of live blocks, with their length bytes and rounding. */
+  /** Bytes of live blocks, with their heads and rounding. */
   get usedBytes(): number {
-    return this.#usedBytes;
+    return this.#blocks.usedBytes;
   }
 
   /** Bytes of all chunks. */
   get reservedBytes(): number {
-    return this.#reservedBytes;
+    return this.#blocks.reservedBytes;
   }
 
-  /** Stores `length` bytes of `source` from `start`. */
-  add(source: Uint8Array, start: number, length: number): number {
-    const header = length < LONG_LENGTH ? 1 : 5;
-    const units = (header + length + 7) >>> UNIT_SHIFT;
-    const ref = this.#allocate(units);
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    let at = (ref & OFFSET_MASK) << UNIT_SHIFT;
-    if (header === 1) {
-      chunk[at++] = length;
-    } else {
-      chunk[at] = LONG_LENGTH;
-      chunk[at + 1] = length & 0xff;
-      chunk[at + 2] = (length >>> 8) & 0xff;
-      chunk[at + 3] = (length >>> 16) & 0xff;
-      chunk[at + 4] = length >>> 24;
-      at += 5;
-    }
-    if (length === source.length) chunk.set(source, at);
-    else for (let i = 0; i < length; i++) chunk[at + i] = source[start + i] as number;
+  /** Stores a key whole. */
+  add(key: Uint8Array): number {
+    const isShort = key.length < SUFFIX;
+    const headBytes = isShort ? 1 : LONG_HEAD_BYTES;
+    const ref = this.#blocks.allocate(headBytes + key.length);
+    const chunk = this.#blocks.chunkOf(ref);
+    const at = offsetOf(ref);
+    chunk[at] = isShort ? key.length : LONG;
+    if (!isShort) writeWord(chunk, at + 1, key.length);
+    chunk.set(key, at + headBytes);
     return ref;
   }
 
-  /** Gives a block back. The reference must not be used again. */
-  free(ref: number): void {
-    const length = this.lengthOf(ref);
-    const units = ((length < LONG_LENGTH ? 1 : 5) + length + 7) >>> UNIT_SHIFT;
-    const number = ref >>> OFFSET_BITS;
-    const chunk = this.#chunks[number] as Uint8Array;
-    if (chunk.length !== ARENA_CHUNK_BYTES) {
-      this.#usedBytes -= chunk.length;
-      this.#reservedBytes -= chunk.length;
-      this.#chunks[number] = new Uint8Array(0);
-      this.#freeChunks.push(number);
-      return;
-    }
-    const reserved = unitsReserved(units);
-    this.#usedBytes -= reserved << UNIT_SHIFT;
-    this.#pushFree(ref, reserved);
-  }
-
-  lengthOf(ref: number): number {
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    const at = (ref & OFFSET_MASK) << UNIT_SHIFT;
-    const first = chunk[at] as number;
-    return first < LONG_LENGTH ? first : readLength(chunk, at + 1);
-  }
-
   /**
-   * The key as a view of the arena: valid only until the key is freed, never to be kept or changed.
+   * Stores a key without what it shares with the stored key `neighbour`, where that saves memory.
+   * Both are known to share their first `from` bytes.
    */
+  addBeside(key: Uint8Array, neighbour: number, from: number): number {
+    const order = this.compareFrom(neighbour, key, from);
+    const common = Math.min(order === 0 ? key.length : Math.abs(order) - 1, PREFIX_BYTES_MAX);
+    const inherited = Math.min(common, this.#shared);
+    const isNew = common >= inherited + PREFIX_GAIN_BYTES_MIN;
+    const shared = isNew ? common : inherited;
+    if (shared <= SUFFIX_HEAD_BYTES || key.length - shared > SUFFIX_BYTES_MAX) return this.add(key);
+    return this.#addSuffix(key, shared, isNew ? this.#addPrefix(key, shared) : this.#prefix);
+  }
+
+  /** Forgets a key. The reference must not be used again. */
+  free(ref: number): void {
+    this.#open(ref);
+    this.#blocks.free(ref, this.#base + this.#length - offsetOf(ref));
+    if (this.#shared > 0) this.#countUsers(this.#prefix, -1);
+  }
+
+  /** The key, maybe as a view of the arena: valid until it is freed, never to be changed. */
   view(ref: number): Uint8Array {
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    const at = (ref & OFFSET_MASK) << UNIT_SHIFT;
-    const first = chunk[at] as number;
-    if (first < LONG_LENGTH) return chunk.subarray(at + 1, at + 1 + first);
-    return chunk.subarray(at + 5, at + 5 + readLength(chunk, at + 1));
+    const chunk = this.#open(ref);
+    const base = this.#base;
+    const shared = this.#shared;
+    if (shared === 0) return chunk.subarray(base, base + this.#length);
+    const key = this.#joined.take(this.#length);
+    const prefix = this.#blocks.chunkOf(this.#prefix);
+    const at = offsetOf(this.#prefix) + PREFIX_HEAD_BYTES;
+    for (let i = 0; i < shared; i++) key[i] = prefix[at + i] as number;
+    for (let i = shared; i < key.length; i++) key[i] = chunk[base + i] as number;
+    return key;
   }
 
   /** A copy of the key. */
@@ -113,130 +102,83 @@ export class KeyArena {
    * prefix plus one, so that a binary search need not compare that prefix again.
    */
   compareFrom(ref: number, key: Uint8Array, from: number): number {
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    let at = (ref & OFFSET_MASK) << UNIT_SHIFT;
-    let length = chunk[at] as number;
-    if (length < LONG_LENGTH) {
-      at += 1;
-    } else {
-      length = readLength(chunk, at + 1);
-      at += 5;
+    const chunk = this.#open(ref);
+    const length = this.#length;
+    const end = Math.min(length, key.length);
+    const shared = Math.min(this.#shared, end);
+    let order = 0;
+    if (from < shared) {
+      const at = offsetOf(this.#prefix) + PREFIX_HEAD_BYTES;
+      order = compareSpan(this.#blocks.chunkOf(this.#prefix), at, key, from, shared);
     }
-    const shared = Math.min(length, key.length);
-    for (let i = from; i < shared; i++) {
-      const a = chunk[at + i] as number;
-      const b = key[i] as number;
-      if (a !== b) return a < b ? -(i + 1) : i + 1;
-    }
-    if (length === key.length) return 0;
-    return length < key.length ? -(shared + 1) : shared + 1;
+    if (order === 0) order = compareSpan(chunk, this.#base, key, Math.max(from, shared), end);
+    if (order !== 0 || length === key.length) return order;
+    return length < key.length ? -(end + 1) : end + 1;
   }
 
-  /** True when the stored key is exactly `length` bytes of `source` from `start`. */
-  equals(ref: number, source: Uint8Array, start: number, length: number): boolean {
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    let at = (ref & OFFSET_MASK) << UNIT_SHIFT;
+  /** Reads the head of a key into the fields; returns its chunk. */
+  #open(ref: number): Uint8Array {
+    const chunk = this.#blocks.chunkOf(ref);
+    const at = offsetOf(ref);
     const first = chunk[at] as number;
-    if (first < LONG_LENGTH) {
-      if (first !== length) return false;
-      at += 1;
-    } else {
-      if (readLength(chunk, at + 1) !== length) return false;
-      at += 5;
+    if (first < SUFFIX || first === LONG) {
+      this.#shared = 0;
+      this.#length = first === LONG ? readWord(chunk, at + 1) : first;
+      this.#base = at + (first === LONG ? LONG_HEAD_BYTES : 1);
+      return chunk;
     }
-    // Keys of one table share long prefixes, so the difference is found sooner from the end.
-    for (let i = length - 1; i >= 0; i--) {
-      if (chunk[at + i] !== source[start + i]) return false;
-    }
-    return true;
+    const shared = chunk[at + 1] as number;
+    this.#shared = shared;
+    this.#prefix = readWord(chunk, at + 2);
+    this.#length = shared + first - SUFFIX;
+    this.#base = at + SUFFIX_HEAD_BYTES - shared;
+    return chunk;
   }
 
-  #allocate(units: number): number {
-    if (units << UNIT_SHIFT > ARENA_OWN_CHUNK_BYTES)
-      return this.#allocateChunk(units << UNIT_SHIFT);
-    const reserved = unitsReserved(units);
-    this.#usedBytes += reserved << UNIT_SHIFT;
-    const free = this.#popFree(classOf(reserved));
-    if (free !== 0) return free;
-    if (this.#current < 0 || this.#top + reserved > ARENA_CHUNK_BYTES >>> UNIT_SHIFT) {
-      this.#current = this.#addChunk(ARENA_CHUNK_BYTES);
-      // Unit 0 of the first chunk stays unused: its reference is the one that names no key.
-      this.#top = this.#current === 0 ? 1 : 0;
-    }
-    const ref = (this.#current << OFFSET_BITS) | this.#top;
-    this.#top += reserved;
+  #addSuffix(key: Uint8Array, shared: number, prefix: number): number {
+    const ref = this.#blocks.allocate(SUFFIX_HEAD_BYTES + key.length - shared);
+    const chunk = this.#blocks.chunkOf(ref);
+    const at = offsetOf(ref);
+    chunk[at] = SUFFIX + key.length - shared;
+    chunk[at + 1] = shared;
+    writeWord(chunk, at + 2, prefix);
+    const base = at + SUFFIX_HEAD_BYTES - shared;
+    for (let i = shared; i < key.length; i++) chunk[base + i] = key[i] as number;
+    this.#countUsers(prefix, 1);
     return ref;
   }
 
-  #allocateChunk(sizeBytes: number): number {
-    // One unit more than a regular chunk's size would make it look like a regular one, hence never
-    // that size.
-    const size = sizeBytes === ARENA_CHUNK_BYTES ? sizeBytes + 8 : sizeBytes;
-    this.#usedBytes += size;
-    const number = this.#addChunk(size);
-    return number << OFFSET_BITS;
+  #addPrefix(key: Uint8Array, length: number): number {
+    const prefix = this.#blocks.allocate(PREFIX_HEAD_BYTES + length);
+    const chunk = this.#blocks.chunkOf(prefix);
+    const at = offsetOf(prefix);
+    chunk[at] = length;
+    writeWord(chunk, at + 1, 0);
+    chunk.set(key.subarray(0, length), at + PREFIX_HEAD_BYTES);
+    return prefix;
   }
 
-  #addChunk(sizeBytes: number): number {
-    this.#reservedBytes += sizeBytes;
-    const reused = sizeBytes === ARENA_CHUNK_BYTES ? undefined : this.#freeChunks.pop();
-    const number = reused ?? this.#chunks.length;
-    assert(number < ARENA_CHUNKS_MAX, `key arena is full: ${number} chunks`);
-    // Chunk 0 must be a regular one, so that offset 0 of it can stay unused.
-    if (number === 0 && sizeBytes !== ARENA_CHUNK_BYTES) {
-      this.#current = this.#addChunk(ARENA_CHUNK_BYTES);
-      this.#top = 1;
-      this.#chunks.push(new Uint8Array(sizeBytes));
-      return 1;
-    }
-    if (number === this.#chunks.length) this.#chunks.push(new Uint8Array(sizeBytes));
-    else this.#chunks[number] = new Uint8Array(sizeBytes);
-    return number;
-  }
-
-  #pushFree(ref: number, reserved: number): void {
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    const at = (ref & OFFSET_MASK) << UNIT_SHIFT;
-    const sizeClass = classOf(reserved);
-    const next = this.#free[sizeClass] as number;
-    chunk[at] = next & 0xff;
-    chunk[at + 1] = (next >>> 8) & 0xff;
-    chunk[at + 2] = (next >>> 16) & 0xff;
-    chunk[at + 3] = next >>> 24;
-    this.#free[sizeClass] = ref;
-  }
-
-  #popFree(sizeClass: number): number {
-    const ref = this.#free[sizeClass] as number;
-    if (ref === 0) return 0;
-    const chunk = this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
-    this.#free[sizeClass] = readLength(chunk, (ref & OFFSET_MASK) << UNIT_SHIFT);
-    return ref;
+  #countUsers(prefix: number, change: number): void {
+    const chunk = this.#blocks.chunkOf(prefix);
+    const at = offsetOf(prefix);
+    const users = readWord(chunk, at + 1) + change;
+    if (users > 0) writeWord(chunk, at + 1, users);
+    else this.#blocks.free(prefix, PREFIX_HEAD_BYTES + (chunk[at] as number));
   }
 }
 
-function readLength(chunk: Uint8Array, at: number): number {
-  return (
-    ((chunk[at] as number) |
-      ((chunk[at + 1] as number) << 8) |
-      ((chunk[at + 2] as number) << 16) |
-      ((chunk[at + 3] as number) << 24)) >>>
-    0
-  );
-}
-
-/**
- * Units a block of `units` takes: exact while small, then rounded up to a fourth of a power of two.
- */
-function unitsReserved(units: number): number {
-  if (units <= EXACT_UNITS) return units;
-  const step = 1 << (29 - Math.clz32(units - 1));
-  return (units + step - 1) & -step;
-}
-
-/** The free list of blocks of exactly `reserved` units, a value that `unitsReserved` gives. */
-function classOf(reserved: number): number {
-  if (reserved <= EXACT_UNITS) return reserved;
-  const shift = 29 - Math.clz32(reserved - 1);
-  return EXACT_UNITS + (shift - 3) * 4 + ((reserved - 1) >>> shift) - 3;
+/** Compares the bytes [from, to) of `key` with those behind `base`; answers as `compareFrom`. */
+function compareSpan(
+  chunk: Uint8Array,
+  base: number,
+  key: Uint8Array,
+  from: number,
+  to: number,
+): number {
+  for (let i = from; i < to; i++) {
+    const stored = chunk[base + i] as number;
+    const given = key[i] as number;
+    if (stored !== given) return stored < given ? -(i + 1) : i + 1;
+  }
+  return 0;
 }

@@ -68,7 +68,7 @@ export class KeyHash {
       const id = places[2 * place + 1] as number;
       if (id === 0) return 0;
       if (places[2 * place] === hash) {
-        if (this.#arena.equals(this.#entries.keyRef(id), key, 0, key.length)) return id;
+        if (this.#arena.compareFrom(this.#entries.keyRef(id), key, 0) === 0) return id;
       }
       place = (place + 1) & PLACE_MASK;
     }
@@ -91,15 +91,14 @@ export class KeyHash {
 
   /**
    * Fills the empty table with rows 1 to `count` at once; `hashes` has the hash of each at its
-   * number. One after another they go to places all over memory, which costs a cache miss and more
-   * for each; here segment after segment is filled.
+   * number. It has its final size from the start, so hardly a segment is split.
    */
   fill(hashes: Uint32Array, count: number): void {
     assert(this.isComplete && this.#depth === 1, 'only an empty table is filled');
     const depth = depthFor(count);
     const segments = Array.from({ length: 1 << depth }, () => new Segment(depth));
     const leftOut: number[] = [];
-    for (const id of sortBySegment(hashes, count, depth)) {
+    for (let id = 1; id <= count; id++) {
       const hash = hashes[id] as number;
       const segment = segments[hash >>> (32 - depth)] as Segment;
       if (segment.count < SEGMENT_KEYS_MAX) insert(segment, hash, id);
@@ -174,29 +173,10 @@ function insert(segment: Segment, hash: number, id: number): void {
   segment.count++;
 }
 
-/** Directory bits with which `count` keys fill about half of the places. */
+/** Directory bits with which `count` keys fill two thirds of the places at most. */
 function depthFor(count: number): number {
-  const depth = Math.ceil(Math.log2((2 * count) / SEGMENT_PLACES));
+  const depth = Math.ceil(Math.log2((1.5 * count) / SEGMENT_PLACES));
   return Math.min(Math.max(depth, 1), HASH_DEPTH_MAX);
-}
-
-/** Row ids in the order of the first `depth` bits of their hashes. */
-function sortBySegment(hashes: Uint32Array, count: number, depth: number): Uint32Array {
-  const shift = 32 - depth;
-  const next = new Uint32Array((1 << depth) + 1);
-  for (let id = 1; id <= count; id++) {
-    const place = ((hashes[id] as number) >>> shift) + 1;
-    next[place] = (next[place] as number) + 1;
-  }
-  for (let i = 1; i < next.length; i++) next[i] = (next[i] as number) + (next[i - 1] as number);
-  const sorted = new Uint32Array(count);
-  for (let id = 1; id <= count; id++) {
-    const segment = (hashes[id] as number) >>> shift;
-    const at = next[segment] as number;
-    sorted[at] = id;
-    next[segment] = at + 1;
-  }
-  return sorted;
 }
 
 /**

@@ -13,7 +13,7 @@
 // etcd groups revisions into generations that a tombstone ends; here every record carries its
 // create revision and version, and a tombstone has version 0, which says the same.
 
-import { assert } from '../base/assert.ts';
+import { assert, broken } from '../base/assert.ts';
 import { EntryTable } from './entry-table.ts';
 import { KeyArena } from './key-arena.ts';
 import { hashOf, KeyHash } from './key-hash.ts';
@@ -165,34 +165,27 @@ export class KeyIndex {
   }
 
   /**
-   * Adds a record of an image to the empty index. The keys come in order, each with its records,
-   * oldest first, and `id` is 0 for the first of them. Returns the row. By key it is found only
-   * after `endAppend`.
+   * Adds the next key of an image to an index that was empty. The keys come in order, and this one
+   * begins with `shared` bytes of the one before. Returns the row, which needs `appendRecord`. By
+   * key it is found only after `endAppend`.
    */
-  append(
-    id: number,
-    key: Uint8Array,
-    main: number,
-    sub: number,
-    create: number,
-    version: number,
-  ): number {
-    if (id !== 0) {
-      if (version === 0) this.tombstone(key, main, sub);
-      else this.#replace(id, key, main, sub, create, version);
-      return id;
-    }
-    const added = this.#entries.add(this.#arena.add(key, 0, key.length));
-    if (added >= this.#appended.length) this.#growAppended();
-    this.#appended[added] = hashOf(key);
-    this.#tree.findNear(key);
-    this.#tree.insertAtPath(added);
-    this.#entries.set(added, main, sub, create, version);
-    if (version === 0) {
-      this.#tree.find(key);
-      this.#tree.setLiveAtPath(false);
-    }
-    return added;
+  appendKey(key: Uint8Array, shared: number): number {
+    this.#tree.findEnd();
+    const id = this.#addAtPath(key, shared);
+    if (id >= this.#appended.length) this.#growAppended();
+    this.#appended[id] = hashOf(key);
+    return id;
+  }
+
+  /** Adds a record of the key appended last, oldest first; `version` 0 for a tombstone. */
+  appendRecord(id: number, main: number, sub: number, create: number, version: number): void {
+    const isFirst = this.#entries.main(id) === 0;
+    const wasLive = isFirst || this.isLive(id);
+    if (!isFirst) this.#pushCurrent(id, main);
+    this.#entries.set(id, main, sub, create, version);
+    if (wasLive === (version !== 0)) return;
+    this.#tree.find(this.keyView(id));
+    this.#tree.setLiveAtPath(!wasLive);
   }
 
   /** Makes the appended keys known. */
@@ -341,13 +334,22 @@ export class KeyIndex {
 
   /** Adds the key that `find` has just not found. */
   #insert(key: Uint8Array, main: number, sub: number, create: number, version: number): number {
-    const id = this.#entries.add(this.#arena.add(key, 0, key.length));
+    this.#tree.findNear(key);
+    const id = this.#addAtPath(key, 0);
     this.#entries.set(id, main, sub, create, version);
     this.#hash.addLast(id);
-    this.#tree.findNear(key);
-    this.#tree.insertAtPath(id);
     this.create = create;
     this.version = version;
+    return id;
+  }
+
+  /** A new row at the tree's path; `key` shares `shared` bytes with its neighbour, or more. */
+  #addAtPath(key: Uint8Array, shared: number): number {
+    const tree = this.#tree;
+    const ref =
+      tree.size === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, tree.neighbour(), shared);
+    const id = this.#entries.add(ref);
+    tree.insertAtPath(id);
     return id;
   }
 
@@ -374,7 +376,7 @@ export class KeyIndex {
   #pushCurrent(id: number, main: number): void {
     const entries = this.#entries;
     const previous = entries.main(id);
-    if (previous > main) assert(false, `revision ${main} after ${previous}`);
+    if (previous > main) broken(`revision ${main} after ${previous}`);
     const head = this.#history.push(
       entries.history(id),
       previous,

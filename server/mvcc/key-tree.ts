@@ -102,6 +102,24 @@ export class KeyTree {
     return isFound ? this.currentId() : 0;
   }
 
+  /** Puts the path behind the last key, for a key that is known to sort there. */
+  findEnd(): void {
+    this.#upper = NO_FINGER;
+    this.#pathNode[0] = this.#root;
+    for (let level = 0; level < this.#height; level++) {
+      this.#pathSlot[level] = this.#inners.count(this.#pathNode[level] as number) - 1;
+      this.#descendStep(level);
+    }
+    this.#pathSlot[this.#height] = this.#leaves.count(this.#pathNode[this.#height] as number);
+  }
+
+  /** The arena's key before the path, or at it where a leaf begins. The tree must not be empty. */
+  neighbour(): number {
+    const leaf = this.#pathNode[this.#height] as number;
+    const at = this.#leaves.base(leaf) + Math.max(1, this.#pathSlot[this.#height] as number);
+    return this.#keyRef(this.#leaves.words(leaf)[at] as number);
+  }
+
   /**
    * Puts the path at the first key of [key, end), `end` undefined for no bound; false when there is
    * none. Changing the tree ends the walk.
@@ -460,7 +478,7 @@ export class KeyTree {
     const order = this.#arena.compareFrom(this.#entries.keyRef(last), key, 0);
     assert(order < 0, 'keys of neighbouring leaves are in order');
     // The common prefix has -order - 1 bytes; one more tells the keys apart.
-    return this.#arena.add(key, 0, -order);
+    return this.#arena.add(key.subarray(0, -order));
   }
 
   /**

@@ -31,12 +31,13 @@ export class CorruptRecordError extends Error {
  */
 export class ByteSlab {
   #buffer: ArrayBuffer = new ArrayBuffer(0);
-  #used = 0;
+  /** Beyond the end at first: there is no buffer yet. */
+  #used: number = VALUE_SLAB_BYTES + 1;
 
   /** `sizeBytes` zeroed bytes. */
   take(sizeBytes: number): Uint8Array {
     if (sizeBytes > VALUE_SLAB_ITEM_BYTES_MAX) return new Uint8Array(sizeBytes);
-    if (this.#used + sizeBytes > this.#buffer.byteLength) {
+    if (this.#used + sizeBytes > VALUE_SLAB_BYTES) {
       this.#buffer = new ArrayBuffer(VALUE_SLAB_BYTES);
       this.#used = 0;
     }

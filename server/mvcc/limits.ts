@@ -15,6 +15,13 @@ export const ARENA_OWN_CHUNK_BYTES: number = ARENA_CHUNK_BYTES >>> 3;
 /** Chunks an arena may have; a key reference keeps 14 bits for the chunk. 16 GiB of key bytes. */
 export const ARENA_CHUNKS_MAX: number = 1 << 14;
 
+/** Longest shared prefix of a key, and longest rest: each length has to fit into its byte. */
+export const PREFIX_BYTES_MAX = 255;
+export const SUFFIX_BYTES_MAX = 126;
+
+/** A key gets a new prefix that is so much longer than its neighbour's: few keys repay it. */
+export const PREFIX_GAIN_BYTES_MIN = 12;
+
 /** Entries of the index at most: a leaf slot keeps one of its 32 bits for "deleted". */
 export const INDEX_ENTRIES_MAX = 0x7fff_ffff;
 
@@ -89,6 +96,15 @@ export const WATCH_SLICE_DELIVERIES = 20_000;
 
 /** Waiting watchers a catch-up slice looks at to find companions for its leader. */
 export const WATCH_SLICE_CANDIDATES = 8192;
+
+/**
+ * So many watchers of one range get the events of a batch of entries in one response. Fewer get one
+ * for each revision, as from etcd.
+ */
+export const HELD_WATCHERS_MIN = 32;
+
+/** Events are sent before their batch ends from this size on: far below any client's limit. */
+export const HELD_EVENTS_BYTES_MAX: number = 32 << 10;
 
 /** Watchers of one stream at most; etcd has no limit, the memory of a server has. */
 export const WATCHERS_PER_STREAM_MAX: number = 1 << 20;

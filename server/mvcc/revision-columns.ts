@@ -12,6 +12,8 @@ export class RevisionColumns {
   storeRevision = 0;
   /** The revision that was read. */
   readRevision = 0;
+  /** The rows are part of a scan, whose values would only push others out of the cache. */
+  isReadOnce = false;
   create: Float64Array = new Float64Array(ROWS_FIRST);
   main: Float64Array = new Float64Array(ROWS_FIRST);
   sub: Uint32Array = new Uint32Array(ROWS_FIRST);
@@ -22,6 +24,7 @@ export class RevisionColumns {
   reset(): void {
     this.count = 0;
     this.total = 0;
+    this.isReadOnce = false;
   }
 
   push(row: number, main: number, sub: number, create: number, version: number): void {

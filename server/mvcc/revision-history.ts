@@ -13,21 +13,26 @@
 // block it ends in.
 
 import { assert } from '../base/assert.ts';
+import { NumberTable } from './number-table.ts';
 
 const PAGE_CLASS = 7;
 const PAGE_CELLS = 1 << PAGE_CLASS;
-const CHUNK_SHIFT = 12;
-const CHUNK_CELLS = 1 << CHUNK_SHIFT;
-const CHUNK_MASK = CHUNK_CELLS - 1;
 
-// Float64 columns of a record cell: main, create, version. Of a header cell: older block, start,
-// end; records are the cells start..end-1 of the block. The Uint32 column of a record is its sub,
-// of a header the size class.
-const FLOATS = 3;
+// Columns of a record.
+const MAIN = 0;
+const SUB = 1;
+const CREATE = 2;
+const VERSION = 3;
+const COLUMNS = 4;
+
+// Columns of a header, the first cell of a block: its records are the cells [START, END).
+const OLDER = 0;
+const START = 1;
+const END = 2;
+const SIZE_CLASS = 3;
 
 export class RevisionHistory {
-  readonly #floats: Float64Array[] = [];
-  readonly #words: Uint32Array[] = [];
+  readonly #cells: NumberTable = new NumberTable(COLUMNS);
   /** Free blocks by size class, linked through the header's older-block column. */
   readonly #free: Uint32Array = new Uint32Array(PAGE_CLASS + 1);
   #topCell = PAGE_CELLS;
@@ -46,16 +51,14 @@ export class RevisionHistory {
 
   /** Adds a record newer than all others of the chain `head` (0 for none); returns the new head. */
   push(head: number, main: number, sub: number, create: number, version: number): number {
+    const cells = this.#cells;
     const block = this.#writable(head);
-    const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-    const base = block & CHUNK_MASK;
-    const end = floats[base * FLOATS + 2] as number;
-    const at = (base + end) * FLOATS;
-    floats[at] = main;
-    floats[at + 1] = create;
-    floats[at + 2] = version;
-    (this.#words[block >>> CHUNK_SHIFT] as Uint32Array)[base + end] = sub;
-    floats[base * FLOATS + 2] = end + 1;
+    const cell = cells.get(block, END);
+    cells.set(cell, MAIN, main);
+    cells.set(cell, SUB, sub);
+    cells.set(cell, CREATE, create);
+    cells.set(cell, VERSION, version);
+    cells.set(block, END, cell + 1);
     this.#recordCount++;
     return block;
   }
@@ -65,65 +68,53 @@ export class RevisionHistory {
    * there is none.
    */
   find(head: number, revision: number): boolean {
+    const cells = this.#cells;
     let block = head;
-    while (block !== 0) {
-      const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-      const base = block & CHUNK_MASK;
-      const start = floats[base * FLOATS + 1] as number;
-      if ((floats[(base + start) * FLOATS] as number) <= revision) {
-        this.#take(block, lastAtOrBelow(floats, base, start, revision));
-        return true;
-      }
-      block = floats[base * FLOATS] as number;
-    }
-    return false;
+    while (block !== 0 && this.#firstMain(block) > revision) block = cells.get(block, OLDER);
+    if (block === 0) return false;
+    const cell = this.#lastAtOrBelow(block, revision);
+    this.foundMain = cells.get(cell, MAIN);
+    this.foundSub = cells.get(cell, SUB);
+    this.foundCreate = cells.get(cell, CREATE);
+    this.foundVersion = cells.get(cell, VERSION);
+    return true;
   }
 
   /**
    * Drops the records older than the newest one with main <= revision, and that one too with
-   * `inclusive`.
+   * `inclusive`. Returns the new head.
    */
   truncate(head: number, revision: number, inclusive: boolean): number {
+    const cells = this.#cells;
     let block = head;
     let newer = 0;
-    while (block !== 0) {
-      const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-      const base = block & CHUNK_MASK;
-      const start = floats[base * FLOATS + 1] as number;
-      if ((floats[(base + start) * FLOATS] as number) <= revision) {
-        const kept = lastAtOrBelow(floats, base, start, revision) + (inclusive ? 1 : 0);
-        this.#recordCount -= kept - start;
-        this.#freeChain(floats[base * FLOATS] as number);
-        floats[base * FLOATS] = 0;
-        floats[base * FLOATS + 1] = kept;
-        if (kept < (floats[base * FLOATS + 2] as number)) return head;
-        this.#freeBlock(block);
-        if (newer === 0) return 0;
-        (this.#floats[newer >>> CHUNK_SHIFT] as Float64Array)[(newer & CHUNK_MASK) * FLOATS] = 0;
-        return head;
-      }
+    while (block !== 0 && this.#firstMain(block) > revision) {
       newer = block;
-      block = floats[base * FLOATS] as number;
+      block = cells.get(block, OLDER);
     }
+    if (block === 0) return head;
+    const kept = this.#lastAtOrBelow(block, revision) + (inclusive ? 1 : 0);
+    this.#recordCount -= kept - cells.get(block, START);
+    this.free(cells.get(block, OLDER));
+    cells.set(block, OLDER, 0);
+    cells.set(block, START, kept);
+    if (kept < cells.get(block, END)) return head;
+    this.#freeBlock(block);
+    if (newer === 0) return 0;
+    cells.set(newer, OLDER, 0);
     return head;
   }
 
   /** Forgets a whole chain. */
   free(head: number): void {
-    this.#freeChain(head);
-  }
-
-  /** Records of one chain, for tests and checks. */
-  count(head: number): number {
-    let count = 0;
+    const cells = this.#cells;
     let block = head;
     while (block !== 0) {
-      const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-      const at = (block & CHUNK_MASK) * FLOATS;
-      count += (floats[at + 2] as number) - (floats[at + 1] as number);
-      block = floats[at] as number;
+      const older = cells.get(block, OLDER);
+      this.#recordCount -= cells.get(block, END) - cells.get(block, START);
+      this.#freeBlock(block);
+      block = older;
     }
-    return count;
   }
 
   /**
@@ -131,64 +122,54 @@ export class RevisionHistory {
    * of each. False when it stopped at `limit` of them.
    */
   recordsFrom(head: number, from: number, limit: number, into: number[]): boolean {
+    const cells = this.#cells;
     const blocks: number[] = [];
-    for (let block = head; block !== 0; block = this.#older(block)) {
+    for (let block = head; block !== 0; block = cells.get(block, OLDER)) {
       blocks.push(block);
       if (this.#firstMain(block) < from) break;
     }
-    for (let i = blocks.length - 1; i >= 0; i--) {
-      const block = blocks[i] as number;
-      const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-      const words = this.#words[block >>> CHUNK_SHIFT] as Uint32Array;
-      const base = block & CHUNK_MASK;
-      const end = floats[base * FLOATS + 2] as number;
-      for (let cell = floats[base * FLOATS + 1] as number; cell < end; cell++) {
-        const at = (base + cell) * FLOATS;
-        const main = floats[at] as number;
-        if (main < from) continue;
-        if (into.length === 4 * limit) return false;
-        into.push(
-          main,
-          words[base + cell] as number,
-          floats[at + 1] as number,
-          floats[at + 2] as number,
-        );
+    for (let block = blocks.pop(); block !== undefined; block = blocks.pop()) {
+      const end = cells.get(block, END);
+      for (let cell = cells.get(block, START); cell < end; cell++) {
+        if (cells.get(cell, MAIN) < from) continue;
+        if (into.length === COLUMNS * limit) return false;
+        for (let column = 0; column < COLUMNS; column++) into.push(cells.get(cell, column));
       }
     }
     return true;
   }
 
   #firstMain(block: number): number {
-    const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-    const base = block & CHUNK_MASK;
-    return floats[(base + (floats[base * FLOATS + 1] as number)) * FLOATS] as number;
+    return this.#cells.get(this.#cells.get(block, START), MAIN);
   }
 
-  #take(block: number, index: number): void {
-    const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-    const cell = (block & CHUNK_MASK) + index;
-    this.foundMain = floats[cell * FLOATS] as number;
-    this.foundCreate = floats[cell * FLOATS + 1] as number;
-    this.foundVersion = floats[cell * FLOATS + 2] as number;
-    this.foundSub = (this.#words[block >>> CHUNK_SHIFT] as Uint32Array)[cell] as number;
+  /** The last record of a block with main <= revision; its first record is known to have that. */
+  #lastAtOrBelow(block: number, revision: number): number {
+    let low = this.#cells.get(block, START);
+    let high = this.#cells.get(block, END) - 1;
+    while (low < high) {
+      const middle = high - ((high - low) >>> 1);
+      if (this.#cells.get(middle, MAIN) <= revision) low = middle;
+      else high = middle - 1;
+    }
+    return low;
   }
 
   /** A block in the place of `head` with room for one more record. */
   #writable(head: number): number {
     if (head === 0) return this.#newBlock(1, 0);
-    const floats = this.#floats[head >>> CHUNK_SHIFT] as Float64Array;
-    const base = head & CHUNK_MASK;
-    const start = floats[base * FLOATS + 1] as number;
-    const end = floats[base * FLOATS + 2] as number;
-    const sizeClass = (this.#words[head >>> CHUNK_SHIFT] as Uint32Array)[base] as number;
-    if (end < 1 << sizeClass) return head;
-    if (end - start <= 1 << (sizeClass - 1) && start > 1) {
+    const cells = this.#cells;
+    const end = cells.get(head, END);
+    const sizeClass = cells.get(head, SIZE_CLASS);
+    if (end - head < 1 << sizeClass) return head;
+    const start = cells.get(head, START);
+    if (end - start <= 1 << (sizeClass - 1) && start > head + 1) {
       // Compaction emptied the front half or more: shifting is cheaper than a larger block.
       this.#copyRecords(head, head);
       return head;
     }
     if (sizeClass === PAGE_CLASS) return this.#newBlock(2, head);
-    const grown = this.#newBlock(sizeClass + 1, floats[base * FLOATS] as number);
+    const grown = this.#newBlock(sizeClass + 1, cells.get(head, OLDER));
     this.#copyRecords(head, grown);
     this.#freeBlock(head);
     return grown;
@@ -196,34 +177,24 @@ export class RevisionHistory {
 
   /** Copies the records of `from` to the front of `to`, which may be the same block. */
   #copyRecords(from: number, to: number): void {
-    const source = this.#floats[from >>> CHUNK_SHIFT] as Float64Array;
-    const sourceWords = this.#words[from >>> CHUNK_SHIFT] as Uint32Array;
-    const target = this.#floats[to >>> CHUNK_SHIFT] as Float64Array;
-    const targetWords = this.#words[to >>> CHUNK_SHIFT] as Uint32Array;
-    const sourceBase = from & CHUNK_MASK;
-    const targetBase = to & CHUNK_MASK;
-    const start = source[sourceBase * FLOATS + 1] as number;
-    const end = source[sourceBase * FLOATS + 2] as number;
-    for (let i = start; i < end; i++) {
-      const a = (sourceBase + i) * FLOATS;
-      const b = (targetBase + 1 + i - start) * FLOATS;
-      target[b] = source[a] as number;
-      target[b + 1] = source[a + 1] as number;
-      target[b + 2] = source[a + 2] as number;
-      targetWords[targetBase + 1 + i - start] = sourceWords[sourceBase + i] as number;
+    const cells = this.#cells;
+    const start = cells.get(from, START);
+    const count = cells.get(from, END) - start;
+    for (let i = 0; i < count; i++) {
+      for (let column = 0; column < COLUMNS; column++) {
+        cells.set(to + 1 + i, column, cells.get(start + i, column));
+      }
     }
-    target[targetBase * FLOATS + 1] = 1;
-    target[targetBase * FLOATS + 2] = 1 + end - start;
+    cells.set(to, START, to + 1);
+    cells.set(to, END, to + 1 + count);
   }
 
   #newBlock(sizeClass: number, older: number): number {
     const block = this.#allocate(sizeClass);
-    const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-    const base = block & CHUNK_MASK;
-    floats[base * FLOATS] = older;
-    floats[base * FLOATS + 1] = 1;
-    floats[base * FLOATS + 2] = 1;
-    (this.#words[block >>> CHUNK_SHIFT] as Uint32Array)[base] = sizeClass;
+    this.#cells.set(block, OLDER, older);
+    this.#cells.set(block, START, block + 1);
+    this.#cells.set(block, END, block + 1);
+    this.#cells.set(block, SIZE_CLASS, sizeClass);
     return block;
   }
 
@@ -237,7 +208,7 @@ export class RevisionHistory {
       block = this.#newPage();
     } else {
       block = this.#free[found] as number;
-      this.#free[found] = this.#older(block);
+      this.#free[found] = this.#cells.get(block, OLDER);
     }
     while (found > sizeClass) {
       found--;
@@ -248,60 +219,18 @@ export class RevisionHistory {
 
   #newPage(): number {
     const block = this.#topCell;
-    assert(block < 0xffff_0000, `revision history is full: ${block} cells`);
-    while (block >>> CHUNK_SHIFT >= this.#floats.length) {
-      this.#floats.push(new Float64Array(CHUNK_CELLS * FLOATS));
-      this.#words.push(new Uint32Array(CHUNK_CELLS));
-    }
+    assert(block < 0xffff_0000, 'the revision history has room for another page');
     this.#topCell += PAGE_CELLS;
+    this.#cells.reserve(this.#topCell - 1);
     return block;
   }
 
-  #older(block: number): number {
-    return (this.#floats[block >>> CHUNK_SHIFT] as Float64Array)[
-      (block & CHUNK_MASK) * FLOATS
-    ] as number;
-  }
-
-  #freeChain(head: number): void {
-    let block = head;
-    while (block !== 0) {
-      const floats = this.#floats[block >>> CHUNK_SHIFT] as Float64Array;
-      const at = (block & CHUNK_MASK) * FLOATS;
-      const older = floats[at] as number;
-      this.#recordCount -= (floats[at + 2] as number) - (floats[at + 1] as number);
-      this.#freeBlock(block);
-      block = older;
-    }
-  }
-
   #freeBlock(block: number): void {
-    const sizeClass = (this.#words[block >>> CHUNK_SHIFT] as Uint32Array)[
-      block & CHUNK_MASK
-    ] as number;
-    this.#linkFree(block, sizeClass);
+    this.#linkFree(block, this.#cells.get(block, SIZE_CLASS));
   }
 
   #linkFree(block: number, sizeClass: number): void {
-    (this.#floats[block >>> CHUNK_SHIFT] as Float64Array)[(block & CHUNK_MASK) * FLOATS] = this
-      .#free[sizeClass] as number;
+    this.#cells.set(block, OLDER, this.#free[sizeClass] as number);
     this.#free[sizeClass] = block;
   }
-}
-
-/** The last record of a block with main <= revision; its first record is known to have that. */
-function lastAtOrBelow(
-  floats: Float64Array,
-  base: number,
-  start: number,
-  revision: number,
-): number {
-  let low = start;
-  let high = (floats[base * FLOATS + 2] as number) - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1;
-    if ((floats[(base + middle) * FLOATS] as number) <= revision) low = middle;
-    else high = middle - 1;
-  }
-  return low;
 }

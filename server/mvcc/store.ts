@@ -197,16 +197,13 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     const subs = this.#missingSubs;
     for (let i = from; i < to; i++) {
       const cached = this.cache.get(main[i] as number, sub[i] as number);
-      if (cached === undefined) {
-        mains.push(main[i] as number);
-        subs.push(sub[i] as number);
-        into.push(NOT_LOADED);
-      } else {
-        into.push(cached);
-      }
+      into[into.length] = cached ?? NOT_LOADED;
+      if (cached !== undefined) continue;
+      mains.push(main[i] as number);
+      subs.push(sub[i] as number);
     }
     this.stats.cacheHits += to - from - mains.length;
-    if (mains.length > 0) this.#loadMissing(columns.readRevision, into, first);
+    if (mains.length > 0) this.#loadMissing(columns, into, first);
   }
 
   /** The KeyValue of a key as it is now, own writes of an open transaction included. */
@@ -368,7 +365,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
    * Reads what the lists of missing revisions name and puts it into the gaps of `into` from `first`
    * on.
    */
-  #loadMissing(readRevision: number, into: Uint8Array[], first: number): void {
+  #loadMissing(
+    { readRevision, isReadOnce }: RevisionColumns,
+    into: Uint8Array[],
+    first: number,
+  ): void {
     const mains = this.#missingMains;
     const subs = this.#missingSubs;
     this.stats.cacheMisses += mains.length;
@@ -385,7 +386,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       }
       while (into[gap] !== NOT_LOADED) gap++;
       into[gap] = value;
-      this.cache.addRead(main, sub, value);
+      if (!isReadOnce) this.cache.addRead(main, sub, value);
     }
     mains.length = 0;
     subs.length = 0;

@@ -82,7 +82,7 @@ export class LeafPool extends NodePool {
     const words = this.words(leaf);
     const base = this.base(leaf);
     const count = words[base] as number;
-    words.copyWithin(base + 2 + slot, base + 1 + slot, base + 1 + count);
+    if (slot < count) words.copyWithin(base + 2 + slot, base + 1 + slot, base + 1 + count);
     words[base + 1 + slot] = id;
     words[base] = count + 1;
   }

@@ -5,7 +5,7 @@
 // from the oldest of 512 watchers to the end in one go.
 
 import type { RevisionRecord } from '../base/backend.ts';
-import { EventBatch, type WatchSource } from './event-batch.ts';
+import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
   WATCH_SLICE_BYTES,
@@ -225,13 +225,11 @@ export class WatchCatchUp {
       if (record.main > upTo) continue;
       this.#group.match(storedKey(record.value, this.#reader), this.#matched);
       let item = -1;
-      for (let m = 0; m < this.#matched.length; m++) {
-        const place = this.#matched[m] as RangePlace;
+      for (let place = this.#matched.pop(); place !== undefined; place = this.#matched.pop()) {
         if (place.round !== this.#round) continue;
         if (item < 0) item = this.#batch.add(record.main, record.tombstone, record.value);
         place.items.push(item);
       }
-      this.#matched.length = 0;
     }
     if (records.length > 0) this.#recordBytes = Math.max(1, sizeBytes / records.length);
   }
@@ -278,14 +276,7 @@ export class WatchCatchUp {
       events = this.#batch.list(place.items, watcher.flags);
       variants.set(watcher.flags, events);
     }
-    let first = 0;
-    while (
-      first < events.length &&
-      (events[first] as WatchEvent).modRevision < watcher.minRevision
-    ) {
-      first++;
-    }
-    return first === 0 ? events : events.slice(first);
+    return eventsFrom(events, watcher.minRevision);
   }
 
   #becomeSynced(watcher: Watcher): void {

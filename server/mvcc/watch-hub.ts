@@ -2,9 +2,12 @@
 // seen everything before it ("synced"); the others catch up from the backend in slices
 // (watch-catch-up.ts). A watcher whose stream takes no more is set aside and catches up later, so
 // nobody waits for it. etcd: server/storage/mvcc/watchable_store.go; its "victims", which keep
-// undelivered events in memory, are not needed here: the backend still has them.
+// undelivered events in memory, are not needed here: the backend still has them. For a range with
+// many watchers, events wait until the batch of entries ends (held-events.ts).
 
-import { EventBatch, type WatchSource } from './event-batch.ts';
+import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
+import { HeldEvents } from './held-events.ts';
+import { HELD_WATCHERS_MIN } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
@@ -27,6 +30,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   /** Places that watch keys of the big transaction under way. */
   readonly #collected: Set<RangePlace> = new Set();
   #isCollecting = false;
+  #mayHold = false;
+  #held: HeldEvents | undefined = undefined;
   // Used again by every transaction.
   readonly #matched: RangePlace[] = [];
   readonly #touched: RangePlace[] = [];
@@ -40,6 +45,10 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   get revision(): number {
     return this.#source.revision;
+  }
+
+  get hasHeldEvents(): boolean {
+    return this.#held !== undefined;
   }
 
   /** True when `step` has something to do. */
@@ -73,18 +82,26 @@ export class WatchHub implements StreamHost, CatchUpHost {
     const touched = this.#touched;
     for (let i = 0; i < changes.count; i++) {
       this.#synced.match(changes.keyOf(i), matched);
-      if (matched.length === 0) continue;
-      const item = this.#batch.add(changes.main, changes.isTombstone(i), changes.valueOf(i));
-      for (let m = 0; m < matched.length; m++) {
-        const place = matched[m] as RangePlace;
-        if (place.join(this.#round)) touched.push(place);
-        place.items.push(item);
-      }
-      matched.length = 0;
+      if (matched.length > 0) this.#sortChange(changes, i);
     }
-    for (let i = 0; i < touched.length; i++) this.#deliver(touched[i] as RangePlace, changes.main);
-    touched.length = 0;
-    this.#batch.clear();
+    if (touched.length > 0) {
+      for (const place of touched) this.#deliver(place, this.#batch, place.items);
+      touched.length = 0;
+      this.#batch.clear();
+    }
+    if (this.#held?.isFull === true) this.#deliverHeld();
+  }
+
+  /**
+   * Runs `write`, whose transactions may reach a range with many watchers in one response. All is
+   * sent when this returns. `write` must not restore the store or step a long transaction.
+   */
+  together<T>(write: () => T): T {
+    this.#mayHold = true;
+    const result = write();
+    this.#mayHold = false;
+    this.#deliverHeld();
+    return result;
   }
 
   /**
@@ -175,9 +192,34 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#catchUp.add(watcher);
   }
 
-  /** Gives the events of this round to the watchers of one place. */
-  #deliver(place: RangePlace, main: number): void {
-    const stats = this.#source.stats;
+  /** Notes change `i` at the places that it matched. */
+  #sortChange(changes: TxnChanges, i: number): void {
+    let item = -1;
+    for (const place of this.#matched) {
+      // No event overtakes one that is held, even when watchers have left since.
+      if ((this.#mayHold && place.size >= HELD_WATCHERS_MIN) || this.#held?.places.has(place)) {
+        this.#held ??= new HeldEvents(this.#source);
+        this.#held.add(place, changes, i);
+        continue;
+      }
+      if (item < 0)
+        item = this.#batch.add(changes.main, changes.isTombstone(i), changes.valueOf(i));
+      if (place.join(this.#round)) this.#touched.push(place);
+      place.items.push(item);
+    }
+    this.#matched.length = 0;
+  }
+
+  #deliverHeld(): void {
+    const held = this.#held;
+    if (held === undefined) return;
+    for (const [place, { items }] of held.places) this.#deliver(place, held.batch, items);
+    this.#held = undefined;
+  }
+
+  /** Gives the watchers of a place all their events up to the store's revision. */
+  #deliver(place: RangePlace, batch: EventBatch, items: readonly number[]): void {
+    const { stats, revision: main } = this.#source;
     const variants = this.#variants.fill(undefined);
     // Backwards, because a watcher that cannot take the events leaves the place; a sink that closes
     // its stream may even take several away, which moves others that were served already to their
@@ -185,14 +227,12 @@ export class WatchHub implements StreamHost, CatchUpHost {
     for (let i = place.size - 1; i >= 0; i--) {
       const watcher = place.at(i);
       if (watcher === undefined || watcher.minRevision > main) continue;
-      let events = variants[watcher.flags];
-      if (events === undefined) {
-        events = this.#batch.list(place.items, watcher.flags);
-        variants[watcher.flags] = events;
-      }
+      const all = variants[watcher.flags] ?? batch.list(items, watcher.flags);
+      variants[watcher.flags] = all;
+      const events = eventsFrom(all, watcher.minRevision);
       if (events.length > 0) {
         if (watcher.owner.isFull()) {
-          this.#setAside(watcher, main);
+          this.#setAside(watcher, (events[0] as WatchEvent).modRevision);
           continue;
         }
         stats.events += events.length;

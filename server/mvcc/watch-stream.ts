@@ -17,6 +17,8 @@ import { isFromKey, Watcher, type WatcherOwner } from './watcher.ts';
 export interface StreamHost {
   /** The store's revision. */
   readonly revision: number;
+  /** Some events up to that revision have not been sent to synced watchers yet. */
+  readonly hasHeldEvents: boolean;
   start(watcher: Watcher): void;
   stop(watcher: Watcher): void;
   /** The stream's sink has room again: these watchers were waiting for it. */
@@ -196,6 +198,7 @@ export class WatchStream implements WatcherOwner {
   }
 
   #hasSeenAll(watcher: Watcher): boolean {
+    if (this.#host.hasHeldEvents) return false;
     return watcher.state === 'synced' && watcher.startRevision <= this.#host.revision;
   }
 

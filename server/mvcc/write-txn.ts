@@ -59,6 +59,8 @@ export class WriteTxn implements TxnChanges {
   #rows: number[] = [];
   #kinds: number[] = [];
   #values: Uint8Array[] = [];
+  /** Changes in the lists, which keep their length: V8 frees an array that is cut to none. */
+  #keptCount = 0;
   #main = 0;
   /** Changes that were passed on. */
   #first = 0;
@@ -74,7 +76,7 @@ export class WriteTxn implements TxnChanges {
   }
 
   get count(): number {
-    return this.#first + this.#values.length;
+    return this.#first + this.#keptCount;
   }
 
   get first(): number {
@@ -117,16 +119,14 @@ export class WriteTxn implements TxnChanges {
     const target = this.#target;
     const index = target.index;
     const main = this.#main;
-    const sub = this.#first + this.#values.length;
+    const sub = this.#first + this.#keptCount;
     const row = index.put(key, main, sub);
     const bytes = this.#writer.encode(key, value, index.create, main, index.version, lease);
     target.backend.putRevision(main, sub, false, bytes);
     target.cache.addWritten(main, sub, bytes);
     target.stats.puts++;
     target.stats.putBytes += key.length + value.length;
-    this.#rows.push(row);
-    this.#kinds.push(index.version === 1 ? CREATE : 0);
-    this.#values.push(bytes);
+    this.#keep(row, index.version === 1 ? CREATE : 0, bytes);
   }
 
   /**
@@ -136,7 +136,7 @@ export class WriteTxn implements TxnChanges {
    */
   deleteRange(key: Uint8Array, rangeEnd: Uint8Array, prevKvs?: Uint8Array[]): number {
     if (prevKvs !== undefined) this.#target.loadCurrent(key, rangeEnd, prevKvs);
-    const before = this.#values.length;
+    const before = this.#keptCount;
     const index = this.#target.index;
     if (rangeEnd.length === 0) {
       const row = index.find(key);
@@ -144,7 +144,7 @@ export class WriteTxn implements TxnChanges {
     } else {
       this.deleteSome(key, rangeEnd, Number.POSITIVE_INFINITY);
     }
-    return this.#values.length - before;
+    return this.#keptCount - before;
   }
 
   /**
@@ -176,9 +176,9 @@ export class WriteTxn implements TxnChanges {
    * Hands on what was changed so far: a transaction of a million changes does not keep them all.
    */
   passOn(): void {
-    if (this.#values.length === 0) return;
+    if (this.#keptCount === 0) return;
     this.#target.passChanges(this);
-    this.#first += this.#values.length;
+    this.#first += this.#keptCount;
     this.#forgetChanges();
   }
 
@@ -203,28 +203,31 @@ export class WriteTxn implements TxnChanges {
   #delete(key: Uint8Array): void {
     const target = this.#target;
     const main = this.#main;
-    const sub = this.#first + this.#values.length;
+    const sub = this.#first + this.#keptCount;
     // The key may be a view of the index's own bytes: encoded first, so that nothing changes under
     // it.
     const bytes = this.#writer.encodeTombstone(key);
     const row = target.index.tombstone(key, main, sub);
     target.backend.putRevision(main, sub, true, bytes);
     target.stats.deletes++;
-    this.#rows.push(row);
-    this.#kinds.push(TOMBSTONE);
-    this.#values.push(bytes);
+    this.#keep(row, TOMBSTONE, bytes);
+  }
+
+  #keep(row: number, kind: number, value: Uint8Array): void {
+    const at = this.#keptCount++;
+    this.#rows[at] = row;
+    this.#kinds[at] = kind;
+    this.#values[at] = value;
   }
 
   #forgetChanges(): void {
-    if (this.#values.length > TXN_CHANGES_KEPT) {
+    if (this.#keptCount > TXN_CHANGES_KEPT) {
       this.#rows = [];
       this.#kinds = [];
       this.#values = [];
-      return;
+    } else {
+      for (let i = 0; i < this.#keptCount; i++) this.#values[i] = EMPTY_BYTES;
     }
-    this.#values.fill(EMPTY_BYTES);
-    this.#rows.length = 0;
-    this.#kinds.length = 0;
-    this.#values.length = 0;
+    this.#keptCount = 0;
   }
 }

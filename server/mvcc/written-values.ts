@@ -9,7 +9,7 @@
 // A place is the count of bytes ever used up to there, so it tells by itself whether it was
 // overwritten.
 
-import { allocateBytes } from '../base/slab.ts';
+import { copyToSlab } from '../base/slab.ts';
 
 /** The place of a value that is not here. */
 export const NO_PLACE: number = Number.NEGATIVE_INFINITY;
@@ -47,8 +47,6 @@ export class WrittenValues {
     const size = this.#buffer.length;
     if (place < this.#end - size) return undefined;
     const at = place % size;
-    const value = allocateBytes(sizeBytes);
-    value.set(this.#buffer.subarray(at, at + sizeBytes));
-    return value;
+    return copyToSlab(this.#buffer.subarray(at, at + sizeBytes));
   }
 }

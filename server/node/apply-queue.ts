@@ -5,6 +5,7 @@
 
 import type { Clock } from '../base/clock.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
+import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { APPLY_SLICE_MS } from './limits.ts';
@@ -17,6 +18,7 @@ export interface ApplyQueueDeps {
   readonly scheduler: Scheduler;
   readonly metrics: NodeMetrics;
   readonly slow: SlowRequests;
+  readonly watchHub: Pick<WatchHub, 'together'>;
   /** Everything up to this index is applied. */
   readonly onApplied: (index: number) => void;
   /** The same, outside of a run of the Ready loop: those who wait for it are to be served. */
@@ -99,17 +101,23 @@ export class ApplyQueue {
   #apply(entries: readonly Entry[]): void {
     const { clock, metrics, slow } = this.#deps;
     const startMs = clock.monotonicMs();
-    let next = this.#entries.apply(entries, 0);
-    while (next < entries.length && !this.#entries.isBusy) {
-      if (clock.monotonicMs() - startMs >= APPLY_SLICE_MS) break;
-      next = this.#entries.apply(entries, next);
-    }
+    const next = this.#deps.watchHub.together(() => this.#applySlice(entries, startMs));
     this.#deps.onApplied(this.#entries.appliedIndex);
     const tookMs = clock.monotonicMs() - startMs;
     metrics.applySeconds.observe(tookMs / 1000);
     const outcome = this.#entries.takeLastOutcome();
     if (tookMs > slow.warningMs) slow.applied(entries.slice(0, next), outcome, tookMs);
     if (next < entries.length) this.#waitAt(entries, next, startMs);
+  }
+
+  /** Returns where to go on. */
+  #applySlice(entries: readonly Entry[], startMs: number): number {
+    let next = this.#entries.apply(entries, 0);
+    while (next < entries.length && !this.#entries.isBusy) {
+      if (this.#deps.clock.monotonicMs() - startMs >= APPLY_SLICE_MS) break;
+      next = this.#entries.apply(entries, next);
+    }
+    return next;
   }
 
   /** The rest of the entries has its turn later. */

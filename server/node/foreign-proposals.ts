@@ -15,12 +15,22 @@ import { type Entry, EntryType, type Message } from '../raft/types.ts';
 import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from './limits.ts';
 import type { Membership } from './ports.ts';
 
+/** A command with the bytes it was read from, which raft hands over as they are. */
+interface Kept {
+  readonly data: Uint8Array;
+  readonly command: Command;
+}
+
 export class ForeignProposals {
   readonly #membership: Pick<Membership, 'confChangeProblem' | 'commandProblem'>;
   readonly #applier: Pick<Applier, 'knows'>;
   readonly #logger: Logger;
-  /** By the bytes they were read from, which raft hands over as they are. */
-  readonly #commands: Map<Uint8Array, Command> = new Map();
+  /**
+   * In the order of the log, from `#next` on. Not a Map, which would move every command that passes
+   * through it into the old generation: see base/number-map.ts.
+   */
+  #kept: (Kept | undefined)[] = [];
+  #next = 0;
   #keptBytes = 0;
 
   constructor(deps: {
@@ -35,7 +45,7 @@ export class ForeignProposals {
 
   /** Commands that were read and are not applied yet. */
   get keptCount(): number {
-    return this.#commands.size;
+    return this.#kept.length - this.#next;
   }
 
   /**
@@ -43,21 +53,29 @@ export class ForeignProposals {
    * left.
    */
   usablePart(message: Message): Message | undefined {
-    let refusedCount = 0;
-    for (const entry of message.entries) if (!this.#isUsable(entry, message)) refusedCount++;
-    if (refusedCount === 0) return message;
-    if (refusedCount === message.entries.length) return undefined;
-    // Rare, so it may be judged again.
-    return { ...message, entries: message.entries.filter((entry) => !this.problemOf(entry)) };
+    const entries = message.entries.filter((entry) => this.#isUsable(entry, message));
+    if (entries.length === message.entries.length) return message;
+    return entries.length === 0 ? undefined : { ...message, entries };
+  }
+
+  /** What is kept may never come back, and would block the rest; it is read again if it does. */
+  forget(): void {
+    this.#kept = [];
+    this.#next = 0;
+    this.#keptBytes = 0;
   }
 
   /** What the data of a committed entry asks for. Throws DecodeError. */
   take(data: Uint8Array): Command {
-    const known = this.#commands.get(data);
-    if (known === undefined) return decodeCommand(data);
-    this.#commands.delete(data);
+    const kept = this.#kept[this.#next];
+    if (kept?.data !== data) return decodeCommand(data);
+    this.#kept[this.#next++] = undefined;
     this.#keptBytes -= data.length;
-    return known;
+    if (2 * this.#next >= this.#kept.length) {
+      this.#kept = this.#kept.slice(this.#next);
+      this.#next = 0;
+    }
+    return kept.command;
   }
 
   #isUsable(entry: Entry, { from }: Message): boolean {
@@ -90,16 +108,11 @@ export class ForeignProposals {
   }
 
   #keep(data: Uint8Array, command: Command): void {
-    // What never got into this log stays here, as on a member that leads no more: then all of it
-    // goes, and is read again.
-    if (
-      this.#commands.size >= FOREIGN_COMMANDS_MAX ||
-      this.#keptBytes > FOREIGN_COMMANDS_BYTES_MAX
-    ) {
-      this.#commands.clear();
-      this.#keptBytes = 0;
+    // Also ends the wait for a proposal that raft has dropped.
+    if (this.keptCount >= FOREIGN_COMMANDS_MAX || this.#keptBytes > FOREIGN_COMMANDS_BYTES_MAX) {
+      this.forget();
     }
-    this.#commands.set(data, command);
+    this.#kept.push({ data, command });
     this.#keptBytes += data.length;
   }
 }

@@ -425,6 +425,7 @@ export class Node implements Proposer {
     this.#softState = state;
     if (before.role === 'leader' && state.role !== 'leader') this.#leases.demote();
     if (before.leader !== state.leader) {
+      this.#foreign.forget();
       if (state.leader !== 0n) this.#deps.metrics.leaderChangesSeen.inc();
       if (before.leader !== 0n) this.#reads.failAll(new EtcdError('leaderChanged'));
       if (state.role === 'leader') this.#electedMs = this.#deps.clock.monotonicMs();
@@ -543,6 +544,7 @@ export class Node implements Proposer {
     return new ApplyQueue(this.#entries, {
       ...this.#deps,
       slow: this.#slow,
+      watchHub: this.#deps.store.watchHub,
       onApplied: (index) => this.#deps.raft.applied(index),
       onLateApplied: () => this.#loop.wake(),
     });

@@ -8,6 +8,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, utf8Bytes } from '../../server/base/bytes.ts';
+import { HELD_WATCHERS_MIN } from '../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
 import type { WatchStream } from '../../server/mvcc/watch-stream.ts';
 import type { WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
@@ -348,7 +349,36 @@ function watch(world: World, s: Extract<Step, { op: 'watch' }>): void {
   });
 }
 
+/** What an applied entry, or a local caller that hears of it, can do. */
+const WHILE_APPLYING = ['write', 'watch', 'compact', 'cancel', 'progress', 'drain'];
+
 describe('watch', () => {
+  it('tells the history when many watchers of a range get several revisions at once', () => {
+    const batches = fc.array(fc.array(step, { maxLength: 12 }), { maxLength: 8, size: 'max' });
+    fc.assert(
+      fc.property(batches, (all) => {
+        const world = new World();
+        for (const capacity of [1, 20, 50, 1000]) {
+          world.clients.push(new Client(world.store, capacity));
+        }
+        for (let i = 0; i <= HELD_WATCHERS_MIN; i++) {
+          const flags = { prevKv: i % 3 === 0, noPut: i % 5 === 0, noDelete: i % 7 === 0 };
+          const client = Math.min(i >> 1, 3);
+          watch(world, { op: 'watch', client, key: 'a', end: 'zz', back: -1 - (i % 4), ...flags });
+        }
+        for (const client of world.clients) world.drain(client, 1000);
+        for (const steps of all) {
+          world.store.watchHub.together(() => {
+            for (const s of steps) if (WHILE_APPLYING.includes(s.op)) perform(world, s);
+          });
+          for (const s of steps) if (!WHILE_APPLYING.includes(s.op)) perform(world, s);
+        }
+        world.finish();
+      }),
+      { numRuns: 80 },
+    );
+  });
+
   it('tells the history', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {

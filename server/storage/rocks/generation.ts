@@ -34,6 +34,7 @@ import {
   BALLAST_COUNT,
   BALLAST_INTERVAL_BYTES,
   BULK_MEMTABLE_BYTES,
+  CACHED_READ_KEYS_MAX,
   KEY_CACHE_BYTES,
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
@@ -65,6 +66,8 @@ const OPEN_OPTIONS: OpenOptions = {
     },
   },
 };
+
+const UNCACHED = { fillCache: false };
 
 export type ColumnName = 'revisions' | 'meta';
 
@@ -231,9 +234,10 @@ export class Generation {
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
     assert(this.#closing === undefined, 'read of a closed store');
+    const options = keys.length > CACHED_READ_KEYS_MAX ? UNCACHED : undefined;
     try {
       // null would mean cut short by a deadline or a size limit, and neither is set.
-      return native.db_get_many_sync(this.#db, keys, undefined) as (Uint8Array | undefined)[];
+      return native.db_get_many_sync(this.#db, keys, options) as (Uint8Array | undefined)[];
     } catch (cause) {
       throw new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
     }

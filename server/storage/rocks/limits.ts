@@ -23,9 +23,12 @@ export const BALLAST_COUNT = 2;
 
 /**
  * Block cache of the key column. mvcc caches hot values above us and the operating system caches
- * the files, so this only has to hold the blocks of one large range request.
+ * the files, so this only has to hold the blocks of small reads.
  */
 export const KEY_CACHE_BYTES: number = 8 * 1024 * 1024;
+
+/** A read of more keys is a list: its blocks would be evicted before anybody asks again. */
+export const CACHED_READ_KEYS_MAX = 64;
 
 /** Block cache of the meta column: it is read once, at open. */
 export const META_CACHE_BYTES: number = 256 * 1024;

@@ -73,7 +73,7 @@ declare module '@nxtedition/rocksdb/binding.js' {
     db_get_many_sync(
       db: External,
       keys: readonly Uint8Array[],
-      options: undefined,
+      options: { readonly fillCache: boolean } | undefined,
     ): (Buffer | undefined | null)[];
     db_get_property(db: External, property: string): string;
     iterator_init(db: External, options: IteratorOptions): External;

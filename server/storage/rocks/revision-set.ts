@@ -3,7 +3,7 @@
 
 export class RevisionSet {
   /** main -> list of sub * 2 + (1 for a tombstone). */
-  readonly #marks: Map<number, number[]>;
+  #marks: Map<number, number[]>;
 
   constructor() {
     this.#marks = new Map();
@@ -26,7 +26,8 @@ export class RevisionSet {
   }
 
   clear(): void {
-    if (this.#marks.size > 0) this.#marks.clear();
+    // A Map that is cleared keeps its lists until a full collection: see base/number-map.ts.
+    if (this.#marks.size > 0) this.#marks = new Map();
   }
 }
 

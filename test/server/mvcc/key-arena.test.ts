@@ -5,7 +5,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, equalBytes } from '../../../server/base/bytes.ts';
+import { at } from '../../../server/base/assert.ts';
+import { compareBytes, concatBytes, equalBytes } from '../../../server/base/bytes.ts';
 import { KeyArena } from '../../../server/mvcc/key-arena.ts';
 import { ARENA_CHUNK_BYTES, ARENA_OWN_CHUNK_BYTES } from '../../../server/mvcc/limits.ts';
 
@@ -16,6 +17,8 @@ const SIZES = [
   7,
   8,
   40,
+  127,
+  128,
   247,
   254,
   255,
@@ -49,11 +52,10 @@ describe('key arena', () => {
             if (gone !== undefined) arena.free(gone[0]);
           } else {
             const key = keyOf(s.size, i);
-            live.push([arena.add(key, 0, key.length), key]);
+            live.push([arena.add(key), key]);
           }
           for (const [ref, key] of live) {
             expect(ref).toBeGreaterThan(0);
-            expect(arena.lengthOf(ref)).toBe(key.length);
             expect(equalBytes(arena.view(ref), key)).toBe(true);
           }
         }
@@ -71,7 +73,7 @@ describe('key arena', () => {
         const arena = new KeyArena();
         const stored = new Uint8Array(a);
         const other = new Uint8Array(b);
-        const ref = arena.add(stored, 0, stored.length);
+        const ref = arena.add(stored);
         let common = 0;
         while (common < Math.min(a.length, b.length) && a[common] === b[common]) common++;
         for (let from = 0; from <= common; from++) {
@@ -79,8 +81,36 @@ describe('key arena', () => {
           expect(Math.sign(order)).toBe(Math.sign(compareBytes(stored, other)));
           if (order !== 0) expect(Math.abs(order) - 1).toBe(common);
         }
-        expect(arena.equals(ref, other, 0, other.length)).toBe(equalBytes(stored, other));
       }),
+    );
+  });
+
+  it('keeps and compares keys that share prefixes, and frees a prefix with its last user', () => {
+    const run = fc.tuple(fc.constantFrom(1, 6, 7, 12, 20, 126, 127, 255), fc.nat(1));
+    const keys = fc
+      .array(run, { maxLength: 4 })
+      .map((runs) => concatBytes(runs.map(([size, byte]) => keyOf(size, byte))));
+    const step = fc.record({ key: keys, pick: fc.nat(), replaces: fc.boolean() });
+    fc.assert(
+      fc.property(keys, fc.array(step, { maxLength: 20, size: 'max' }), (first, steps) => {
+        const arena = new KeyArena();
+        const live = [{ ref: arena.add(first), key: first }];
+        for (const { key, pick, replaces } of steps) {
+          const place = pick % live.length;
+          live.push({ ref: arena.addBeside(key, at(live, place).ref, 0), key });
+          if (replaces) arena.free(at(live.splice(place, 1), 0).ref);
+          for (const stored of live) {
+            expect(equalBytes(arena.view(stored.ref), stored.key)).toBe(true);
+            let common = 0;
+            while (common < key.length && key[common] === stored.key[common]) common++;
+            const order = Math.sign(compareBytes(stored.key, key)) * (common + 1);
+            expect(arena.compareFrom(stored.ref, key, pick % (common + 1))).toBe(order);
+          }
+        }
+        for (const { ref } of live) arena.free(ref);
+        expect(arena.usedBytes).toBe(0);
+      }),
+      { numRuns: 200 },
     );
   });
 
@@ -89,14 +119,14 @@ describe('key arena', () => {
     const refs: number[] = [];
     for (let i = 0; i < 20_000; i++) {
       const key = keyOf(20 + (i % 50), i);
-      refs.push(arena.add(key, 0, key.length));
+      refs.push(arena.add(key));
     }
     const reserved = arena.reservedBytes;
     for (let i = 0; i < 200_000; i++) {
-      const at = (i * 7919) % refs.length;
-      const size = arena.lengthOf(refs[at] ?? 0);
-      arena.free(refs[at] ?? 0);
-      refs[at] = arena.add(keyOf(size, i), 0, size);
+      const place = (i * 7919) % refs.length;
+      const size = arena.view(refs[place] ?? 0).length;
+      arena.free(refs[place] ?? 0);
+      refs[place] = arena.add(keyOf(size, i));
     }
     expect(arena.reservedBytes).toBe(reserved);
   });

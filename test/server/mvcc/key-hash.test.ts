@@ -65,7 +65,9 @@ describe('key hash', () => {
       const collided = Array.from({ length: count / 20 }, (_, i) => colliding(i * 2654435, 77));
       const others = Array.from({ length: count }, (_, i) => new TextEncoder().encode(`k${i}`));
       const keys = [...collided, ...others].sort(compareBytes);
-      for (const [i, key] of keys.entries()) index.append(0, key, i + 2, 0, i + 2, 1);
+      for (const [i, key] of keys.entries()) {
+        index.appendRecord(index.appendKey(key, 0), i + 2, 0, i + 2, 1);
+      }
       index.endAppend();
       index.verify();
       for (const key of keys) index.put(key, 50_000, 0);

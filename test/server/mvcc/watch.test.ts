@@ -6,7 +6,11 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
 import { KeyValueReader, storedKey } from '../../../server/mvcc/key-value.ts';
-import { WATCH_SLICE_RECORDS } from '../../../server/mvcc/limits.ts';
+import {
+  HELD_EVENTS_BYTES_MAX,
+  HELD_WATCHERS_MIN,
+  WATCH_SLICE_RECORDS,
+} from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
 import type {
   WatchCreateRequest,
@@ -467,5 +471,47 @@ describe('restore', () => {
         .filter((r) => r.watchId === 1n)
         .map(show),
     ).toEqual(['1@9 put a 9']);
+  });
+});
+
+describe('writes that are applied together', () => {
+  /** What the first of so many watchers of a key is sent. */
+  function responses(watcherCount: number, write: (store: MvccStore) => void): WatchResponse[] {
+    const store = openStore(new MemoryBackend());
+    const sink = new RecordingSink();
+    const stream = store.watchHub.open(sink);
+    for (let i = 0; i < watcherCount; i++) stream.create(request('a', { prevKv: true }));
+    sink.take();
+    store.watchHub.together(() => write(store));
+    return sink.take().filter(({ watchId }) => watchId === 0n);
+  }
+
+  function putTwice(store: MvccStore): void {
+    put(store, 'a', '1');
+    put(store, 'a', '2');
+  }
+
+  it('reach a few watchers revision by revision, and many in one response', () => {
+    expect(responses(HELD_WATCHERS_MIN - 1, putTwice).map(show)).toEqual([
+      '0@2 put a 2',
+      '0@3 put a 3',
+    ]);
+    expect(responses(HELD_WATCHERS_MIN, putTwice).map(show)).toEqual(['0@3 put a 2 put a 3']);
+  });
+
+  it('do not pile up in a response when values or previous values are large', () => {
+    const sent = responses(HELD_WATCHERS_MIN, (store) => {
+      put(store, 'a', 'x'.repeat(HELD_EVENTS_BYTES_MAX));
+      putTwice(store);
+    });
+    expect(sent.map(show)).toEqual(['0@2 put a 2', '0@3 put a 3', '0@4 put a 4']);
+  });
+
+  it('keep their previous values when a compaction follows them', () => {
+    const [sent] = responses(HELD_WATCHERS_MIN, (store) => {
+      putTwice(store);
+      store.scheduleCompaction(3);
+    });
+    expect(plain(sent?.events[1]?.prevKv ?? EMPTY_BYTES).value).toBe('1');
   });
 });

@@ -1,0 +1,158 @@
+// Owns the memory of the key arena: blocks of bytes in large chunks, and their reuse. A block is
+// named by a 31-bit reference: chunk number (14 bits) and offset in 8-byte units (17 bits); 0 names
+// none. A freed block links to the next free one of its size class through its first four bytes.
+
+import { assert } from '../base/assert.ts';
+import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
+
+const UNIT_SHIFT = 3;
+const OFFSET_BITS = 17;
+const OFFSET_MASK = (1 << OFFSET_BITS) - 1;
+
+/**
+ * Blocks up to this many units have a free list of their own size; longer ones share lists, see
+ * `classOf`.
+ */
+const EXACT_UNITS = 32;
+const CLASSES = EXACT_UNITS + 64;
+
+export class ArenaBlocks {
+  readonly #chunks: Uint8Array[] = [];
+  /** Heads of the free lists, by size class. */
+  readonly #free: Uint32Array = new Uint32Array(CLASSES);
+  /** Chunk numbers whose own-chunk key is gone. */
+  readonly #freeChunks: number[] = [];
+  /** The chunk that new blocks are cut from, and the first unit of it that is unused. */
+  #current = -1;
+  #top = 0;
+  #usedBytes = 0;
+  #reservedBytes = 0;
+
+  /** Bytes of live blocks, with their rounding. */
+  get usedBytes(): number {
+    return this.#usedBytes;
+  }
+
+  /** Bytes of all chunks. */
+  get reservedBytes(): number {
+    return this.#reservedBytes;
+  }
+
+  /** The chunk in which a block lies at `offsetOf(ref)`. */
+  chunkOf(ref: number): Uint8Array {
+    return this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
+  }
+
+  /** Gives back a block of the size it was allocated with. */
+  free(ref: number, sizeBytes: number): void {
+    const units = (sizeBytes + 7) >>> UNIT_SHIFT;
+    const number = ref >>> OFFSET_BITS;
+    const chunk = this.#chunks[number] as Uint8Array;
+    if (chunk.length !== ARENA_CHUNK_BYTES) {
+      this.#usedBytes -= chunk.length;
+      this.#reservedBytes -= chunk.length;
+      this.#chunks[number] = new Uint8Array(0);
+      this.#freeChunks.push(number);
+      return;
+    }
+    const reserved = unitsReserved(units);
+    this.#usedBytes -= reserved << UNIT_SHIFT;
+    this.#pushFree(ref, reserved);
+  }
+
+  /** A block of `sizeBytes`, 1 at least; its content is undefined. */
+  allocate(sizeBytes: number): number {
+    const units = (sizeBytes + 7) >>> UNIT_SHIFT;
+    if (units << UNIT_SHIFT > ARENA_OWN_CHUNK_BYTES)
+      return this.#allocateChunk(units << UNIT_SHIFT);
+    const reserved = unitsReserved(units);
+    this.#usedBytes += reserved << UNIT_SHIFT;
+    const free = this.#popFree(classOf(reserved));
+    if (free !== 0) return free;
+    if (this.#current < 0 || this.#top + reserved > ARENA_CHUNK_BYTES >>> UNIT_SHIFT) {
+      this.#current = this.#addChunk(ARENA_CHUNK_BYTES);
+      // Unit 0 of the first chunk stays unused: its reference is the one that names no key.
+      this.#top = this.#current === 0 ? 1 : 0;
+    }
+    const ref = (this.#current << OFFSET_BITS) | this.#top;
+    this.#top += reserved;
+    return ref;
+  }
+
+  #allocateChunk(sizeBytes: number): number {
+    // One unit more than a regular chunk's size would make it look like a regular one, hence never
+    // that size.
+    const size = sizeBytes === ARENA_CHUNK_BYTES ? sizeBytes + 8 : sizeBytes;
+    this.#usedBytes += size;
+    const number = this.#addChunk(size);
+    return number << OFFSET_BITS;
+  }
+
+  #addChunk(sizeBytes: number): number {
+    this.#reservedBytes += sizeBytes;
+    const reused = sizeBytes === ARENA_CHUNK_BYTES ? undefined : this.#freeChunks.pop();
+    const number = reused ?? this.#chunks.length;
+    assert(number < ARENA_CHUNKS_MAX, `key arena is full: ${number} chunks`);
+    // Chunk 0 must be a regular one, so that offset 0 of it can stay unused.
+    if (number === 0 && sizeBytes !== ARENA_CHUNK_BYTES) {
+      this.#current = this.#addChunk(ARENA_CHUNK_BYTES);
+      this.#top = 1;
+      this.#chunks.push(new Uint8Array(sizeBytes));
+      return 1;
+    }
+    if (number === this.#chunks.length) this.#chunks.push(new Uint8Array(sizeBytes));
+    else this.#chunks[number] = new Uint8Array(sizeBytes);
+    return number;
+  }
+
+  #pushFree(ref: number, reserved: number): void {
+    const sizeClass = classOf(reserved);
+    writeWord(this.chunkOf(ref), offsetOf(ref), this.#free[sizeClass] as number);
+    this.#free[sizeClass] = ref;
+  }
+
+  #popFree(sizeClass: number): number {
+    const ref = this.#free[sizeClass] as number;
+    if (ref === 0) return 0;
+    this.#free[sizeClass] = readWord(this.chunkOf(ref), offsetOf(ref));
+    return ref;
+  }
+}
+
+export function offsetOf(ref: number): number {
+  return (ref & OFFSET_MASK) << UNIT_SHIFT;
+}
+
+/** Four bytes, little endian. */
+export function writeWord(chunk: Uint8Array, at: number, word: number): void {
+  chunk[at] = word;
+  chunk[at + 1] = word >>> 8;
+  chunk[at + 2] = word >>> 16;
+  chunk[at + 3] = word >>> 24;
+}
+
+export function readWord(chunk: Uint8Array, at: number): number {
+  return (
+    ((chunk[at] as number) |
+      ((chunk[at + 1] as number) << 8) |
+      ((chunk[at + 2] as number) << 16) |
+      ((chunk[at + 3] as number) << 24)) >>>
+    0
+  );
+}
+
+/**
+ * Units a block of `units` takes: exact while small, then rounded up to a fourth of a power of two.
+ */
+function unitsReserved(units: number): number {
+  if (units <= EXACT_UNITS) return units;
+  const step = 1 << (29 - Math.clz32(units - 1));
+  return (units + step - 1) & -step;
+}
+
+/** The free list of blocks of exactly `reserved` units, a value that `unitsReserved` gives. */
+function classOf(reserved: number): number {
+  if (reserved <= EXACT_UNITS) return reserved;
+  const shift = 29 - Math.clz32(reserved - 1);
+  return EXACT_UNITS + (shift - 3) * 4 + ((reserved - 1) >>> shift) - 3;
+}

@@ -1,0 +1,58 @@
+// Owns the events that wait for the end of a batch of applied entries. A response costs the server
+// far more than an event in it, so the many watchers of one range get one response for the batch
+// instead of one for each revision: the busier the member, the less an event costs.
+
+import { EventBatch, type WatchSource } from './event-batch.ts';
+import { HELD_EVENTS_BYTES_MAX } from './limits.ts';
+import { WITH_PREV_KV } from './watcher.ts';
+import type { RangePlace } from './watcher-group.ts';
+import type { TxnChanges } from './write-txn.ts';
+
+/** The events of one place, as positions in the batch. */
+interface Held {
+  readonly items: number[];
+  readonly needsPrevious: boolean;
+}
+
+export class HeldEvents {
+  readonly batch: EventBatch;
+  readonly places: Map<RangePlace, Held> = new Map();
+  #sizeBytes = 0;
+  /** The change added last, and its position: all places that it matches share it. */
+  #lastValue: Uint8Array | undefined = undefined;
+  #lastItem = 0;
+
+  constructor(source: WatchSource) {
+    this.batch = new EventBatch(source);
+  }
+
+  get isFull(): boolean {
+    return this.#sizeBytes >= HELD_EVENTS_BYTES_MAX;
+  }
+
+  /** Holds change `i` for the watchers of a place. */
+  add(place: RangePlace, changes: TxnChanges, i: number): void {
+    let held = this.places.get(place);
+    if (held === undefined) {
+      held = { items: [], needsPrevious: needsPrevious(place) };
+      this.places.set(place, held);
+    }
+    const value = changes.valueOf(i);
+    if (value !== this.#lastValue) {
+      this.#lastValue = value;
+      this.#lastItem = this.batch.add(changes.main, changes.isTombstone(i), value);
+    }
+    const item = this.#lastItem;
+    held.items.push(item);
+    // Made now: a compaction later in the batch would take the previous value away.
+    const { kv, prevKv } = this.batch.event(item, held.needsPrevious);
+    this.#sizeBytes += kv.length + (prevKv?.length ?? 0);
+  }
+}
+
+function needsPrevious(place: RangePlace): boolean {
+  for (let i = 0; i < place.size; i++) {
+    if (((place.at(i)?.flags ?? 0) & WITH_PREV_KV) !== 0) return true;
+  }
+  return false;
+}
