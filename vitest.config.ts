@@ -5,11 +5,11 @@ import { UnsteadyReporter } from './test/support/unsteady-reporter.ts';
 
 /**
  * Tests of code without state of its own share their processes: a process for each file would take
- * half a second of the processor, which is more than most of them need. Of those left out, one
- * measures the memory of its process, and one replaces modules.
+ * half a second of the processor, which is more than most of them need. Of those left out, two
+ * measure the memory of their process, and one replaces modules.
  */
 const SHARING: string[] = [
-  'test/server/{raft,lease,proto,base,alarm,mvcc,apply,http,http2,node,config}/**/!(key-index-memory|scheduler).test.ts',
+  'test/server/{raft,lease,proto,base,alarm,mvcc,apply,http,http2,node,config}/**/!(key-index-memory|sender-memory|scheduler).test.ts',
   'test/{operator,charts,bench,scripts,scenario,property}/**/*.test.ts',
 ];
 

@@ -184,7 +184,8 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     ) {
       this.#drain();
     }
-    if (this.#streams.count === 0) this.#sender.frames.output.trim();
+    const { output } = this.#sender.frames;
+    if (this.#streams.count === 0 || output.slab.length > limits.SLAB_BYTES_KEPT) output.trim();
   }
 
   // The faces towards FrameReader, Sender and StreamTable; nobody else calls these.

@@ -106,11 +106,14 @@ export const STALLED_TICKS_WANTED_MAX = 10;
 export const ZERO_COPY_BYTES_MIN = 8192;
 
 /**
- * Output slabs double from the first to the second size: small for idle connections, few for busy
- * ones.
+ * Output slabs double from the first to the second size: small for idle connections, a whole turn's
+ * output for busy ones.
  */
 export const SLAB_BYTES_MIN = 2048;
-export const SLAB_BYTES_MAX = 32_768;
+export const SLAB_BYTES_MAX = 131_072;
+
+/** A larger slab is given up at the next tick, also by a connection with open streams. */
+export const SLAB_BYTES_KEPT = 32_768;
 
 /**
  * Answers (acks, resets, window updates) waiting untaken: one 64 KiB chunk of PINGs asks for 3855.

@@ -13,8 +13,8 @@ export class OutputBuffer {
   slab: Uint8Array = new Uint8Array(0);
   at = 0;
   #start = 0;
-  #pieces: Uint8Array[] = [];
-  #nextPiece = 0;
+  /** A few dozen. What is taken leaves at once: under a steady stream the list is never empty. */
+  readonly #pieces: Uint8Array[] = [];
   #piecesBytes = 0;
   #slabBytes: number = SLAB_BYTES_MIN;
 
@@ -42,13 +42,9 @@ export class OutputBuffer {
 
   /** The next pending bytes, in order; undefined when there are none. */
   take(): Uint8Array | undefined {
-    if (this.#nextPiece < this.#pieces.length) {
-      const piece = this.#pieces[this.#nextPiece++] as Uint8Array;
+    const piece = this.#pieces.shift();
+    if (piece !== undefined) {
       this.#piecesBytes -= piece.length;
-      if (this.#nextPiece === this.#pieces.length) {
-        this.#pieces = [];
-        this.#nextPiece = 0;
-      }
       return piece;
     }
     if (this.at === this.#start) return undefined;

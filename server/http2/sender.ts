@@ -4,7 +4,7 @@
 // take turns frame by frame.
 
 import { AnswerRoom, type ConnectionRoom } from '../base/answer-room.ts';
-import { assert } from '../base/assert.ts';
+import { broken } from '../base/assert.ts';
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { copyToSlab } from '../base/slab.ts';
 import { FrameWriter } from './frame-writer.ts';
@@ -149,7 +149,7 @@ export class Sender implements StreamSender {
 
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void {
     if (stream.closed || stream.endQueued) return;
-    assert(!stream.headersSent, `stream ${stream.id}: response headers sent twice`);
+    if (stream.headersSent) broken(`stream ${stream.id}: response headers sent twice`);
     stream.headersSent = true;
     this.#writeHeaders(stream, fields, endStream);
     this.wrote();
@@ -162,7 +162,7 @@ export class Sender implements StreamSender {
 
   sendPrefixed(stream: Stream, prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean {
     if (stream.closed || stream.endQueued) return true;
-    assert(stream.headersSent, `stream ${stream.id}: body sent before the headers`);
+    if (!stream.headersSent) broken(`stream ${stream.id}: body sent before the headers`);
     const sizeBytes = prefix.length + bytes.length;
     if (sizeBytes === 0 && !endStream) return true;
     if (this.#fitsNow(stream, sizeBytes)) {
@@ -185,7 +185,7 @@ export class Sender implements StreamSender {
 
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void {
     if (stream.closed || stream.endQueued) return;
-    assert(stream.headersSent, `stream ${stream.id}: trailers sent before the headers`);
+    if (!stream.headersSent) broken(`stream ${stream.id}: trailers sent before the headers`);
     if (stream.queuedBytes > 0) {
       stream.endQueued = true;
       stream.trailers = fields;
@@ -212,7 +212,7 @@ export class Sender implements StreamSender {
       this.sendTrailers(stream, trailers);
       return;
     }
-    assert(!stream.headersSent, `stream ${stream.id}: response headers sent twice`);
+    if (stream.headersSent) broken(`stream ${stream.id}: response headers sent twice`);
     stream.headersSent = true;
     this.#writeHeaders(stream, headers, false);
     if (sizeBytes > 0) this.#writeData(stream, prefix, bytes, sizeBytes, false);
@@ -470,7 +470,8 @@ export class Sender implements StreamSender {
       stream.queueOffset = from + count;
       if (stream.queueOffset === bytes.length) {
         this.#hold(stream, -bytes.length);
-        stream.queueIndex++;
+        // No longer counted, so it must not stay in memory until the queue is moved.
+        queue[stream.queueIndex++] = EMPTY_BYTES;
         stream.queueOffset = 0;
       }
     }

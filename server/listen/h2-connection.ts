@@ -61,7 +61,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => {
       this.#blocked = false;
-      this.flush();
+      context.pump.resume(this);
     });
     socket.on('close', () => {
       this.#engine.disconnected();

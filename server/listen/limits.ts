@@ -91,3 +91,6 @@ export const CHAIN_LENGTH_MAX = 16;
  * those of the whole internet a hundred and more.
  */
 export const AUTHORITIES_SHOWN_MAX = 16;
+
+/** Writes of SOCKET_BUFFER_BYTES that follow each other within a turn: 2 to 4 ms. */
+export const RESUMED_WRITES_MAX = 16;

@@ -14,15 +14,15 @@ export const SNAPSHOT_STALL_MS: number = 3 * 60 * 1000;
  */
 export const SMALL_ANSWER_BYTES: number = 64 * 1024;
 
-/** Bytes of a large answer that are written in one go: a quarter of a millisecond. */
-export const ANSWER_PIECE_BYTES: number = 256 * 1024;
+/** Bytes of a large answer that are written in one go: the largest frame that is sent. */
+export const ANSWER_PIECE_BYTES: number = 64 * 1024;
 
 /**
- * Answers with more rows, at up to 0.5 us each, or more bytes, at 0.3 ms a megabyte, are written in
- * pieces.
+ * Answers with more rows, at up to 0.5 us each, or more bytes, at up to 1 ms a megabyte of new
+ * memory, are written in pieces.
  */
 export const ANSWER_ROWS_AT_ONCE = 10_000;
-export const ANSWER_BYTES_AT_ONCE: number = 32 * 1024 * 1024;
+export const ANSWER_BYTES_AT_ONCE: number = 4 * 1024 * 1024;
 
 /** Events of a large watch response that are written in one go, at up to 0.5 us each. */
 export const EVENTS_PER_PIECE = 2000;
