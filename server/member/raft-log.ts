@@ -27,8 +27,11 @@ export interface FoundLog {
 
 /** Throws WalError when the log is damaged. */
 export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
-  const known = validSnapshots(NODE_FILE_SYSTEM, directory);
-  const snapshot = snapshots.loadNewest(known);
+  // Older segments are searched only when the newest records have no file.
+  const known = validSnapshots(NODE_FILE_SYSTEM, directory, 1);
+  const snapshot =
+    snapshots.loadNewest(known) ??
+    snapshots.loadNewest(validSnapshots(NODE_FILE_SYSTEM, directory));
   const start = snapshot?.metadata ?? { index: 0, term: 0 };
   const read = (from: LogStart): LogContents => readLog(NODE_FILE_SYSTEM, directory, from, logger);
   try {

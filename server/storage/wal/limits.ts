@@ -35,18 +35,17 @@ export const FILL_SLICE_BYTES: number = 256 << 10;
  */
 export const FILL_ROUND_BYTES: number = 1 << 20;
 
-/**
- * Zeros ahead of the log at least; grows with what was appended, so that an idle member writes
- * little.
- */
-export const FILL_LEAD_BYTES_MIN: number = 4 << 20;
+/** Zeros ahead of the log: room for a thousand small writes, and little to write at once. */
+export const FILL_LEAD_BYTES: number = 4 << 20;
 
 /**
- * From this size on a write asks for no zeros: its sync takes milliseconds for its own bytes,
- * beside which the 0.06 ms that zeros save are nothing, and they would double what goes to the
- * disk. A member that catches up writes such.
+ * Writes of this size on average get no zeros: dozens of clients share the 0.06 ms that zeros would
+ * save a sync, and the log would be written twice.
  */
-export const BULK_WRITE_BYTES: number = 256 << 10;
+export const BULK_WRITE_BYTES: number = 8 << 10;
+
+/** Writes in that average: a busy log has a few small ones between its large ones. */
+export const AVERAGED_WRITES: number = 32;
 
 /**
  * A longer record is damage, not a write torn by a crash: the 8 bytes of a length lie in one

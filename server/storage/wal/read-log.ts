@@ -1,8 +1,10 @@
 // Owns reading a whole log: from the segment a snapshot lies in to the end, with the rules by which
 // later records override earlier ones. Changes nothing on disk. etcd: server/storage/wal/wal.go
 // ReadAll.
+
 import { equalBytes } from '../../base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
+import { copyToSlab } from '../../base/slab.ts';
 import { decodeEntry, decodeHardState } from '../../proto/gen/raft.ts';
 import { DecodeError } from '../../proto/reader.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
@@ -115,12 +117,12 @@ function asWalError(error: unknown, detail: string): unknown {
   return new WalError('malformed', detail, { cause: error });
 }
 
-/** The entry with data of its own: the reader's block is used again. */
-function ownedEntry({ type, term, index, data }: Entry): Entry {
+function checkedEntry(entry: Entry): Entry {
+  const { term, index } = entry;
   if (!Number.isSafeInteger(term) || !Number.isSafeInteger(index)) {
     throw new DecodeError(`entry ${index} of term ${term}`);
   }
-  return { type, term, index, data: data.slice() };
+  return entry;
 }
 
 function checkedState(state: HardState): HardState {
@@ -180,7 +182,7 @@ class LogReplay {
     const { bytes, dataStart, dataEnd } = reader;
     switch (reader.type) {
       case RecordType.entry:
-        this.#takeEntry(ownedEntry(decodeEntry(bytes, dataStart, dataEnd)), path);
+        this.#takeEntry(checkedEntry(decodeEntry(bytes, dataStart, dataEnd)), path);
         return;
       case RecordType.state:
         this.#hardState = checkedState(decodeHardState(bytes, dataStart, dataEnd));
@@ -203,7 +205,7 @@ class LogReplay {
     if (entry.index <= this.#start.index) {
       // An entry takes the place of everything that was after it, also of what is beyond the start.
       this.#termAtStart = entry.index === this.#start.index ? entry.term : undefined;
-      this.#entries.length = 0;
+      if (this.#entries.length > 0) this.#entries.length = 0;
       return;
     }
     const position = entry.index - this.#start.index - 1;
@@ -213,8 +215,10 @@ class LogReplay {
         `entry ${entry.index} after ${this.#start.index + this.#entries.length}, ${path}`,
       );
     }
-    this.#entries.length = position;
-    this.#entries.push(entry);
+    if (position < this.#entries.length) this.#entries.length = position;
+    const { type, term, index, data } = entry;
+    // The reader's block is used again.
+    this.#entries.push({ type, term, index, data: copyToSlab(data) });
   }
 
   #takeMetadata(bytes: Uint8Array, path: string): void {

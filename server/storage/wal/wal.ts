@@ -14,8 +14,9 @@ import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { createLog } from './create-log.ts';
 import {
+  AVERAGED_WRITES,
   BULK_WRITE_BYTES,
-  FILL_LEAD_BYTES_MIN,
+  FILL_LEAD_BYTES,
   SEGMENT_SIZE_BYTES,
   SLOW_SYNC_MS,
   WRITE_BYTES_MAX,
@@ -118,12 +119,8 @@ export class Wal {
   /** A commit index that waits to be written with the next record; see append. */
   #deferredState: HardState | undefined = undefined;
   #lastIndex: number;
-  /** Since the start, without bulk writes: what zeros ahead are worth. */
-  #smallWriteBytes = 0;
-  /**
-   * The last write was so large that zeros under it would have been a second writing of as much.
-   */
-  #isBulk = false;
+  /** A moving average over the last writes: zeros are worth it only under small ones. */
+  #typicalWriteBytes = 0;
   #syncStartMs = 0;
   #isPurging = false;
   #isClosed = false;
@@ -359,7 +356,7 @@ export class Wal {
       if (runsOnLoop) this.#syncOnLoop(done);
       else this.#queue.waitDurable(done);
     } else this.#queue.waitTurn(done);
-    if (!this.#isBulk) this.#filler?.wake();
+    this.#filler?.wake();
   }
 
   /** Writes what was encoded. False when the log has failed. */
@@ -375,8 +372,7 @@ export class Wal {
       this.#fail(error);
       return false;
     }
-    this.#isBulk = length >= BULK_WRITE_BYTES;
-    if (!this.#isBulk) this.#smallWriteBytes += length;
+    this.#typicalWriteBytes += (length - this.#typicalWriteBytes) / AVERAGED_WRITES;
     encoder.clear();
     if (metrics !== undefined) {
       metrics.writtenBytes(length);
@@ -509,15 +505,11 @@ export class Wal {
     });
   }
 
-  /**
-   * Zeros are wanted as far ahead as was appended by small writes since the start, within bounds: a
-   * member that writes much soon has a whole segment ready, one that writes little does not pay for
-   * it.
-   */
   #fillTarget(leastBytes: number): FillTarget | undefined {
+    if (this.#typicalWriteBytes >= BULK_WRITE_BYTES) return undefined;
     const current = this.#current;
     const sizeBytes = this.#segmentSizeBytes;
-    const lead = Math.min(Math.max(this.#smallWriteBytes, FILL_LEAD_BYTES_MIN), sizeBytes);
+    const lead = Math.min(FILL_LEAD_BYTES, sizeBytes);
     const untilBytes = Math.min(current.offset + lead, sizeBytes);
     const missingBytes = untilBytes - current.filledBytes;
     // The rest of a segment is worth it however short: filling goes on with the next one only

@@ -32,9 +32,9 @@ describe('zeros ahead of the log', () => {
     const { wal, tasks } = fillingWal(fileSystem);
     let stepCount = 0;
     let acked = 0;
-    for (let index = 1; index <= 120; index++) {
-      wal.append(entriesOf(index, index, 200_000), STATE, true, () => acked++);
-      for (let step = index % 5; step > 0; step--) {
+    for (let index = 1; index <= 3000; index++) {
+      wal.append(entriesOf(index, index, 8000), STATE, true, () => acked++);
+      for (let step = index % 26 === 0 ? index % 5 : 0; step > 0; step--) {
         const task = tasks.shift();
         if (task !== undefined) stepCount++;
         task?.();
@@ -42,11 +42,11 @@ describe('zeros ahead of the log', () => {
       }
     }
     fileSystem.finishSyncs();
-    expect(acked).toBe(120);
+    expect(acked).toBe(3000);
     expect(stepCount).toBeGreaterThan(20);
     expect(wal.segmentNames.length).toBe(3);
     const opened = reopen(fileSystem, undefined, { segmentSizeBytes: SIZE_BYTES });
-    expect(opened.entries.length).toBe(120);
+    expect(opened.entries.length).toBe(3000);
     for (const entry of opened.entries) {
       expect(entry.data.every((byte) => byte === entry.data[0] && byte !== 0)).toBe(true);
     }
@@ -121,6 +121,10 @@ describe('zeros ahead of the log', () => {
     }
     expect(tasks.length).toBe(0);
     wal.append(entriesOf(9, 9, 100), STATE, true, () => undefined);
+    expect(tasks.length).toBe(0);
+    for (let index = 10; index < 100; index++) {
+      wal.append(entriesOf(index, index, 100), STATE, true, () => undefined);
+    }
     expect(tasks.length).toBe(1);
     runAll();
   });
@@ -134,8 +138,8 @@ describe('zeros ahead of the log', () => {
         onFatal: (error) => expect.unreachable(error.message),
       };
       const wal = Wal.create(directory, METADATA, options);
-      const data = new Uint8Array(100_000).fill(7);
-      for (let index = 1; index <= 130; index++) {
+      const data = new Uint8Array(8000).fill(7);
+      for (let index = 1; index <= 1750; index++) {
         await new Promise<void>((resolve) => {
           wal.append([{ type: 0, term: 1, index, data }], STATE, true, resolve);
         });
@@ -147,7 +151,7 @@ describe('zeros ahead of the log', () => {
       await new Promise<void>((resolve) => wal.close(resolve));
       expect(readdirSync(directory)).toEqual(wal.segmentNames);
       const opened = Wal.open(directory, { index: 0, term: 0 }, options);
-      expect(opened.entries.length).toBe(130);
+      expect(opened.entries.length).toBe(1750);
       await new Promise<void>((resolve) => opened.wal.close(resolve));
     } finally {
       NODE_FILE_SYSTEM.removeDirectory(root);
