@@ -146,7 +146,10 @@ function createRaftPort({ node, raft, book, v2Traffic }: MemberParts): RaftPort 
       raft.reportUnreachable(id);
       node.wake();
     },
-    reportGone: (id) => raft.reportGone(id),
+    reportGone: (id) => {
+      raft.reportGone(id);
+      node.wake();
+    },
     reportSnapshot: (id, ok) => {
       raft.reportSnapshot(id, ok);
       node.wake();

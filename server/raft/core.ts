@@ -8,7 +8,7 @@
 //      |  +--------------------------+-----------------------+                     |
 //      +---- higher term, quorum silent for an election timeout, removed ----------+
 
-import { assert } from '../base/assert.ts';
+import { assert, broken } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import type { RaftConfig } from './config.ts';
 import { HeldProposals } from './held-proposals.ts';
@@ -52,6 +52,8 @@ export class RaftCore {
    * leader is heard.
    */
   isLeaderGone: boolean;
+  /** The last term in which this member campaigned without waiting for a tick. */
+  hurriedTerm = 0;
 
   /** Whom leadership is being handed to. */
   transferee: MemberId;
@@ -145,7 +147,7 @@ export class RaftCore {
     if (mustWait(message.type)) {
       this.log.durability.wait(message);
     } else {
-      assert(message.to !== this.id, `message of type ${message.type} to myself`);
+      if (message.to === this.id) broken(`message of type ${message.type} to myself`);
       this.messages.push(message);
     }
   }
@@ -175,7 +177,7 @@ export class RaftCore {
   }
 
   becomeLeader(): void {
-    assert(this.role === 'candidate', `${this.role} cannot become leader`);
+    if (this.role !== 'candidate') broken(`${this.role} cannot become leader`);
     this.#reset(this.term);
     this.role = 'leader';
     this.leader = this.id;

@@ -3,6 +3,7 @@
 
 import { utf8Bytes } from '../base/bytes.ts';
 import type { RaftCore } from './core.ts';
+import { GONE_RETRY_TICKS } from './limits.ts';
 import { newDraft } from './messages.ts';
 import { startLeading } from './replication.ts';
 import { type MemberId, type Message, MessageType, NO_MEMBER } from './types.ts';
@@ -43,6 +44,18 @@ export function leaderGone(core: RaftCore, id: MemberId): void {
   if (core.role !== 'follower' || core.leader !== id || !core.config.preVote) return;
   core.isLeaderGone = true;
   core.electionElapsed = Math.max(core.electionElapsed, core.config.electionTicks);
+  if (core.isPromotable && turnOf(core, core.id) === 0) campaignAtOnce(core);
+}
+
+/**
+ * Once a term: a leader that refuses connections may still be heard, and is then reported again and
+ * again. Voters that have not noticed yet ignore this campaign; the next tick asks them again.
+ */
+function campaignAtOnce(core: RaftCore): void {
+  if (core.hurriedTerm === core.term) return;
+  core.hurriedTerm = core.term;
+  maybeCampaign(core, 'preElection');
+  if (core.role === 'preCandidate') core.electionElapsed = GONE_RETRY_TICKS - 1;
 }
 
 /**

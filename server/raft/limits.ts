@@ -67,7 +67,8 @@ export const MAX_MEMBERS = 256;
 
 /**
  * Ticks between pre-votes of a member whose leader is gone, while voters may still wait for that
- * leader: long enough for answers from another continent at the usual tick of 100 ms.
+ * leader: long enough for answers from another continent at the usual tick of 100 ms. The first
+ * pre-vote, which waits for no tick, is repeated at the next one.
  */
 export const GONE_RETRY_TICKS = 3;
 
