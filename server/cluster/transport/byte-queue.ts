@@ -3,6 +3,7 @@
 
 import { at } from '../../base/assert.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
+import { allocateBytes } from '../../base/slab.ts';
 import { ProtocolError } from './protocol-error.ts';
 
 const TWO_32 = 4294967296;
@@ -39,10 +40,14 @@ export class ByteQueue {
 
   /** Eight bytes as a big-endian number. Throws ProtocolError beyond 2^53. */
   uint64(): number {
-    const bytes = this.take(8);
+    const chunk = at(this.#chunks, this.#head);
+    const isWhole = chunk.length - this.#offset >= 8;
+    const from = isWhole ? this.#offset : 0;
+    const bytes = isWhole ? chunk : this.take(8);
+    if (isWhole) this.#advance(8);
     let hi = 0;
     let lo = 0;
-    for (let i = 0; i < 4; i++) {
+    for (let i = from; i < from + 4; i++) {
       hi = hi * 256 + (bytes[i] as number);
       lo = lo * 256 + (bytes[i + 4] as number);
     }
@@ -60,7 +65,7 @@ export class ByteQueue {
       this.#advance(sizeBytes);
       return view;
     }
-    const joined = new Uint8Array(sizeBytes);
+    const joined = allocateBytes(sizeBytes);
     let filled = 0;
     while (filled < sizeBytes) {
       const source = at(this.#chunks, this.#head);

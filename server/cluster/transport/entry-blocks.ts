@@ -3,6 +3,7 @@
 
 import { at } from '../../base/assert.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
+import { allocateBytes } from '../../base/slab.ts';
 import { sizeEntry, writeEntry } from '../../proto/gen/raft.ts';
 import { writeUint64 } from '../../proto/writer.ts';
 import type { Entry } from '../../raft/types.ts';
@@ -32,7 +33,7 @@ interface KnownBlock {
 
 export class EntryBlocks {
   /** By first entry: entries are never changed, so the same object means the same bytes. */
-  readonly #blocks: Map<Entry, KnownBlock> = new Map();
+  #blocks: Map<Entry, KnownBlock> = new Map();
 
   encode(entries: readonly Entry[]): EntryBlock {
     const first = entries[0];
@@ -46,7 +47,8 @@ export class EntryBlocks {
 
   /** Lets go of the memory; at the end of a turn. */
   clear(): void {
-    if (this.#blocks.size > 0) this.#blocks.clear();
+    // A Map that is cleared keeps every block until a full collection: see base/number-map.ts.
+    if (this.#blocks.size > 0) this.#blocks = new Map();
   }
 }
 
@@ -77,7 +79,7 @@ function encodeEntries(entries: readonly Entry[]): EntryBlock {
     sizeBytes += LENGTH_BYTES + sizeEntry(entry);
     if (entry.data.length >= INSERTED_DATA_BYTES) insertedBytes += entry.data.length;
   }
-  const copied = new Uint8Array(sizeBytes - insertedBytes);
+  const copied = allocateBytes(sizeBytes - insertedBytes);
   const inserts: { at: number; data: Uint8Array }[] = [];
   let offset = 0;
   for (let i = 0; i < entries.length; i++) {

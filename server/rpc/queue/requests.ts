@@ -38,9 +38,10 @@ export function contenderKey(name: Uint8Array, lease: bigint): Uint8Array {
 }
 
 /** Who came first. */
-export function frontRequest(queue: QueueRange): RangeRequest {
+export function frontRequest({ key, rangeEnd }: QueueRange): RangeRequest {
   return createRangeRequest({
-    ...queue,
+    key,
+    rangeEnd,
     sortOrder: SortOrder.ascend,
     sortTarget: SortTarget.create,
     limit: 1,
@@ -48,9 +49,13 @@ export function frontRequest(queue: QueueRange): RangeRequest {
 }
 
 /** The last one that came before `createRevision`. */
-export function nextAheadRequest(queue: QueueRange, createRevision: number): RangeRequest {
+export function nextAheadRequest(
+  { key, rangeEnd }: QueueRange,
+  createRevision: number,
+): RangeRequest {
   return createRangeRequest({
-    ...queue,
+    key,
+    rangeEnd,
     sortOrder: SortOrder.descend,
     sortTarget: SortTarget.create,
     limit: 1,

@@ -1,0 +1,13 @@
+// Owns the numbers by which the process tunes its garbage collector.
+
+/** A heap up to this size is small: what 20 MB grow to, with the young generation. */
+export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
+
+/** Leaves a heap of 20 MB the 64 MB of new buffers after which V8 collects in any case. */
+export const SMALL_HEAP_GROWTH_PERCENT = 400;
+
+/** V8's limit is half of a container's: one of less than 1 GiB has no memory to spare. */
+export const HEAP_LIMIT_BYTES_MIN: number = 512 << 20;
+
+/** Between two looks at the heap: a burst of watchers adds some 70 MB a second. */
+export const HEAP_LOOK_MS = 500;
