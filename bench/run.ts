@@ -12,6 +12,7 @@ import {
   findRegressions,
   ratiosOf,
   readBaseline,
+  worseTargets,
   writeBaseline,
 } from './runner/baseline.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
@@ -43,12 +44,32 @@ function scenariosOf(settings: Settings, members: number): readonly Scenario[] {
 }
 
 async function runRounds(settings: Settings, members: number, samples: Samples): Promise<void> {
+  const isGateOnly = settings.isComparing && !settings.isPublishing && !settings.isSavingBaseline;
   for (let round = 0; round < settings.rounds; round++) {
+    const scenarios =
+      isGateOnly && round > 0 ? stillWorse(settings, members, samples) : settings.scenarios;
+    if (scenarios.length === 0) return;
     for (const system of orderOf(settings.systems, round)) {
-      await runRound(settings, members, system, samples);
+      await runRound({ ...settings, scenarios }, members, system, samples);
       printErrorLine(`${elapsedText()}: round ${round + 1}, ${members} member(s), ${system.name}`);
     }
   }
+}
+
+/** One good round clears a load: a further round ends after the last load that has had none. */
+function stillWorse(settings: Settings, members: number, samples: Samples): Scenario[] {
+  const worse = worseTargets(
+    readBaseline(baselineFile(settings)),
+    bestRatiosOf(samples, OURS, STABLE_ETCD),
+  );
+  const last = settings.scenarios.findLastIndex(({ name }) =>
+    worse.some(({ row }) => row === `${name}/${members}`),
+  );
+  return settings.scenarios.slice(0, last + 1);
+}
+
+function baselineFile({ root }: Settings): string {
+  return path.join(root, 'bench/baseline.json');
 }
 
 /**
@@ -157,7 +178,7 @@ function rowNamesOf(settings: Settings): RowName[] {
 /** Compares with the stored ratios, or stores these. */
 function gate(settings: Settings, samples: Samples): void {
   if (!settings.isComparing && !settings.isSavingBaseline) return;
-  const file = path.join(settings.root, 'bench/baseline.json');
+  const file = baselineFile(settings);
   const stored = existsSync(file) ? readBaseline(file) : {};
   if (settings.isSavingBaseline) writeBaseline(file, stored, ratiosOf(samples, OURS, STABLE_ETCD));
   if (!settings.isComparing) return;

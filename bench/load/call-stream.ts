@@ -1,16 +1,20 @@
 // Owns one call in flight: its messages out, as far as the windows allow, and its messages in,
 // whatever the frames.
 
+import { writeUint32 } from '../../server/http2/frames.ts';
 import type { CallEvents, Connection } from './connection.ts';
 
 const PREFIX_BYTES = 5;
 const NO_PREFIX = new Uint8Array(0);
+/** Copied at once, so one serves all calls. */
+const prefix = new Uint8Array(PREFIX_BYTES);
+/** Buffers in which earlier messages were gathered. */
+const spare: Uint8Array[] = [];
 
 export class CallStream {
   readonly events: CallEvents;
   readonly #connection: Connection;
-  readonly #id: number;
-  readonly #prefix: Uint8Array;
+  readonly id: number;
   #sendWindow: number;
   #isBlocked: boolean;
   /** Framed messages that wait for window. */
@@ -24,8 +28,7 @@ export class CallStream {
   constructor(connection: Connection, id: number, sendWindow: number, events: CallEvents) {
     this.events = events;
     this.#connection = connection;
-    this.#id = id;
-    this.#prefix = new Uint8Array(PREFIX_BYTES);
+    this.id = id;
     this.#sendWindow = sendWindow;
     this.#isBlocked = false;
     this.#waiting = [];
@@ -38,15 +41,15 @@ export class CallStream {
   /** Sends a message, which is copied before the call returns. */
   send(message: Uint8Array, endStream: boolean): void {
     const wanted = PREFIX_BYTES + message.length;
-    new DataView(this.#prefix.buffer).setUint32(1, message.length);
+    writeUint32(prefix, 1, message.length);
     const allowed = this.#connection.allowance(wanted, this.#sendWindow);
     if (allowed === wanted && !this.#isBlocked) {
       this.#sendWindow -= wanted;
-      this.#connection.writeData(this.#id, this.#prefix, message, endStream);
+      this.#connection.writeData(this.id, prefix, message, endStream);
       return;
     }
     const framed = new Uint8Array(wanted);
-    framed.set(this.#prefix);
+    framed.set(prefix);
     framed.set(message, PREFIX_BYTES);
     this.#waiting.push(framed);
     this.#endsAfterWaiting = endStream;
@@ -68,7 +71,7 @@ export class CallStream {
       else this.#waiting[0] = next.subarray(allowed);
       const isLast = isWhole && this.#waiting.length === 0 && this.#endsAfterWaiting;
       this.#sendWindow -= allowed;
-      this.#connection.writeData(this.#id, NO_PREFIX, next.subarray(0, allowed), isLast);
+      this.#connection.writeData(this.id, NO_PREFIX, next.subarray(0, allowed), isLast);
     }
   }
 
@@ -105,12 +108,15 @@ export class CallStream {
       if (this.#partialBytes === messageEnd) {
         this.#partialBytes = 0;
         this.events.onMessage(this.#partial, PREFIX_BYTES, messageEnd);
+        spare.push(this.#partial);
+        this.#partial = NO_PREFIX;
       }
     }
     return start + used;
   }
 
   #keep(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#partialBytes === 0) this.#partial = spare.pop() ?? NO_PREFIX;
     const sizeBytes = this.#partialBytes + end - start;
     if (sizeBytes > this.#partial.length) {
       // Room for the whole message once its length is known, or a long one would be copied again

@@ -3,6 +3,7 @@
 // on a small machine the server is what is measured. A call costs about 2 us of this process.
 
 import type { Socket } from 'node:net';
+import { NumberMap } from '../../server/base/number-map.ts';
 import { FrameReader, type FrameSink } from '../../server/http2/frame-reader.ts';
 import { FrameWriter } from '../../server/http2/frame-writer.ts';
 import {
@@ -45,7 +46,7 @@ export class Connection implements FrameSink, Caller {
   readonly #requests: RequestBlocks;
   readonly #responses: ResponseBlocks;
   readonly #peer: PeerSettings;
-  readonly #streams: Map<number, CallStream>;
+  readonly #streams: NumberMap<CallStream>;
   /** Streams that wait for window; in order. */
   #blocked: CallStream[];
   #nextStreamId: number;
@@ -61,7 +62,7 @@ export class Connection implements FrameSink, Caller {
     this.#requests = new RequestBlocks(authority, token);
     this.#responses = new ResponseBlocks();
     this.#peer = new PeerSettings();
-    this.#streams = new Map();
+    this.#streams = new NumberMap();
     this.#blocked = [];
     this.#nextStreamId = 1;
     this.#sendWindow = DEFAULT_WINDOW_BYTES;
@@ -72,8 +73,8 @@ export class Connection implements FrameSink, Caller {
 
   /** Connects to `host:port` or `https://host:port`. `token`: of a user, for all calls. */
   static async open(endpoint: string, token?: string): Promise<Connection> {
-    const socket = await connectTo(endpoint);
-    const connection = new Connection(socket, addressOf(endpoint), token);
+    const socket = await connectTo(endpoint, (chunk) => connection.#reader.feed(chunk, 0));
+    const connection: Connection = new Connection(socket, addressOf(endpoint), token);
     connection.#start();
     return connection;
   }
@@ -179,7 +180,6 @@ export class Connection implements FrameSink, Caller {
     ]);
     this.#writer.windowUpdate(0, CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
     this.#writeOutput();
-    this.#socket.on('data', (chunk: Uint8Array) => this.#reader.feed(chunk, 0));
     this.#socket.on('error', (error) => this.#endAll(error.message));
     this.#socket.on('close', () => this.#endAll('the connection was closed'));
   }
@@ -245,7 +245,7 @@ export class Connection implements FrameSink, Caller {
   }
 
   #endAll(reason: string): void {
-    for (const streamId of [...this.#streams.keys()]) this.#end(streamId, -1, reason);
+    for (const { id } of this.#streams.values()) this.#end(id, -1, reason);
   }
 
   /** One write per turn, however many calls are started in it. */
@@ -261,5 +261,6 @@ export class Connection implements FrameSink, Caller {
     for (let piece = output.take(); piece !== undefined; piece = output.take()) {
       this.#socket.write(piece);
     }
+    if (this.#socket.writableLength === 0) output.reuse();
   }
 }

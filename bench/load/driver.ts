@@ -2,6 +2,7 @@
 // when it ends; with a rate, operations start at fixed times instead, and one that had to wait for
 // a free client counts from its time. Only what begins after the warm-up is counted.
 
+import { performance } from 'node:perf_hooks';
 import type { CallStream } from './call-stream.ts';
 import type { CallEvents, Caller } from './connection.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
@@ -107,6 +108,11 @@ export class Driver {
       this.histogram.add((now - startedAt) * 1000);
     }
     this.#turnTo(now);
+  }
+
+  /** Ends the run before its time. */
+  stop(): void {
+    if (this.#state !== 'over') this.#end(performance.now());
   }
 
   failed(reason: string): void {

@@ -9,7 +9,7 @@ import {
 } from '../../server/proto/gen/rpc.ts';
 import { call } from './call.ts';
 import type { Connection } from './connection.ts';
-import { type Keys, makeValue } from './keys.ts';
+import { type Keys, makeValue, placeOf } from './keys.ts';
 import { Path } from './task.ts';
 
 /** etcd takes at most 128 operations in a transaction, and 1.5 MiB in a request. */
@@ -17,27 +17,26 @@ const OPERATIONS_MAX = 100;
 const REQUEST_BYTES_MAX = 1024 * 1024;
 const PARALLEL = 8;
 
-/** Puts every key once. */
+/** Puts every key once, from the number `first` on. */
 export async function fillKeys(
   connections: readonly Connection[],
   keys: Keys,
   valueBytes: number,
+  first = 0,
 ): Promise<void> {
   const value = makeValue(valueBytes, 1);
   const recordBytes = keys.keyBytes + valueBytes + 32;
   const step = Math.max(1, Math.min(OPERATIONS_MAX, Math.floor(REQUEST_BYTES_MAX / recordBytes)));
-  let next = 0;
+  let next = first;
+
+  const full = new PutBatch(keys, value, step);
 
   async function work(connection: Connection): Promise<void> {
     while (next < keys.count) {
       const from = next;
       next = Math.min(keys.count, from + step);
-      const success = [];
-      for (let number = from; number < next; number++) {
-        const requestPut = createPutRequest({ key: keys.make(number), value });
-        success.push(createRequestOp({ requestPut }));
-      }
-      await call(connection, Path.txn, encodeTxnRequest(createTxnRequest({ success })));
+      const batch = next - from === step ? full : new PutBatch(keys, value, next - from);
+      await call(connection, Path.txn, batch.from(from));
     }
   }
 
@@ -47,4 +46,28 @@ export async function fillKeys(
     if (connection !== undefined) workers.push(work(connection));
   }
   await Promise.all(workers);
+}
+
+/** A transaction of puts that is encoded once; only the numbers in its keys change. */
+class PutBatch {
+  readonly #keys: Keys;
+  readonly #message: Uint8Array;
+  readonly #places: number[];
+
+  constructor(keys: Keys, value: Uint8Array, count: number) {
+    const made = Array.from({ length: count }, (_, number) => keys.make(number));
+    const success = made.map((key) =>
+      createRequestOp({ requestPut: createPutRequest({ key, value }) }),
+    );
+    this.#keys = keys;
+    this.#message = encodeTxnRequest(createTxnRequest({ success }));
+    this.#places = made.map((key) => placeOf(this.#message, key));
+  }
+
+  /** With the keys from a number on; valid until the next call. */
+  from(number: number): Uint8Array {
+    for (const [i, place] of this.#places.entries())
+      this.#keys.write(number + i, this.#message, place);
+    return this.#message;
+  }
 }

@@ -14,14 +14,15 @@ export class JsonConnection implements Caller {
 
   private constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('error', ({ message }) => this.#end(-1, message));
     socket.on('close', () => this.#end(-1, 'the connection was closed'));
   }
 
   /** Connects to `host:port`. */
   static async open(address: string): Promise<JsonConnection> {
-    return new JsonConnection(await connectTo(address));
+    const socket = await connectTo(address, (chunk) => connection.#take(Buffer.from(chunk)));
+    const connection: JsonConnection = new JsonConnection(socket);
+    return connection;
   }
 
   /** `request` is one of HTTP, complete with its head. */

@@ -66,6 +66,7 @@ const OPTIONS = {
   pids: { type: 'string', default: '' },
   fill: { type: 'string', default: 'auto' },
   auth: { type: 'boolean', default: false },
+  announce: { type: 'boolean', default: false },
   text: { type: 'boolean', default: false },
 } as const;
 
@@ -73,6 +74,8 @@ interface Settings {
   readonly workload: string;
   readonly load: LoadOptions;
   readonly driver: DriverOptions;
+  /** Prints a line to stderr when counting begins. */
+  readonly isAnnouncing: boolean;
   readonly idleWatchers: number;
   readonly pids: readonly number[];
   /** 'only' fills and measures nothing. */
@@ -132,6 +135,7 @@ function readSettings(argv: readonly string[]): Settings {
     idleWatchers: numberOf('idle-watchers', values['idle-watchers']),
     pids: values.pids === '' ? [] : values.pids.split(',').map(Number),
     fill,
+    isAnnouncing: values.announce,
     isText: values.text,
     isAuth: values.auth,
   };
@@ -206,7 +210,14 @@ async function runTasks(
     tasks.push(workload.createTask(settings.load, client, connection));
   }
   const ready = await Promise.all(tasks);
-  const driver = new Driver(settings.driver, window);
+  const driver = new Driver(settings.driver, {
+    onCounting: () => {
+      window.onCounting();
+      if (settings.isAnnouncing) printErrorLine('counting');
+    },
+    onCounted: () => window.onCounted(),
+  });
+  process.once('SIGINT', () => driver.stop());
   if (workload.isJson !== true) return driver.run(ready, connections);
   const { endpoints } = settings.load;
   const callers = await Promise.all(

@@ -2,6 +2,7 @@
 // keys at a rate, and the latency counted is from a put's start to each watcher's event. The start
 // travels in the value.
 
+import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createPutRequest, encodePutRequest } from '../../server/proto/gen/rpc.ts';
 import { Connection } from './connection.ts';
@@ -51,6 +52,7 @@ export class EventCounter implements EventListener {
   errorCount: number;
   firstError: string;
   #countedFrom: number;
+  #arrivedAt = 0;
 
   constructor() {
     this.histogram = new LatencyHistogram();
@@ -63,10 +65,14 @@ export class EventCounter implements EventListener {
     this.#countedFrom = time;
   }
 
+  onResponse(): void {
+    this.#arrivedAt = performance.now();
+  }
+
   onValue(bytes: Uint8Array, at: number): void {
     this.eventCount += 1;
     for (let i = 0; i < START_BYTES; i++) START.setUint8(i, bytes[at + i] as number);
-    const now = performance.now();
+    const now = this.#arrivedAt;
     // By arrival: a server that is seconds behind would otherwise have its worst events left out.
     if (now >= this.#countedFrom) this.histogram.add((now - START.getFloat64(0)) * 1000);
   }

@@ -24,6 +24,8 @@ export const IDLE_PREFIX: Partial<WatchCreateRequest> = {
 };
 
 export interface EventListener {
+  /** A response has arrived; its values follow. */
+  onResponse(): void;
   /** The value of an event begins at `bytes[at]`. */
   onValue(bytes: Uint8Array, at: number): void;
   fail(reason: string): void;
@@ -66,6 +68,7 @@ function openStream(
     };
     const stream = connection.stream(Path.watch, {
       onMessage: (bytes, start, end) => {
+        listener?.onResponse();
         const mark = scan(new Reader(bytes, start, end), end, 0, listener);
         if (mark === CANCELED_TAG) fail('a watch was canceled');
         else if (mark === CREATED_TAG && --missing === 0) resolve();

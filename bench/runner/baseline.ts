@@ -59,15 +59,19 @@ export function findFailures(samples: Samples, ours: string): string[] {
  * is compared.
  */
 export function findRegressions(stored: Ratios, best: Ratios): string[] {
-  const lines: string[] = [];
-  for (const target of RATIO_TARGETS) {
+  return worseTargets(stored, best).map((target) => {
+    const key = keyOf(target);
+    return `${target.work}: ratio to etcd ${best[key]} in the best round, was ${stored[key]}`;
+  });
+}
+
+/** The targets behind those lines. */
+export function worseTargets(stored: Ratios, best: Ratios): Target[] {
+  return RATIO_TARGETS.filter((target) => {
     const [before, now] = [stored[keyOf(target)], best[keyOf(target)]];
-    if (before === undefined || now === undefined) continue;
-    const kept = target.kind === 'rate' ? now / before : before / now;
-    if (kept >= KEPT_SHARE_MIN) continue;
-    lines.push(`${target.work}: ratio to etcd ${now} in the best round, was ${before}`);
-  }
-  return lines;
+    if (before === undefined || now === undefined) return false;
+    return (target.kind === 'rate' ? now / before : before / now) < KEPT_SHARE_MIN;
+  });
 }
 
 export function readBaseline(file: string): Ratios {

@@ -4,13 +4,11 @@
 import { Connection } from '../load/connection.ts';
 import { usageOf, writtenBytesOf } from '../load/process-usage.ts';
 import { compact } from './admin.ts';
+import { KEY_BYTES, SIZES, VALUE_BYTES } from './large.ts';
 import { runLoad } from './load-process.ts';
 import type { Emit } from './samples.ts';
 import { MANY } from './scenarios.ts';
 import { withCluster } from './server-processes.ts';
-
-const KEY_BYTES = 40;
-const VALUE_BYTES = 256;
 
 export function runFresh(binary: string, emit: Emit): Promise<void> {
   const startedAt = performance.now();
@@ -25,7 +23,7 @@ export function runWrittenBytes(binary: string, emit: Emit, putCount: number): P
     const before = writtenBytesOf(cluster.pids);
     const { operations } = await runLoad(cluster, [
       ...['put', ...MANY, '--warmup', '0', '--total', String(putCount)],
-      ...['--key-size', String(KEY_BYTES), '--val-size', String(VALUE_BYTES)],
+      ...SIZES,
     ]);
     const connection = await Connection.open(cluster.endpoints[0] ?? '');
     await compact(connection, true);

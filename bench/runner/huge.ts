@@ -2,18 +2,20 @@
 // key more memory than in a store with a tenth of them. It compares a program with itself, so one
 // program is enough.
 
+import { Connection } from '../load/connection.ts';
+import { fillKeys } from '../load/fill.ts';
+import { Keys } from '../load/keys.ts';
 import { usageOf } from '../load/process-usage.ts';
-import { putRate, restartKilled, SIZES } from './large.ts';
+import { KEY_BYTES, putRate, restartKilled, SIZES, VALUE_BYTES } from './large.ts';
 import { fill } from './load-process.ts';
 import type { Emit } from './samples.ts';
 import { type Cluster, withCluster } from './server-processes.ts';
+import { figureOf } from './statistics.ts';
 
-/**
- * Rates of the full and of an empty store are taken in turn, so that what else the machine does
- * meets both.
- */
-const ROUNDS = 3;
-const RATE_SECONDS = 5;
+/** A hundred million keys take 36 GB. */
+const QUOTA = ['--quota-backend-bytes', String(64 * 1024 ** 3)];
+const FILL_PARTS = 10;
+const RATE_SECONDS = 3;
 /** The keys of a store that counts as empty: those of every other row. */
 const HANDFUL = ['--key-space-size', '10000', ...SIZES];
 /** The keys of the small store, as a share of all. */
@@ -28,24 +30,42 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
     return (rssBytes(cluster) - before) / few;
   });
   emit('bytes per key, a tenth of the keys', fewBytes);
-  const manyBytes = await withCluster(binary, 1, async (cluster) => {
-    const before = rssBytes(cluster);
-    const startedAt = performance.now();
-    await fill(cluster, keyCount, SIZES);
-    emit('fill rate', (1000 * keyCount) / (performance.now() - startedAt));
-    emit('memory after fill', rssBytes(cluster) / 1e6);
-    await compareRates(binary, cluster, keyCount, emit);
-    emit('restart ms', await restart(cluster));
-    const grownBytes = rssBytes(cluster) - before;
-    emit('restart after a kill ms', await restartKilled(cluster, HANDFUL));
-    return grownBytes / keyCount;
-  });
+  const manyBytes = await withCluster(
+    binary,
+    1,
+    async (cluster) => {
+      const before = rssBytes(cluster);
+      await fillInParts(cluster, keyCount, emit);
+      emit('memory after fill', rssBytes(cluster) / 1e6);
+      await compareRates(binary, cluster, keyCount, emit);
+      emit('restart ms', await restart(cluster));
+      const grownBytes = rssBytes(cluster) - before;
+      emit('restart after a kill ms', await restartKilled(cluster, HANDFUL));
+      return grownBytes / keyCount;
+    },
+    QUOTA,
+  );
   emit('bytes per key', manyBytes);
   emit('bytes per key, growth', manyBytes / fewBytes);
 }
 
+async function fillInParts(cluster: Cluster, keyCount: number, emit: Emit): Promise<void> {
+  const connection = await Connection.open(cluster.endpoints[0] ?? '');
+  const partKeys = Math.ceil(keyCount / FILL_PARTS);
+  const rates: number[] = [];
+  for (let from = 0; from < keyCount; from += partKeys) {
+    const keys = new Keys(KEY_BYTES, Math.min(keyCount, from + partKeys));
+    const startedAt = performance.now();
+    await fillKeys([connection], keys, VALUE_BYTES, from);
+    rates.push((1000 * (keys.count - from)) / (performance.now() - startedAt));
+  }
+  connection.close();
+  emit('fill rate, median tenth', figureOf(rates).median);
+  emit('fill rate, slowest tenth', Math.min(...rates));
+}
+
 /**
- * The first rate of the full store is taken right after the fill: whatever the fill left to be done
+ * The rate of the full store is taken right after the fill: whatever the fill left to be done
  * is part of it.
  */
 async function compareRates(
@@ -55,17 +75,15 @@ async function compareRates(
   emit: Emit,
 ): Promise<void> {
   const all = ['--key-space-size', String(keyCount), ...SIZES];
-  for (let round = 0; round < ROUNDS; round++) {
-    const fullRate = await putRate(full, all, RATE_SECONDS);
-    const emptyRate = await withCluster(binary, 1, async (empty) => {
-      // Uncounted: the full store's code was compiled long ago, and its keys are there.
-      await putRate(empty, HANDFUL, RATE_SECONDS);
-      return putRate(empty, HANDFUL, RATE_SECONDS);
-    });
-    emit('put rate, empty', emptyRate);
-    emit('put rate, full', fullRate);
-    emit('slowdown', emptyRate / fullRate);
-  }
+  const fullRate = await putRate(full, all, RATE_SECONDS);
+  const emptyRate = await withCluster(binary, 1, async (empty) => {
+    // Uncounted: the full store's code was compiled long ago, and its keys are there.
+    await putRate(empty, HANDFUL, RATE_SECONDS);
+    return putRate(empty, HANDFUL, RATE_SECONDS);
+  });
+  emit('put rate, empty', emptyRate);
+  emit('put rate, full', fullRate);
+  emit('slowdown', emptyRate / fullRate);
 }
 
 /**

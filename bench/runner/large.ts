@@ -8,9 +8,16 @@ import { usageOf } from '../load/process-usage.ts';
 import { compact, defragment, snapshot } from './admin.ts';
 import { fill, runLoad, runProber } from './load-process.ts';
 import type { Emit } from './samples.ts';
-import { Cluster } from './server-processes.ts';
+import { type Cluster, withCluster } from './server-processes.ts';
 
-export const SIZES: readonly string[] = ['--key-size', '40', '--val-size', '256'];
+export const KEY_BYTES = 40;
+export const VALUE_BYTES = 256;
+export const SIZES: readonly string[] = [
+  '--key-size',
+  `${KEY_BYTES}`,
+  '--val-size',
+  `${VALUE_BYTES}`,
+];
 const RATE_SECONDS = 3;
 /**
  * Writes and reads per second during the stall experiment: busy, but not so that requests queue.
@@ -19,18 +26,13 @@ const MIXED_RATE = 2000;
 
 const KEY_COUNT = 1_000_000;
 
-export async function runLarge(binary: string, emit: Emit, stallSeconds: number): Promise<void> {
-  const cluster = await Cluster.start(binary, 1);
+export function runLarge(binary: string, emit: Emit, stallSeconds: number): Promise<void> {
   const space = ['--key-space-size', String(KEY_COUNT), ...SIZES];
-  try {
-    const emptyRate = await putRate(cluster, space, RATE_SECONDS);
-    emit('put rate, empty', emptyRate);
+  return withCluster(binary, 1, async (cluster) => {
     const startedAt = performance.now();
     await fill(cluster, KEY_COUNT, SIZES);
     emit('fill seconds', (performance.now() - startedAt) / 1000);
-    const fullRate = await putRate(cluster, space, RATE_SECONDS);
-    emit('put rate, full', fullRate);
-    emit('slowdown', emptyRate / fullRate);
+    emit('put rate, full', await putRate(cluster, space, RATE_SECONDS));
     emit('memory after fill', usageOf(cluster.pids).rssBytes / 1e6);
     await cluster.stopMembers();
     emit('restart ms', await cluster.startMembers());
@@ -39,9 +41,7 @@ export async function runLarge(binary: string, emit: Emit, stallSeconds: number)
     if (stallSeconds > 0) await runStall(cluster, space, stallSeconds, emit);
     emit('memory after churn', usageOf(cluster.pids).rssBytes / 1e6);
     emit('disk', (await directoryBytes(cluster.directory)) / 1e6);
-  } finally {
-    await cluster.remove();
-  }
+  });
 }
 
 /** Milliseconds until a member serves again that was killed right after a second of puts. */

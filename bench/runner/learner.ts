@@ -3,21 +3,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
 import { addLearner, promote, statusOf } from './admin.ts';
-import { fill, runLoad } from './load-process.ts';
+import { fill, runLoad, runLoadDuring } from './load-process.ts';
 import type { Emit } from './samples.ts';
-import { Cluster } from './server-processes.ts';
+import { withCluster } from './server-processes.ts';
 
 const MEMBERS = 3;
 const VALUE_BYTES = 4096;
 const WRITE_RATE = 500;
 const BEFORE_SECONDS = 5;
-const JOIN_SECONDS = 15;
+const JOIN_SECONDS_MAX = 120;
 const POLL_MS = 200;
 
 /** Writers' latency before and while a learner takes over all the data; elections meanwhile. */
-export async function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
-  const cluster = await Cluster.start(binary, MEMBERS);
-  try {
+export function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
+  return withCluster(binary, MEMBERS, async (cluster) => {
     const keyCount = Math.round((mebibytes * 2 ** 20) / VALUE_BYTES);
     const sizes = ['--val-size', String(VALUE_BYTES)];
     await fill(cluster, keyCount, sizes);
@@ -29,27 +28,25 @@ export async function runLearner(binary: string, emit: Emit, mebibytes: number):
     const before = await runLoad(cluster, load(BEFORE_SECONDS));
     const termBefore = (await statusOf(connection)).raftTerm;
     // The load reaches the voters only: its endpoints are taken before the learner is there.
-    const writers = runLoad(cluster, load(JOIN_SECONDS));
-    const { peerUrl, start } = await cluster.prepareMember();
-    const startedAt = performance.now();
-    const id = await addLearner(connection, peerUrl);
-    start();
-    const joined = waitForPromotion(connection, id).then(() => performance.now());
-    const [during, joinedAt] = await Promise.all([writers, joined]);
-    emit('joined after seconds', (joinedAt - startedAt) / 1000);
+    const during = await runLoadDuring(cluster, load(2 * JOIN_SECONDS_MAX), async () => {
+      const { peerUrl, start } = await cluster.prepareMember();
+      const startedAt = performance.now();
+      const id = await addLearner(connection, peerUrl);
+      start();
+      await waitForPromotion(connection, id);
+      emit('joined after seconds', (performance.now() - startedAt) / 1000);
+    });
     emit('p99 before, ms', before.p99Us / 1000);
     emit('p99 during, ms', during.p99Us / 1000);
     emit('p99 during to before', during.p99Us / before.p99Us);
     emit('elections', (await statusOf(connection)).raftTerm - termBefore);
     emit('write errors', during.errorCount);
     connection.close();
-  } finally {
-    await cluster.remove();
-  }
+  });
 }
 
 async function waitForPromotion(connection: Connection, id: bigint): Promise<void> {
-  const deadline = performance.now() + 4 * JOIN_SECONDS * 1000;
+  const deadline = performance.now() + JOIN_SECONDS_MAX * 1000;
   for (;;) {
     try {
       await promote(connection, id);

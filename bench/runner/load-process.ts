@@ -2,9 +2,11 @@
 // are another's.
 
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { must } from '../../server/base/assert.ts';
 import type { LoadReport } from '../load/load.ts';
 import type { ProbeReport } from './prober.ts';
 import type { Cluster } from './server-processes.ts';
@@ -22,6 +24,22 @@ export async function runLoad(
 ): Promise<LoadReport> {
   // The load generator prints one line, which is a LoadReport.
   return JSON.parse(await runGenerator(cluster, argv, endpoints)) as LoadReport;
+}
+
+/** Measures a load from before `work` begins until it has ended, within the load's `--seconds`. */
+export async function runLoadDuring(
+  cluster: Cluster,
+  argv: readonly string[],
+  work: () => Promise<void>,
+): Promise<LoadReport> {
+  const command = [SCRIPT, ...argv, '--announce', '--endpoints', cluster.endpoints.join(',')];
+  const load = promisify(execFile)(process.execPath, [...process.execArgv, ...command]);
+  const worked = once(must(load.child.stderr, 'a pipe'), 'data')
+    .then(work)
+    .finally(() => load.child.kill('SIGINT'));
+  const [{ stdout }] = await Promise.all([load, worked]);
+  // As above.
+  return JSON.parse(stdout) as LoadReport;
 }
 
 /** Starts a load that is not measured, for a minute at most; the function returned ends it. */

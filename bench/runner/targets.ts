@@ -42,7 +42,7 @@ function atLeast(work: string, row: string, figure: string, limit: number, unit:
 
 function manyKeys(keys: string, row: string): Target[] {
   return [
-    atLeast(`${keys}: fill`, row, 'fill rate', 60_000, '/s'),
+    atLeast(`${keys}: slowest tenth of the fill`, row, 'fill rate, slowest tenth', 60_000, '/s'),
     atMost(`${keys}: memory per key`, row, 'bytes per key', 60, 'B'),
     atMost(`${keys}: restart`, row, 'restart ms', 10_000, 'ms'),
     atMost(`${keys}: restart after kill -9`, row, 'restart after a kill ms', 10_000, 'ms'),
