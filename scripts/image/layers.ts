@@ -37,7 +37,7 @@ const CERTIFICATES = 'usr/share/ca-certificates/mozilla';
 
 /** Programs on the PATH and the module each of them starts. */
 export const PROGRAMS: Readonly<Record<string, string>> = {
-  etcd: 'server/cli/main.js',
+  etcd: 'bundle/etcd.cjs',
   etcdctl: 'ctl/etcdctl.js',
   etcdutl: 'ctl/etcdutl.js',
   'etcd-ts-backup': 'ctl/etcd-ts-backup.js',
@@ -49,6 +49,7 @@ export const PROGRAMS: Readonly<Record<string, string>> = {
 /** Folders of dist/ that run in the image. */
 const BUILT = [
   ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin', 'console'],
+  'bundle',
   'scripts/image/healthcheck.js',
 ];
 
@@ -159,7 +160,7 @@ function appEntries(root: string): readonly Entry[] {
       ? [top]
       : readdirSync(top, { recursive: true, encoding: 'utf8' }).map((file) => join(top, file));
     for (const source of files) {
-      if (!/\.(?:js|js\.map|html|css|svg|txt)$/.test(source) || !statSync(source).isFile())
+      if (!/\.(?:c?js|js\.map|html|css|svg|txt)$/.test(source) || !statSync(source).isFile())
         continue;
       const path = `${APP_ROOT}${source.slice(root.length)}`;
       entries.push({ kind: 'copy', path, mode: 0o644, source });
@@ -198,8 +199,12 @@ export function missingPrograms(root: string): readonly string[] {
  */
 function launcher(name: string, module: string): string {
   const flag = name === 'etcd' ? ' --max-semi-space-size=16' : '';
+  // import() would read a bundle twice, the first time to find its exports.
+  const load = module.endsWith('.cjs')
+    ? "(await import('node:module')).createRequire(import.meta.url)"
+    : 'await import';
   return `#!/usr/local/bin/node${flag}
 process.setSourceMapsEnabled(true);
-await import('../dist/${module}');
+${load}('../dist/${module}');
 `;
 }
