@@ -2,10 +2,14 @@
 // etcd, and giving back space when the start is told to. etcd: server/etcdserver/bootstrap.go
 // maybeDefragBackend.
 
-import { renameSync, statSync } from 'node:fs';
+import { existsSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { equalBytes, utf8Bytes } from '../base/bytes.ts';
 import type { Logger } from '../base/logger.ts';
 import { readPosition } from '../node/entry-applier.ts';
+import { BboltReader } from '../storage/bbolt/bbolt-reader.ts';
+import { BboltError } from '../storage/bbolt/page.ts';
+import { NODE_FILE_SYSTEM } from '../storage/node-file-system.ts';
 import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
 import { importSnapshot } from '../storage/rocks/snapshot-file.ts';
 
@@ -23,10 +27,35 @@ export async function adoptDatabase(
 ): Promise<boolean> {
   const path = databasePath(memberDirectory);
   if (!hasDatabase(memberDirectory)) return false;
-  if (readPosition(backend).index !== 0) return true;
-  logger.info('taking over the bbolt database', { path });
-  await importSnapshot(backend, path);
-  return true;
+  const { index } = readPosition(backend);
+  if (index === 0) {
+    logger.info('taking over the bbolt database', { path });
+    await importSnapshot(backend, path);
+    return true;
+  }
+  // Nothing is applied before a takeover has ended.
+  if (indexOf(path) === index) return true;
+  logger.warn('ignoring a bbolt database: the member has its own data', {
+    path,
+    hint: 'use etcdutl snapshot restore to start from a snapshot',
+  });
+  return false;
+}
+
+/** The consistent index of a bbolt database; undefined for a file that is none. */
+function indexOf(path: string): number | undefined {
+  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  try {
+    const meta = [...new BboltReader(file).pairs(utf8Bytes('meta'))];
+    return readPosition({
+      get: (_bucket, key) => meta.find(([name]) => equalBytes(name, key))?.[1],
+    }).index;
+  } catch (error) {
+    if (error instanceof BboltError) return undefined;
+    throw error;
+  } finally {
+    file.close();
+  }
 }
 
 /** Whether there is a bbolt database that was not taken over yet. */
@@ -37,7 +66,8 @@ export function hasDatabase(memberDirectory: string): boolean {
 /** The database gets another name: from now on it is not brought up to date any more. */
 export function finishTakeover(memberDirectory: string, logger: Logger): void {
   const path = databasePath(memberDirectory);
-  const kept = `${path}.imported`;
+  let kept = `${path}.imported`;
+  for (let i = 2; existsSync(kept); i++) kept = `${path}.imported.${i}`;
   renameSync(path, kept);
   logger.info('took over the bbolt database; its file is not needed any more', { path: kept });
 }

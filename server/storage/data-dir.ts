@@ -6,6 +6,7 @@ import { dirname, relative } from 'node:path';
 import { makeDirectoriesSync } from '../../process/files.ts';
 import { messageOf, systemReason } from '../../process/message-of.ts';
 import type { Logger } from '../base/logger.ts';
+import { GENERATION_NAME } from './rocks/pointer.ts';
 
 /** Where the parts of a member's data are. */
 export interface DataPaths {
@@ -52,6 +53,9 @@ const ROCKS: Contents = {
 };
 /** Files that are no segments are warned of where segments are listed. */
 const WAL: Contents = { files: /./, directories: NOTHING };
+/** What a start may open in any of these directories, or in a generation of the store. */
+const OPENED =
+  /^(?:db|CURRENT|LOCK|IDENTITY|SYNCED|(?:MANIFEST|OPTIONS)-.*|.*\.(?:wal|snap|db|log|sst|image|tmp))$/;
 
 export function dataPaths(dataDir: string, walDir: string = ''): DataPaths {
   const member = `${dataDir}/member`;
@@ -91,7 +95,22 @@ export function inspectDataDir(paths: DataPaths, logger: Logger): void {
   warn(snap, inspect(snap, 'data directory'), SNAP);
   warn(rocks, inspect(rocks, 'data directory'), ROCKS);
   warn(wal, inspect(wal, 'write-ahead log directory'), WAL);
+  const generations = inspect(rocks, 'data directory')
+    .filter((entry) => entry.isDirectory() && GENERATION_NAME.test(entry.name))
+    .map(({ name }) => `${rocks}/${name}`);
+  for (const path of [wal, snap, rocks, ...generations]) refuseSpecialFiles(path);
   for (const path of [dataDir, wal]) warnOfPermission(path, logger);
+}
+
+/** Opening a named pipe would wait for ever, and a device or socket holds no data of a member. */
+function refuseSpecialFiles(directory: string): void {
+  for (const entry of inspect(directory, 'data directory')) {
+    if (entry.isFile() || entry.isDirectory() || !OPENED.test(entry.name)) continue;
+    const path = `${directory}/${entry.name}`;
+    const target = fs.statSync(path, { throwIfNoEntry: false });
+    if (target === undefined || target.isFile() || target.isDirectory()) continue;
+    throw new DataDirError(`${path} is not a regular file: move it out of the data directory`);
+  }
 }
 
 /**
@@ -104,7 +123,7 @@ export function makeDataDir({ dataDir, member, snap, wal }: DataPaths): void {
     try {
       makeDirectoriesSync(path, DIRECTORY_MODE);
       let probe = `${path}/.touch`;
-      while (fs.statSync(probe, { throwIfNoEntry: false })?.isDirectory() === true) probe += '_';
+      while (fs.statSync(probe, { throwIfNoEntry: false })?.isFile() === false) probe += '_';
       fs.writeFileSync(probe, '', { mode: FILE_MODE });
       fs.rmSync(probe, { force: true });
     } catch (error) {

@@ -42,7 +42,7 @@ export class SnapDirectory {
   readonly #fileSystem: FileSystem;
   readonly #logger: Logger;
   readonly #metrics: SnapMetrics | undefined;
-  readonly #unreadable: string[];
+  readonly #unreadable: Set<string>;
 
   /** The directory may be missing; saving makes it. */
   constructor(path: string, options: SnapDirectoryOptions = {}) {
@@ -50,7 +50,7 @@ export class SnapDirectory {
     this.#fileSystem = options.fileSystem ?? NODE_FILE_SYSTEM;
     this.#logger = options.logger ?? SILENT_LOGGER;
     this.#metrics = options.metrics;
-    this.#unreadable = [];
+    this.#unreadable = new Set();
   }
 
   /**
@@ -145,7 +145,8 @@ export class SnapDirectory {
    * to `.broken`. Only at start, before anything is received.
    */
   removeLeftovers(): void {
-    for (const path of this.#unreadable.splice(0)) this.#fileSystem.rename(path, `${path}.broken`);
+    for (const path of this.#unreadable) this.#fileSystem.rename(path, `${path}.broken`);
+    this.#unreadable.clear();
     for (const name of this.#list()) {
       if (!name.startsWith('tmp') && !name.startsWith('db.tmp')) continue;
       this.#logger.info('found orphaned temporary file; deleting', { path: name });
@@ -172,12 +173,13 @@ export class SnapDirectory {
 
   #maybeLoad(name: SnapName): Snapshot | undefined {
     const path = `${this.path}/${name.name}`;
+    if (this.#unreadable.has(path)) return undefined;
     try {
       return decodeSnapFile(this.#read(path));
     } catch (error) {
       if (!(error instanceof SnapError)) throw error;
       this.#logger.warn('failed to read a snap file', { path, error });
-      this.#unreadable.push(path);
+      this.#unreadable.add(path);
       return undefined;
     }
   }

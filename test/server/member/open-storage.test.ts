@@ -3,6 +3,7 @@
 // Method: the disk of a member that has applied some entries, with parts removed, damaged or in the
 // way. A failure means data destroyed by a start, or no way to data that is there.
 
+import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -191,6 +192,38 @@ describe('the disk of a member', () => {
     await expectData(await open(ALONE));
     rmSync(join(dataDir, 'member/snap'), { recursive: true });
     await expectData(await open());
+  });
+
+  it('goes on when no file of a snapshot can be read', async () => {
+    await filled();
+    rmSync(join(dataDir, 'member/wal'), { recursive: true });
+    await expectData(await open(ALONE));
+    const snap = join(dataDir, 'member/snap');
+    const names = readdirSync(snap);
+    for (const name of names) writeFileSync(join(snap, name), 'x');
+    await expectData(await open());
+    expect(readdirSync(snap)).toEqual(names.map((name) => `${name}.broken`));
+  });
+
+  it.each([
+    'member/snap/0000000000000009-0000000000000099.snap',
+    'member/wal/0.tmp',
+    'member/rocks/CURRENT',
+    `${LIVE}/000999.log`,
+    `${LIVE}/index.image`,
+  ])('is refused by name when %s is a named pipe', async (name) => {
+    await filled();
+    rmSync(join(dataDir, name), { force: true });
+    execFileSync('mkfifo', [join(dataDir, name)]);
+    await expectRefused(new RegExp(`${name} is not a regular file`));
+  });
+
+  it('starts beside named pipes that it does not open', async () => {
+    await filled();
+    const names = ['.touch', 'member/snap/pipe', 'member/wal/pipe', `${LIVE}/pipe`];
+    execFileSync('mkfifo', names, { cwd: dataDir });
+    await expectData(await open());
+    for (const name of names) expect(existsSync(join(dataDir, name))).toBe(true);
   });
 
   it('without its store is refused when the log has not everything', async () => {

@@ -2,7 +2,7 @@
 // defragments only when told to. Method: bbolt files are written, then the preparation runs twice
 // on one store. A failure means that restored data is not served, or that a later start throws away
 // what was written since.
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
@@ -62,6 +62,27 @@ describe('a bbolt database beside an empty store', () => {
     expect(await adoptDatabase(store, directory, logger([]))).toBe(true);
     expect(store.get('meta', utf8Bytes('who'))).toBeUndefined();
     expect(existsSync(join(directory, 'snap/db'))).toBe(true);
+  });
+
+  it('does not replace the file of an earlier takeover', async () => {
+    const directory = await directoryWithDatabase();
+    writeFileSync(join(directory, 'snap/db.imported'), 'earlier');
+    finishTakeover(directory, logger([]));
+    expect(readdirSync(join(directory, 'snap'))).toEqual(['db.imported', 'db.imported.2']);
+  });
+});
+
+describe('a bbolt database beside a store that has its own data', () => {
+  it.each(['older', 'empty'])('is reported and left alone: an %s one', async (kind) => {
+    const directory = await directoryWithDatabase();
+    if (kind === 'empty') writeFileSync(join(directory, 'snap/db'), '');
+    const store = await openStore();
+    store.put('meta', utf8Bytes('consistent_index'), Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 8));
+    store.commit();
+    const warnings: string[] = [];
+    const warning = { ...logger([]), warn: (message: string) => void warnings.push(message) };
+    expect(await adoptDatabase(store, directory, warning)).toBe(false);
+    expect(warnings).toEqual(['ignoring a bbolt database: the member has its own data']);
   });
 });
 
