@@ -1,17 +1,14 @@
 // Owns saving a snapshot in a file, which appears under its name only when it is whole. etcd:
 // client/v3/snapshot.
 import { createHash } from 'node:crypto';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, rename, rm } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/client.ts';
 import { equalBytes } from '../../server/base/bytes.ts';
-import { errorText } from '../failure.ts';
 import { Exit, ExitError } from '../line/exit-error.ts';
 import { logLine } from '../line/log-line.ts';
+import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
-
-/** Only its owner may read it: it holds every key. */
-const FILE_MODE = 0o600;
 
 const SHA256_BYTES = 32;
 const SECTOR_BYTES = 512;
@@ -25,8 +22,7 @@ interface SaveRequest {
 
 /** Returns the version of the store, which servers tell since 3.6. */
 export async function saveFile({ client, endpoint, path, timeout }: SaveRequest): Promise<string> {
-  const partPath = `${path}.part`;
-  const file = await openPart(partPath);
+  const { path: partPath, handle: file } = await openPartFile(path, Exit.interrupted);
   try {
     logLine('info', 'created temporary db file', { path: partPath });
     logLine('info', 'fetching snapshot', { endpoint });
@@ -45,15 +41,6 @@ export async function saveFile({ client, endpoint, path, timeout }: SaveRequest)
   } finally {
     await file.close();
     await rm(partPath, { force: true });
-  }
-}
-
-async function openPart(path: string): Promise<FileHandle> {
-  try {
-    return await open(path, 'w', FILE_MODE);
-  } catch (error) {
-    const reason = errorText(error);
-    throw new ExitError(Exit.interrupted, `could not open ${path} (${reason})`, { cause: error });
   }
 }
 

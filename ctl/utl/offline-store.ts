@@ -91,7 +91,9 @@ async function withStore(
   const directory = join(dataDir, 'member/rocks');
   if (!existsSync(directory)) {
     const isOfGo = existsSync(join(dataDir, 'member/snap/db'));
-    const what = isOfGo ? 'was written by a Go etcd: use its etcdutl' : 'holds no member';
+    const what = isOfGo
+      ? 'was written by a Go etcd: use its etcdutl'
+      : 'is not the data directory of a member';
     throw new ExitError(Exit.error, `${dataDir} ${what}`);
   }
   const store = await openUnlocked(directory, timeoutMs);

@@ -45,7 +45,8 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
     abandon();
     throw error;
   }
-  const scratch = join(partial, 'scratch');
+  // Where no log can be.
+  const scratch = join(partial, 'snap', 'scratch');
   const commit = (): void => {
     rmSync(scratch, { recursive: true, force: true });
     if (below === undefined) {
@@ -71,11 +72,11 @@ function checkPlaces(dataDir: string, walDir: string): void {
   const partial = `${walDir}.part`;
   if (existsSync(partial)) throw refused(`${JSON.stringify(partial)} exists; remove it first`);
   const isAbove = maybeBelow(walDir, member) !== undefined;
-  const isSnap = [join(member, 'snap'), join(member, 'rocks')].some(
+  const isTaken = [join(member, 'snap'), join(member, 'rocks'), `${member}.part`].some(
     (taken) => maybeBelow(taken, walDir) !== undefined,
   );
-  if (isAbove || isSnap) {
-    throw refused(`wal-dir ${JSON.stringify(walDir)} is where the data of the member goes`);
+  if (isAbove || isTaken) {
+    throw refused(`wal-dir ${JSON.stringify(walDir)} overlaps the member's other data`);
   }
 }
 

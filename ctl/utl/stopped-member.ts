@@ -1,21 +1,20 @@
 // Owns getting the data out of a member that does not run, also when it cannot start: its store is
 // written to a snapshot file, as the member itself would. The directory stays as it is.
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { messageOf } from '../../process/message-of.ts';
 import { SILENT_LOGGER } from '../../server/base/logger.ts';
-import { appendHash } from '../../server/storage/bbolt/snapshot-file.ts';
+import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
+import { dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import { holdsWrites } from '../../server/storage/rocks/generation-directory.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
 import { openStoppedStore } from '../../server/storage/rocks/stopped-store.ts';
 import { Exit, ExitError } from '../line/exit-error.ts';
 import { logLine } from '../line/log-line.ts';
-
-/** Where a data directory has what: our store, or the database of a Go etcd. */
-const STORE = 'member/rocks';
-const DATABASE = 'member/snap/db';
+import { openPartFile } from '../part-file.ts';
 
 /** True for the data directory of a member. */
 export function isDataDir(path: string): boolean {
@@ -27,50 +26,81 @@ export async function withDatabaseOf<Result>(
   dataDir: string,
   use: (file: string) => Promise<Result>,
 ): Promise<Result> {
-  const database = join(dataDir, DATABASE);
-  // The file of a Go etcd stays behind under this name only until our member has taken it over.
-  if (existsSync(database)) return use(database);
+  const database = await maybeBbolt(dataDir);
+  if (database !== undefined) return use(database);
   const temporary = mkdtempSync(join(tmpdir(), 'etcdutl-'));
   try {
     const file = join(temporary, 'db');
-    await saveStore(dataDir, file);
+    await exportStore(dataDir, file);
+    addHash(file);
     return await use(file);
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }
 }
 
-/** Writes the store of a stopped member to `file`, with its hash behind it. Throws ExitError. */
+/** Writes the data of a stopped member to `file`, with its hash behind it. Throws ExitError. */
 export async function saveStore(dataDir: string, file: string): Promise<void> {
-  const directory = join(dataDir, STORE);
+  const part = await openPartFile(file, Exit.error);
+  try {
+    await part.handle.close();
+    const database = await maybeBbolt(dataDir);
+    if (database === undefined) await exportStore(dataDir, part.path);
+    else copyFileSync(database, part.path);
+    addHash(part.path);
+    NODE_FILE_SYSTEM.rename(part.path, file);
+  } finally {
+    rmSync(part.path, { force: true });
+  }
+}
+
+/**
+ * The database of a Go etcd or of a restore, if that is what a member would start from: once the
+ * store was written to, a file of that name is not the member's data.
+ */
+async function maybeBbolt(dataDir: string): Promise<string | undefined> {
+  const { bbolt, rocks } = dataPaths(dataDir);
+  if (!existsSync(bbolt) || !statSync(bbolt).isFile()) return undefined;
+  // Reading a damaged store says what is wrong with it.
+  if (!(await holdsWrites(rocks).catch(() => true))) return bbolt;
+  logLine('warn', 'ignoring a bbolt database: the member has its own data', { path: bbolt });
+  return undefined;
+}
+
+async function exportStore(dataDir: string, file: string): Promise<void> {
+  const directory = dataPaths(dataDir).rocks;
   if (!existsSync(directory)) {
     throw new ExitError(Exit.error, `${dataDir} is not the data directory of a member`);
   }
-  const partial = `${file}.part`;
+  const fields = { 'data-dir': dataDir };
   try {
-    const { store, close } = await openStoppedStore({
+    const { store, isNamed, close } = await openStoppedStore({
       directory,
       logger: SILENT_LOGGER,
       temporaryDirectory: dirname(resolve(file)),
     });
-    try {
-      await exportSnapshot(store, partial, { inThread: false });
-    } finally {
-      await close();
-    }
-    const written = NODE_FILE_SYSTEM.open(partial, 'write');
-    appendHash(written);
-    written.close();
-    NODE_FILE_SYSTEM.rename(partial, file);
+    if (!isNamed) logLine('warn', 'CURRENT is missing or damaged; using the only database', fields);
+    await exportSnapshot(store, file, { inThread: false }).finally(close);
   } catch (cause) {
-    rmSync(partial, { force: true });
     const reason =
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
         : messageOf(cause);
     throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}`, { cause });
   }
-  logLine('warn', 'read the store alone; writes that are only in the write-ahead log are missing', {
-    'data-dir': dataDir,
-  });
+  logLine(
+    'warn',
+    'read the store alone; writes that are only in the write-ahead log are missing',
+    fields,
+  );
+}
+
+function addHash(path: string): void {
+  const file = NODE_FILE_SYSTEM.open(path, 'write');
+  try {
+    if (hasHash(file.sizeBytes())) file.syncNow();
+    else appendHash(file);
+  } finally {
+    file.close();
+  }
 }

@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServerProcess } from '../support/server-process.ts';
-import { Tool } from '../support/tool-process.ts';
+import { Tool, type ToolEnd } from '../support/tool-process.ts';
 import { EtcdctlRig } from './etcdctl-rig.ts';
 
 let rig: EtcdctlRig;
@@ -186,6 +186,7 @@ describe('snapshot restore', () => {
   it.each([
     ['inside of the member', 'r1', 'r1/member/wal'],
     ['deeper in the member', 'r2', 'r2/member/logs/wal/'],
+    ['under a name that a restore might use', 'r5', 'r5/member/scratch'],
     ['beside the member', 'r3', 'r3/wal'],
     ['somewhere else', 'r4/', 'w4//deep/wal'],
   ])('puts the log %s', async (_where, dataDir, walDir) => {
@@ -201,11 +202,12 @@ describe('snapshot restore', () => {
     ['above it', 'q/data', 'q'],
     ["the member's snapshots", 'q', 'q/member/snap'],
     ['the member', 'q', 'q/member'],
+    ['the unfinished member', 'q', 'q/member.part/wal'],
   ])('refuses a log in %s, and leaves nothing behind', async (_where, dataDir, walDir) => {
     const places = ['--data-dir', under(dataDir), '--wal-dir', under(walDir)];
     const { status, stderr } = await utl.run(['snapshot', 'restore', snapshot, ...places]);
     expect(status).toBe(1);
-    expect(stderr).toContain('is where the data of the member goes\n');
+    expect(stderr).toContain("overlaps the member's other data\n");
     expect(existsSync(under('q'))).toBe(false);
   });
 
@@ -279,6 +281,51 @@ describe('a stopped member', () => {
     } finally {
       await member.remove();
     }
+  });
+
+  it('gives its own data beside a stray database, and without a pointer to it', async () => {
+    const member = await ServerProcess.start();
+    try {
+      const there = rig.tool.with('--endpoints', member.endpoint);
+      await there.run(['put', 'x', 'x']);
+      await there.run(['defrag']);
+      await member.kill('SIGTERM');
+      const expectOwn = async (warning: string): Promise<void> => {
+        const { stdout, stderr } = await utl.run(['snapshot', 'status', member.dataDir]);
+        expect(stdout).toContain(', 2, 1, ');
+        expect(stderr).toContain(warning);
+      };
+      copyFileSync(snapshot, join(member.dataDir, 'member/snap/db'));
+      await expectOwn('ignoring a bbolt database');
+      const pointer = join(member.dataDir, 'member/rocks/CURRENT');
+      writeFileSync(pointer, 'damaged');
+      await expectOwn('CURRENT is missing or damaged');
+      rmSync(pointer);
+      await expectOwn('CURRENT is missing or damaged');
+      mkdirSync(join(member.dataDir, 'member/rocks/0000000000000003'));
+      const unsure = await utl.run(['snapshot', 'status', member.dataDir]);
+      expect(unsure.stderr).toContain('is missing; there is 0000000000000002, 0000000000000003\n');
+    } finally {
+      await member.remove();
+    }
+  });
+
+  it('is saved before its first start after a restore, to where a file can be', async () => {
+    await utl.run(['snapshot', 'restore', snapshot, '--data-dir', under('unstarted')]);
+    const save = (file: string): Promise<ToolEnd> =>
+      utl.run(['snapshot', 'save', file, '--data-dir', under('unstarted')]);
+    expect((await save('nowhere/x')).stderr).toBe(
+      'Error: could not open nowhere/x.part (open nowhere/x.part: no such file or directory)\n',
+    );
+    const refusal = `Error: could not open ${under('')} (is a directory)\n`;
+    expect((await save(under(''))).stderr).toBe(refusal);
+    expect((await rig.run(['snapshot', 'save', under('')])).stderr).toBe(refusal);
+    expect((await save('unstarted.db')).status).toBe(0);
+    const again = await utl.run(['snapshot', 'restore', 'unstarted.db', '--data-dir', 'twice']);
+    expect(again.status).toBe(0);
+    expect((await utl.run(['snapshot', 'status', 'twice'])).stdout).toContain(
+      `, ${lastRevision}, 2, `,
+    );
   });
 
   it('is told from other directories', async () => {

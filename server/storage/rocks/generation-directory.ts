@@ -185,10 +185,20 @@ export class GenerationDirectory {
   }
 }
 
-/** The directory of the live generation of a store that exists. Throws StoreOpenError. */
-export async function liveGenerationPath(directory: string): Promise<string> {
+/**
+ * The generation that holds the data of a store that exists: the live one, or the only one where
+ * CURRENT is missing or damaged. Throws StoreOpenError.
+ */
+export async function findGeneration(
+  directory: string,
+): Promise<{ readonly name: string; readonly isNamed: boolean }> {
+  const pointer = await readPointer(directory).catch(() => undefined);
+  const [only, ...others] = await listGenerations(directory);
+  if (pointer === undefined && only !== undefined && others.length === 0) {
+    return { name: only, isNamed: false };
+  }
   const { isNamed, liveNumber } = await look(directory);
-  if (isNamed) return path.join(directory, generationName(liveNumber));
+  if (isNamed) return { name: generationName(liveNumber), isNamed };
   throw new StoreOpenError('unreadable', `${path.join(directory, CURRENT)} is missing`);
 }
 
@@ -200,8 +210,8 @@ export async function hasStore(directory: string): Promise<boolean> {
 
 /** Whether another process has a store open. Changes nothing. */
 export async function isStoreLocked(directory: string): Promise<boolean> {
-  const live = await liveGenerationPath(directory).catch(() => undefined);
-  return live !== undefined && (await Generation.isLocked(live));
+  const live = await findGeneration(directory).catch(() => undefined);
+  return live?.isNamed === true && (await Generation.isLocked(path.join(directory, live.name)));
 }
 
 /** Whether a store was ever written to. Reads only. Throws StoreOpenError when that is not sure. */
@@ -211,15 +221,19 @@ export async function holdsWrites(directory: string): Promise<boolean> {
   return verdict.kind !== 'none' && !(verdict.kind === 'whole' && verdict.isEmpty);
 }
 
-/** Which generation is live. Reads only. Throws StoreOpenError when that is not sure. */
-async function look(directory: string): Promise<Found> {
+async function listGenerations(directory: string): Promise<string[]> {
   const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
     if (codeOf(error) === 'ENOENT') return [];
     throw error;
   });
-  const generations = entries
+  return entries
     .filter((entry) => entry.isDirectory() && GENERATION_NAME.test(entry.name))
     .map((entry) => entry.name);
+}
+
+/** Which generation is live. Reads only. Throws StoreOpenError when that is not sure. */
+async function look(directory: string): Promise<Found> {
+  const generations = await listGenerations(directory);
   const pointer = await readPointer(directory);
   const file = path.join(directory, CURRENT);
   if (pointer === undefined) {

@@ -12,7 +12,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Logger } from '../../base/logger.ts';
 import { StoreOpenError } from './errors.ts';
-import { liveGenerationPath } from './generation-directory.ts';
+import { findGeneration } from './generation-directory.ts';
+import { writePointer } from './pointer.ts';
 import { RocksBackend } from './rocks-backend.ts';
 
 /** Tables and logs: what is large, and is never written again. */
@@ -23,6 +24,8 @@ const LOCK = 'LOCK';
 export interface StoppedStore {
   /** Everything the member's last process had committed. Writes to it are lost. */
   readonly store: RocksBackend;
+  /** False when CURRENT was missing or damaged, and the only generation was read. */
+  readonly isNamed: boolean;
   /** Closes the store and removes the temporary directory. */
   close(): Promise<void>;
 }
@@ -44,19 +47,19 @@ export interface StoppedStoreOptions {
  */
 export async function openStoppedStore(options: StoppedStoreOptions): Promise<StoppedStore> {
   const directory = path.resolve(options.directory);
-  const generation = await liveGenerationPath(directory);
+  const { name, isNamed } = await findGeneration(directory);
   const parent = options.temporaryDirectory ?? tmpdir();
   const temporary = await mkdtemp(path.join(parent, 'etcd-store-'));
   const remove = (): Promise<void> => rm(temporary, { recursive: true, force: true });
   try {
-    await copyFile(path.join(directory, 'CURRENT'), path.join(temporary, 'CURRENT'));
-    await linkFiles(generation, path.join(temporary, path.basename(generation)));
+    await writePointer(path.join(temporary, 'CURRENT'), Number.parseInt(name, 16));
+    await linkFiles(path.join(directory, name), path.join(temporary, name));
     const store = await RocksBackend.open({ directory: temporary, logger: options.logger });
     const close = async (): Promise<void> => {
       await store.close();
       await remove();
     };
-    return { store, close };
+    return { store, isNamed, close };
   } catch (error) {
     await remove();
     throw error instanceof StoreOpenError ? ofDirectory(error, temporary, directory) : error;
