@@ -1,4 +1,6 @@
 // Owns commands that last until they are interrupted.
+import { setTimeout as pause } from 'node:timers/promises';
+import { Exit, ExitError } from './line/exit-error.ts';
 
 /** Aborted by SIGINT and SIGTERM, as long as `use` runs. */
 export async function untilInterrupted<Result>(
@@ -14,6 +16,22 @@ export async function untilInterrupted<Result>(
     process.off('SIGINT', onSignal);
     process.off('SIGTERM', onSignal);
   }
+}
+
+/**
+ * Waits for work that cleans up after an interrupt, but only for `timeoutMs`: no member may answer.
+ * Throws ExitError then.
+ */
+export function withCleanupLimit(
+  work: Promise<void>,
+  signal: AbortSignal,
+  { timeoutMs }: { readonly timeoutMs: number },
+): Promise<void> {
+  const late = whenAborted(signal).then(async () => {
+    await pause(timeoutMs, undefined, { ref: false });
+    throw new ExitError(Exit.error, 'context canceled');
+  });
+  return Promise.race([work, late]);
 }
 
 /** Resolves when the signal is aborted. */

@@ -3,7 +3,7 @@ import { Election } from '../../client/election.ts';
 import { Session as ClientSession } from '../../client/session.ts';
 import { type Session, withSession } from '../global-flags.ts';
 import { Group } from '../groups.ts';
-import { untilInterrupted, whenAborted } from '../interrupt.ts';
+import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
 import type { Command, Invocation } from '../line/command.ts';
 import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { getPrinter } from '../print/keys.ts';
@@ -34,7 +34,7 @@ async function run(invocation: Invocation): Promise<void> {
   if (proposal !== undefined && listen) throw badArgs('proposal given but -l is set');
   await withSession(invocation, (session) =>
     untilInterrupted(async (signal) => {
-      const lease = await ClientSession.open(session.client);
+      const lease = await ClientSession.open(session.client, { signal });
       const election = new Election(lease, name);
       if (proposal === undefined) await observe(session, election, signal);
       else await campaign({ session, lease, election, proposal, signal });
@@ -62,11 +62,11 @@ async function campaign({
   readonly proposal: string;
   readonly signal: AbortSignal;
 }): Promise<void> {
-  await election.campaign(proposal, { signal });
+  await withCleanupLimit(election.campaign(proposal, { signal }), signal, session.timeout);
   const key = election.leaderKey?.key ?? '';
   const response = await session.client.kv.get(key, { signal });
   session.display.show(getPrinter, response);
   await Promise.race([whenAborted(signal), lease.done]);
   if (!signal.aborted) throw new ExitError(Exit.error, 'elect: session expired');
-  await election.resign();
+  await election.resign(session.timeout);
 }

@@ -4,7 +4,7 @@ import { Session as ClientSession } from '../../client/session.ts';
 import { runChild } from '../child-process.ts';
 import { type Session, withSession } from '../global-flags.ts';
 import { Group } from '../groups.ts';
-import { untilInterrupted, whenAborted } from '../interrupt.ts';
+import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
 import type { Command, Invocation } from '../line/command.ts';
 import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { getPrinter } from '../print/keys.ts';
@@ -25,21 +25,25 @@ async function run(invocation: Invocation): Promise<void> {
   const ttlSeconds = invocation.flags.int('ttl');
   await withSession(invocation, (session) =>
     untilInterrupted(async (signal) => {
-      const lease = await ClientSession.open(session.client, { ttlSeconds });
+      const lease = await ClientSession.open(session.client, { ttlSeconds, signal });
       const mutex = new Mutex(lease, name);
-      await mutex.lock({ signal });
-      if (command.length > 0) await runLocked(mutex, command);
+      await withCleanupLimit(mutex.lock({ signal }), signal, session.timeout);
+      if (command.length > 0) await runLocked(session, mutex, command);
       else await holdLock({ session, lease, mutex, signal });
     }),
   );
 }
 
-async function runLocked(mutex: Mutex, command: readonly string[]): Promise<void> {
+async function runLocked(
+  session: Session,
+  mutex: Mutex,
+  command: readonly string[],
+): Promise<void> {
   const end = await runChild(command, {
     ETCD_LOCK_KEY: mutex.key,
     ETCD_LOCK_REV: String(mutex.header?.revision ?? 0),
   });
-  await mutex.unlock();
+  await mutex.unlock(session.timeout);
   if (end.kind === 'failed') throw new ExitError(Exit.error, end.reason);
   if (end.exitCode !== 0) throw new ExitError(end.exitCode, `exit status ${end.exitCode}`);
 }
@@ -55,10 +59,10 @@ async function holdLock({
   readonly mutex: Mutex;
   readonly signal: AbortSignal;
 }): Promise<void> {
-  const response = await session.client.kv.get(mutex.key);
+  const response = await session.client.kv.get(mutex.key, { signal });
   if (response.kvs.length === 0) throw new ExitError(Exit.error, 'lock lost on init');
   session.display.show(getPrinter, response);
   await Promise.race([whenAborted(signal), lease.done]);
   if (!signal.aborted) throw new ExitError(Exit.error, 'session expired');
-  await mutex.unlock();
+  await mutex.unlock(session.timeout);
 }

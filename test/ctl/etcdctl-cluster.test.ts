@@ -1,7 +1,10 @@
 // Goal: etcdctl's commands on clusters, its locks and its command line behave like etcd's. Method:
 // as in etcdctl-keys.test.ts. A failure means that scripts written for etcdctl break.
+
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../support/free-ports.ts';
@@ -157,6 +160,44 @@ describe('lock and elect', () => {
     while ((await out(['get', 'turn', '--prefix', '--keys-only'])).split('\n').length < 5);
     expect((await first.stop('SIGTERM')).status).toBe(0);
     expect(await second.ended).toMatchObject({ status: 0, stdout: 'mine\n' });
+  });
+
+  it.each([[['lock', 'l']], [['elect', 'e', 'first']], [['elect', '-l', 'e']]])(
+    'end on a signal while no member answers: %s',
+    async (args) => {
+      const silent = createServer().listen(0, '127.0.0.1');
+      await once(silent, 'listening');
+      const address = silent.address();
+      const port = typeof address === 'object' ? address?.port : 0;
+      const waiting = tool.with('--endpoints', `127.0.0.1:${port}`).start(args);
+      const [socket] = await once(silent, 'connection');
+      expect(await waiting.stop()).toMatchObject({
+        status: 1,
+        stderr: 'Error: context canceled\n',
+      });
+      socket.destroy();
+      silent.close();
+    },
+  );
+
+  it('end on a signal after their member has gone, holding or waiting', async () => {
+    const member = await ServerProcess.start();
+    try {
+      const there = tool.with('--endpoints', member.endpoint);
+      const commands = [
+        ['lock', 'l'],
+        ['lock', 'l'],
+        ['elect', 'e', 'a'],
+        ['elect', 'e', 'b'],
+      ].map((args) => there.start([...args, '--command-timeout=1s']));
+      const keys = ['get', '', '--prefix', '--keys-only'];
+      while ((await there.run(keys)).stdout.split('\n').length < 9);
+      await member.kill('SIGKILL');
+      const ends = await Promise.all(commands.map((command) => command.stop()));
+      expect(ends.map(({ status }) => status)).toEqual([1, 1, 1, 1]);
+    } finally {
+      await member.remove();
+    }
   });
 
   it('show leaders', async () => {
