@@ -6,6 +6,7 @@
 import { SILENT_LOGGER } from '../base/logger.ts';
 import type { EndpointUrl, ServerConfig, TlsConfig } from '../config/config.ts';
 import { listen } from '../listen/listen.ts';
+import type { Listeners } from '../listen/types.ts';
 import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import { listenerSockets } from './listener-sockets.ts';
 import { listenerTls } from './listener-tls.ts';
@@ -19,8 +20,14 @@ export async function checkListeners(config: ServerConfig): Promise<void> {
     ...config.listenMetricsUrls,
     ...config.listenConsoleUrls,
   ];
-  await check(config, config.listenPeerUrls, { tls: peerTls, endpoint: 'peer' });
-  await check(config, clientUrls, { tls: clientTls, endpoint: 'client' });
+  // Open together, as they will be: one may have the address of another.
+  const peers = await open(config, config.listenPeerUrls, { tls: peerTls, endpoint: 'peer' });
+  try {
+    const clients = await open(config, clientUrls, { tls: clientTls, endpoint: 'client' });
+    await clients.close(0);
+  } finally {
+    await peers.close(0);
+  }
 }
 
 interface Side {
@@ -28,11 +35,11 @@ interface Side {
   readonly endpoint: 'peer' | 'client';
 }
 
-async function check(
+function open(
   config: ServerConfig,
   urls: readonly EndpointUrl[],
   { tls, endpoint }: Side,
-): Promise<void> {
+): Promise<Listeners> {
   // Certificates that the member makes itself come later; until then the address is tried without.
   const isSelfMade = tls.auto && tls.certFile === '';
   const texts = urls.map(({ text }) => (isSelfMade ? text.replace(/^(http|unix)s:/, '$1:') : text));
@@ -43,6 +50,5 @@ async function check(
     ...listenerSockets(config),
     ...listenerTls(config, tls),
   };
-  const listeners = await listen(texts, {}, options);
-  await listeners.close(0);
+  return listen(texts, {}, options);
 }

@@ -102,6 +102,9 @@ describe('a member that could not serve', () => {
       expect(existsSync(`${folder}/data`)).toBe(false);
     }
     await new Promise((done) => taken.close(done));
+    const both = etcd([`--listen-peer-urls=${addressUrl}`, `--data-dir=${folder}/data`, ...busy]);
+    expect(both.stderr).toContain('bind: address already in use');
+    expect(existsSync(`${folder}/data`)).toBe(false);
     rmSync(folder, { recursive: true });
   });
 });
