@@ -62,7 +62,8 @@ export const removeCommand: Command = command(
     const member = await findMember(workplace, name);
     const cluster = await findCluster(workplace, member.spec.clusterName);
     const { replicas = 3, paused = false } = cluster.spec;
-    if (replicas < 2) throw badArgs('the last member stays: hibernate or delete the cluster');
+    if (replicas < 2)
+      throw badArgs('cannot remove the last member: hibernate or delete the cluster');
     const path = workplace.own(`etcdclusters/${cluster.metadata.name}`);
     // Without the pause the operator might choose another member before it is told which.
     await workplace.patch(path, { spec: { paused: true, replicas: replicas - 1 } });

@@ -94,5 +94,5 @@ async function annotate(
   annotations: Readonly<Record<string, string>>,
 ): Promise<void> {
   await workplace.patch(workplace.own(`etcdclusters/${name}`), { metadata: { annotations } });
-  writeOut(`asked; "kubectl describe etcdcluster ${name}" shows the answer\n`);
+  writeOut(`requested; "kubectl describe etcdcluster ${name}" shows the result\n`);
 }

@@ -40,6 +40,13 @@ const CALLS: Readonly<Record<string, string>> = {
   opendir: 'open',
 };
 
+/** OpenSSL's errors about certificates and keys, in the words of Go's crypto/tls. */
+const TLS_REASONS: ReadonlyMap<unknown, string> = new Map([
+  ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', 'tls: private key does not match public key'],
+  ['ERR_OSSL_PEM_NO_START_LINE', 'tls: failed to find any PEM data in certificate input'],
+  ['ERR_OSSL_UNSUPPORTED', 'tls: failed to parse private key'],
+]);
+
 /** What the system calls an error code; undefined for one that is none of its own. */
 export function systemReason(code: unknown): string | undefined {
   return typeof code === 'string' && Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
@@ -52,8 +59,9 @@ export function messageOf(error: unknown): string {
     return error.errors.map(messageOf).join('; ');
   }
   if (!(error instanceof Error)) return String(error);
-  const reason = 'code' in error ? systemReason(error.code) : undefined;
-  if (reason === undefined || !('syscall' in error)) return error.message;
+  const code = 'code' in error ? error.code : undefined;
+  const reason = systemReason(code);
+  if (reason === undefined || !('syscall' in error)) return TLS_REASONS.get(code) ?? error.message;
   const call = String(error.syscall);
   const thing = thingOf(error);
   if (call === 'connect') return `dial ${thing}: connect: ${reason}`;

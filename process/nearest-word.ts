@@ -29,8 +29,30 @@ export function nearestWords(word: string, names: Iterable<string>): readonly st
 
 /** A line to append to the refusal of an unknown flag; empty when no flag is near. */
 export function flagHint(name: string, known: Iterable<string>): string {
-  const meant = nearestWords(name, known).map((near) => `--${near}`);
+  return hintOf(nearestWords(name, known).map((near) => `--${near}`));
+}
+
+/** The same for a command. */
+export function commandHint(word: string, known: Iterable<string>): string {
+  return hintOf(nearestWords(word, known).map((near) => `"${near}"`));
+}
+
+function hintOf(meant: readonly string[]): string {
   return meant.length === 0 ? '' : `\nDid you mean ${meant.join(' or ')}?`;
+}
+
+/** Fields of the log line about an unknown environment variable, with the one that was meant. */
+export function variableFields(
+  variable: string,
+  value: string,
+  known: Iterable<string>,
+): Record<string, string> {
+  // Their common prefix would make all of them look alike.
+  const prefix = variable.slice(0, variable.indexOf('_') + 1);
+  const names = Array.from(known, (name) => name.slice(prefix.length));
+  const [meant] = nearestWords(variable.slice(prefix.length), names);
+  const fields = { 'environment-variable': `${variable}=${value}` };
+  return meant === undefined ? fields : { ...fields, 'did-you-mean': prefix + meant };
 }
 
 /**

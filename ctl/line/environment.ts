@@ -2,6 +2,7 @@
 // the command line is a conflict, and other variables with the prefix are told. etcd:
 // pkg/flags/flag.go; the lines are its logger's.
 
+import { variableFields } from '../../process/nearest-word.ts';
 import { Exit, SilentExit } from './exit-error.ts';
 import { FlagError, type FlagSet } from './flag-set.ts';
 import { logLine } from './log-line.ts';
@@ -27,8 +28,8 @@ export function setFromEnvironment(
     const name = byVariable.get(variable);
     if (name === undefined) {
       if (known.includes(variable)) continue;
-      const text = `${variable}=${value}`;
-      logLine('warn', 'unrecognized environment variable', { 'environment-variable': text });
+      const fields = variableFields(variable, value, byVariable.keys());
+      logLine('warn', 'unrecognized environment variable', fields);
     } else if (flags.changed(name)) {
       logLine(
         'fatal',

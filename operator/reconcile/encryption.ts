@@ -72,7 +72,7 @@ export function whyStillOpen({
   if (late.length > 0) return `clients of ${late.map(({ name }) => name).join(', ')} use ${old}`;
   const sinceMs = parseTime(cluster.status?.opened?.since) ?? nowMs;
   if (nowMs - sinceMs >= waitMs) return undefined;
-  return `clients may use ${old} until nobody has for ${formatDuration(waitMs)}`;
+  return `clients may use ${old} until it has been unused for ${formatDuration(waitMs)}`;
 }
 
 /** The leader last: each change breaks the connections of one member, for the moment of a dial. */

@@ -59,7 +59,7 @@ function growClaim({ spec }: ClusterView, { claim, name }: MemberView): readonly
     'VolumeGrown',
     `requested expansion of the volume of ${name} from ${has} to ${wants}`,
   );
-  const refusal = warning('VolumeNotGrown', `the volume of ${name} stays at ${has}`);
+  const refusal = warning('VolumeNotGrown', `the volume of ${name} remains at ${has}`);
   const { name: claimName, uid = '' } = claim.metadata;
   return [{ kind: 'growClaim', name: claimName, uid, size: wants, event, refusal }];
 }

@@ -118,7 +118,7 @@ function cancelLeaving(view: ClusterView, member: MemberView): Step | undefined 
   const isPointless =
     (reason === 'ScaleIn' && isWanted) || (reason === 'Unhealthy' && isHealthy && isWanted);
   if (!isPointless || member.isVolumeLost) return undefined;
-  const event = normal('PhaseChanged', `${name} stays: it is wanted again`);
+  const event = normal('PhaseChanged', `canceled the removal of ${name}`);
   return {
     actions: [changePhase(view, withoutMarks(member), { phase: 'Voter' }, event)],
     reason: 'ScalingOut',

@@ -8,7 +8,7 @@ import { writeError, writeOut } from '../../process/output.ts';
 import { runMain } from '../../process/run-main.ts';
 import type { Logger } from '../base/logger.ts';
 import { ConfigError, type LogNote } from '../config/config-error.ts';
-import { type LoadOutcome, loadConfig } from '../config/config-load.ts';
+import { type LoadOutcome, loadConfig, PROXY_COMMANDS } from '../config/config-load.ts';
 import { CONFIG_FILE_BYTES_MAX } from '../config/limits.ts';
 import { versionText } from '../config/usage.ts';
 import { type Logging, LogOutputError, openLogging } from '../log/logging.ts';
@@ -18,13 +18,10 @@ import { findDefaultHost } from './default-host.ts';
 
 const CALLER = 'cli/main.ts';
 
-/** Commands that are no member. */
-const PROXIES: readonly string[] = ['gateway', 'grpc-proxy'];
-
 runMain(main);
 
 async function main(): Promise<void> {
-  if (PROXIES.includes(process.argv[2] ?? '')) {
+  if (PROXY_COMMANDS.includes(process.argv[2] ?? '')) {
     const { runProxy } = await import('../proxy/main.ts');
     await runProxy(process.argv.slice(2));
     return;

@@ -2,6 +2,7 @@
 // leaving the process: which of the three counts, and the exit codes and outputs etcd has. Touches
 // nothing itself: files and the machine's address are asked for through the sources.
 
+import { commandHint } from '../../process/nearest-word.ts';
 import type { ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
@@ -10,6 +11,9 @@ import { type Environment, readEnvironment } from './env.ts';
 import { FlagValues } from './flag-values.ts';
 import { type CommandLine, parseCommandLine } from './flags.ts';
 import { flagsUsage, SHORT_USAGE } from './usage.ts';
+
+/** Commands that are no member. */
+export const PROXY_COMMANDS: readonly string[] = ['gateway', 'grpc-proxy'];
 
 export interface LoadSources {
   /** The program's name first, as people started it. */
@@ -77,7 +81,8 @@ function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): Server
   const extra = line.rest[0];
   if (extra !== undefined) {
     notes.push(running);
-    throw new ConfigError(`${JSON.stringify(extra)} is not a valid flag`);
+    const hint = commandHint(extra, PROXY_COMMANDS);
+    throw new ConfigError(`${JSON.stringify(extra)} is not a valid flag${hint}`);
   }
   const onLine = line.values.get('config-file');
   const path = typeof onLine === 'string' && onLine !== '' ? onLine : configFileOf(sources);

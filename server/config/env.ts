@@ -1,6 +1,7 @@
 // Owns the environment as a second place to set flags: ETCD_ and the flag's name in capitals. A
 // flag that is set in both places is refused. etcd: pkg/flags/flag.go. Gets the variables as an
 // object; only main.ts touches process.env.
+import { variableFields } from '../../process/nearest-word.ts';
 import { ConfigError, infoNote, type LogNote, warnNote } from './config-error.ts';
 import {
   environmentName,
@@ -76,7 +77,7 @@ function noteOthers(
     }
     if (value === undefined || value === '') continue;
     refused ??= maybeRemoved(flagNameOf(key), value, key);
-    const fields = { 'environment-variable': `${key}=${value}` };
+    const fields = variableFields(key, value, [...FLAGS.keys()].map(environmentName));
     notes.push(warnNote('unrecognized environment variable', fields));
   }
   return refused;

@@ -1,6 +1,7 @@
 // Owns the command lines `etcd gateway start` and `etcd grpc-proxy start`: words, flags, help, and
 // how a command that cannot start ends. etcd: server/etcdmain, with Go's cobra.
 import { messageOf } from '../../process/message-of.ts';
+import { commandHint } from '../../process/nearest-word.ts';
 import {
   flushOutput,
   printErrorLine,
@@ -95,7 +96,8 @@ function readLine(command: ProxyCommand, args: readonly string[]): CommandLine {
   const [first = 'help'] = words;
   if (first === 'start') return { kind: 'start', given };
   if (first === 'help') return { kind: 'help' };
-  return { kind: 'error', message: `unknown command "${first}" for "etcd ${command.name}"` };
+  const hint = commandHint(first, ['start', 'help']);
+  return { kind: 'error', message: `unknown command "${first}" for "etcd ${command.name}"${hint}` };
 }
 
 function usageOf(command: ProxyCommand): string {

@@ -3,8 +3,10 @@
 // to guess.
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { messageOf } from '../../process/message-of.ts';
+import { createSelfSigned } from '../../server/listen/self-signed.ts';
 
 function thrownBy(act: () => unknown): string {
   try {
@@ -27,6 +29,18 @@ describe('a failure', () => {
     expect(thrownBy(() => renameSync('/nope', '/nope2'))).toBe(
       'rename /nope /nope2: no such file or directory',
     );
+  });
+
+  it('of a certificate or key has no code of OpenSSL', () => {
+    const options = { hosts: ['a'], notBefore: new Date(), notAfter: new Date() };
+    const cert = createSelfSigned(options).certPem;
+    const pair = (certificate: string, key: string): string =>
+      thrownBy(() => createSecureContext({ cert: certificate, key }));
+    expect(pair(cert, createSelfSigned(options).keyPem)).toBe(
+      'tls: private key does not match public key',
+    );
+    expect(pair('junk', 'junk')).toBe('tls: failed to find any PEM data in certificate input');
+    expect(pair(cert, 'junk')).toBe('tls: failed to parse private key');
   });
 
   it('of a socket names the address', async () => {

@@ -363,6 +363,15 @@ describe('environment', () => {
     expect(notes[0]?.message).toBe('cannot set special environment variable');
   });
 
+  it('suggests the variable or command that was meant', () => {
+    expect(load([], { environment: { ETCD_DATADIR: 'x' } }).notes).toContainEqual({
+      level: 'warn',
+      message: 'unrecognized environment variable',
+      fields: { 'environment-variable': 'ETCD_DATADIR=x', 'did-you-mean': 'ETCD_DATA_DIR' },
+    });
+    expect(errorOf(load(['gatewy']))).toBe('"gatewy" is not a valid flag\nDid you mean "gateway"?');
+  });
+
   it('refuses a flag set twice', () => {
     const outcome = load(['--name', 'x'], { environment: { ETCD_NAME: 'y' } });
     expect(outcome).toMatchObject({ kind: 'exit', exitCode: 1 });

@@ -129,7 +129,7 @@ describe('a gateway that cannot start', () => {
   it('fails for a mistyped "start"', async () => {
     const { status, output } = await gateway(['strat']).ended;
     expect(status).toBe(1);
-    expect(output).toContain('unknown command "strat" for "etcd gateway"');
+    expect(output).toContain('unknown command "strat" for "etcd gateway"\nDid you mean "start"?');
   });
 
   it('shows its flags without "start"', async () => {
