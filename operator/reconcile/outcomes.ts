@@ -191,6 +191,8 @@ function subjectOf(action: Action): Subject | undefined {
       return action.work.kind === 'compare'
         ? { object: 'Data of the members', wanted: action.work.kind }
         : undefined;
+    case 'answerRequest':
+      return { object: `Annotation ${action.annotation}`, wanted: action.kind };
     case 'addFinalizer':
     case 'removeFinalizer':
       return { object: 'EtcdCluster', wanted: action.kind };

@@ -1,8 +1,8 @@
 // Owns starting a cluster again from a backup, in the place of the data it has. A person asks for
 // it by an annotation with the name of an EtcdBackup.
 //
-//    asked for        -> noted in the status; then the request is taken off, and acts once
-//    noted            -> the cluster sleeps, as with spec.replicas 0 (hibernation.ts)
+//    asked for        -> after a dry run of a Pod, noted in the status; then the request is taken off
+//    taken off        -> the cluster sleeps, as with spec.replicas 0 (hibernation.ts)
 //    nothing runs     -> its members are out for good; their volumes are kept, and never started again
 //    nobody is left   -> the cluster ID goes, and the cluster is born from the backup (restore.ts)
 import type { EtcdCluster, EtcdClusterStatus, ResolvedSpec } from '../api/etcd-cluster.ts';
@@ -11,6 +11,7 @@ import { type Action, normal, warning } from '../model/action.ts';
 import { membersOfClaims } from './adopt.ts';
 import { withoutMarks } from './hibernation.ts';
 import { changePhase, type Step } from './step.ts';
+import { awaitSuccessor, judgeSuccessor } from './successor.ts';
 import type { ClusterView } from './view.ts';
 
 /** While the old members are there, none is wanted. */
@@ -20,7 +21,8 @@ export function asleepForRestart({ status }: EtcdCluster, spec: ResolvedSpec): R
 }
 
 /** Why not; undefined when it can be done, or nobody asked. */
-function refusalOf({ cluster, observed, spec, clusterId }: ClusterView): string | undefined {
+function refusalOf(view: ClusterView): string | undefined {
+  const { cluster, observed, spec, clusterId, members } = view;
   const name = cluster.metadata.annotations?.[ANNOTATION_RESTORE];
   const { medium } = spec.storage;
   const { status } = observed.restoring?.backup ?? {};
@@ -28,8 +30,9 @@ function refusalOf({ cluster, observed, spec, clusterId }: ClusterView): string 
   if (clusterId === undefined) return 'the cluster has not started yet';
   if (medium !== 'Disk')
     return `with storage.medium ${medium} nothing of the old data would be kept`;
-  if (status?.phase === 'Succeeded') return undefined;
-  return `there is no EtcdBackup ${name} that has been stored`;
+  if (status?.phase !== 'Succeeded') return `there is no EtcdBackup ${name} that has been stored`;
+  const verdict = judgeSuccessor(view, members[0]?.pod);
+  return verdict.kind === 'refused' ? `no Pod could be created: ${verdict.refusal}` : undefined;
 }
 
 /** Taken off when it is noted, or refused: it never acts twice. */
@@ -52,8 +55,13 @@ export function answerRestartRequest(view: ClusterView): readonly Action[] {
 export function beginRestart(view: ClusterView): Step | undefined {
   const { metadata, status } = view.cluster;
   const backupName = metadata.annotations?.[ANNOTATION_RESTORE];
-  if (backupName === undefined || status?.restoring !== undefined) return undefined;
+  if (backupName === undefined) return undefined;
+  // A request that stayed would restore again, and discard what was written in between.
+  if (status?.restoring !== undefined) return wait(`removing the annotation ${ANNOTATION_RESTORE}`);
   if (refusalOf(view) !== undefined) return undefined;
+  const [member] = view.members;
+  const unchecked = member && awaitSuccessor(view, member, 'Restoring');
+  if (unchecked !== undefined) return unchecked;
   return {
     ...wait(`restoring the cluster from ${backupName}`),
     latches: { restoring: { backupName } },

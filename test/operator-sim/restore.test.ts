@@ -3,6 +3,7 @@
 // by seed in the model, where the container that restores says what it did, and the member what its
 // keys hash to. A failure prints its seed.
 import { describe, expect, it } from 'vitest';
+import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdBackup } from '../../operator/api/etcd-backup.ts';
 import { API_VERSION } from '../../operator/api/etcd-cluster.ts';
 import type { Pod } from '../../operator/api/kube-objects.ts';
@@ -176,6 +177,35 @@ describe('a cluster that runs', () => {
       }
     },
   );
+
+  it('keeps its members while the request cannot be taken off, and says so', () => {
+    const world = new RestoringWorld(new Prng(1), false);
+    settle(world, []);
+    const before = world.api.cluster?.status?.clusterID;
+    world.refused.add('answerRequest');
+    world.request();
+    world.rounds(60, []);
+    const { clusterID, conditions } = world.api.cluster?.status ?? {};
+    expect([clusterID, world.api.pods.size]).toEqual([before, 3]);
+    expect(findCondition(conditions, 'Applied')?.reason).toBe('WriteRefused');
+    world.refused.clear();
+    world.rounds(60, []);
+    settle(world, []);
+    expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15 });
+  });
+
+  it('keeps its members when no new Pod could be created', () => {
+    const world = new RestoringWorld(new Prng(1), false);
+    const trace: string[] = [];
+    settle(world, trace);
+    world.refused.add('createPod');
+    world.api.editSpec((spec) => ({ ...spec, pod: { priorityClassName: 'unknown' } }));
+    world.request();
+    world.rounds(40, trace);
+    expect(world.api.pods.size).toBe(3);
+    expect(world.api.cluster?.status?.restoring).toBeUndefined();
+    expect(trace.join('\n')).toContain('not restored: no Pod could be created');
+  });
 
   it('goes on when the backup is not there', () => {
     const world = new RestoringWorld(new Prng(1), false);
