@@ -22,6 +22,8 @@ export const BACKUP_REASONS = {
   Suspended: 'spec.suspend is set.',
   InvalidSchedule: 'schedule or timeZone cannot be read; the message says why.',
   // Both
+  WriteRefused:
+    'The API server refused a Pod or an EtcdBackup, with the reason in the message. The operator retries.',
   InvalidSpec: 'The specification breaks a rule, named in the message.',
 } as const;
 export type BackupReason = keyof typeof BACKUP_REASONS;

@@ -1,5 +1,7 @@
 // Owns the names of everything the operator makes: objects, ports, URLs.
 import { shortSuffix } from './hash.ts';
+import { LABEL_MEMBER } from './labels.ts';
+import type { ObjectMeta } from './meta.ts';
 import type { Surface } from './tls.ts';
 
 export const PORTS = { client: 2379, peer: 2380, metrics: 2381 } as const;
@@ -42,9 +44,13 @@ export function claimName(member: string): string {
   return `data-${member}`;
 }
 
-/** The member a claim belongs to by its name, or undefined. */
-export function memberOfClaim(claim: string): string | undefined {
-  return claim.startsWith('data-') ? claim.slice('data-'.length) : undefined;
+/**
+ * The member a claim belongs to by its name. Undefined also for somebody's copy, which has the
+ * labels of a member's claim under another name.
+ */
+export function memberOfClaim({ name, labels }: ObjectMeta): string | undefined {
+  const member = labels?.[LABEL_MEMBER] ?? name.slice('data-'.length);
+  return name === claimName(member) ? member : undefined;
 }
 
 /** A new member's name; `salt` makes it differ from all earlier ones. */

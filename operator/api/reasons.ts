@@ -154,7 +154,7 @@ export const CONDITION_REASONS = {
   SecretMissing:
     'There is no Secret with the name in spec.tls. Create it with tls.crt, tls.key and ca.crt; it is found within seconds.',
   SecretInvalid:
-    'A Secret of spec.tls cannot be used; the message says why. Running members keep using the files they have read.',
+    "A Secret of spec.tls, or that of the operator's user, cannot be used; the message says why. Running members keep using the files they have read.",
   // RotatingAuthorities
   Overlap: 'The new CA is trusted alongside the old one. Nothing to do.',
   Reissue:

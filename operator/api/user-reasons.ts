@@ -16,6 +16,8 @@ export const USER_REASONS = {
     'Another EtcdUser has this username on the same cluster, and keeps it. Delete one, or create another with its own username.',
   SecretTaken:
     'There is a Secret with the name in the message that does not belong to this EtcdUser. It is left alone. Delete it, or create another EtcdUser with its own secretName.',
+  SecretInvalid:
+    'The Secret of this EtcdUser has no usable password. Delete it: the operator creates a new one.',
   InvalidSpec: 'The specification breaks a rule, named in the message.',
 } as const;
 export type UserReason = keyof typeof USER_REASONS;

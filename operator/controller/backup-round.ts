@@ -4,7 +4,7 @@ import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import { type EventText, warning } from '../model/action.ts';
 import type { BackupAct, BackupStep, ObservedBackups } from '../model/backups.ts';
 import type { ClusterKey } from '../model/observed.ts';
-import { planBackups } from '../reconcile/backups/plan.ts';
+import { planBackups, withRefusal } from '../reconcile/backups/plan.ts';
 import type { RoundSignals } from './execution.ts';
 import { STATUS_WRITE_DEADLINE_MS } from './limits.ts';
 import type { ControllerClock } from './ports.ts';
@@ -67,7 +67,15 @@ async function take(
 ): Promise<void> {
   const signal = (): AbortSignal =>
     AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
-  for (const act of step.acts) await backups.perform(namespace, act, signal());
+  try {
+    for (const act of step.acts) await backups.perform(namespace, act, signal());
+  } catch (cause) {
+    const refusal = refusalOf(cause);
+    const refused = refusal && withRefusal(step.subject, refusal.message, clock.nowMs());
+    // The next round tells what this one could not.
+    if (refused !== undefined) await backups.writeStatus(refused, signal()).catch(() => undefined);
+    throw cause;
+  }
   if (step.changed !== undefined) await backups.writeStatus(step.changed, signal());
   for (const event of step.events) backups.recordEvent(step.subject, event);
 }

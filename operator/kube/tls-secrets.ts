@@ -3,7 +3,7 @@
 // others included, while `get` shows those alone whose names are known. What was read is believed
 // for a while. Keys stay in here: the planner gets facts, and operator/member what a call takes.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../api/labels.ts';
+import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { secretsOf } from '../api/tls.ts';
 import { fingerprintsOf, inspect, readBundle } from '../certificates/inspect.ts';
 import { issueCertificate, type KeyPair } from '../certificates/issue.ts';
@@ -179,6 +179,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   const annotations = recordAt(metadata, 'annotations');
   const template = textAt(annotations, ANNOTATION_APPLIED_HASH);
   const request = textAt(annotations, ANNOTATION_ROTATE_CA);
+  const cluster = textAt(recordAt(metadata, 'labels'), LABEL_CLUSTER);
   const former = decode(data, FORMER) ?? '';
   return {
     resourceVersion,
@@ -186,6 +187,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
     facts: {
       kind: 'present',
       uid: textAt(metadata, 'uid') ?? '',
+      ...(cluster === undefined ? {} : { cluster }),
       ...(template === undefined ? {} : { template }),
       ...(request === undefined ? {} : { request }),
       ...inspect({ certificate, key, authorities }),

@@ -22,6 +22,8 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
+      /** The cluster that its label names. Secrets of cert-manager have no owner to tell by. */
+      readonly cluster?: string;
       /** Fingerprint of the template it was made from, where the operator made it. */
       readonly template?: string;
       /** Undefined when there is none that could be used: `problem` says why. */

@@ -33,7 +33,7 @@ export function membersOfClaims(view: ClusterView): readonly string[] {
     if (metadata.labels?.[LABEL_CLUSTER_UID] !== context.uid) continue;
     if (metadata.deletionTimestamp !== undefined) continue;
     if (metadata.labels[LABEL_RELEASED] !== undefined) continue;
-    const name = memberOfClaim(metadata.name);
+    const name = memberOfClaim(metadata);
     // Where the list is known, a volume whose member is not in it is a kept one of a removed
     // member.
     if (name !== undefined && (list === undefined || listedNames.has(name))) names.push(name);

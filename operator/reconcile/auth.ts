@@ -11,7 +11,7 @@ import type { EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { clusterLabels } from '../api/labels.ts';
 import type { ConditionReason } from '../api/reasons.ts';
 import { type Action, inChain, normal } from '../model/action.ts';
-import type { AuthCall, ObservedAuth } from '../model/auth.ts';
+import type { AuthCall, ObservedAuth, ObservedLogin } from '../model/auth.ts';
 import { ownerOf } from '../specs/context.ts';
 import { callsFor, textOf } from './accounts.ts';
 import type { Step } from './step.ts';
@@ -57,7 +57,8 @@ function callsToKeep(
   const calls: AuthCall[] = [];
   for (const { user, secret } of adminsOf(cluster)) {
     const login = secret === undefined ? undefined : observed.logins.get(secret);
-    const isUsable = login?.kind === 'present' && login.problem === undefined;
+    const isForeign = secret === operatorSecretName(context.name) && !isOwn(login);
+    const isUsable = login?.kind === 'present' && login.problem === undefined && !isForeign;
     if (secret !== undefined && !isUsable) {
       // Without its password a user that is there is left as it is, and a new one is not made.
       if (!isEnabled) return [];
@@ -72,6 +73,10 @@ function callsToKeep(
   // Recorded first: whoever takes the wish back finds out that there is something to undo.
   const isRecorded = cluster.status?.authEnabled === true;
   return isEnabled || !isRecorded ? calls : [...calls, { call: 'enable' }];
+}
+
+function isOwn(login: ObservedLogin | undefined): boolean {
+  return login?.kind === 'present' && login.isOwn;
 }
 
 function callsToEnd({ isEnabled }: ObservedAuth & { readonly kind: 'known' }): readonly AuthCall[] {
@@ -154,8 +159,26 @@ function troubleOf(view: ClusterView): Trouble | undefined {
   return { reason: 'AuthPending', message, isMoving: true };
 }
 
+function troubleWithSecret(view: ClusterView): Trouble | undefined {
+  return troubleWithRootSecret(view) ?? troubleWithOperatorSecret(view);
+}
+
+/** Its password gets every right: one that the operator did not choose is not used. */
+function troubleWithOperatorSecret({ context, observed }: ClusterView): Trouble | undefined {
+  const name = operatorSecretName(context.name);
+  const seen = observed.logins.get(name);
+  if (seen?.kind !== 'present') return undefined;
+  if (!seen.isOwn) {
+    const message = `Secret ${name} is not this cluster's and is left alone`;
+    return { reason: 'NameTaken', message, isMoving: false };
+  }
+  if (seen.problem === undefined) return undefined;
+  const message = `Secret ${name}: ${seen.problem}; delete it, and the operator creates a new one`;
+  return { reason: 'SecretInvalid', message, isMoving: false };
+}
+
 /** With the Secret that the user brings. */
-function troubleWithSecret({ cluster, observed }: ClusterView): Trouble | undefined {
+function troubleWithRootSecret({ cluster, observed }: ClusterView): Trouble | undefined {
   const name = cluster.spec.auth?.rootSecretRef?.name;
   if (name === undefined) return undefined;
   const seen = observed.logins.get(name) ?? { kind: 'unknown', message: 'not read yet' };

@@ -13,7 +13,8 @@ export function keepRequests(view: ClusterView): readonly Action[] {
     if (seen === undefined || seen.kind === 'unknown' || seen.kind === 'notInstalled') return [];
     const isThere = seen.kind === 'present';
     // What is somebody else's is never written to.
-    if (isThere && !seen.isOwn) return [];
+    if (isForeignRequest(view, name)) return [];
+    if (!isThere && view.observed.secrets.get(name)?.kind === 'unknown') return [];
     if (isThere && seen.template === annotations?.[ANNOTATION_APPLIED_HASH]) return [];
     const event = normal('CertificateRequested', `${name}: requested from cert-manager`);
     const action: Action = { kind: 'applyCertificate', certificate, event };
@@ -21,12 +22,27 @@ export function keepRequests(view: ClusterView): readonly Action[] {
   });
 }
 
+/** True when the Certificate is somebody else's, or the Secret that cert-manager would overwrite. */
+export function isForeignRequest({ observed, context }: ClusterView, name: string): boolean {
+  const seen = observed.requests?.get(name);
+  if (seen?.kind === 'present') return !seen.isOwn;
+  const secret = observed.secrets.get(name);
+  return seen?.kind === 'missing' && secret?.kind === 'present' && secret.cluster !== context.name;
+}
+
 /** Why a Secret that cert-manager is to write is not there; undefined for one of a user. */
 export function troubleWithRequest(
-  { observed }: ClusterView,
+  view: ClusterView,
   name: string,
 ): { readonly reason: ConditionReason; readonly message: string } | undefined {
-  const seen = observed.requests?.get(name);
+  const seen = view.observed.requests?.get(name);
+  if (isForeignRequest(view, name)) {
+    const kind = seen?.kind === 'present' ? 'Certificate' : 'Secret';
+    return {
+      reason: 'NameTaken',
+      message: `${kind} ${name} is not this cluster's and is left alone`,
+    };
+  }
   switch (seen?.kind) {
     case undefined:
       return undefined;
@@ -40,10 +56,6 @@ export function troubleWithRequest(
     case 'missing':
       return { reason: 'CertificatesPending', message: `Certificate ${name} is being created` };
     case 'present':
-      if (!seen.isOwn) {
-        const message = `Certificate ${name} is not this cluster's and is left alone`;
-        return { reason: 'NameTaken', message };
-      }
       if (seen.problem === '') return undefined;
       return { reason: 'CertificatesPending', message: `Certificate ${name}: ${seen.problem}` };
   }

@@ -23,7 +23,7 @@ import type {
 } from '../model/secrets.ts';
 import { buildCertificates, buildCopies, memberWildcard } from '../specs/certificates.ts';
 import { hasLost, type Rotation, rotationOf, wantedAuthorities } from './authorities.ts';
-import { troubleWithRequest } from './cert-manager.ts';
+import { isForeignRequest, troubleWithRequest } from './cert-manager.ts';
 import { whyStillOpen } from './encryption.ts';
 import { RENEWED_AT_RATIO } from './limits.ts';
 import type { Step } from './step.ts';
@@ -84,6 +84,7 @@ function changeOf(
 ): Change | undefined {
   // Members keep the certificate they have until a valid one takes its place.
   if ('source' in template && troubleWith(view, template.source) !== undefined) return undefined;
+  if (hasForeignOrigin(view, template)) return undefined;
   if (seen.kind === 'missing') return { why: 'created' };
   // What is somebody else's is never written to.
   if (!seen.isOwn) return undefined;
@@ -109,6 +110,13 @@ function changeOf(
   const isSpare = seen.trusted.some((print) => !wanted.includes(print));
   if (rotation?.phase !== 'Retire' || rotation.isAborted || !isSpare) return undefined;
   return { why: 'trusts only the new CA', isTrustOnly: true, others: 'dropped' };
+}
+
+/** Nothing is copied from somebody else's Secret, nor signed with their key. */
+function hasForeignOrigin(view: ClusterView, template: Template): boolean {
+  if ('source' in template) return isForeignRequest(view, template.source);
+  const authority = view.observed.secrets.get(template.authority ?? '');
+  return authority?.kind === 'present' && !authority.isOwn;
 }
 
 /** One at a time: another begins when the last has taken the place of the one before. */

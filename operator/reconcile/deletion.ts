@@ -2,7 +2,7 @@
 // deleted too: Pods, then volumes if retention says so, then the objects of members, then the
 // finalizer.
 import { LABEL_CLUSTER_UID } from '../api/labels.ts';
-import { CLUSTER_FINALIZER, MEMBER_FINALIZER } from '../api/names.ts';
+import { CLUSTER_FINALIZER, MEMBER_FINALIZER, memberOfClaim } from '../api/names.ts';
 import { type Action, normal } from '../model/action.ts';
 import { deletePod } from './pods.ts';
 import type { Step } from './step.ts';
@@ -33,6 +33,7 @@ function deleteVolumes({ observed, spec, context }: ClusterView): Step | undefin
     .filter(
       ({ metadata }) =>
         metadata.labels?.[LABEL_CLUSTER_UID] === context.uid &&
+        memberOfClaim(metadata) !== undefined &&
         metadata.deletionTimestamp === undefined,
     )
     .map(({ metadata: { name, uid = '' } }) => ({

@@ -54,7 +54,7 @@ function knownNames(
     ...pods.map(({ metadata }) => metadata.name),
     ...claims
       .filter((claim) => isOfCluster(claim, context))
-      .flatMap(({ metadata }) => memberOfClaim(metadata.name) ?? []),
+      .flatMap(({ metadata }) => memberOfClaim(metadata) ?? []),
   ]);
 }
 

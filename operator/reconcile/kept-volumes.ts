@@ -10,11 +10,12 @@ import type { ClusterView } from './view.ts';
 
 /** Not those of members that had left that cluster: their data is old. */
 export function keptVolumes({ observed, context }: ClusterView): readonly PersistentVolumeClaim[] {
-  return observed.claims.filter(({ metadata: { name, labels, deletionTimestamp } }) => {
+  return observed.claims.filter(({ metadata }) => {
+    const { labels, deletionTimestamp } = metadata;
     const uid = labels?.[LABEL_CLUSTER_UID];
     const isKept =
       uid !== undefined && uid !== context.uid && labels?.[LABEL_RELEASED] === undefined;
-    return isKept && deletionTimestamp === undefined && memberOfClaim(name) !== undefined;
+    return isKept && deletionTimestamp === undefined && memberOfClaim(metadata) !== undefined;
   });
 }
 

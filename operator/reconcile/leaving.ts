@@ -78,9 +78,9 @@ function cleanUpUnrecorded({
         isOfCluster(claim, context) &&
         claim.metadata.labels?.[LABEL_RELEASED] === undefined &&
         claim.metadata.deletionTimestamp === undefined &&
-        isNobodys(memberOfClaim(claim.metadata.name)),
+        isNobodys(memberOfClaim(claim.metadata)),
     )
-    .map((claim) => releaseClaim(claim, memberOfClaim(claim.metadata.name) ?? ''));
+    .map((claim) => releaseClaim(claim, memberOfClaim(claim.metadata) ?? ''));
   return [...pods, ...claims].map((action) => ({ ...action, chain: action.name }));
 }
 

@@ -156,7 +156,8 @@ export class Issuer {
     const data = Object.entries(files).map(([name, text]) => [name, btoa(text)]);
     const path = `/api/v1/namespaces/${this.#namespace}/secrets`;
     const type = 'kubernetes.io/tls';
-    const body = { metadata: { name: secretName }, type, data: Object.fromEntries(data) };
+    const metadata = { name: secretName, labels: recordAt(spec, 'secretTemplate', 'labels') };
+    const body = { metadata, type, data: Object.fromEntries(data) };
     await this.#kube.createOnce(path, { apiVersion: 'v1', kind: 'Secret', ...body });
     await this.#kube.patch(`${path}/${secretName}`, { data: body.data });
   }

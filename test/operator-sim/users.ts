@@ -66,7 +66,9 @@ export function observeLogins({ users, api }: World): Map<string, ObservedLogin>
         : [
             [
               secret,
-              users.secrets.has(secret) ? { kind: 'present', isOwn: false } : { kind: 'missing' },
+              users.secrets.has(secret)
+                ? { kind: 'present', isOwn: secret === OWN_SECRET }
+                : { kind: 'missing' },
             ],
           ],
     ),

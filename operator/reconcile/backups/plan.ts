@@ -1,5 +1,6 @@
 // Owns the decisions about the backups of one cluster: what was seen, and what time it is, in; a
 // step for each object that something is to be done about, out.
+import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdBackup } from '../../api/etcd-backup.ts';
 import type { BackupStep, ObservedBackups } from '../../model/backups.ts';
 import { BACKUP_LOOK_MS, REQUEUE_STEADY_MS } from '../limits.ts';
@@ -33,6 +34,22 @@ export function planBackups(observed: ObservedBackups, nowMs: number): BackupPla
   }
   if (steps.length > 0 || oldestFirst.some((backup) => !isOver(backup))) waits.push(BACKUP_LOOK_MS);
   return { steps, requeueAfterMs: Math.min(...waits) };
+}
+
+/** The subject of a step whose act was refused, saying so; undefined when it does already. */
+export function withRefusal(
+  subject: BackupStep['subject'],
+  message: string,
+  nowMs: number,
+): BackupStep['changed'] {
+  const { kind, metadata, status } = subject;
+  const type = kind === 'EtcdBackup' ? 'Complete' : 'Scheduled';
+  const said = findCondition(status?.conditions, type);
+  if (said?.reason === 'WriteRefused' && said.message === message) return undefined;
+  const draft = { type, status: 'False', reason: 'WriteRefused', message } as const;
+  const at = { generation: metadata.generation ?? 0, nowMs };
+  const conditions = mergeConditions(status?.conditions, [draft], at);
+  return { ...subject, status: { ...status, conditions } };
 }
 
 function byAge({ metadata: a }: EtcdBackup, { metadata: b }: EtcdBackup): number {

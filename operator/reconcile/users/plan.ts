@@ -1,7 +1,7 @@
 // Owns the decisions about an EtcdUser: what was seen, and what time it is, in; what to do and to
 // say, out.
 //
-//    finalizer and name recorded -> Secret -> role with its permissions -> user with the role
+//    finalizer -> name recorded -> Secret -> role with its permissions -> user with the role
 //
 // What the caches tell is judged first (judgeUser): only a user that can be is asked about.
 import { wantsAuth } from '../../api/auth.ts';
@@ -29,29 +29,30 @@ interface Verdict {
   readonly message: string;
 }
 
+const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created' };
+
 /** What can be said and done without asking anybody; undefined when that is not enough. */
 export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined {
   const { user } = known;
-  const { metadata, status = {} } = user;
+  const { metadata } = user;
   if (metadata.deletionTimestamp !== undefined) return leave(known);
   const trouble = troubleWith(known);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
-  const hasFinalizer = metadata.finalizers?.includes(USER_FINALIZER) === true;
-  const username = usernameOf(user);
-  if (hasFinalizer && status.username === username) return undefined;
-  // Recorded first: a user is deleted only by whom it was made for.
-  const event = normal('FinalizerAdded', `operator now manages the user ${username}`);
-  const pending = { reason: 'UserPending', message: 'about to be created' } as const;
-  return {
-    acts: hasFinalizer ? [] : [{ kind: 'addUserFinalizer', event }],
-    status: { ...statusOf(user, pending, nowMs), username, secretName: userSecretName(user) },
-  };
+  if (metadata.finalizers?.includes(USER_FINALIZER) === true) return undefined;
+  const event = normal('FinalizerAdded', `operator now manages the user ${usernameOf(user)}`);
+  return { acts: [{ kind: 'addUserFinalizer', event }], status: statusOf(user, PENDING, nowMs) };
 }
 
 export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const { user } = seen;
-  const taken = whoseSecret(seen);
-  if (taken !== undefined) return { acts: [], status: statusOf(user, taken, nowMs) };
+  const trouble = troubleWithSecret(seen);
+  if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
+  const username = usernameOf(user);
+  // Recorded right before the first change: a user is deleted only by whom it was made for.
+  if (user.status?.username !== username) {
+    const recorded = { username, secretName: userSecretName(user) };
+    return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
+  }
   const wanted = permissionsOf(user.spec.permissions ?? []);
   const calls = callsForTenant(accountOf(seen), wanted, seen.account);
   const acts = [...keepSecret(seen, nowMs), ...calls.map(actOf)];
@@ -112,14 +113,17 @@ function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
   return first.metadata.name;
 }
 
-function whoseSecret({ user, login, certificate }: ObservedUser): Verdict | undefined {
+function troubleWithSecret({ user, login, certificate }: ObservedUser): Verdict | undefined {
   const secret = login ?? certificate;
   const name = userSecretName(user);
   if (secret?.kind === 'unknown') {
     return { reason: 'ClusterUnavailable', message: `Secret ${name}: ${secret.message}` };
   }
-  if (secret?.kind !== 'present' || secret.isOwn) return undefined;
-  return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
+  if (secret?.kind === 'present' && !secret.isOwn) {
+    return { reason: 'SecretTaken', message: `Secret ${name} does not belong to this EtcdUser` };
+  }
+  if (login?.kind !== 'present' || login.problem === undefined) return undefined;
+  return { reason: 'SecretInvalid', message: `Secret ${name}: ${login.problem}` };
 }
 
 function readyText({ user, cluster }: ObservedUser): string {
@@ -140,7 +144,11 @@ function leave({ user, cluster, all }: KnownUser): UserStep {
     calls.push({ call: 'userDelete', user: username }, { call: 'roleDelete', role: username });
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
   }
-  const event = normal('FinalizerRemoved', `the user ${username} is gone from the cluster`);
+  const text =
+    username === undefined
+      ? 'no user was created'
+      : `the user ${username} is gone from the cluster`;
+  const event = normal('FinalizerRemoved', text);
   return { acts: [...calls.map(actOf), { kind: 'removeUserFinalizer', event }], status };
 }
 

@@ -5,7 +5,7 @@ import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { type EtcdUser, validateUser } from '../../../operator/api/etcd-user.ts';
 import { credentialsOf } from '../../../operator/reconcile/users/credentials.ts';
 import { overlap, permissionsOf } from '../../../operator/reconcile/users/permissions.ts';
-import { judgeUser } from '../../../operator/reconcile/users/plan.ts';
+import { judgeUser, planUser } from '../../../operator/reconcile/users/plan.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
 
 function userOf(name: string, rest: Partial<EtcdUser['spec']> = {}): EtcdUser {
@@ -72,6 +72,31 @@ describe('a user', () => {
       reason: 'UsernameTaken',
       message: 'b is the user of EtcdUser b',
     });
+  });
+
+  it('deletes nothing in etcd when it never got past a Secret of somebody else', () => {
+    const cluster = exampleCluster({});
+    const fresh = {
+      ...userOf('a', { permissions: [{ prefix: '/' }], whenDeleted: 'Delete' }),
+      status: {},
+    };
+    const login = { kind: 'present', isOwn: false } as const;
+    const { status } = planUser({ user: fresh, cluster, all: [fresh], login, account: {} }, 0);
+    expect(status.conditions?.[0]?.reason).toBe('SecretTaken');
+    const user = { ...fresh, status, metadata: { ...fresh.metadata, deletionTimestamp: 'now' } };
+    const step = judgeUser({ user, cluster, all: [user] }, 0);
+    expect(step?.acts.map(({ kind }) => kind)).toEqual(['removeUserFinalizer']);
+  });
+
+  it('says so when its Secret has no password', () => {
+    const user = userOf('a');
+    const login = { kind: 'present', isOwn: true, problem: 'it has no password' } as const;
+    const step = planUser(
+      { user, cluster: exampleCluster({}), all: [user], login, account: {} },
+      0,
+    );
+    expect(step.acts).toEqual([]);
+    expect(step.status.conditions?.[0]?.reason).toBe('SecretInvalid');
   });
 
   it('that is deleted takes along its own keys, not those that another may see', () => {
