@@ -22,7 +22,7 @@ export function keepRequests(view: ClusterView): readonly Action[] {
   });
 }
 
-/** True when the Certificate is somebody else's, or the Secret that cert-manager would overwrite. */
+/** True when the Certificate, or the Secret that cert-manager would overwrite, is not ours. */
 export function isForeignRequest({ observed, context }: ClusterView, name: string): boolean {
   const seen = observed.requests?.get(name);
   if (seen?.kind === 'present') return !seen.isOwn;

@@ -1,6 +1,6 @@
 // Goal: Secrets and volumes of others that have a name or the labels of a cluster's are neither
-// used, overwritten nor deleted. Method: a cluster is born in the model, and the planner is shown it
-// with one object of somebody else. A failure means rights for a stranger, or their data lost.
+// used, overwritten nor deleted. Method: a cluster is born in the model, and the planner is shown
+// it with one object of somebody else. A failure means rights for a stranger, or their data lost.
 import { expect, it } from 'vitest';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
