@@ -126,3 +126,13 @@ export const V2_EXPIRY_INTERVAL_MS = 500;
  * write the log.
  */
 export const PASSWORD_THREADS_MAX = 4;
+
+/** Share of V8's heap that watchers may take: 6 million of them in the default 4 GiB. */
+export const WATCH_HEAP_RATIO = 0.5;
+
+/**
+ * Peer URLs of one member, and the length of one: every change of the membership and every snapshot
+ * handles them all. A host name has 253 characters at most, the path of a socket 108.
+ */
+export const PEER_URLS_MAX = 64;
+export const PEER_URL_LENGTH_MAX = 1024;

@@ -1,6 +1,8 @@
 // Owns putting one member together: disk, store, membership, raft and the node, from the
 // configuration. No sockets here; services.ts and serve.ts put those on top.
 
+import { randomInt } from 'node:crypto';
+import { getHeapStatistics } from 'node:v8';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import type { RecentLog } from '../archive/recent-log.ts';
 import { AuthStore } from '../auth/auth-store.ts';
@@ -32,6 +34,7 @@ import { createCallAccess, openMemberTokens } from './call-access.ts';
 import { ClusterChanges, type ClusterPortDeps } from './cluster-changes.ts';
 import { foundCluster } from './found-cluster.ts';
 import { IndexKeeper } from './index-keeper.ts';
+import { WATCH_HEAP_RATIO } from './limits.ts';
 import { type MemberHost, timeOf } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';
@@ -148,7 +151,12 @@ function createStore(
   { compactionBatchLimit }: ServerConfig,
   { backend, valueCacheBytes }: MemberStorage,
 ): MvccStore {
-  return new MvccStore(backend, { compactionBatchLimit, valueCacheBytes });
+  return new MvccStore(backend, {
+    compactionBatchLimit,
+    valueCacheBytes,
+    watchSeed: randomInt(2 ** 32),
+    watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
+  });
 }
 
 /** etcd: server/etcdserver/version/downgrade.go MustDetectDowngrade. */

@@ -109,6 +109,21 @@ export const HELD_EVENTS_BYTES_MAX: number = 32 << 10;
 /** Watchers of one stream at most; etcd has no limit, the memory of a server has. */
 export const WATCHERS_PER_STREAM_MAX: number = 1 << 20;
 
+/** Heap that a watcher takes beside its keys, with its place and its entry in the stream. */
+export const WATCHER_BYTES = 300;
+
+/** Key and range end of a watcher up to this size are short; no known client has longer ones. */
+export const SHORT_WATCHED_BYTES_MAX = 2048;
+
+/** The longer ones of all watchers together: comparing a key with all of them takes 10 ms. */
+export const LONG_WATCHED_BYTES_MAX: number = 8 << 20;
+
+/**
+ * Changes of a transaction times watched ranges up to which its events are handed out at once, at
+ * 0.1 us for each pair that matches.
+ */
+export const NOTIFIED_PAIRS_MAX = 200_000;
+
 /** Bits of the key hash's directory: more than the keys that fit into memory need. */
 export const HASH_DEPTH_MAX = 20;
 

@@ -28,10 +28,10 @@ import { RevisionColumns } from './revision-columns.ts';
 import { SelectCursor, type SelectOptions, type SelectSource } from './select-cursor.ts';
 import { encodeMainRevision } from './stored-revision.ts';
 import { ValueCache } from './value-cache.ts';
-import { WatchHub } from './watch-hub.ts';
+import { WatchHub, type WatchOptions } from './watch-hub.ts';
 import { type TxnChanges, type WriteTarget, WriteTxn } from './write-txn.ts';
 
-export interface MvccOptions {
+export interface MvccOptions extends WatchOptions {
   /** Bytes of KeyValues kept in memory for reads; 0 for none. */
   readonly valueCacheBytes?: number | undefined;
   /** Records a compaction slice handles. */
@@ -70,7 +70,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.#backend = backend;
     this.#txn = new WriteTxn(this);
     this.#cursor = new SelectCursor(this, this.#columns);
-    this.watchHub = new WatchHub(this);
+    this.watchHub = new WatchHub(this, options);
   }
 
   get backend(): Backend {

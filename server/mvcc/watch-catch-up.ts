@@ -30,7 +30,7 @@ export interface CatchUpHost {
 export class WatchCatchUp {
   readonly #source: WatchSource;
   readonly #host: CatchUpHost;
-  readonly #group: WatcherGroup = new WatcherGroup();
+  readonly #group: WatcherGroup;
   readonly #batch: EventBatch;
   readonly #reader: KeyValueReader = new KeyValueReader();
   /** Watchers whose sinks have room, in no order. */
@@ -45,7 +45,8 @@ export class WatchCatchUp {
   #recordBytes = 256;
   readonly #matched: RangePlace[] = [];
 
-  constructor(source: WatchSource, host: CatchUpHost) {
+  constructor(source: WatchSource, host: CatchUpHost, seed: number) {
+    this.#group = new WatcherGroup(seed);
     this.#source = source;
     this.#host = host;
     this.#batch = new EventBatch(source);

@@ -7,8 +7,9 @@
 
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { HeldEvents } from './held-events.ts';
-import { HELD_WATCHERS_MIN } from './limits.ts';
+import { HELD_WATCHERS_MIN, NOTIFIED_PAIRS_MAX } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
+import { WatchBudget } from './watch-budget.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
@@ -16,13 +17,21 @@ import { FLAG_VARIANTS, type Watcher } from './watcher.ts';
 import { type RangePlace, WatcherGroup } from './watcher-group.ts';
 import type { TxnChanges } from './write-txn.ts';
 
+export interface WatchOptions {
+  /** A number that clients cannot guess (default: 0). No result depends on it. */
+  readonly watchSeed?: number;
+  /** Memory of all watchers together (default: no limit). */
+  readonly watchBytesMax?: number;
+}
+
 export class WatchHub implements StreamHost, CatchUpHost {
   /** Told when there is work for `step` after there was none. */
   onWork: (() => void) | undefined = undefined;
   /** Encodes events ahead of time, where there are too many of them for one go. */
   prepare: PrepareEvents | undefined = undefined;
+  readonly budget: WatchBudget;
   readonly #source: WatchSource;
-  readonly #synced: WatcherGroup = new WatcherGroup();
+  readonly #synced: WatcherGroup;
   readonly #batch: EventBatch;
   readonly #catchUp: WatchCatchUp;
   readonly #streams: Set<WatchStream> = new Set();
@@ -37,10 +46,13 @@ export class WatchHub implements StreamHost, CatchUpHost {
   readonly #touched: RangePlace[] = [];
   readonly #variants: (WatchEvent[] | undefined)[] = new Array(FLAG_VARIANTS).fill(undefined);
 
-  constructor(source: WatchSource) {
+  constructor(source: WatchSource, options: WatchOptions) {
+    const { watchSeed = 0, watchBytesMax = Number.POSITIVE_INFINITY } = options;
+    this.budget = new WatchBudget(watchBytesMax);
+    this.#synced = new WatcherGroup(watchSeed);
     this.#source = source;
     this.#batch = new EventBatch(source);
-    this.#catchUp = new WatchCatchUp(source, this);
+    this.#catchUp = new WatchCatchUp(source, this, watchSeed);
   }
 
   get revision(): number {
@@ -77,6 +89,10 @@ export class WatchHub implements StreamHost, CatchUpHost {
   /** Called by the store at the end of a transaction that changed something. */
   notify(changes: TxnChanges): void {
     if (this.#synced.size === 0) return;
+    if (changes.count > 1 && changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) {
+      this.#leaveToCatchUp(changes);
+      return;
+    }
     this.#round++;
     const matched = this.#matched;
     const touched = this.#touched;
@@ -85,7 +101,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
       if (matched.length > 0) this.#sortChange(changes, i);
     }
     if (touched.length > 0) {
-      for (const place of touched) this.#deliver(place, this.#batch, place.items);
+      for (const place of touched) this.#deliver(place, this.#batch, place.items, changes.main);
       touched.length = 0;
       this.#batch.clear();
     }
@@ -148,6 +164,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   start(watcher: Watcher): void {
     this.#source.stats.watchers++;
+    this.budget.take(watcher);
     if (watcher.minRevision > this.#source.revision && this.#source.isReady) {
       this.becomeSynced(watcher);
       return;
@@ -159,6 +176,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   stop(watcher: Watcher): void {
     this.#source.stats.watchers--;
+    this.budget.release(watcher);
     if (watcher.state === 'synced') {
       this.#synced.remove(watcher);
     } else {
@@ -192,6 +210,22 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#catchUp.add(watcher);
   }
 
+  /** Whoever watches one of the keys leaves the group, so that no place is found twice. */
+  #leaveToCatchUp(changes: TxnChanges): void {
+    const { main } = changes;
+    this.#deliverHeld(main - 1);
+    for (let i = 0; i < changes.count; i++) {
+      this.#synced.match(changes.keyOf(i), this.#matched);
+      for (const place of this.#matched.splice(0)) {
+        for (let at = place.size - 1; at >= 0; at--) {
+          const watcher = place.at(at) as Watcher;
+          this.#fallBehind(watcher, Math.max(watcher.minRevision, main));
+        }
+      }
+    }
+    if (this.#catchUp.hasWork) this.onWork?.();
+  }
+
   /** Notes change `i` at the places that it matched. */
   #sortChange(changes: TxnChanges, i: number): void {
     let item = -1;
@@ -210,16 +244,16 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#matched.length = 0;
   }
 
-  #deliverHeld(): void {
+  #deliverHeld(main: number = this.#source.revision): void {
     const held = this.#held;
     if (held === undefined) return;
-    for (const [place, { items }] of held.places) this.#deliver(place, held.batch, items);
+    for (const [place, { items }] of held.places) this.#deliver(place, held.batch, items, main);
     this.#held = undefined;
   }
 
-  /** Gives the watchers of a place all their events up to the store's revision. */
-  #deliver(place: RangePlace, batch: EventBatch, items: readonly number[]): void {
-    const { stats, revision: main } = this.#source;
+  /** Gives the watchers of a place all their events up to revision `main`. */
+  #deliver(place: RangePlace, batch: EventBatch, items: readonly number[], main: number): void {
+    const { stats } = this.#source;
     const variants = this.#variants.fill(undefined);
     // Backwards, because a watcher that cannot take the events leaves the place; a sink that closes
     // its stream may even take several away, which moves others that were served already to their

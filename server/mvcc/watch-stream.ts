@@ -4,6 +4,7 @@
 import { compareBytes } from '../base/bytes.ts';
 import { ERROR_TABLE } from '../base/errors.ts';
 import { WATCHERS_PER_STREAM_MAX } from './limits.ts';
+import type { WatchBudget } from './watch-budget.ts';
 import {
   NO_WATCH_ID,
   type WatchCreateRequest,
@@ -19,6 +20,7 @@ export interface StreamHost {
   readonly revision: number;
   /** Some events up to that revision have not been sent to synced watchers yet. */
   readonly hasHeldEvents: boolean;
+  readonly budget: WatchBudget;
   start(watcher: Watcher): void;
   stop(watcher: Watcher): void;
   /** The stream's sink has room again: these watchers were waiting for it. */
@@ -35,10 +37,13 @@ const FIRST_IDS: readonly bigint[] = Array.from({ length: 256 }, (_, id) => BigI
 const NO_EVENTS: readonly WatchEvent[] = [];
 
 export class WatchStream implements WatcherOwner {
+  syncedCount = 0;
   readonly #host: StreamHost;
   readonly #sink: WatchSink;
   readonly #watchers: Map<bigint, Watcher> = new Map();
   #blocked: Watcher[] = [];
+  /** Watchers whose start revision the store had not reached when that was last asked. */
+  #early: Set<Watcher> | undefined = undefined;
   #nextId = 0;
   #closed = false;
 
@@ -74,6 +79,10 @@ export class WatchStream implements WatcherOwner {
       this.refuse('mvcc: too many watchers on the WatchStream');
       return;
     }
+    if (!this.#host.budget.fits(key.length + rangeEnd.length)) {
+      this.refuse('mvcc: not enough memory for another watcher');
+      return;
+    }
     this.#start(request, key);
   }
 
@@ -100,7 +109,12 @@ export class WatchStream implements WatcherOwner {
    */
   requestProgress(): void {
     if (this.#watchers.size === 0 || this.#sink.isFull()) return;
-    for (const watcher of this.#watchers.values()) if (!this.#hasSeenAll(watcher)) return;
+    // Without a look at each: a client may have a million watchers, and ask as often as it likes.
+    if (this.#host.hasHeldEvents || this.syncedCount < this.#watchers.size) return;
+    for (const watcher of this.#early ?? []) {
+      if (watcher.startRevision > this.#host.revision) return;
+      this.#early?.delete(watcher);
+    }
     this.#control(NO_WATCH_ID, false, false, 0, '');
   }
 
@@ -134,6 +148,7 @@ export class WatchStream implements WatcherOwner {
       if (watcher.state !== 'gone') this.#host.stop(watcher);
     }
     this.#watchers.clear();
+    this.#early = undefined;
     this.#blocked = [];
     this.#host.forget(this);
   }
@@ -178,6 +193,10 @@ export class WatchStream implements WatcherOwner {
     const id = request.watchId === 0n ? this.#chooseId() : request.watchId;
     const watcher = new Watcher(this, id, { ...request, key }, minRevision);
     this.#watchers.set(id, watcher);
+    if (startRevision > current) {
+      this.#early ??= new Set();
+      this.#early.add(watcher);
+    }
     this.#control(id, true, false, 0, '');
     if (!this.#closed) this.#host.start(watcher);
   }
@@ -190,6 +209,7 @@ export class WatchStream implements WatcherOwner {
 
   #remove(watcher: Watcher): void {
     this.#watchers.delete(watcher.id);
+    this.#early?.delete(watcher);
     this.#host.stop(watcher);
     // Watchers that ended while blocked are swept out when they are the greater part of the list.
     if (this.#blocked.length > 2 * this.#watchers.size + BLOCKED_SWEPT) {

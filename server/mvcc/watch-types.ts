@@ -68,8 +68,8 @@ export interface WatchResponse {
 
 /**
  * Where a stream's responses go, in order. The hub asks `isFull` before it sends events or
- * progress; answers to requests are sent always, so that a client bounds them by the requests it
- * sends. From inside `send` a sink may close its stream, and must not call the hub or a stream
+ * progress; answers to requests are sent always, so the sink bounds them by the requests it
+ * reads. From inside `send` a sink may close its stream, and must not call the hub or a stream
  * otherwise.
  */
 export interface WatchSink {

@@ -5,7 +5,6 @@
 /** Bytes converted by one call, whose arguments have to fit on the stack. */
 const CHUNK = 4096;
 
-const FNV_BASIS = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 export function watchedKeyOf(bytes: Uint8Array): string {
@@ -27,16 +26,16 @@ export function compareWatched(watched: string, key: Uint8Array): number {
   return watched.length - key.length;
 }
 
-/** FNV-1a, cut to 30 bits so that it stays a small integer. */
-export function hashBytes(key: Uint8Array): number {
-  let hash = FNV_BASIS;
+/** FNV-1a from `seed` on, cut to 30 bits so that it stays a small integer. */
+export function hashBytes(key: Uint8Array, seed: number): number {
+  let hash = seed;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), FNV_PRIME);
   return hash >>> 2;
 }
 
 /** Equals `hashBytes` of the key's bytes. */
-export function hashWatched(key: string): number {
-  let hash = FNV_BASIS;
+export function hashWatched(key: string, seed: number): number {
+  let hash = seed;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), FNV_PRIME);
   return hash >>> 2;
 }

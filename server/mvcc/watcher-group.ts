@@ -10,11 +10,15 @@
 // etcd: server/storage/mvcc/watcher_group.go, pkg/adt.
 
 import { assert } from '../base/assert.ts';
+import { Prng } from '../base/prng.ts';
 import { compareWatched, hashBytes, hashWatched } from './watched-key.ts';
 import type { Watcher, WatcherPlace } from './watcher.ts';
 
 /** The items of a place that has not joined a round yet; nothing is ever added to them. */
 const UNUSED: number[] = [];
+
+/** Numbers below this are no objects of their own in V8. */
+const SMALL_INTEGERS = 2 ** 30;
 
 /** The watchers of one single key or one range. */
 export class RangePlace implements WatcherPlace {
@@ -87,7 +91,20 @@ export class WatcherGroup {
   readonly #singles: Map<number, RangePlace> = new Map();
   #root: TreePlace | undefined = undefined;
   #size = 0;
-  #placesMade = 0;
+  #rangeCount = 0;
+  readonly #priorities: Prng;
+  readonly #hashSeed: number;
+
+  /** Clients must not know `seed`: they could choose keys that make a list of tree or table. */
+  constructor(seed: number) {
+    this.#priorities = new Prng(seed);
+    this.#hashSeed = this.#priorities.below(SMALL_INTEGERS);
+  }
+
+  /** Different ranges that are watched: a key may match them all. */
+  get rangeCount(): number {
+    return this.#rangeCount;
+  }
 
   /** Watchers in the group. */
   get size(): number {
@@ -115,7 +132,7 @@ export class WatcherGroup {
   /** Appends the places that watch `key`. */
   match(key: Uint8Array, into: RangePlace[]): void {
     if (this.#singles.size > 0) {
-      let single = this.#singles.get(hashBytes(key));
+      let single = this.#singles.get(hashBytes(key, this.#hashSeed));
       while (single !== undefined && compareWatched(single.key, key) !== 0) single = single.next;
       if (single !== undefined) into.push(single);
     }
@@ -140,7 +157,7 @@ export class WatcherGroup {
   }
 
   #addSingle(watcher: Watcher): RangePlace {
-    const hash = hashWatched(watcher.key);
+    const hash = hashWatched(watcher.key, this.#hashSeed);
     const first = this.#singles.get(hash);
     for (let known = first; known !== undefined; known = known.next) {
       if (known.key !== watcher.key) continue;
@@ -160,7 +177,8 @@ export class WatcherGroup {
       known.add(watcher);
       return known;
     }
-    const place = new TreePlace(watcher, scramble(++this.#placesMade));
+    const place = new TreePlace(watcher, this.#priorities.below(SMALL_INTEGERS));
+    this.#rangeCount++;
     this.#root = insertPlace(this.#root, place);
     return place;
   }
@@ -168,9 +186,10 @@ export class WatcherGroup {
   #removePlace(place: RangePlace): void {
     if (place instanceof TreePlace) {
       this.#root = removePlace(this.#root, place);
+      this.#rangeCount--;
       return;
     }
-    const hash = hashWatched(place.key);
+    const hash = hashWatched(place.key, this.#hashSeed);
     const first = this.#singles.get(hash);
     if (first === place) {
       if (place.next === undefined) this.#singles.delete(hash);
@@ -280,11 +299,4 @@ function compareRanges(key: string, end: string | undefined, place: TreePlace): 
   if (key !== place.key) return key < place.key ? -1 : 1;
   if (end === place.end) return 0;
   return further(end, place.end) === end ? 1 : -1;
-}
-
-/** A treap priority: spreads a counter over 32 bits, the same way on every run. */
-function scramble(counter: number): number {
-  let x = Math.imul(counter, 0x9e3779b1);
-  x = Math.imul(x ^ (x >>> 15), 0x85ebca6b);
-  return (x ^ (x >>> 13)) >>> 0;
 }

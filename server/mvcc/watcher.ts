@@ -35,6 +35,8 @@ export interface WatcherPlace {
 
 /** A watcher's stream, as the hub sees it. */
 export interface WatcherOwner {
+  /** Its watchers that are in step with the store; they count themselves. */
+  syncedCount: number;
   /** True when the stream's sink takes no events now. */
   isFull(): boolean;
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
@@ -84,6 +86,7 @@ export class Watcher {
   }
 
   set state(state: WatcherState) {
+    this.owner.syncedCount += Number(state === 'synced') - Number(this.state === 'synced');
     this.#options =
       (this.#options & ((1 << STATE_SHIFT) - 1)) | (STATES.indexOf(state) << STATE_SHIFT);
   }

@@ -85,3 +85,12 @@ export const LOGIN_TRIES_MAX = 10;
 
 /** A watch response up to this size is kept for the next watcher; a larger one pins too much. */
 export const SHARED_EVENTS_BYTES_MAX: number = 256 * 1024;
+
+/**
+ * Answers to requests that a full watch stream still gets; further requests are not read until its
+ * client reads. etcd: v3rpc/watch.go ctrlStreamBufLen.
+ */
+export const WATCH_ANSWERS_UNREAD_MAX = 128;
+
+/** Leases of a long list that are written in one go, at up to 1 us each. */
+export const LEASES_PER_PIECE = 2000;

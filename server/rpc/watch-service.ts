@@ -14,6 +14,7 @@ import {
 } from '../proto/gen/rpc.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
+import { WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import { EventSender } from './watch-events.ts';
@@ -52,6 +53,8 @@ class WatchCall implements BidiListener, WatchSink {
   readonly #stream: WatchStream;
   readonly #stopProgress: () => void;
   #isFull = false;
+  /** Answers to requests that were sent since the call is full. */
+  #unreadCount = 0;
   /** What waits because a test holds this stream. */
   #held: WatchResponse[] | undefined = undefined;
 
@@ -82,8 +85,11 @@ class WatchCall implements BidiListener, WatchSink {
     // etcd: a client that has no more requests goes on watching until it ends the call.
   }
 
-  onDrain(_call: BidiCall): void {
+  onDrain(call: BidiCall): void {
+    const isPaused = this.#unreadCount >= WATCH_ANSWERS_UNREAD_MAX;
     this.#isFull = false;
+    this.#unreadCount = 0;
+    if (isPaused) call.resume();
     this.#stream.drained();
   }
 
@@ -170,7 +176,9 @@ class WatchCall implements BidiListener, WatchSink {
       fragment: false,
       events: [],
     });
-    if (!this.#call.sendBytes(bytes)) this.#isFull = true;
+    if (this.#call.sendBytes(bytes)) return;
+    this.#isFull = true;
+    if (++this.#unreadCount >= WATCH_ANSWERS_UNREAD_MAX) this.#call.pause();
   }
 
   #close(): void {

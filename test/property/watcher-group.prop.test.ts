@@ -10,6 +10,7 @@ import { Watcher } from '../../server/mvcc/watcher.ts';
 import { type RangePlace, WatcherGroup } from '../../server/mvcc/watcher-group.ts';
 
 const OWNER: WatcherOwner = {
+  syncedCount: 0,
   isFull: () => false,
   sendEvents: () => undefined,
   cancelCompacted: () => undefined,
@@ -51,41 +52,55 @@ const step = fc.record({ remove: fc.boolean(), pick: fc.nat(40), key, end });
 describe('watcher group', () => {
   it('equals a linear search', () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 80, size: 'max' }), key, (steps, probe) => {
-        const group = new WatcherGroup();
-        const live: Watcher[] = [];
-        for (const [i, s] of steps.entries()) {
-          if (s.remove && live.length > 0) {
-            const [gone] = live.splice(s.pick % live.length, 1);
-            if (gone !== undefined) group.remove(gone);
-          } else {
-            const watcher = watcherOf(i, s.key, s.end);
-            live.push(watcher);
-            group.add(watcher);
+      fc.property(
+        fc.array(step, { maxLength: 80, size: 'max' }),
+        key,
+        fc.nat(),
+        (steps, probe, seed) => {
+          const group = new WatcherGroup(seed);
+          const live: Watcher[] = [];
+          for (const [i, s] of steps.entries()) {
+            if (s.remove && live.length > 0) {
+              const [gone] = live.splice(s.pick % live.length, 1);
+              if (gone !== undefined) group.remove(gone);
+            } else {
+              const watcher = watcherOf(i, s.key, s.end);
+              live.push(watcher);
+              group.add(watcher);
+            }
+            expect(group.size).toBe(live.length);
+            const expected = live.filter((watcher) => holds(watcher, probe));
+            expect(found(group, probe)).toEqual(expected.map((watcher) => watcher.id).sort(byId));
           }
-          expect(group.size).toBe(live.length);
-          const expected = live.filter((watcher) => holds(watcher, probe));
-          expect(found(group, probe)).toEqual(expected.map((watcher) => watcher.id).sort(byId));
-        }
-        group.forEach((watcher) => {
-          group.remove(watcher);
-        });
-        expect([group.size, found(group, probe)]).toEqual([0, []]);
-      }),
+          group.forEach((watcher) => {
+            group.remove(watcher);
+          });
+          expect([group.size, found(group, probe)]).toEqual([0, []]);
+        },
+      ),
       { numRuns: 300 },
     );
   });
 
   it('tells keys of a megabyte apart by their last byte', () => {
-    const group = new WatcherGroup();
+    const group = new WatcherGroup(1);
     const long = Uint8Array.from({ length: 1 << 20 }, (_, i) => i % 251);
     group.add(watcherOf(1, long, EMPTY_BYTES));
     expect(found(group, long)).toEqual([1n]);
     expect(found(group, long.fill(255, -1))).toEqual([]);
   });
 
+  it('gives its ranges priorities that depend on the seed', () => {
+    const [one, other] = [1, 2].map((seed) => {
+      const watcher = watcherOf(1, Uint8Array.of(1), Uint8Array.of(2));
+      new WatcherGroup(seed).add(watcher);
+      return Reflect.get(watcher.place ?? {}, 'priority');
+    });
+    expect(one).not.toBe(other);
+  });
+
   it('stays quick with ten thousand nested and disjoint ranges', () => {
-    const group = new WatcherGroup();
+    const group = new WatcherGroup(1);
     for (let i = 0; i < 10_000; i++) {
       const from = new Uint8Array([1, i >>> 8, i & 0xff]);
       group.add(watcherOf(i, from, new Uint8Array([1, i >>> 8, (i & 0xff) + 1, 1])));

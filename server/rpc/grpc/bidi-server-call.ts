@@ -4,7 +4,7 @@
 import { setImmediate } from '../../../process/real-timers.ts';
 import { ByteQueue } from '../../base/byte-queue.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
-import { HELD_MESSAGES_PER_TURN } from './limits.ts';
+import { MESSAGE_BYTES_PER_TURN, MESSAGES_PER_TURN } from './limits.ts';
 import { ServerCall } from './server-call.ts';
 import type { BidiCall, BidiListener, BidiMethod, CancelListener } from './types.ts';
 
@@ -13,6 +13,8 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   #listener: BidiListener | undefined = undefined;
   #paused = false;
   #delivering = false;
+  /** Plain bytes of the messages that were handed on in one go. */
+  #deliveredBytes = 0;
   /** Body bytes that arrived while paused: at most one receive window, which is not given back. */
   readonly #held: ByteQueue = new ByteQueue();
   #halfClosed = false;
@@ -94,30 +96,38 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     }
   }
 
-  /** What waited may be very many small messages: a turn has some of them. */
   #deliverHeld(): void {
     if (this.#paused || this.#delivering) return;
     if (this.#held.sizeBytes > 0) {
-      const readBytes = this.#deliver(this.#held.view(), HELD_MESSAGES_PER_TURN);
-      this.#held.drop(readBytes);
-      if (this.#held.sizeBytes > 0 && !this.#paused) setImmediate(() => this.#deliverHeld());
+      this.#held.drop(this.#deliver(this.#held.view()));
+      this.#deliverLater();
     }
     this.#tellHalfClose();
   }
 
-  /** Hands on what has just arrived; what a pause leaves is held. */
-  #receive(bytes: Uint8Array): void {
-    const readBytes = this.#deliver(bytes, Number.POSITIVE_INFINITY);
-    if (readBytes < bytes.length) this.#held.push(bytes.subarray(readBytes));
+  #deliverLater(): void {
+    if (this.#held.sizeBytes > 0 && !this.#paused) setImmediate(() => this.#deliverHeld());
   }
 
-  /** Answers how many bytes were read, and gives their window back; all of them after the end. */
-  #deliver(bytes: Uint8Array, messageCountMax: number): number {
+  /** Hands on what has just arrived; what a pause or the turn's share leaves is held. */
+  #receive(bytes: Uint8Array): void {
+    const readBytes = this.#deliver(bytes);
+    if (readBytes === bytes.length) return;
+    this.#held.push(bytes.subarray(readBytes));
+    this.#deliverLater();
+  }
+
+  /**
+   * Hands on a turn's share: few bytes may be very many messages, or large compressed ones. Answers
+   * how many bytes were read, and gives their window back; all of them after the end.
+   */
+  #deliver(bytes: Uint8Array): number {
+    this.#deliveredBytes = 0;
     this.#delivering = true;
     let at = 0;
     try {
-      for (let count = 0; at < bytes.length && count < messageCountMax; count++) {
-        if (this.finished || this.#paused) break;
+      for (let count = 0; at < bytes.length && count < MESSAGES_PER_TURN; count++) {
+        if (this.finished || this.#paused || this.#deliveredBytes >= MESSAGE_BYTES_PER_TURN) break;
         at = this.#deliverOne(bytes, at);
       }
     } catch (error) {
@@ -140,7 +150,9 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     }
     const next = reader.offset;
     const message = this.openRead(reader);
-    if (message !== undefined) this.#listener?.onMessage(this, message);
+    if (message === undefined) return next;
+    this.#deliveredBytes += message.length;
+    this.#listener?.onMessage(this, message);
     return next;
   }
 }

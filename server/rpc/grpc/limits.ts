@@ -81,7 +81,10 @@ export const LOCAL_HELD_BYTES_MIN: number = 64 * 1024;
 export const LOCAL_UNREAD_BYTES_MAX: number = 64 * 1024;
 
 /**
- * Messages that waited while a stream was held back and are handed on in one turn: some 5 ms. One
- * window has room for 200,000 without a byte.
+ * Messages of a stream that are handed on in one turn: some 5 ms. One window has room for 200,000
+ * without a byte.
  */
-export const HELD_MESSAGES_PER_TURN = 16_384;
+export const MESSAGES_PER_TURN = 16_384;
+
+/** Their bytes after decompression, at up to 30 ns each to decode. */
+export const MESSAGE_BYTES_PER_TURN: number = 256 * 1024;

@@ -9,7 +9,10 @@ import { KeyValueReader, storedKey } from '../../../server/mvcc/key-value.ts';
 import {
   HELD_EVENTS_BYTES_MAX,
   HELD_WATCHERS_MIN,
+  LONG_WATCHED_BYTES_MAX,
+  NOTIFIED_PAIRS_MAX,
   WATCH_SLICE_RECORDS,
+  WATCHER_BYTES,
 } from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
 import type {
@@ -411,6 +414,18 @@ describe('progress', () => {
     expect(sink.lines()).toEqual(['1@2 put a 2', '-1@2']);
   });
 
+  it('is not told while a watcher waits for a revision to come', () => {
+    const { store, sink, stream } = open();
+    stream.create(request('a', { startRevision: 2 }));
+    stream.create(request('a', { startRevision: 9 }));
+    sink.take();
+    put(store, 'b', '1');
+    stream.requestProgress();
+    stream.cancel(1n);
+    stream.requestProgress();
+    expect(sink.lines()).toEqual(['1@2 canceled', '-1@2']);
+  });
+
   it('is notified to watchers that asked and got no event since', () => {
     const { store, sink, stream } = open();
     stream.create(request('a', { progressNotify: true }));
@@ -513,5 +528,66 @@ describe('writes that are applied together', () => {
       store.scheduleCompaction(3);
     });
     expect(plain(sent?.events[1]?.prevKv ?? EMPTY_BYTES).value).toBe('1');
+  });
+});
+
+describe('the memory of watchers', () => {
+  const REFUSED = '-1@1 created canceled mvcc: not enough memory for another watcher';
+
+  it('is shared by all streams, and free again when a watcher or a stream ends', () => {
+    const { watchHub } = openStore(new MemoryBackend(), { watchBytesMax: 2 * (WATCHER_BYTES + 1) });
+    const sink = new RecordingSink();
+    const [one, other] = [watchHub.open(sink), watchHub.open(sink)];
+    one.create(request('a'));
+    other.create(request('b'));
+    other.create(request('c'));
+    other.cancel(0n);
+    other.create(request('c'));
+    one.close();
+    other.create(request('d'));
+    other.create(request('e'));
+    expect(sink.lines()).toEqual([
+      ...['0@1 created', '0@1 created', REFUSED, '0@1 canceled'],
+      ...['1@1 created', '2@1 created', REFUSED],
+    ]);
+  });
+
+  it('has a share for long keys, whose end does not keep short ones out', () => {
+    const { sink, stream } = open();
+    const long = 'k'.repeat(LONG_WATCHED_BYTES_MAX / 2);
+    for (const key of [long, long, long, 'short']) stream.create(request(key));
+    expect(sink.lines()).toEqual(['0@1 created', '1@1 created', REFUSED, '2@1 created']);
+  });
+});
+
+describe('a transaction of many changes under many ranges', () => {
+  const RANGES = 500;
+  const CHANGES = NOTIFIED_PAIRS_MAX / RANGES + 1;
+
+  function putMany(store: MvccStore): void {
+    const txn = store.beginWrite();
+    for (let i = 0; i < CHANGES; i++) txn.put(utf8Bytes(`m${i}`), EMPTY_BYTES, 0n);
+    txn.end();
+  }
+
+  it('is delivered in later steps, behind the events that were held and before the next', () => {
+    const { store, sink, stream } = open();
+    for (let i = 0; i < RANGES; i++) stream.create(request(`a${i}`, { end: 'z' }));
+    for (let i = 0; i < HELD_WATCHERS_MIN; i++) stream.create(request('m0'));
+    sink.take();
+    store.watchHub.together(() => {
+      put(store, 'm0', 'before');
+      putMany(store);
+      put(store, 'm0', 'after');
+    });
+    expect(new Set(sink.sent.map(({ revision }) => revision))).toEqual(new Set([2]));
+    settle(store);
+    const seen = (id: number): number[] =>
+      sink.sent
+        .filter(({ watchId }) => watchId === BigInt(id))
+        .flatMap(({ events }) => events.map(({ modRevision }) => modRevision));
+    for (const id of [0, RANGES - 1]) expect(seen(id)).toEqual([2, ...Array(CHANGES).fill(3), 4]);
+    expect(seen(RANGES)).toEqual([2, 3, 4]);
+    expect(store.stats.slowWatchers).toBe(0);
   });
 });

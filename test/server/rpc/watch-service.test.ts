@@ -16,6 +16,7 @@ import {
   type WatchResponse,
 } from '../../../server/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
+import { WATCH_ANSWERS_UNREAD_MAX } from '../../../server/rpc/limits.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';
 import { endOf, type FakeBidi, openBidi } from '../../support/fake-call.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
@@ -408,6 +409,17 @@ describe('progress', () => {
 });
 
 describe('a slow client', () => {
+  it('is not read any further while it leaves many answers unread', () => {
+    const client = new Client(0);
+    for (let i = 0; i < 3 * WATCH_ANSWERS_UNREAD_MAX; i++) client.create('a');
+    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    client.call.drain(0);
+    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    client.call.drain();
+    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    expect(client.call.isPaused).toBe(false);
+  });
+
   it('is set aside, and gets everything once it takes more', () => {
     const client = new Client(3);
     client.create('a');

@@ -5,9 +5,11 @@
 
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, type OutgoingHttpHeaders } from 'node:http2';
+import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
 import { MetricRegistry } from '../../../../server/base/metrics.ts';
+import { MESSAGE_BYTES_PER_TURN } from '../../../../server/rpc/grpc/limits.ts';
 import type { CancelReason } from '../../../../server/rpc/grpc/types.ts';
 import { BYTES, type Rig, type RigOptions, startRig } from './grpc-harness.ts';
 
@@ -41,6 +43,24 @@ async function start(options: RigOptions = {}): Promise<void> {
               responseBytes: 4,
               requestContent: `asked ${++askedCount}`,
             }),
+          };
+        },
+      },
+      '/test.Echo/Turns': {
+        kind: 'bidi',
+        // Answers each message with how many came before it in the same turn.
+        open: (call) => {
+          let count = 0;
+          return {
+            onMessage: () => {
+              call.sendBytes(Uint8Array.of(count++));
+              queueMicrotask(() => {
+                count = 0;
+              });
+            },
+            onHalfClosed: () => call.end(),
+            onDrain: () => undefined,
+            onCancelled: () => undefined,
           };
         },
       },
@@ -178,6 +198,15 @@ describe('requests', () => {
     expect(reply.grpcStatus).toBe('12');
     expect(reply.message).toBe('grpc: Decompressor is not installed for grpc-encoding "zstd"');
     expect(reply.headers['grpc-accept-encoding']).toBe('identity,gzip');
+  });
+
+  test('few bytes that are many large messages are spread over turns', async () => {
+    await start();
+    const message = frame(gzipSync(Buffer.alloc(MESSAGE_BYTES_PER_TURN)), 1);
+    const body = [Buffer.concat(Array(10).fill(message))];
+    const reply = await call('/test.Echo/Turns', body, { 'grpc-encoding': 'gzip' });
+    expect(reply.grpcStatus).toBe('0');
+    expect(reply.body).toEqual(Buffer.concat(Array(10).fill(frame(Uint8Array.of(0)))));
   });
 
   test('broken gzip is Internal', async () => {
