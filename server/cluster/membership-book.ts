@@ -232,9 +232,10 @@ export class MembershipBook {
    * By the texts alone, whatever they denote: members of etcd decide the same from the same log.
    */
   #usesPeerUrl(urls: readonly string[], except: bigint): boolean {
+    const wanted = new Set(urls);
     for (const member of this.#members.values()) {
       if (member.id === except) continue;
-      if (member.peerUrls.some((url) => urls.includes(url))) return true;
+      if (member.peerUrls.some((url) => wanted.has(url))) return true;
     }
     return false;
   }

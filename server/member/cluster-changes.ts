@@ -17,7 +17,7 @@ import type { Node } from '../node/node.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { type ConfChange, ConfChangeType } from '../raft/types.ts';
 import type { ClusterPort } from '../rpc/cluster-service.ts';
-import { HEALTH_INTERVAL_MS } from './limits.ts';
+import { HEALTH_INTERVAL_MS, PEER_URL_LENGTH_MAX, PEER_URLS_MAX } from './limits.ts';
 
 /**
  * etcd: readyPercentThreshold. The share of the leader's log a learner must have before it may
@@ -59,7 +59,7 @@ export class ClusterChanges implements ClusterPort {
   }
 
   checkUrls(peerUrls: readonly string[]): void {
-    parsePeerUrls(peerUrls);
+    boundedUrls(peerUrls);
   }
 
   add(
@@ -67,7 +67,7 @@ export class ClusterChanges implements ClusterPort {
     isLearner: boolean,
     done: Parameters<ClusterPort['add']>[2],
   ): void {
-    const urls = parsePeerUrls(peerUrls);
+    const urls = boundedUrls(peerUrls);
     const seconds = Math.floor(this.#deps.clock.wallMs() / 1000);
     const member = newMember(memberIdOf(urls, '', seconds), urls, isLearner);
     const refusal = this.#addRefusal(isLearner) ?? this.#addressRefusal(urls, member.id);
@@ -96,7 +96,7 @@ export class ClusterChanges implements ClusterPort {
   }
 
   update(id: bigint, peerUrls: readonly string[], done: Done): void {
-    const urls = parsePeerUrls(peerUrls);
+    const urls = boundedUrls(peerUrls);
     const refusal = this.#addressRefusal(urls, id);
     if (refusal !== undefined) {
       done(refusal);
@@ -198,4 +198,12 @@ export class ClusterChanges implements ClusterPort {
     }
     return count;
   }
+}
+
+/** Throws memberBadUrls. */
+function boundedUrls(peerUrls: readonly string[]): ReturnType<typeof parsePeerUrls> {
+  const isTooMuch =
+    peerUrls.length > PEER_URLS_MAX || peerUrls.some(({ length }) => length > PEER_URL_LENGTH_MAX);
+  if (isTooMuch) throw new EtcdError('memberBadUrls');
+  return parsePeerUrls(peerUrls);
 }

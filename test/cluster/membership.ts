@@ -4,6 +4,7 @@
 
 import { messageOf } from '../../process/message-of.ts';
 import { isEtcdError } from '../../server/base/errors.ts';
+import { PEER_URLS_MAX } from '../../server/member/limits.ts';
 import { lastLines } from '../support/attempt.ts';
 import { withTimeout } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
@@ -54,6 +55,11 @@ async function refusals(cluster: TestCluster, kind: Kind): Promise<string> {
   const { cluster: members, maintenance, kv } = alone.client;
   const aloneId = await idOf(alone);
   await refused('given member URLs are invalid', () => members.memberAdd(['no-url']));
+  if (kind === 'ours') {
+    const many = Array.from({ length: PEER_URLS_MAX + 1 }, (_, i) => `http://127.0.0.1:${i + 1}`);
+    await refused('given member URLs are invalid', () => members.memberAdd(many));
+    await refused('given member URLs are invalid', () => members.memberUpdate(aloneId, many));
+  }
   await refused('Peer URLs already exists', () => members.memberAdd([alone.peerUrl]));
   await refused('member not found', () => members.memberRemove(UNKNOWN_ID));
   await refused('member not found', () => members.memberUpdate(UNKNOWN_ID, [UNUSED_URL]));

@@ -194,3 +194,9 @@ export const PEER_PROBE_AFTER_MS = 15_000;
 
 /** Keys of a lease that are encoded or decoded in one turn: about a millisecond. */
 export const LEASE_KEYS_PER_TURN = 5000;
+
+/**
+ * Entries of one message: more than the proposals that can wait at a member, and than the smallest
+ * entries in etcd's 1 MiB. Decoding so many takes 20 ms.
+ */
+export const MESSAGE_FIELDS_MAX: number = 128 * 1024;

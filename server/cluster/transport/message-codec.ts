@@ -5,10 +5,11 @@
 import { at } from '../../base/assert.ts';
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import { decodeMessage, MessageType, sizeMessage, writeMessage } from '../../proto/gen/raft.ts';
+import { DecodeError, Reader } from '../../proto/reader.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import type { ByteQueue } from './byte-queue.ts';
 import type { FrameOutput, FrameSize } from './frame-output.ts';
-import { STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
+import { MESSAGE_FIELDS_MAX, STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 
 const LENGTH_BYTES = 8;
@@ -102,6 +103,21 @@ export function encodeFrame(message: Message): Uint8Array {
   return out;
 }
 
+/**
+ * A message from another member. Its entries are counted first: two bytes of an empty one would
+ * become a hundred in memory. Throws DecodeError.
+ */
+export function decodePeerMessage(body: Uint8Array): Message {
+  if (body.length > 2 * MESSAGE_FIELDS_MAX) {
+    const reader = new Reader(body, 0, body.length);
+    for (let count = 0; reader.pos < body.length; count++) {
+      if (count === MESSAGE_FIELDS_MAX) throw new DecodeError('Message: too many entries');
+      reader.skip(reader.tag());
+    }
+  }
+  return decodeMessage(body);
+}
+
 export class MessageDecoder implements StreamDecoder {
   readonly #bytes: ByteQueue;
   readonly #sizeBytesMax: number;
@@ -126,6 +142,6 @@ export class MessageDecoder implements StreamDecoder {
     if (this.#bytes.sizeBytes < this.#expected) return undefined;
     const body = this.#bytes.take(this.#expected);
     this.#expected = -1;
-    return decodeMessage(body);
+    return decodePeerMessage(body);
   }
 }

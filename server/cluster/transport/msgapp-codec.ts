@@ -10,19 +10,14 @@
 // rafthttp/msgappv2_codec.go.
 
 import { at } from '../../base/assert.ts';
-import {
-  decodeEntry,
-  decodeMessage,
-  MessageType,
-  sizeMessage,
-  writeMessage,
-} from '../../proto/gen/raft.ts';
+import { decodeEntry, MessageType, sizeMessage, writeMessage } from '../../proto/gen/raft.ts';
 import type { Entry, MemberId, Message } from '../../raft/types.ts';
 import type { ByteQueue } from './byte-queue.ts';
 import { EMPTY_BLOCK, type EntryBlock, type EntryBlocks, writeBlock } from './entry-blocks.ts';
 import type { FrameOutput, FrameSize } from './frame-output.ts';
-import { STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
+import { MESSAGE_FIELDS_MAX, STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
 import {
+  decodePeerMessage,
   isLinkHeartbeat,
   LINK_HEARTBEAT,
   type StreamDecoder,
@@ -146,6 +141,8 @@ export class MsgAppDecoder implements StreamDecoder {
         return this.#readType();
       case 'entryCount':
         this.#entriesLeft = this.#bytes.uint64();
+        if (this.#entriesLeft > MESSAGE_FIELDS_MAX)
+          throw new ProtocolError('rafthttp: error limit exceeded');
         this.#frameBytes = 0;
         this.#expectEntry();
         return undefined;
@@ -164,7 +161,7 @@ export class MsgAppDecoder implements StreamDecoder {
         this.#expectBody('message');
         return undefined;
       case 'message':
-        return this.#finishMessage(decodeMessage(this.#bytes.take(this.#needed)));
+        return this.#finishMessage(decodePeerMessage(this.#bytes.take(this.#needed)));
     }
   }
 

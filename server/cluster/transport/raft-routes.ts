@@ -1,13 +1,13 @@
 // Owns answering what peers ask about raft: messages by POST, and streams. etcd: rafthttp/http.go.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { decodeMessage } from '../../proto/gen/raft.ts';
 import { DecodeError } from '../../proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
 import { allowsMethod, answer, answerError, answerJsonError, readBody } from './http-exchange.ts';
 import type { InboxOutcome } from './inbox.ts';
 import { HEADER_URLS_MAX, PIPELINE_BODY_BYTES_MAX } from './limits.ts';
+import { decodePeerMessage } from './message-codec.ts';
 import { headerProblem, headerText } from './peer-headers.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
@@ -75,7 +75,7 @@ export async function serveMessage(
 
 function maybeMessage(body: Uint8Array): Message | undefined {
   try {
-    return decodeMessage(body);
+    return decodePeerMessage(body);
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

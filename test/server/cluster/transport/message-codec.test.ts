@@ -4,8 +4,12 @@
 import { describe, expect, it } from 'vitest';
 import { ByteQueue } from '../../../../server/cluster/transport/byte-queue.ts';
 import { EntryBlocks } from '../../../../server/cluster/transport/entry-blocks.ts';
-import { INSERTED_DATA_BYTES } from '../../../../server/cluster/transport/limits.ts';
 import {
+  INSERTED_DATA_BYTES,
+  MESSAGE_FIELDS_MAX,
+} from '../../../../server/cluster/transport/limits.ts';
+import {
+  decodePeerMessage,
   encodeFrame,
   isLinkHeartbeat,
   LINK_HEARTBEAT,
@@ -82,6 +86,15 @@ describe('message stream', () => {
   it('does not take a heartbeat of raft for one of the link', () => {
     const beat = message({ type: MessageType.heartbeat, from: 1n, to: 2n });
     expect(isLinkHeartbeat(beat)).toBe(false);
+  });
+
+  it('refuses a message of more entries than a member can have, before it makes them', () => {
+    const entries = (count: number): Uint8Array => bytesOf('3a00'.repeat(count));
+    expect(decodePeerMessage(entries(MESSAGE_FIELDS_MAX)).entries).toHaveLength(MESSAGE_FIELDS_MAX);
+    expect(() => decodePeerMessage(entries(MESSAGE_FIELDS_MAX + 1))).toThrow('too many entries');
+    const bytes = new ByteQueue();
+    const counted = bytesOf(`01 ${(MESSAGE_FIELDS_MAX + 1).toString(16).padStart(16, '0')}`);
+    expect(() => decodeAll(bytes, msgAppDecoder(bytes), counted)).toThrow('limit exceeded');
   });
 
   it('reads messages in all cuts', () => {
