@@ -40,7 +40,7 @@ function* requestsOf({ auth, alarms, lessor, host }: MemberParts): Generator<Req
   for (const role of auth.roleNames()) {
     yield [PayloadField.authRoleDelete, encodeAuthRoleDeleteRequest({ role })];
   }
-  for (const id of lessor.list(host.expiryClock.monotonicMs())) {
+  for (const id of lessor.list(host.expiryClock.monotonicMs()).ids) {
     yield [PayloadField.leaseRevoke, encodeLeaseRevokeRequest({ id })];
   }
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), prevKv: false };

@@ -38,7 +38,9 @@ export async function listLeases(
   });
   // Leases without keys have no prefix, and no permission covers them.
   if (viewer.isAdmin && prefix === '' && rows.size <= LEASES_MAX) {
-    for (const id of leases.list().slice(0, LEASES_MAX + 1)) rowOf(id);
+    const ids = await new Promise<readonly bigint[] | EtcdError>((done) => leases.list(done));
+    if (ids instanceof EtcdError) throw ids;
+    for (const id of ids.slice(0, LEASES_MAX + 1)) rowOf(id);
   }
   return { rows: [...rows.values()].slice(0, LEASES_MAX), hasMore: rows.size > LEASES_MAX };
 }

@@ -278,12 +278,16 @@ export class Lessor {
     return { ttlSeconds, grantedTtlSeconds: lease.ttlSeconds };
   }
 
-  /** The ids of all leases, the one that ends first in front. */
-  list(nowMs: number): bigint[] {
+  /** All leases in no order, with the times at which they end; zeros where those are not known. */
+  list(nowMs: number): { readonly ids: readonly bigint[]; readonly expiriesMs: Float64Array } {
     this.#startFresh(nowMs);
     const leases = [...this.#leases];
-    if (this.#primary) leases.sort((a, b) => a.expiryMs - b.expiryMs);
-    return leases.map((lease) => lease.id);
+    const expiriesMs = new Float64Array(leases.length);
+    const ids = leases.map((lease, i) => {
+      if (this.#primary) expiriesMs[i] = lease.expiryMs;
+      return lease.id;
+    });
+    return { ids, expiriesMs };
   }
 
   /**

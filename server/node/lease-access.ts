@@ -3,8 +3,9 @@
 // LeaseTimeToLive.
 
 import type { Steps } from '../apply/apply-job.ts';
-import { APPLY_ROWS_MAX } from '../apply/limits.ts';
+import { APPLY_ROWS_MAX, SORT_SLICE_ROWS } from '../apply/limits.ts';
 import { keysInSteps } from '../apply/revoke-steps.ts';
+import { RowSort } from '../apply/row-sort.ts';
 import type { Clock } from '../base/clock.ts';
 import { EtcdError, type EtcdErrorCode, isEtcdError } from '../base/errors.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
@@ -115,14 +116,14 @@ export class LeaseAccess {
       else if (!withKeys) done({ ...times, keys: [] });
       else if (lessor.attachedTo(id) <= APPLY_ROWS_MAX) done({ ...times, keys: lessor.keysOf(id) });
       else
-        this.#readKeys(keysInSteps(lessor, id), (keys) =>
+        this.#inTurns(keysInSteps(lessor, id), (keys) =>
           done(isEtcdError(keys) ? keys : { ...times, keys }),
         );
     });
   }
 
-  /** Very many keys take several turns. */
-  #readKeys(steps: Steps<Uint8Array[]>, done: (keys: Uint8Array[] | EtcdError) => void): void {
+  /** Very many keys or leases take several turns. */
+  #inTurns<T>(steps: Steps<T>, done: (result: T | EtcdError) => void): void {
     const { clock, scheduler } = this.#deps;
     const endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
     try {
@@ -137,11 +138,20 @@ export class LeaseAccess {
       done(error);
       return;
     }
-    scheduler.soon(() => this.#readKeys(steps, done));
+    scheduler.soon(() => this.#inTurns(steps, done));
   }
 
-  list(): readonly bigint[] {
-    return this.#deps.lessor.list(this.#deps.clock.monotonicMs());
+  /** The ids of all leases, the one that ends first in front. */
+  list(done: (ids: readonly bigint[] | EtcdError) => void): void {
+    this.#inTurns(this.#sortedIds(), done);
+  }
+
+  *#sortedIds(): Steps<readonly bigint[]> {
+    const { ids, expiriesMs } = this.#deps.lessor.list(this.#deps.clock.monotonicMs());
+    const sort = new RowSort(expiriesMs, ids.length, 1);
+    while (!sort.step(SORT_SLICE_ROWS)) yield;
+    const { order } = sort;
+    return ids.map((_, place) => ids[order[place] as number] as bigint);
   }
 
   /**

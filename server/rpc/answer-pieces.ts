@@ -5,9 +5,14 @@
 import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import {
+  encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
+  type LeaseLeasesResponse,
   type LeaseTimeToLiveResponse,
+  type ResponseHeader,
+  sizeLeaseLeasesResponse,
   sizeLeaseTimeToLiveResponse,
+  writeLeaseLeasesResponse,
   writeLeaseTimeToLiveResponse,
 } from '../proto/gen/rpc.ts';
 import { sizeRows } from '../proto/row-bytes.ts';
@@ -27,7 +32,12 @@ import {
   writeRangeTail,
   writeTxnHead,
 } from './kv-responses.ts';
-import { ANSWER_BYTES_AT_ONCE, ANSWER_PIECE_BYTES, ANSWER_ROWS_AT_ONCE } from './limits.ts';
+import {
+  ANSWER_BYTES_AT_ONCE,
+  ANSWER_PIECE_BYTES,
+  ANSWER_ROWS_AT_ONCE,
+  LEASES_PER_PIECE,
+} from './limits.ts';
 
 export type Pieces = Generator<Uint8Array, void, undefined>;
 
@@ -97,6 +107,38 @@ export const TIME_TO_LIVE_ENCODER: MessageEncoder<LeaseTimeToLiveResponse> = {
     yield piece.filled;
   },
 };
+
+interface LeaseList {
+  readonly header: ResponseHeader;
+  readonly ids: readonly bigint[];
+}
+
+/** Messages one behind the other read as one with all their leases. */
+export const LEASES_ENCODER: MessageEncoder<LeaseList> = {
+  sizeBytes: (list) => {
+    let sizeBytes = 0;
+    for (const part of leaseParts(list)) sizeBytes += sizeLeaseLeasesResponse(part);
+    return sizeBytes;
+  },
+  write: (list, out, offset) => {
+    let o = offset;
+    for (const part of leaseParts(list)) o = writeLeaseLeasesResponse(part, out, o);
+    return o;
+  },
+  pieces: (list) => (list.ids.length > LEASES_PER_PIECE ? leasesPieces(list) : undefined),
+};
+
+export function* leasesPieces(list: LeaseList): Pieces {
+  for (const part of leaseParts(list)) yield encodeLeaseLeasesResponse(part);
+}
+
+function* leaseParts({ header, ids }: LeaseList): Generator<LeaseLeasesResponse> {
+  yield { header, leases: [] };
+  for (let from = 0; from < ids.length; from += LEASES_PER_PIECE) {
+    const leases = ids.slice(from, from + LEASES_PER_PIECE).map((id) => ({ id }));
+    yield { header: undefined, leases };
+  }
+}
 
 function* range(piece: Piece, header: HeaderEncoder, result: RangeResult): Pieces {
   yield* room(piece, HEAD_BYTES_MAX);

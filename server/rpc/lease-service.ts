@@ -6,7 +6,6 @@ import type { Identity } from '../auth/types.ts';
 import { EtcdError, isEtcdError } from '../base/errors.ts';
 import type { Proposer } from '../node/api.ts';
 import {
-  createLeaseLeasesResponse,
   createLeaseTimeToLiveResponse,
   decodeLeaseGrantRequest,
   decodeLeaseKeepAliveRequest,
@@ -15,12 +14,11 @@ import {
   encodeLeaseGrantRequest,
   encodeLeaseGrantResponse,
   encodeLeaseKeepAliveResponse,
-  encodeLeaseLeasesResponse,
   encodeLeaseRevokeResponse,
 } from '../proto/gen/rpc.ts';
 import { PayloadField } from '../proto/payload-field.ts';
 import { type CallAccess, requireUser } from './access.ts';
-import { TIME_TO_LIVE_ENCODER } from './answer-pieces.ts';
+import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './answer-pieces.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
@@ -40,7 +38,7 @@ export interface LeaseKeeping {
   renew(id: bigint, done: (result: number | EtcdError) => void): void;
   timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseLook | EtcdError) => void): void;
   /** Sorted by the time they have left. */
-  list(): readonly bigint[];
+  list(done: (ids: readonly bigint[] | EtcdError) => void): void;
 }
 
 /** Rights to all keys of leases; calls back with why they are missing, perhaps at once. */
@@ -176,15 +174,17 @@ function goOn(call: GrpcCall, refusal: EtcdError | undefined, act: () => void): 
 
 /** etcd: one key that the caller may not read keeps the whole list from them. */
 function listLeases(deps: LeaseServiceDeps, call: UnaryCall): void {
-  const ids = deps.leases.list();
-  const respond = (): void => {
-    const header = deps.header.header(deps.revision());
-    const leases = ids.map((id) => ({ id }));
-    call.respondBytes(encodeLeaseLeasesResponse(createLeaseLeasesResponse({ header, leases })));
-  };
   const identity = requireUser(deps.access, call);
-  if (!deps.access.rules.isEnabled) respond();
-  else deps.rights.check(identity, ids, 'read', (refusal) => goOn(call, refusal, respond));
+  deps.leases.list((ids) => {
+    if (isEtcdError(ids)) {
+      failCall(call, ids);
+      return;
+    }
+    const respond = (): void =>
+      call.respond(LEASES_ENCODER, { header: deps.header.header(deps.revision()), ids });
+    if (!deps.access.rules.isEnabled) respond();
+    else deps.rights.check(identity, ids, 'read', (refusal) => goOn(call, refusal, respond));
+  });
 }
 
 /**

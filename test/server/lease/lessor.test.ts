@@ -164,14 +164,19 @@ describe('looking', () => {
     expect(leases.timeToLive(2n, NOW)).toBeUndefined();
   });
 
-  it('lists by the time left', () => {
+  it('lists with the ends that only a leader knows', () => {
     const leases = leader();
     leases.grant(1n, 50);
     leases.grant(2n, 5);
     leases.grant(3n, 500);
-    expect(leases.list(NOW)).toEqual([2n, 1n, 3n]);
+    const { ids, expiriesMs } = leases.list(NOW);
+    expect([1n, 2n, 3n].map((id) => expiriesMs[ids.indexOf(id)])).toEqual([
+      NOW + 50_000,
+      NOW + 5000,
+      NOW + 500_000,
+    ]);
     leases.demote();
-    expect(leases.list(NOW).sort()).toEqual([1n, 2n, 3n]);
+    expect(leases.list(NOW)).toEqual({ ids, expiriesMs: new Float64Array(3) });
   });
 });
 
@@ -187,7 +192,7 @@ describe('a new leader', () => {
         expired += leases.expired(nowMs, 1_000_000).length;
       }
       perSecond.push(expired);
-      for (const id of leases.list(NOW)) {
+      for (const id of leases.list(NOW).ids) {
         const left = leases.timeToLive(id, NOW + second * 1000 + 999);
         if (left !== undefined && left.ttlSeconds <= 0 && second >= 10) leases.revoke(id);
       }
@@ -268,7 +273,7 @@ describe('a restart', () => {
     backend.commit();
     leases.grant(3n, 60);
     const restarted = new Lessor(backend.lost(), { ...OPTIONS, minTtlSeconds: 90 });
-    expect(restarted.list(NOW)).toEqual([1n]);
+    expect(restarted.list(NOW).ids).toEqual([1n]);
     expect(restarted.timeToLive(1n, NOW)?.grantedTtlSeconds).toBe(90);
     expect(restarted.attachedCount).toBe(0);
     leases.restore();

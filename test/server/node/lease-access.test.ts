@@ -284,7 +284,9 @@ describe('looks', () => {
     lessor.grant(1n, 60);
     lessor.grant(2n, 10);
     lessor.grant(3n, 30);
-    expect(access.list()).toEqual([2n, 3n, 1n]);
+    const lists: unknown[] = [];
+    access.list((ids) => lists.push(ids));
+    expect(lists).toEqual([[2n, 3n, 1n]]);
   });
 });
 

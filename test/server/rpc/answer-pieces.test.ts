@@ -10,15 +10,18 @@ import type {
   TxnResult,
 } from '../../../server/apply/result.ts';
 import { concatBytes } from '../../../server/base/bytes.ts';
+import { encodeLeaseLeasesResponse } from '../../../server/proto/gen/rpc.ts';
 import {
   deleteRangePieces,
+  LEASES_ENCODER,
+  leasesPieces,
   type Pieces,
   rangePieces,
   txnPieces,
 } from '../../../server/rpc/answer-pieces.ts';
 import type { MessageEncoder } from '../../../server/rpc/grpc/types.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
-import { ANSWER_PIECE_BYTES } from '../../../server/rpc/limits.ts';
+import { ANSWER_PIECE_BYTES, LEASES_PER_PIECE } from '../../../server/rpc/limits.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
 
 const header = new ResponseHeaderWriter(11n, 12n, () => 13);
@@ -62,6 +65,17 @@ describe('an answer in pieces', () => {
       kvs: [new Uint8Array(3 * ANSWER_PIECE_BYTES), new Uint8Array(9)],
     };
     expect(check(encoders.range, large, rangePieces)).toBe(3);
+  });
+
+  it('is that of a long list of leases', () => {
+    const ids = Array.from({ length: 2 * LEASES_PER_PIECE + 1 }, (_, i) => BigInt(i + 1) << 40n);
+    const list = { header: header.header(7), ids };
+    const expected = encodeLeaseLeasesResponse({ ...list, leases: ids.map((id) => ({ id })) });
+    const whole = new Uint8Array(LEASES_ENCODER.sizeBytes(list));
+    LEASES_ENCODER.write(list, whole, 0);
+    const pieces = [...leasesPieces(list)];
+    expect(pieces).toHaveLength(4);
+    expect([whole, concatBytes(pieces)]).toEqual([expected, expected]);
   });
 
   it('is that of a deletion', () => {

@@ -119,7 +119,7 @@ function services({
         nextLeaseId: () => 98n,
         renew: (_id, done) => done(60),
         timeToLive: (_id, _keys, done) => done({ ttlSeconds: 60, grantedTtlSeconds: 60, keys: [] }),
-        list: () => [ADAS_LEASE, ROOTS_LEASE],
+        list: (done) => done([ADAS_LEASE, ROOTS_LEASE]),
       },
     }),
     ...createWatchService({

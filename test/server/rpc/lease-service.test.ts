@@ -194,8 +194,8 @@ describe('keep-alive', () => {
       // Not asked here.
     }
 
-    list(): readonly bigint[] {
-      return [];
+    list(): void {
+      // Not asked here.
     }
   }
 
