@@ -4,10 +4,20 @@
 
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import type { Compare, RangeRequest, RequestOp, TxnRequest } from '../proto/gen/rpc.ts';
+import type {
+  Compare,
+  DeleteRangeRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from '../proto/gen/rpc.ts';
+import { SortTarget } from '../proto/gen/rpc.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
-import { APPLY_ROWS_MAX, VALUE_COMPARISON_COST } from './limits.ts';
+import { APPLY_ROWS_MAX, READ_SLICE_VALUES, VALUE_COMPARISON_COST } from './limits.ts';
+
+/** What a key counts whose value is loaded: that may be of any size. */
+const VALUE_ROWS: number = Math.floor(APPLY_ROWS_MAX / READ_SLICE_VALUES);
 
 /** Most transactions name a few single keys: they cost nothing that is worth counting. */
 export function isPlainTxn(request: TxnRequest): boolean {
@@ -40,7 +50,7 @@ export function commandRows(
     case 'txn':
       return txnRows(store, command.request, isAnswered);
     case 'deleteRange':
-      return rangeRows(store, command.request.key, command.request.rangeEnd);
+      return deletionCost(store, command.request, isAnswered);
     case 'leaseRevoke':
       return lessor.attachedTo(command.request.id);
     default:
@@ -95,8 +105,8 @@ function txnRows(store: MvccStore, request: TxnRequest, isAnswered: boolean): nu
   const { compare, success, failure } = request;
   let rows = compare.length;
   for (let i = 0; i < compare.length; i++) {
-    const { key, rangeEnd } = compare[i] as Compare;
-    if (rangeEnd.length > 0) rows += rangeRows(store, key, rangeEnd);
+    const { key, rangeEnd, target } = compare[i] as Compare;
+    rows += rangeRows(store, key, rangeEnd) * (readsRecords(target) ? VALUE_ROWS : 1);
   }
   return rows + branchRows(store, success, isAnswered) + branchRows(store, failure, isAnswered);
 }
@@ -106,15 +116,27 @@ function branchRows(store: MvccStore, ops: readonly RequestOp[], isAnswered: boo
   for (let i = 0; i < ops.length; i++) {
     const { requestRange, requestDeleteRange, requestTxn } = ops[i] as RequestOp;
     if (requestRange !== undefined) {
-      if (isAnswered) rows += readRows(store, requestRange);
+      if (isAnswered) rows += readCost(requestRange, readRows(store, requestRange));
     } else if (requestDeleteRange !== undefined) {
-      const { key, rangeEnd } = requestDeleteRange;
-      if (rangeEnd.length > 0) rows += rangeRows(store, key, rangeEnd);
+      rows += deletionCost(store, requestDeleteRange, isAnswered);
     } else if (requestTxn !== undefined) {
       rows += txnRows(store, requestTxn, isAnswered);
     }
   }
   return rows;
+}
+
+function deletionCost(store: MvccStore, request: DeleteRangeRequest, isAnswered: boolean): number {
+  const { key, rangeEnd, prevKv } = request;
+  return rangeRows(store, key, rangeEnd) * (prevKv && isAnswered ? VALUE_ROWS : 1);
+}
+
+/** What reading a range of so many rows counts, with the values that it loads. */
+export function readCost(request: RangeRequest, rows: number): number {
+  const { limit, keysOnly, countOnly, sortTarget } = request;
+  if (sortTarget === SortTarget.value) return rows * VALUE_ROWS;
+  if (keysOnly || countOnly) return rows;
+  return Math.max(rows, VALUE_ROWS * (limit > 0 ? Math.min(limit, rows) : rows));
 }
 
 /** An old revision may have had any number of keys. */

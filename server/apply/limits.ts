@@ -4,8 +4,14 @@
 /** Keys visited in a step, at about 0.1 us each. */
 export const READ_SLICE_KEYS = 5000;
 
-/** Values loaded in a step, at up to 2 us each from RocksDB: about 2 ms. */
-export const READ_SLICE_VALUES = 1001;
+/**
+ * Values loaded in a step. Their sizes are not known before: the largest take 1 ms each. RocksDB
+ * looks up so many at a time anyway.
+ */
+export const READ_SLICE_VALUES = 32;
+
+/** A part of a streamed range ends at this size, whatever its keys were expected to take. */
+export const CHUNK_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /** What a found row takes in the columns of a select. */
 export const ROW_BYTES = 32;
@@ -15,6 +21,9 @@ export const ROW_BYTES = 32;
  * values do.
  */
 export const SORT_SLICE_ROWS = 10_000;
+
+/** Bytes that a step of a sort by value may compare, at 0.2 ms a megabyte. */
+export const SORT_SLICE_BYTES: number = 4 * 1024 * 1024;
 
 /**
  * So many rows at the beginning of an order are kept while one looks at the others; each new one

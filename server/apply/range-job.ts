@@ -18,6 +18,7 @@ import {
   READ_SLICE_KEYS,
   READ_SLICE_VALUES,
   ROW_BYTES,
+  SORT_SLICE_BYTES,
   SORT_SLICE_ROWS,
   TOP_ROWS_MAX,
 } from './limits.ts';
@@ -68,6 +69,8 @@ export class RangeJob {
   #piece: RevisionColumns | undefined = undefined;
   #sizeBytes = 0;
   #valuesBytes = 0;
+  /** Fewer where long values are compared. */
+  #sortRows: number = SORT_SLICE_ROWS;
 
   /**
    * `now`: what "now" means to this range, unless it is what the store shows. Throws compacted or
@@ -108,7 +111,7 @@ export class RangeJob {
         this.#readValues();
         return undefined;
       case 'sort':
-        if (this.#sort === undefined || this.#sort.step(SORT_SLICE_ROWS)) this.#phase = 'load';
+        if (this.#sort === undefined || this.#sort.step(this.#sortRows)) this.#phase = 'load';
         return undefined;
       case 'load':
         return this.#load();
@@ -129,7 +132,8 @@ export class RangeJob {
       this.#filteredRows = columns.count;
     }
     if (!isFound) return undefined;
-    if (request.countOnly || columns.count <= READ_SLICE_VALUES) {
+    const rowsAtOnce = request.sortTarget === SortTarget.value ? 1 : READ_SLICE_VALUES;
+    if (request.countOnly || columns.count <= rowsAtOnce) {
       const result = assembleRange(this.#store, request, columns);
       this.#measure(result.kvs, 0);
       return result;
@@ -179,6 +183,7 @@ export class RangeJob {
       const value = reader.value();
       values.push(value);
       this.#valuesBytes += value.length;
+      this.#sortRows = Math.min(this.#sortRows, Math.ceil(SORT_SLICE_BYTES / value.length));
       prefixes[i] = prefixNumber(value);
     }
     if (to === count) this.#phase = 'sort';

@@ -11,7 +11,7 @@ import { decodeKeyValue } from '../proto/gen/kv.ts';
 import { type RangeRequest, SortOrder, SortTarget } from '../proto/gen/rpc.ts';
 import { encodeKeyValueParts } from '../proto/hot.ts';
 import { hasRevisionFilters, isIndexOrder } from '../proto/range-request.ts';
-import { SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
+import { CHUNK_BYTES_MAX, READ_SLICE_VALUES, SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
 import type { RangeResult } from './result.ts';
 
 /** What a range takes from the index before anything is filtered out. */
@@ -25,8 +25,8 @@ export function selectOptions(request: RangeRequest, withTotal: boolean): Select
 }
 
 /**
- * Reads a range in one go. A chunk of a stream is not `isWhole`: it has no total, and its values
- * are not cached. Throws EtcdError (compacted, futureRev).
+ * Reads a range in one go. A chunk of a stream is not `isWhole`: it has no total, its values
+ * are not cached, and it may end before its limit. Throws EtcdError (compacted, futureRev).
  */
 export function executeRange(
   store: MvccStore,
@@ -49,12 +49,12 @@ export function assembleRange(
   columns: RevisionColumns,
 ): RangeResult {
   const values = sortRows(store, request, columns);
-  const more = request.limit > 0 && columns.count > request.limit;
-  const count = more ? request.limit : columns.count;
+  const count = request.limit > 0 ? Math.min(request.limit, columns.count) : columns.count;
+  const kvs = loadRows(store, request, columns, { count, values });
   return {
     kind: 'range',
-    kvs: loadRows(store, request, columns, { count, values }),
-    more,
+    kvs,
+    more: kvs.length < columns.count,
     count: columns.total,
     revision: columns.storeRevision,
   };
@@ -153,8 +153,23 @@ function loadRows(
   }
   const kvs: Uint8Array[] = [];
   if (request.keysOnly) loadKeys(store, columns, 0, count, kvs);
+  else if (columns.isReadOnce) loadChunk(store, columns, count, kvs);
   else store.load(columns, 0, count, kvs);
   return kvs;
+}
+
+/** Up to `count` rows: large values may follow the small ones by which that was chosen. */
+function loadChunk(
+  store: MvccStore,
+  columns: RevisionColumns,
+  count: number,
+  kvs: Uint8Array[],
+): void {
+  for (let sizeBytes = 0; kvs.length < count && sizeBytes < CHUNK_BYTES_MAX; ) {
+    const from = kvs.length;
+    store.load(columns, from, Math.min(count, from + READ_SLICE_VALUES), kvs);
+    for (let i = from; i < kvs.length; i++) sizeBytes += (kvs[i] as Uint8Array).length;
+  }
 }
 
 /**

@@ -7,7 +7,7 @@ import { noteRowsSize } from '../proto/row-bytes.ts';
 import { sizeBytes } from '../proto/writer.ts';
 import type { Applied, Steps } from './apply-job.ts';
 import type { KeyWriter } from './key-writer.ts';
-import { DELETE_SLICE_KEYS, READ_SLICE_VALUES, SORT_SLICE_ROWS } from './limits.ts';
+import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, SORT_SLICE_ROWS } from './limits.ts';
 import { PackedKeys } from './packed-keys.ts';
 import { prefixNumber, RowSort } from './row-sort.ts';
 
@@ -35,8 +35,8 @@ export function* revokeInSteps(
 
 /** Puts the keys of a lease into the list, and answers in which order they are to be taken. */
 function* orderOfKeys(lessor: Lessor, id: bigint, keys: PackedKeys): Steps<Uint32Array> {
-  let next = lessor.readKeys(id, undefined, READ_SLICE_VALUES, keys);
-  for (; next !== undefined; next = lessor.readKeys(id, next, READ_SLICE_VALUES, keys)) yield;
+  let next = lessor.readKeys(id, undefined, APPLY_ROWS_MAX, keys);
+  for (; next !== undefined; next = lessor.readKeys(id, next, APPLY_ROWS_MAX, keys)) yield;
   return yield* orderInSteps(keys);
 }
 
@@ -53,7 +53,7 @@ export function* keysInSteps(lessor: Lessor, id: bigint): Steps<Uint8Array[]> {
     const key = keys.at(order[i] as number);
     sorted[i] = key;
     size += 1 + sizeBytes(key);
-    if (i % READ_SLICE_VALUES === 0) yield;
+    if (i % APPLY_ROWS_MAX === 0) yield;
   }
   noteRowsSize(sorted, size);
   return sorted;

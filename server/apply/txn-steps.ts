@@ -13,10 +13,10 @@ import {
 } from '../proto/gen/rpc.ts';
 import { AnswerJob, type ReadPlace } from './answer-job.ts';
 import type { Applied, Steps } from './apply-job.ts';
-import { rangeRows, readRows } from './command-rows.ts';
+import { rangeRows, readCost, readRows } from './command-rows.ts';
 import { CompareJob, holds } from './compare.ts';
 import type { KeyWriter } from './key-writer.ts';
-import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE } from './limits.ts';
+import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE, READ_SLICE_VALUES } from './limits.ts';
 import { executeRange } from './range.ts';
 import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from './result.ts';
 import { type Choice, checkOp, EMPTY_RANGE, runOp, withoutEtcdErrors } from './txn.ts';
@@ -137,7 +137,7 @@ class TxnRun {
     const { key, rangeEnd, prevKv } = request;
     const txn = this.#txn;
     const total = rangeRows(this.#store, key, rangeEnd);
-    if (rangeEnd.length === 0 || total <= DELETE_SLICE_KEYS) {
+    if (rangeEnd.length === 0 || total <= (prevKv ? READ_SLICE_VALUES : DELETE_SLICE_KEYS)) {
       const asked = this.#answer === undefined && prevKv ? { ...request, prevKv: false } : request;
       return this.#writer.deleteRange(txn, asked);
     }
@@ -166,7 +166,7 @@ class TxnRun {
       return;
     }
     const rows = readRows(this.#store, request);
-    if (request.countOnly ? request.revision <= 0 : rows <= APPLY_ROWS_MAX) {
+    if (request.countOnly ? request.revision <= 0 : readCost(request, rows) <= APPLY_ROWS_MAX) {
       results.push(withoutEtcdErrors(() => executeRange(this.#store, request)));
       return;
     }

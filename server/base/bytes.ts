@@ -1,6 +1,8 @@
 // Owns comparing, joining and printing byte strings. Keys and values are Uint8Array everywhere and
 // are ordered byte by byte, never by their text.
 
+import { WORDS_FROM_BYTES } from './limits.ts';
+
 /** The empty byte string; shared, because an empty Uint8Array cannot be changed. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
@@ -11,11 +13,23 @@ const strictDecoder = new TextDecoder('utf-8', { fatal: true });
 /** Negative, zero or positive as `a` sorts before, equal to or after `b` in unsigned byte order. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
-  for (let i = 0; i < length; i++) {
+  for (let i = length < WORDS_FROM_BYTES ? 0 : equalWordBytes(a, b, length); i < length; i++) {
     const difference = (a[i] as number) - (b[i] as number);
     if (difference !== 0) return difference;
   }
   return a.length - b.length;
+}
+
+/** How many bytes at the beginning of both are equal, in steps of eight. */
+function equalWordBytes(a: Uint8Array, b: Uint8Array, length: number): number {
+  const left = new DataView(a.buffer, a.byteOffset, length);
+  const right = new DataView(b.buffer, b.byteOffset, length);
+  let at = 0;
+  for (; at + 8 <= length; at += 8) {
+    if (left.getInt32(at, true) !== right.getInt32(at, true)) break;
+    if (left.getInt32(at + 4, true) !== right.getInt32(at + 4, true)) break;
+  }
+  return at;
 }
 
 /** True when both hold the same bytes. */

@@ -14,3 +14,6 @@ export const READ_BYTES_COUNTED_MIN: number = 256 * 1024;
  * dozens of messages, small enough that a forgotten view does not hold much.
  */
 export const SLAB_BYTES: number = 16 * 1024;
+
+/** Shorter byte strings are compared byte by byte before views of their words would be made. */
+export const WORDS_FROM_BYTES = 1024;

@@ -179,8 +179,7 @@ export class KvReader {
  */
 function isSmall(request: RangeRequest): boolean {
   if (request.rangeEnd.length === 0) return true;
-  if (request.limit <= 0 || request.limit >= READ_SLICE_VALUES || request.revision > 0)
-    return false;
+  if (request.limit <= 0 || request.limit > READ_SLICE_VALUES || request.revision > 0) return false;
   return isIndexOrder(request) && !hasRevisionFilters(request);
 }
 
@@ -202,5 +201,5 @@ function areSmall(ops: readonly RequestOp[]): boolean {
     if (!isSmall(requestRange)) return false;
     rows += requestRange.rangeEnd.length === 0 ? 1 : requestRange.limit;
   }
-  return rows < READ_SLICE_VALUES;
+  return rows <= READ_SLICE_VALUES;
 }

@@ -28,7 +28,7 @@ export const BALLAST_COUNT = 2;
 export const KEY_CACHE_BYTES: number = 8 * 1024 * 1024;
 
 /** A read of more keys is a list: its blocks would be evicted before anybody asks again. */
-export const CACHED_READ_KEYS_MAX = 64;
+export const CACHED_READ_KEYS_MAX = 16;
 
 /** Block cache of the meta column: it is read once, at open. */
 export const META_CACHE_BYTES: number = 256 * 1024;

@@ -2,9 +2,11 @@
 // keys that each step reads and deletes. A failure means a transaction that stalls every member.
 
 import { expect, it } from 'vitest';
+import { ApplyJob } from '../../../server/apply/apply-job.ts';
 import { KeyWriter } from '../../../server/apply/key-writer.ts';
-import { DELETE_SLICE_KEYS } from '../../../server/apply/limits.ts';
+import { DELETE_SLICE_KEYS, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
 import { applyTxnInSteps } from '../../../server/apply/txn-steps.ts';
+import { must } from '../../../server/base/assert.ts';
 import { utf8Bytes } from '../../../server/base/bytes.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
 import {
@@ -23,7 +25,9 @@ it('reads or deletes one interval a step', () => {
     for (let i = 0; i < DELETE_SLICE_KEYS; i++) put(store, `${prefix}/${i}`, 'v');
     const interval = { key: utf8Bytes(`${prefix}/`), rangeEnd: utf8Bytes(`${prefix}0`) };
     return [
-      createRequestOp({ requestRange: createRangeRequest(interval) }),
+      createRequestOp({
+        requestRange: createRangeRequest({ ...interval, limit: READ_SLICE_VALUES }),
+      }),
       createRequestOp({ requestDeleteRange: createDeleteRangeRequest(interval) }),
     ];
   });
@@ -39,5 +43,34 @@ it('reads or deletes one interval a step', () => {
     isDone = steps.next().done === true;
     expect(visited() - before).toBeLessThanOrEqual(DELETE_SLICE_KEYS);
   }
-  expect(visited()).toBe(success.length * DELETE_SLICE_KEYS);
+  expect(visited()).toBe((success.length / 2) * (READ_SLICE_VALUES + DELETE_SLICE_KEYS));
+});
+
+it('loads few values a step, as they may be large', () => {
+  const backend = new MemoryBackend();
+  const store = openStore(backend);
+  const count = 10 * READ_SLICE_VALUES;
+  for (let i = 0; i < count; i++) put(store, `a/${i}`, 'v');
+  const interval = { key: utf8Bytes('a/'), rangeEnd: utf8Bytes('a0') };
+  const success = [
+    createRequestOp({ requestRange: createRangeRequest(interval) }),
+    createRequestOp({
+      requestDeleteRange: createDeleteRangeRequest({ ...interval, prevKv: true }),
+    }),
+  ];
+  const request = createTxnRequest({ success });
+  const lessor = new Lessor(backend, { minTtlSeconds: 2, checkpoints: false });
+  const steps = applyTxnInSteps(store, new KeyWriter(store, lessor), request, true);
+  const loaded = (): number => store.stats.cacheHits + store.stats.cacheMisses;
+  const checked = <T>(step: () => T): T => {
+    const before = loaded();
+    const result = step();
+    expect(loaded() - before).toBeLessThanOrEqual(READ_SLICE_VALUES);
+    return result;
+  };
+  const job = new ApplyJob(store, steps);
+  while (!checked(() => job.step()));
+  const answer = must(job.applied.answer, 'the ranges are read afterwards');
+  while (checked(() => answer.step()) === undefined);
+  expect(loaded()).toBeGreaterThanOrEqual(count);
 });

@@ -3,7 +3,7 @@
 // kind of range is read sliced, with writes and compactions between slices, and compared with the
 // same range in one go. A failure means torn or unsorted lists.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { SORT_SLICE_ROWS } from '../../../server/apply/limits.ts';
+import { READ_SLICE_VALUES, SORT_SLICE_ROWS } from '../../../server/apply/limits.ts';
 import { executeRange } from '../../../server/apply/range.ts';
 import type { RangeResult, TxnResult } from '../../../server/apply/result.ts';
 import { readTxn } from '../../../server/apply/txn.ts';
@@ -31,6 +31,7 @@ import { compact } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 const KEYS = 12_000;
+const LOADS = KEYS / READ_SLICE_VALUES;
 
 let world: ApplyWorld;
 let time: SteppedTime;
@@ -69,7 +70,7 @@ function slices<R>(
   read((result) => {
     seen.result = isEtcdError(result) ? result.code : result;
   });
-  while (seen.result === undefined && seen.turns < 100) {
+  while (seen.result === undefined && seen.turns < 10 * LOADS) {
     seen.turns++;
     between(seen.turns);
     time.turn();
@@ -150,7 +151,7 @@ describe('a sliced range', () => {
     const loads = spyLoads();
     const { turns } = readSliced(rangeOf('\0', '\0'));
     // One load per slice: the clock says after each that the time is up.
-    expect(loads).toEqual([...Array(11).fill(1001), KEYS - 11 * 1001]);
+    expect(loads).toEqual(Array(LOADS).fill(READ_SLICE_VALUES));
     expect(turns).toBeGreaterThanOrEqual(loads.length);
   });
 
@@ -162,12 +163,12 @@ describe('a sliced range', () => {
     expect(first.turns).toBeGreaterThan(KEYS / SORT_SLICE_ROWS);
     expect(loads).toEqual([10]);
     expect(readSliced(rangeOf('\0', '\0', newest)).turns).toBeGreaterThan(20);
-    expect(loads.splice(0)).toHaveLength(1 + 12);
+    expect(loads.splice(0)).toHaveLength(1 + LOADS);
     readSliced(rangeOf('\0', '\0', { minModRevision: KEYS - 1999 }));
-    expect(loads.splice(0)).toEqual([1001, 1000]);
+    expect(loads.splice(0).reduce((sum, rows) => sum + rows)).toBe(2001);
     const byValue = { sortOrder: ascend, sortTarget: SortTarget.value };
     expect(readSliced(rangeOf('\0', '\0', byValue)).turns).toBeGreaterThan(30);
-    expect(loads).toHaveLength(12);
+    expect(loads).toHaveLength(LOADS);
   });
 
   it.each([
@@ -196,11 +197,12 @@ describe('a sliced range', () => {
     reader.range(rangeOf('\0', '\0'), (answer) => {
       result = answer;
     });
-    expect(loads).toHaveLength(3);
+    const rows = READ_SLICE_VALUES * Math.ceil(2 ** 31 / 800_004 / READ_SLICE_VALUES);
+    expect(loads).toHaveLength(rows / READ_SLICE_VALUES);
     expect(result).toMatchObject({
       code: 'answerTooLarge',
-      // Three loads of rows with four bytes of frame each.
-      message: `grpc: trying to send message larger than max (${3003 * 800_004} vs. 2147483647)`,
+      // Rows have four bytes of frame each.
+      message: `grpc: trying to send message larger than max (${rows * 800_004} vs. 2147483647)`,
     });
   });
 
@@ -265,7 +267,7 @@ describe('a sliced range', () => {
 describe('small reads', () => {
   it.each([
     ['one key', rangeOf('k00001', '')],
-    ['a page', rangeOf('\0', '\0', { limit: 500 })],
+    ['a short page', rangeOf('\0', '\0', { limit: READ_SLICE_VALUES })],
   ])('%s is answered at once', (_name, request) => {
     time.lookMs = 1000;
     let result: unknown;
@@ -354,7 +356,7 @@ describe('a sliced transaction', () => {
     const loads = spyLoads();
     txnSliced({ compare, success: [rangeOp('k00001')] });
     // The first keys show that it does not hold: the others are not read.
-    expect(loads).toEqual([1001]);
+    expect(loads).toEqual([READ_SLICE_VALUES]);
   });
 
   it('shares the turns with others', () => {
@@ -384,7 +386,8 @@ describe('a sliced transaction', () => {
     const loads = growValues(800_000);
     const part = rangeOp('k00000', 'k01000');
     expect(txnSliced({ success: Array(10).fill(part) }).result).toBe('answerTooLarge');
-    expect(loads).toEqual([1000, 1000, 1000]);
+    const loadedBytes = 800_000 * loads.reduce((sum, rows) => sum + rows);
+    expect(loadedBytes).toBeLessThan(2 ** 31 + 800_000 * READ_SLICE_VALUES);
   });
 
   it('fails when what it reads is compacted away', () => {

@@ -2,6 +2,7 @@
 // as fast as the client takes them and no faster. Method: fake calls with little room, writes
 // between chunks. A failure means torn lists.
 import { beforeEach, describe, expect, it } from 'vitest';
+import { CHUNK_BYTES_MAX, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
 import { concatBytes, utf8Text } from '../../../server/base/bytes.ts';
 import {
   createRangeRequest,
@@ -14,7 +15,7 @@ import {
 } from '../../../server/proto/gen/rpc.ts';
 import { rangeOf } from '../../support/apply-harness.ts';
 import { callStream, endOf, type FakeServerStream } from '../../support/fake-call.ts';
-import { compact } from '../../support/mvcc-harness.ts';
+import { compact, put } from '../../support/mvcc-harness.ts';
 import { KV, RpcWorld } from '../../support/rpc-harness.ts';
 
 const KEYS = 300;
@@ -72,6 +73,19 @@ const requests: [string, RangeRequest][] = [
 ];
 
 describe('the chunks', () => {
+  it('end early where large values follow small ones', () => {
+    world = new RpcWorld({ chunkBytes: 100_000 });
+    world.start();
+    const large = 'v'.repeat(CHUNK_BYTES_MAX / READ_SLICE_VALUES);
+    for (let i = 0; i < 630; i++) world.put(`a${i}`, '');
+    for (let i = 0; i < 3 * READ_SLICE_VALUES; i++) put(world.store, `b${i}`, large);
+    world.time.settle();
+    const chunks = chunksOf(stream(rangeOf('\0', '\0')));
+    const counts = chunks.map(({ kvs }) => kvs.filter(({ value }) => value.length > 0).length);
+    expect(Math.max(...counts)).toBeLessThan(2 * READ_SLICE_VALUES);
+    expect(counts.reduce((sum, count) => sum + count)).toBe(3 * READ_SLICE_VALUES);
+  });
+
   it.each(requests)('%s: together are what Range answers', (_name, request) => {
     const call = stream({ ...request, serializable: true });
     world.time.settle();
