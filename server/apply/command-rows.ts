@@ -22,7 +22,7 @@ const VALUE_ROWS: number = Math.floor(APPLY_ROWS_MAX / READ_SLICE_VALUES);
 /** Most transactions name a few single keys: they cost nothing that is worth counting. */
 export function isPlainTxn(request: TxnRequest): boolean {
   const { compare, success, failure } = request;
-  if (compare.length + success.length + failure.length > APPLY_ROWS_MAX) return false;
+  if (compare.length + success.length + failure.length > READ_SLICE_VALUES) return false;
   for (let i = 0; i < compare.length; i++) {
     if ((compare[i] as Compare).rangeEnd.length > 0) return false;
   }
@@ -114,8 +114,10 @@ function txnRows(store: MvccStore, request: TxnRequest, isAnswered: boolean): nu
 function branchRows(store: MvccStore, ops: readonly RequestOp[], isAnswered: boolean): number {
   let rows = ops.length;
   for (let i = 0; i < ops.length; i++) {
-    const { requestRange, requestDeleteRange, requestTxn } = ops[i] as RequestOp;
-    if (requestRange !== undefined) {
+    const { requestPut, requestRange, requestDeleteRange, requestTxn } = ops[i] as RequestOp;
+    if (requestPut !== undefined) {
+      if (requestPut.ignoreValue || (requestPut.prevKv && isAnswered)) rows += VALUE_ROWS;
+    } else if (requestRange !== undefined) {
       if (isAnswered) rows += readCost(requestRange, readRows(store, requestRange));
     } else if (requestDeleteRange !== undefined) {
       rows += deletionCost(store, requestDeleteRange, isAnswered);

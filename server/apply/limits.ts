@@ -49,8 +49,8 @@ export const APPLY_ROWS_MAX = 1000;
 /** Keys deleted in a step, at about 5 us each. */
 export const DELETE_SLICE_KEYS = 200;
 
-/** Operations of a transaction between two looks at the clock, at up to 10 us each. */
-export const OPS_SLICE = 50;
+/** Operations of a transaction between two looks at the clock: each may load a value. */
+export const OPS_SLICE: number = READ_SLICE_VALUES;
 
 /**
  * What a comparison of a range costs a key where the index decides, 0.05 us, and where the key's

@@ -3,14 +3,20 @@
 
 import { expect, it } from 'vitest';
 import { ApplyJob } from '../../../server/apply/apply-job.ts';
+import { commandRows, isPlainTxn } from '../../../server/apply/command-rows.ts';
 import { KeyWriter } from '../../../server/apply/key-writer.ts';
-import { DELETE_SLICE_KEYS, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
+import {
+  APPLY_ROWS_MAX,
+  DELETE_SLICE_KEYS,
+  READ_SLICE_VALUES,
+} from '../../../server/apply/limits.ts';
 import { applyTxnInSteps } from '../../../server/apply/txn-steps.ts';
 import { must } from '../../../server/base/assert.ts';
 import { utf8Bytes } from '../../../server/base/bytes.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
 import {
   createDeleteRangeRequest,
+  createPutRequest,
   createRangeRequest,
   createRequestOp,
   createTxnRequest,
@@ -73,4 +79,16 @@ it('loads few values a step, as they may be large', () => {
   const answer = must(job.applied.answer, 'the ranges are read afterwards');
   while (checked(() => answer.step()) === undefined);
   expect(loaded()).toBeGreaterThanOrEqual(count);
+});
+
+it.each([
+  ['reads', { requestRange: createRangeRequest({ key: utf8Bytes('a') }) }, true],
+  ['puts with previous values', { requestPut: createPutRequest({ prevKv: true }) }, true],
+  ['puts', { requestPut: createPutRequest({}) }, false],
+])('has steps for a hundred single keys only where they load values: %s', (_name, op, hasSteps) => {
+  const backend = new MemoryBackend();
+  const lessor = new Lessor(backend, { minTtlSeconds: 2, checkpoints: false });
+  const request = createTxnRequest({ success: Array(100).fill(createRequestOp(op)) });
+  const rows = commandRows(openStore(backend), lessor, { kind: 'txn', request }, true);
+  expect(!isPlainTxn(request) && rows > APPLY_ROWS_MAX).toBe(hasSteps);
 });
