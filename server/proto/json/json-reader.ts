@@ -12,6 +12,7 @@ import { decodeAnyBase64, decodeBase64 } from './base64.ts';
 import type { JsonField, JsonMessage } from './descriptor.ts';
 import { JsonError } from './json-error.ts';
 import {
+  ESCAPED_NAME_VALUES,
   JSON_VALUES_MAX,
   KEPT_BYTES_MAX,
   NUMBER_CHARS_MAX,
@@ -140,6 +141,7 @@ export class JsonReader {
       }
       at++;
     }
+    if (!isPlain) this.#values += ESCAPED_NAME_VALUES;
     const name = isPlain ? undefined : this.#text(this.#at, at + 1);
     this.#at = at + 1;
     if (this.#peek() !== COLON) throw this.#malformed();

@@ -12,6 +12,9 @@ export const QUOTED_CHARS_MAX = 256;
  */
 export const JSON_VALUES_MAX = 100_000;
 
+/** A field whose name has an escape takes as long as so many others. */
+export const ESCAPED_NAME_VALUES = 8;
+
 /** An answer is printed in parts of about this many characters, one in each turn: 1 ms. */
 export const PRINTED_CHARS_AT_ONCE: number = 256 * 1024;
 

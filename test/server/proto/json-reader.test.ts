@@ -111,6 +111,8 @@ describe('what is refused', () => {
     );
     const many = `{"success":[${'{},'.repeat(JSON_VALUES_MAX)}{}]}`;
     expect(() => read('TxnRequest', many)).toThrow('too many values in one request');
+    const escaped = `{${'"\\u0061":1,'.repeat(JSON_VALUES_MAX / 2)}"a":1}`;
+    expect(() => read('RangeRequest', escaped)).toThrow('too many values in one request');
   });
 
   it('does not come back as long as it was', () => {
