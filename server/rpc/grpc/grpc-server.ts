@@ -10,6 +10,7 @@ import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
 import { MetricRegistry } from '../../base/metrics.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
 import { DeadlineWheel } from './deadline-wheel.ts';
+import { DecompressQueue } from './decompress-queue.ts';
 import { type ByteMetrics, buildByteMetrics, buildMethodMetrics } from './grpc-metrics.ts';
 import { GrpcSession } from './grpc-session.ts';
 import type { SessionConnection, SessionServer } from './host.ts';
@@ -58,6 +59,7 @@ export class GrpcServer implements SessionServer {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly wheel: DeadlineWheel;
+  readonly compressed: DecompressQueue = new DecompressQueue();
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: AnswerRoom;

@@ -14,6 +14,7 @@ import {
 } from '../../http2/types.ts';
 import { BidiServerCall } from './bidi-server-call.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
+import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { CallHost, SessionConnection, SessionServer } from './host.ts';
 import { Keepalive } from './keepalive.ts';
@@ -35,6 +36,7 @@ export class GrpcSession implements CallHost {
   readonly peer: GrpcPeer;
   readonly logger: Logger;
   readonly wheel: DeadlineWheel;
+  readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: ConnectionRoom;
@@ -57,6 +59,7 @@ export class GrpcSession implements CallHost {
     this.peer = peer;
     this.logger = server.logger;
     this.wheel = server.wheel;
+    this.compressed = server.compressed;
     this.bytes = server.bytes;
     this.messageBytesMax = server.messageBytesMax;
     this.room = room;

@@ -7,6 +7,7 @@ import type { GrpcStatusCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { ServerConnection } from '../../http2/connection.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
+import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
@@ -18,6 +19,7 @@ export interface CallHost {
   readonly peer: GrpcPeer;
   readonly logger: Logger;
   readonly wheel: DeadlineWheel;
+  readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: ConnectionRoom;
@@ -35,6 +37,7 @@ export interface SessionServer {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly wheel: DeadlineWheel;
+  readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: AnswerRoom;

@@ -86,5 +86,5 @@ export const LOCAL_UNREAD_BYTES_MAX: number = 64 * 1024;
  */
 export const MESSAGES_PER_TURN = 16_384;
 
-/** Their bytes after decompression, at up to 30 ns each to decode. */
+/** Their bytes, and those of compressed requests, once plain: up to 30 ns each to decode. */
 export const MESSAGE_BYTES_PER_TURN: number = 256 * 1024;

@@ -14,6 +14,7 @@ import { copyToSlab } from '../../base/slab.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
+import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { CallHost, SessionServer } from './host.ts';
 import { LOCAL_HELD_BYTES_MIN, LOCAL_UNREAD_BYTES_MAX, MESSAGE_PREFIX_BYTES } from './limits.ts';
@@ -169,6 +170,10 @@ export class LocalCall implements ServerStream, CallHost {
 
   get logger(): Logger {
     return this.#server.logger;
+  }
+
+  get compressed(): DecompressQueue {
+    return this.#server.compressed;
   }
 
   get wheel(): DeadlineWheel {

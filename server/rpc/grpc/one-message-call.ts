@@ -4,6 +4,7 @@
 import { EMPTY_BYTES } from '../../base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
 import { MESSAGE_PREFIX_BYTES } from './limits.ts';
+import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';
 import type {
   CallContent,
@@ -58,8 +59,22 @@ abstract class OneMessageCall extends ServerCall {
       this.failTooLarge(reader.lengthBytes);
       return;
     }
+    if (reader.flag === 0) {
+      this.#open(reader);
+      return;
+    }
+    this.#handled = true;
+    // The bytes of a frame are only lent.
+    reader.message = new Uint8Array(reader.message);
+    this.host.compressed.add(() => (this.finished ? 0 : this.#open(reader)));
+  }
+
+  /** Answers the plain bytes; a message that is refused may have had as many as are allowed. */
+  #open(reader: MessageReader): number {
     const message = this.openRead(reader);
-    if (message !== undefined) this.#run(message);
+    if (message === undefined) return this.host.messageBytesMax;
+    this.#run(message);
+    return message.length;
   }
 
   #run(message: Uint8Array): void {

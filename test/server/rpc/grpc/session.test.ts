@@ -22,6 +22,16 @@ let reasons: CancelReason[];
 let askedCount = 0;
 let goAway: { code: number; text: string } | undefined;
 
+let handledInTurn = 0;
+
+/** How many messages were handled before this one without a pause. */
+function placeInTurn(): number {
+  queueMicrotask(() => {
+    handledInTurn = 0;
+  });
+  return handledInTurn++;
+}
+
 async function start(options: RigOptions = {}): Promise<void> {
   rig = await startRig(
     {
@@ -46,23 +56,18 @@ async function start(options: RigOptions = {}): Promise<void> {
           };
         },
       },
+      '/test.Echo/Turn': {
+        kind: 'unary',
+        handle: (call) => call.respond(BYTES, Uint8Array.of(placeInTurn(), call.message[0] ?? 0)),
+      },
       '/test.Echo/Turns': {
         kind: 'bidi',
-        // Answers each message with how many came before it in the same turn.
-        open: (call) => {
-          let count = 0;
-          return {
-            onMessage: () => {
-              call.sendBytes(Uint8Array.of(count++));
-              queueMicrotask(() => {
-                count = 0;
-              });
-            },
-            onHalfClosed: () => call.end(),
-            onDrain: () => undefined,
-            onCancelled: () => undefined,
-          };
-        },
+        open: (call) => ({
+          onMessage: () => call.sendBytes(Uint8Array.of(placeInTurn())),
+          onHalfClosed: () => call.end(),
+          onDrain: () => undefined,
+          onCancelled: () => undefined,
+        }),
       },
       '/test.Echo/Many': {
         kind: 'serverStream',
@@ -207,6 +212,16 @@ describe('requests', () => {
     const reply = await call('/test.Echo/Turns', body, { 'grpc-encoding': 'gzip' });
     expect(reply.grpcStatus).toBe('0');
     expect(reply.body).toEqual(Buffer.concat(Array(10).fill(frame(Uint8Array.of(0)))));
+  });
+
+  test('so are many large compressed requests, each with its own bytes', async () => {
+    await start();
+    const numbers = Array.from({ length: 20 }, (_, i) => i);
+    const bodies = numbers.map((i) => frame(gzipSync(Buffer.alloc(MESSAGE_BYTES_PER_TURN, i)), 1));
+    const replies = await Promise.all(
+      bodies.map((body) => call('/test.Echo/Turn', [body], { 'grpc-encoding': 'gzip' })),
+    );
+    expect(replies.map(({ body }) => body)).toEqual(numbers.map((i) => frame(Uint8Array.of(0, i))));
   });
 
   test('broken gzip is Internal', async () => {

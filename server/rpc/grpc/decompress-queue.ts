@@ -1,0 +1,38 @@
+// Owns when compressed requests are opened. A kilobyte may become two megabytes, so one read of a
+// socket can hold seconds of work: a turn has its share, and the other requests wait in order.
+
+import { setImmediate } from '../../../process/real-timers.ts';
+import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
+
+/** Opens a request and runs it; answers the plain bytes that this took. */
+export type Opening = () => number;
+
+export class DecompressQueue {
+  #waiting: Opening[] = [];
+  #next = 0;
+  #openedBytes = 0;
+  #isTurnEndDue = false;
+
+  add(opening: Opening): void {
+    this.#waiting.push(opening);
+    this.#openShare();
+  }
+
+  #openShare(): void {
+    while (this.#next < this.#waiting.length && this.#openedBytes < MESSAGE_BYTES_PER_TURN) {
+      const opening = this.#waiting[this.#next++] as Opening;
+      this.#openedBytes += opening();
+    }
+    if (2 * this.#next >= this.#waiting.length) {
+      this.#waiting = this.#waiting.slice(this.#next);
+      this.#next = 0;
+    }
+    if (this.#isTurnEndDue || this.#openedBytes === 0) return;
+    this.#isTurnEndDue = true;
+    setImmediate(() => {
+      this.#isTurnEndDue = false;
+      this.#openedBytes = 0;
+      this.#openShare();
+    });
+  }
+}
