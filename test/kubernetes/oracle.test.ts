@@ -121,6 +121,16 @@ describe('the oracle', () => {
     expect(rulesBroken(earlier)).toEqual(['quorum']);
   });
 
+  it('takes a Pod that has just become Ready for one that answers, but not for long', () => {
+    const change = (sample: Sample): Sample => {
+      const isStarting = sample.atMs === 1_000;
+      const pods = sample.pods.map((pod) => ({ ...pod, isReady: pod.name !== 'b' || !isStarting }));
+      return { ...without(sample, 'b', 'c'), pods };
+    };
+    expect(rulesBroken(change, 2_000)).toEqual([]);
+    expect(rulesBroken(change, 4_000)).toEqual(['quorum']);
+  });
+
   it('finds two learners', () => {
     const change = (sample: Sample): Sample => ({
       ...sample,

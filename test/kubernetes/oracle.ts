@@ -50,6 +50,8 @@ export class Oracle {
   readonly #acts: Map<string, Act>;
   /** Since when each contradiction of the status lasts. */
   readonly #wrongSince: Map<string, number>;
+  /** When each Pod, by UID, was last seen to become Ready. */
+  readonly #readyAtMs: Map<string, number>;
   #before: Sample | undefined;
   #quorumMissed: number;
   #clusterId: string | undefined;
@@ -60,6 +62,7 @@ export class Oracle {
     this.#broken = [];
     this.#acts = new Map();
     this.#wrongSince = new Map();
+    this.#readyAtMs = new Map();
     this.#before = undefined;
     this.#quorumMissed = 0;
     this.#clusterId = undefined;
@@ -71,6 +74,7 @@ export class Oracle {
   }
 
   observe(sample: Sample): void {
+    this.#noteReadiness(sample);
     this.#checkQuorum(sample);
     this.#checkList(sample);
     this.#checkIdentity(sample);
@@ -109,17 +113,33 @@ export class Oracle {
     this.#broken.push({ rule, atMs, what });
   }
 
+  #noteReadiness({ pods, atMs }: Sample): void {
+    for (const { uid, isReady } of pods) {
+      const was = this.#before?.pods.find((pod) => pod.uid === uid);
+      if (isReady && was?.isReady === false) this.#readyAtMs.set(uid, atMs);
+    }
+  }
+
+  /** The kubelet's probe is an answer too: the operator may act on it before ours has connected. */
+  #serves(sample: Sample, name: string): boolean {
+    if (isUp(sample, name)) return true;
+    const pod = sample.pods.find((each) => each.name === name);
+    if (pod === undefined || pod.isTerminating || !pod.isReady) return false;
+    const readyAtMs = this.#readyAtMs.get(pod.uid);
+    return readyAtMs !== undefined && sample.atMs - readyAtMs <= ANSWER_AGE_MS_MAX;
+  }
+
   #checkQuorum(sample: Sample): void {
     const { list, faulty, atMs } = sample;
     const voters = (list ?? []).filter(({ isLearner }) => !isLearner);
     const spared = voters.filter(({ name }) => !faulty.has(name));
-    const healthy = voters.filter(({ name }) => isUp(sample, name));
+    const healthy = voters.filter(({ name }) => this.#serves(sample, name));
     const quorum = quorumOf(voters.length);
     // Of one or two voters none can be spared for a restart: that is asked for with the size.
     const mayBeJudged = voters.length > 2 && spared.length >= quorum;
     this.#quorumMissed = mayBeJudged && healthy.length < quorum ? this.#quorumMissed + 1 : 0;
     if (this.#quorumMissed !== QUORUM_SAMPLES) return;
-    const down = voters.filter(({ name }) => !isUp(sample, name)).map(({ name }) => name);
+    const down = voters.filter((voter) => !healthy.includes(voter)).map(({ name }) => name);
     this.#report('quorum', atMs, `${healthy.length} of ${voters.length} voters; down: ${down}`);
   }
 
