@@ -3,7 +3,7 @@
 // the server's own configuration; those for another place are listed with the place. A new command
 // is found by itself: it must work here, or be listed. A failure names page and line.
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -97,6 +97,17 @@ async function removeLearners(): Promise<void> {
   for (const { id, isLearner } of members) if (isLearner) await client.cluster.memberRemove(id);
 }
 
+/** The directory of a stopped member that has lost the pointer to its database. */
+async function damagedDirectory(): Promise<string> {
+  const stopped = await ServerProcess.start();
+  await stopped.kill('SIGTERM');
+  const copy = mkdtempSync(join(directory, 'damaged-'));
+  cpSync(stopped.dataDir, copy, { recursive: true });
+  await stopped.remove();
+  rmSync(join(copy, 'member/rocks/CURRENT'));
+  return copy;
+}
+
 /** The command with what a reader would put in the places of addresses, IDs and directories. */
 async function filledIn(text: string): Promise<string> {
   if (/member add /.test(text)) await removeLearners();
@@ -105,6 +116,8 @@ async function filledIn(text: string): Promise<string> {
     .replaceAll('<leader>', server.endpoint)
     .replaceAll('694d...', leaseId)
     .replaceAll('/var/lib/etcd', join(directory, 'data'));
+  if (typed.includes('<its directory>'))
+    typed = typed.replace('<its directory>', await damagedDirectory());
   if (/<the lowest revision[^>]*>/.test(typed)) {
     const { header } = await client.kv.get('x');
     typed = typed.replace(/<the lowest revision[^>]*>/, String(header?.revision));

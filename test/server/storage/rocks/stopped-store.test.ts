@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -65,9 +65,10 @@ describe('the store of a stopped member', () => {
     expect(contentOf(await openStore(directory))).toEqual(content);
   });
 
-  it('that is missing is an error, and nothing is left', async () => {
+  it('that could be either of two is an error, and nothing is left', async () => {
     const { directory } = await closedStore();
     await rm(path.join(directory, 'CURRENT'));
+    await mkdir(path.join(directory, '00000000000000ff'));
     const temporary = await temporaryDirectory();
     const options = { directory, logger: SILENT_LOGGER, temporaryDirectory: temporary };
     await expect(openStoppedStore(options)).rejects.toMatchObject({ failure: 'unreadable' });
