@@ -38,7 +38,13 @@ const HOT_PATH =
   'between collections. The profile of a put is flat: writes 11 %, garbage collection 6 %, nothing else over 6 %. Absolute figures ' +
   'moved by a factor of two on one host within a day.';
 
+const BUSY_SOAK =
+  'The soak ran beside the whole test suite, at a load of 5 to 12 on two processors: its tails and stalls follow the suites, and say ' +
+  'little of the server. A soak on a quiet machine is still to be run.';
+
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
+  ['soak: p99.9, last eighth to first', BUSY_SOAK],
+  ['soak: longest stall', BUSY_SOAK],
   ['1000 watchers x 1000 puts/s: events', FAN_OUT],
   ['1000 watchers x 1000 puts/s: put to event, p99', FAN_OUT],
   ['100 watchers x 10 000 puts/s: events', FAN_OUT],
