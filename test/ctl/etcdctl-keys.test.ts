@@ -186,14 +186,14 @@ describe('watch', () => {
     const env = { ETCDCTL_WATCH_KEY: 'w1', ETCDCTL_WATCH_RANGE_END: 'w2' };
     const named = tool.start(['watch', `--rev=${from}`], { env });
     // The command's watch begins at its creation: events are made until one is seen.
-    let count = 0;
-    const shown = running.whenShown('ran "w1"').then(() => true);
-    while (!(await Promise.race([shown, rig.run(['put', 'w1', `v${count++}`]).then(() => false)])));
+    for (let count = 0; !running.stdout.includes('ran "w1"'); count++) {
+      await rig.run(['put', 'w1', `v${count}`]);
+    }
     await plain.whenShown('PUT\nw1\n');
     await named.whenShown('PUT\nw1\nv0\n');
     expect(running.stdout).toMatch(/^PUT\nw1\n(v\d+)\nran "w1" "\1" "PUT"\n/);
     await out(['del', 'w1']);
-    await plain.whenShown('DELETE\nw1\n');
+    await plain.whenShown('\nw1\n\n');
     expect(plain.stdout).toMatch(/DELETE\nw1\nv\d+\nw1\n\n$/);
     for (const one of [plain, running, named]) await one.stop();
   });
