@@ -45,6 +45,16 @@ const BUSY_SOAK =
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
   ['soak: longest stall', BUSY_SOAK],
+  [
+    'range of 1000 keys, 1 member',
+    'The profile is flat: the kernel 29 %, walking the key index 14 %, encoding and copying 12 %. In vain: plain instead of private ' +
+      'class fields in the bundle (4 % at most, as for a put).',
+  ],
+  [
+    'a new member: memory',
+    'Two thirds are pages of files: 40 MB of Node.js and 10 of RocksDB. Tried and not taken: no optimizing compiler (4 MB less), the ' +
+      'smallest young generation (2 MB), one arena of malloc (1 MB), no source maps (nothing).',
+  ],
   ['1000 watchers x 1000 puts/s: events', FAN_OUT],
   ['1000 watchers x 1000 puts/s: put to event, p99', FAN_OUT],
   ['100 watchers x 10 000 puts/s: events', FAN_OUT],
