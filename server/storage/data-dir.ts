@@ -93,9 +93,10 @@ export function inspectDataDir(paths: DataPaths, logger: Logger): void {
   warn(dataDir, names, DATA_DIR);
   warn(member, inspect(member, 'data directory'), MEMBER);
   warn(snap, inspect(snap, 'data directory'), SNAP);
-  warn(rocks, inspect(rocks, 'data directory'), ROCKS);
+  const inRocks = inspect(rocks, 'data directory');
+  warn(rocks, inRocks, ROCKS);
   warn(wal, inspect(wal, 'write-ahead log directory'), WAL);
-  const generations = inspect(rocks, 'data directory')
+  const generations = inRocks
     .filter((entry) => entry.isDirectory() && GENERATION_NAME.test(entry.name))
     .map(({ name }) => `${rocks}/${name}`);
   for (const path of [wal, snap, rocks, ...generations]) refuseSpecialFiles(path);

@@ -10,8 +10,8 @@ export type Opening = () => number;
 export class DecompressQueue {
   #waiting: Opening[] = [];
   #next = 0;
+  /** In this turn; while there are any, the turn's end is awaited. */
   #openedBytes = 0;
-  #isTurnEndDue = false;
 
   add(opening: Opening): void {
     this.#waiting.push(opening);
@@ -19,6 +19,7 @@ export class DecompressQueue {
   }
 
   #openShare(): void {
+    const isTurnEndDue = this.#openedBytes > 0;
     while (this.#next < this.#waiting.length && this.#openedBytes < MESSAGE_BYTES_PER_TURN) {
       const opening = this.#waiting[this.#next++] as Opening;
       this.#openedBytes += opening();
@@ -27,10 +28,8 @@ export class DecompressQueue {
       this.#waiting = this.#waiting.slice(this.#next);
       this.#next = 0;
     }
-    if (this.#isTurnEndDue || this.#openedBytes === 0) return;
-    this.#isTurnEndDue = true;
+    if (isTurnEndDue || this.#openedBytes === 0) return;
     setImmediate(() => {
-      this.#isTurnEndDue = false;
       this.#openedBytes = 0;
       this.#openShare();
     });
