@@ -27,7 +27,7 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
     const before = rssBytes(cluster);
     await fill(cluster, few, SIZES);
     await restart(cluster);
-    return (rssBytes(cluster) - before) / few;
+    return ((await cluster.idleRssBytes()) - before) / few;
   });
   emit('bytes per key, a tenth of the keys', fewBytes);
   const manyBytes = await withCluster(
@@ -39,7 +39,7 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
       emit('memory after fill', rssBytes(cluster) / 1e6);
       await compareRates(binary, cluster, keyCount, emit);
       emit('restart ms', await restart(cluster));
-      const grownBytes = rssBytes(cluster) - before;
+      const grownBytes = (await cluster.idleRssBytes()) - before;
       emit('restart after a kill ms', await restartKilled(cluster, HANDFUL));
       return grownBytes / keyCount;
     },

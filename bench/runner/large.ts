@@ -36,7 +36,7 @@ export function runLarge(binary: string, emit: Emit, stallSeconds: number): Prom
     emit('memory after fill', usageOf(cluster.pids).rssBytes / 1e6);
     await cluster.stopMembers();
     emit('restart ms', await cluster.startMembers());
-    emit('memory after restart', usageOf(cluster.pids).rssBytes / 1e6);
+    emit('memory after restart', (await cluster.idleRssBytes()) / 1e6);
     emit('restart after a kill ms', await restartKilled(cluster, space));
     if (stallSeconds > 0) await runStall(cluster, space, stallSeconds, emit);
     emit('memory after churn', usageOf(cluster.pids).rssBytes / 1e6);

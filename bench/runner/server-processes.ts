@@ -11,9 +11,13 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { usageOf } from '../load/process-usage.ts';
 
 const READY_MS = 180_000;
-const STOP_MS = 20_000;
+/** A member of a hundred million keys makes an image of its index before it ends. */
+const STOP_MS = 300_000;
+/** Members are idle that take less than a fifth of a processor for so long. */
+const IDLE_MS = 250;
 const POLL_MS = 10;
 const PORTS_OF_A_MEMBER = 3;
 
@@ -89,6 +93,16 @@ export class Cluster {
     for (const member of this.#members) this.#spawn(member, more);
     await Promise.all(this.#members.map((member) => this.#waitUntilServing(member)));
     return performance.now() - startedAt;
+  }
+
+  /** Resident bytes once the members have done what their start left for later. */
+  async idleRssBytes(): Promise<number> {
+    for (;;) {
+      const before = usageOf(this.pids).cpuSeconds;
+      await sleep(IDLE_MS);
+      const { cpuSeconds, rssBytes } = usageOf(this.pids);
+      if (cpuSeconds - before < IDLE_MS / 1000 / 5) return rssBytes;
+    }
   }
 
   /** Ends a member at once, as a crash would. */

@@ -1,6 +1,7 @@
 // Owns keeping an image of mvcc's index on the disk while the member serves and when it ends, so
 // that a start reads the image and the records after it instead of all records, whatever ended the
-// process: when one is due, and at which pace it is made.
+// process: when one is due, and at which pace it is made. After a start from an image it also fills
+// the index's hash table, for which the start does not wait.
 //
 // With a million keys of 40 bytes an image is 9 to 13 MB and holds the event loop for 0.2 to 0.4 s
 // in all; docs/adr/0009.
@@ -14,6 +15,7 @@ import type { Cancel, Scheduler } from '../node/scheduler.ts';
 import { StoreFatalError } from '../storage/rocks/errors.ts';
 import type { PendingImage, RocksBackend } from '../storage/rocks/rocks-backend.ts';
 import {
+  HASHED_KEYS_PER_TURN,
   IMAGE_AT_STOP_WITHIN_MS,
   IMAGE_BUSY_PARTS,
   IMAGE_LOOK_MS,
@@ -61,6 +63,7 @@ export class IndexKeeper {
 
   start(): void {
     this.#cancel = this.#deps.scheduler.every(IMAGE_LOOK_MS, () => this.#look());
+    this.#hashKeys();
   }
 
   /**
@@ -77,6 +80,15 @@ export class IndexKeeper {
     if (!this.#isDue()) return;
     if (isLate()) this.#deps.logger.info('skipped saving the key-index image');
     else await this.#make();
+  }
+
+  #hashKeys(): void {
+    const { store, scheduler } = this.#deps;
+    if (this.#isStopping || !store.index.hasUnhashed) return;
+    scheduler.soon(() => {
+      store.index.hashAppended(HASHED_KEYS_PER_TURN);
+      this.#hashKeys();
+    });
   }
 
   #look(): void {

@@ -47,6 +47,9 @@ export const IMAGE_RECORDS_MIN = 100_000;
  */
 export const IMAGE_TAIL_PARTS = 8;
 
+/** Keys of an image that are added to the index's hash table in one turn: about a millisecond. */
+export const HASHED_KEYS_PER_TURN = 2000;
+
 /** How often it is looked whether an image is due. */
 export const IMAGE_LOOK_MS = 1000;
 

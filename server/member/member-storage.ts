@@ -3,6 +3,7 @@
 import type { Backend } from '../base/backend.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Member } from '../cluster/member.ts';
+import type { IndexImage } from '../mvcc/image-reader.ts';
 import type { LogWriter } from '../node/ready-loop.ts';
 import type { MemoryLog } from '../raft/memory-log.ts';
 import type { HardState } from '../raft/types.ts';
@@ -13,7 +14,7 @@ import type { SnapshotExports } from '../storage/snapshot-export.ts';
 import type { Wal } from '../storage/wal/wal.ts';
 import type { WalMetadata } from '../storage/wal/wal-messages.ts';
 
-type Upkeep = 'sync' | 'close' | 'defragment' | 'hasImage' | 'readImage' | 'beginImage';
+type Upkeep = 'sync' | 'close' | 'defragment' | 'hasImage' | 'dropImage' | 'beginImage';
 
 /** A member's storage, open, with what it says. */
 export interface MemberStorage {
@@ -23,6 +24,8 @@ export interface MemberStorage {
   readonly databases: Databases;
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
+  /** The image of the index that was read with the store; it is given out once. */
+  takeImage?(): IndexImage | undefined;
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;

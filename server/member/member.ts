@@ -6,7 +6,6 @@ import { getHeapStatistics } from 'node:v8';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import type { RecentLog } from '../archive/recent-log.ts';
 import { AuthStore } from '../auth/auth-store.ts';
-import { must } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import type { MetricRegistry } from '../base/metrics.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../base/version.ts';
@@ -100,7 +99,7 @@ export async function createMember(
     metrics: new LeaseMetrics(registry),
   });
   const store = createStore(config, storage);
-  const restored = restoreIndex(backend, store, lessor, logging.logger('member/member.ts'));
+  const restored = restoreIndex(storage, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
   const book = new MembershipBook(backend, {
     clusterId: metadata.clusterId,
@@ -171,19 +170,16 @@ function refuseNewerCluster(clusterVersion: string | undefined): void {
 
 /** Rebuilds the index from what is kept of it and the records after that, or from all records. */
 function restoreIndex(
-  backend: MemberStorage['backend'],
+  storage: MemberStorage,
   store: MvccStore,
   lessor: Lessor,
   logger: Logger,
 ): RestoreJob {
   const startMs = performance.now();
-  let job: RestoreJob | undefined;
-  backend.readImage((image) => {
-    job = store.restore((key, lease) => lessor.attach(key, lease), undefined, image);
-    job.run();
-    return job.imageRevision > 0;
-  });
-  const restored = must(job, 'the store was restored');
+  const image = storage.takeImage?.();
+  const restored = store.restore((key, lease) => lessor.attach(key, lease), undefined, image);
+  restored.run();
+  if (restored.imageRevision === 0) storage.backend.dropImage();
   logger.info('restored the key index', {
     keys: store.index.liveCount,
     revision: store.revision,

@@ -11,6 +11,7 @@ import { EMPTY_BYTES } from '../base/bytes.ts';
 import type { Logger } from '../base/logger.ts';
 import { effectiveMemberIds, forceNewEntries } from '../cluster/force-new.ts';
 import { newMember } from '../cluster/member.ts';
+import { type IndexImage, readImage } from '../mvcc/image-reader.ts';
 import { readPosition } from '../node/entry-applier.ts';
 import { MemoryLog } from '../raft/memory-log.ts';
 import { EMPTY_HARD_STATE } from '../raft/restart.ts';
@@ -24,7 +25,7 @@ import {
   isStoreLocked,
   type StoreCheck,
 } from '../storage/rocks/generation-directory.ts';
-import { RocksBackend } from '../storage/rocks/rocks-backend.ts';
+import { RocksBackend, type RocksBackendOptions } from '../storage/rocks/rocks-backend.ts';
 import { importSnapshot } from '../storage/rocks/snapshot-file.ts';
 import { SnapDirectory, type SnapMetrics } from '../storage/snap/snap-directory.ts';
 import { releaseReserve } from '../storage/wal/reserve-names.ts';
@@ -108,12 +109,26 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
     ...(options.snapMetrics === undefined ? {} : { metrics: options.snapMetrics }),
   });
   let backend: RocksBackend | undefined;
+  let image: IndexImage | undefined;
+  const takeImage = (): IndexImage | undefined => {
+    // A database that has replaced the one that was opened has none.
+    const taken = backend?.hasImage === true ? image : undefined;
+    image = undefined;
+    return taken;
+  };
   try {
     inspectDataDir(paths, options.logger);
     const found = await judge(paths, snapshots, options);
     makeDataDir(paths);
-    backend = await openStore(paths, found, checkOf(found, snapshots, options), options.logger);
-    return await goOn(found, { paths, snapshots, backend, options });
+    backend = await openStore(paths.wal, found, {
+      directory: paths.rocks,
+      logger: options.logger,
+      check: checkOf(found, snapshots, options),
+      onImage: (kept) => {
+        image = readImage(kept);
+      },
+    });
+    return { ...(await goOn(found, { paths, snapshots, backend, options })), takeImage };
   } catch (cause) {
     await backend?.close();
     if (cause instanceof StartError) throw cause;
@@ -194,19 +209,19 @@ function checkOf(
 
 /** The lock of the store is the lock of the whole directory. */
 async function openStore(
-  { rocks, wal }: DataPaths,
+  wal: string,
   found: Found,
-  check: StoreCheck,
-  logger: Logger,
+  options: RocksBackendOptions,
 ): Promise<RocksBackend> {
-  const open = (): Promise<RocksBackend> => RocksBackend.open({ directory: rocks, logger, check });
   try {
-    return await open();
+    return await RocksBackend.open(options);
   } catch (error) {
     if (!isFullDisk(error) || found.kind !== 'log') throw error;
-    logger.warn('the disk is full: releasing the space that the write-ahead log has in reserve');
+    options.logger.warn(
+      'the disk is full: releasing the space that the write-ahead log has in reserve',
+    );
     releaseReserve(NODE_FILE_SYSTEM, wal, found.log.contents.end);
-    return await open();
+    return await RocksBackend.open(options);
   }
 }
 

@@ -2,7 +2,7 @@
 // knows, and what comes after it. Changes nothing on the disk.
 
 import { EMPTY_BYTES } from '../base/bytes.ts';
-import type { Logger } from '../base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import type { ConfState } from '../raft/types.ts';
 import { NODE_FILE_SYSTEM } from '../storage/node-file-system.ts';
 import type { SnapDirectory } from '../storage/snap/snap-directory.ts';
@@ -12,6 +12,7 @@ import {
   readLog,
   validSnapshots,
 } from '../storage/wal/read-log.ts';
+import { checkSequence, listSegments } from '../storage/wal/segment-name.ts';
 import { WalError } from '../storage/wal/wal-error.ts';
 
 /** A log as it was found. */
@@ -27,6 +28,33 @@ export interface FoundLog {
 
 /** Throws WalError when the log is damaged. */
 export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
+  return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
+}
+
+/**
+ * As a rule the log knows the newest file, and is read once: searching it first would read its last
+ * segment twice. Undefined where that is not so.
+ */
+function fromNewestFile(
+  directory: string,
+  snapshots: SnapDirectory,
+  logger: Logger,
+): FoundLog | undefined {
+  const snapshot = snapshots.loadNewest();
+  if (snapshot === undefined) return undefined;
+  const { metadata: start, data: snapshotData } = snapshot;
+  try {
+    checkSequence(listSegments(NODE_FILE_SYSTEM, directory, SILENT_LOGGER));
+    const contents = readLog(NODE_FILE_SYSTEM, directory, start, logger);
+    if (contents.hardState.commit < start.index) return undefined;
+    return { start, confState: start.confState, snapshotData, contents };
+  } catch (error) {
+    if (error instanceof WalError) return undefined;
+    throw error;
+  }
+}
+
+function searchLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
   // Older segments are searched only when the newest records have no file.
   const known = validSnapshots(NODE_FILE_SYSTEM, directory, 1);
   const snapshot =

@@ -11,6 +11,7 @@ import { assert } from '../base/assert.ts';
 import { INDEX_ENTRIES_MAX } from './limits.ts';
 import { NumberTable } from './number-table.ts';
 
+// The first four are set together.
 const MAIN = 0;
 const SUB = 1;
 const CREATE = 2;
@@ -54,11 +55,7 @@ export class EntryTable {
 
   /** Overwrites the current state of a row. `version` 0 makes it a tombstone. */
   set(id: number, main: number, sub: number, create: number, version: number): void {
-    const rows = this.#rows;
-    rows.set(id, MAIN, main);
-    rows.set(id, SUB, sub);
-    rows.set(id, CREATE, create);
-    rows.set(id, VERSION, version);
+    this.#rows.setFour(id, main, sub, create, version);
   }
 
   main(id: number): number {

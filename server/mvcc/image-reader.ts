@@ -23,6 +23,8 @@ export interface IndexImage {
   readonly begun: number;
   /** ...none after this one, and some in between. */
   readonly ended: number;
+  /** Of the first record of revision `ended`. */
+  readonly checksum: number;
   /** Lease of every live key that has one, by index row. */
   readonly leases: Map<number, bigint>;
 }
@@ -33,32 +35,31 @@ export interface CompactMarks {
   readonly scheduled: number;
 }
 
-/** Reads an image; undefined when it cannot be used with this store. */
-export function loadImage(
-  source: ImageSource,
-  backend: Backend,
-  marks: CompactMarks,
-): IndexImage | undefined {
+/** Reads an image, which needs no store; undefined when it is not whole, or of another form. */
+export function readImage(source: ImageSource): IndexImage | undefined {
   const head = new PieceReader(source.next());
   if (head.kind !== HEAD_PIECE || head.number() !== INDEX_IMAGE_VERSION) return undefined;
   const begun = head.number();
-  // What compaction has deleted since might be missing in the image.
-  if (Math.max(marks.finished, marks.scheduled) > begun) return undefined;
   const loader = new RowLoader();
-  for (;;) {
-    const piece = new PieceReader(source.next());
-    if (piece.kind === ROWS_PIECE) {
-      loader.load(piece);
-      continue;
-    }
-    if (piece.kind !== END_PIECE) return undefined;
-    const ended = piece.number();
-    if (recordChecksum(backend, ended) !== piece.number()) return undefined;
-    const { index, leases } = loader;
-    index.endAppend();
-    compactRows(index, marks.finished);
-    return { index, leases, begun, ended };
-  }
+  let piece = new PieceReader(source.next());
+  for (; piece.kind === ROWS_PIECE; piece = new PieceReader(source.next())) loader.load(piece);
+  if (piece.kind !== END_PIECE) return undefined;
+  const { index, leases } = loader;
+  index.endAppend();
+  return { index, leases, begun, ended: piece.number(), checksum: piece.number() };
+}
+
+/** Brings an image to the state of compaction of a store; undefined when it is not one of it. */
+export function fitImage(
+  image: IndexImage,
+  backend: Backend,
+  marks: CompactMarks,
+): IndexImage | undefined {
+  // What compaction has deleted since might be missing in the image.
+  if (Math.max(marks.finished, marks.scheduled) > image.begun) return undefined;
+  if (recordChecksum(backend, image.ended) !== image.checksum) return undefined;
+  compactRows(image.index, marks.finished);
+  return image;
 }
 
 /** Drops what a compaction has dropped since, or while, the image was made. */

@@ -10,7 +10,7 @@
 //   B is full: the directory doubles to 3 bits, then B becomes B0 (100...) and B1 (101...)
 // Keys can be chosen so that all their hashes are equal; then the directory would grow without end.
 // At its greatest depth a full segment takes no more keys, and the tree finds those that were left
-// out.
+// out. So it does with the keys of an image, which are added while the member already serves.
 
 import { assert } from '../base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
@@ -26,11 +26,14 @@ const PLACE_MASK = SEGMENT_PLACES - 1;
  */
 const SEGMENT_KEYS_MAX = (SEGMENT_PLACES * 3) / 4;
 
+/** What a segment held before it is split. */
+const splitPlaces = new Uint32Array(2 * SEGMENT_PLACES);
+
 class Segment {
   /** Pairs of hash and row id; id 0 is an empty place. */
   readonly places: Uint32Array = new Uint32Array(2 * SEGMENT_PLACES);
   /** Leading hash bits that all keys of the segment share. */
-  readonly depth: number;
+  depth: number;
   count = 0;
 
   constructor(depth: number) {
@@ -89,27 +92,16 @@ export class KeyHash {
     insert(segment, hash, id);
   }
 
-  /**
-   * Fills the empty table with rows 1 to `count` at once; `hashes` has the hash of each at its
-   * number. It has its final size from the start, so hardly a segment is split.
-   */
-  fill(hashes: Uint32Array, count: number): void {
-    assert(this.isComplete && this.#depth === 1, 'only an empty table is filled');
-    const depth = depthFor(count);
-    const segments = Array.from({ length: 1 << depth }, () => new Segment(depth));
-    const leftOut: number[] = [];
-    for (let id = 1; id <= count; id++) {
-      const hash = hashes[id] as number;
-      const segment = segments[hash >>> (32 - depth)] as Segment;
-      if (segment.count < SEGMENT_KEYS_MAX) insert(segment, hash, id);
-      else leftOut.push(id);
-    }
-    this.#depth = depth;
-    this.#directory = segments;
-    for (const id of leftOut) {
-      this.#hash = hashes[id] as number;
-      this.addLast(id);
-    }
+  /** Counts new rows that are not added: until `adopt`, only the tree finds them. */
+  leaveOut(count: number): void {
+    this.#leftOut += count;
+  }
+
+  /** Adds a row if it was left out. */
+  adopt(key: Uint8Array, id: number): void {
+    if (this.find(key) === id) return;
+    this.#leftOut--;
+    this.addLast(id);
   }
 
   /** Forgets the row of `key`. */
@@ -139,21 +131,23 @@ export class KeyHash {
     places[2 * hole + 1] = 0;
   }
 
-  #split(segment: Segment, hash: number): void {
-    if (segment.depth === this.#depth) this.#doubleDirectory();
-    const low = new Segment(segment.depth + 1);
-    const high = new Segment(segment.depth + 1);
-    const bit = 31 - segment.depth;
-    const places = segment.places;
+  /** The segment keeps the lower half: one thrown away would stay resident as free memory. */
+  #split(low: Segment, hash: number): void {
+    if (low.depth === this.#depth) this.#doubleDirectory();
+    const span = 1 << (this.#depth - low.depth);
+    const first = (hash >>> (32 - low.depth)) * span;
+    const bit = 31 - low.depth;
+    const high = new Segment(++low.depth);
+    splitPlaces.set(low.places);
+    low.places.fill(0);
+    low.count = 0;
     for (let i = 0; i < SEGMENT_PLACES; i++) {
-      const id = places[2 * i + 1] as number;
+      const id = splitPlaces[2 * i + 1] as number;
       if (id === 0) continue;
-      const key = places[2 * i] as number;
+      const key = splitPlaces[2 * i] as number;
       insert(((key >>> bit) & 1) === 0 ? low : high, key, id);
     }
-    const span = 1 << (this.#depth - segment.depth);
-    const first = (hash >>> (32 - segment.depth)) * span;
-    for (let i = 0; i < span; i++) this.#directory[first + i] = i < span / 2 ? low : high;
+    this.#directory.fill(high, first + span / 2, first + span);
   }
 
   #doubleDirectory(): void {
@@ -173,17 +167,11 @@ function insert(segment: Segment, hash: number, id: number): void {
   segment.count++;
 }
 
-/** Directory bits with which `count` keys fill two thirds of the places at most. */
-function depthFor(count: number): number {
-  const depth = Math.ceil(Math.log2((1.5 * count) / SEGMENT_PLACES));
-  return Math.min(Math.max(depth, 1), HASH_DEPTH_MAX);
-}
-
 /**
  * 32 bits of a key: four bytes a step, then mixed so that high and low bits depend on all of them
  * (Murmur 3).
  */
-export function hashOf(key: Uint8Array): number {
+function hashOf(key: Uint8Array): number {
   const length = key.length;
   let hash = length;
   let i = 0;

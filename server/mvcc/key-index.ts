@@ -16,7 +16,7 @@
 import { assert, broken } from '../base/assert.ts';
 import { EntryTable } from './entry-table.ts';
 import { KeyArena } from './key-arena.ts';
-import { hashOf, KeyHash } from './key-hash.ts';
+import { KeyHash } from './key-hash.ts';
 import { KeyTree } from './key-tree.ts';
 import { RevisionHistory } from './revision-history.ts';
 
@@ -26,8 +26,10 @@ export class KeyIndex {
   readonly #history: RevisionHistory = new RevisionHistory();
   readonly #tree: KeyTree = new KeyTree(this.#arena, this.#entries);
   readonly #hash: KeyHash = new KeyHash(this.#arena, this.#entries);
-  /** Hashes of the keys of an image that is being read, by row. */
-  #appended: Uint32Array = new Uint32Array(0);
+  /** The arena's key that was appended last. */
+  #appendedRef = 0;
+  /** The rows from 1 to this one came from an image and may be missing in the hash table. */
+  #lastUnhashed = 0;
 
   // What `at` found, or what `put` wrote.
   main = 0;
@@ -60,7 +62,7 @@ export class KeyIndex {
     return this.#entries.endId;
   }
 
-  /** The row of a key, 0 when it is not known. */
+  /** The row of a key, 0 when it is not known. Ends a walk. */
   find(key: Uint8Array): number {
     const id = this.#hash.find(key);
     return id !== 0 || this.#hash.isComplete ? id : this.#tree.find(key);
@@ -170,28 +172,37 @@ export class KeyIndex {
    * key it is found only after `endAppend`.
    */
   appendKey(key: Uint8Array, shared: number): number {
-    this.#tree.findEnd();
-    const id = this.#addAtPath(key, shared);
-    if (id >= this.#appended.length) this.#growAppended();
-    this.#appended[id] = hashOf(key);
-    return id;
+    const before = this.#appendedRef;
+    const ref = before === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, before, shared);
+    this.#appendedRef = ref;
+    return this.#entries.add(ref);
   }
 
   /** Adds a record of the key appended last, oldest first; `version` 0 for a tombstone. */
   appendRecord(id: number, main: number, sub: number, create: number, version: number): void {
-    const isFirst = this.#entries.main(id) === 0;
-    const wasLive = isFirst || this.isLive(id);
-    if (!isFirst) this.#pushCurrent(id, main);
+    if (this.#entries.main(id) !== 0) this.#pushCurrent(id, main);
     this.#entries.set(id, main, sub, create, version);
-    if (wasLive === (version !== 0)) return;
-    this.#tree.find(this.keyView(id));
-    this.#tree.setLiveAtPath(!wasLive);
   }
 
-  /** Makes the appended keys known. */
+  /** Makes the appended keys known. Finding one takes longer until `hashAppended` has come to it. */
   endAppend(): void {
-    this.#hash.fill(this.#appended, this.#entries.endId - 1);
-    this.#appended = new Uint32Array(0);
+    const count = this.#entries.endId - 1;
+    this.#tree.fill(count);
+    this.#hash.leaveOut(count);
+    this.#lastUnhashed = count;
+  }
+
+  /** True while `hashAppended` has work. */
+  get hasUnhashed(): boolean {
+    return this.#lastUnhashed > 0;
+  }
+
+  /** Adds up to `rows` of the appended keys to the hash table; the index may have changed since. */
+  hashAppended(rows: number): void {
+    for (let left = rows; left > 0 && this.#lastUnhashed > 0; left--) {
+      const id = this.#lastUnhashed--;
+      if (this.isUsed(id)) this.#hash.adopt(this.keyView(id), id);
+    }
   }
 
   /** Records the deletion of a key that exists. Returns the row. */
@@ -334,22 +345,16 @@ export class KeyIndex {
 
   /** Adds the key that `find` has just not found. */
   #insert(key: Uint8Array, main: number, sub: number, create: number, version: number): number {
-    this.#tree.findNear(key);
-    const id = this.#addAtPath(key, 0);
+    const tree = this.#tree;
+    tree.findNear(key);
+    const ref =
+      tree.size === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, tree.neighbour(), 0);
+    const id = this.#entries.add(ref);
+    tree.insertAtPath(id);
     this.#entries.set(id, main, sub, create, version);
     this.#hash.addLast(id);
     this.create = create;
     this.version = version;
-    return id;
-  }
-
-  /** A new row at the tree's path; `key` shares `shared` bytes with its neighbour, or more. */
-  #addAtPath(key: Uint8Array, shared: number): number {
-    const tree = this.#tree;
-    const ref =
-      tree.size === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, tree.neighbour(), shared);
-    const id = this.#entries.add(ref);
-    tree.insertAtPath(id);
     return id;
   }
 
@@ -385,12 +390,6 @@ export class KeyIndex {
       entries.version(id),
     );
     entries.setHistory(id, head);
-  }
-
-  #growAppended(): void {
-    const larger = new Uint32Array(2 * this.#appended.length + 1024);
-    larger.set(this.#appended);
-    this.#appended = larger;
   }
 
   #remove(id: number): void {

@@ -102,15 +102,19 @@ export class KeyTree {
     return isFound ? this.currentId() : 0;
   }
 
-  /** Puts the path behind the last key, for a key that is known to sort there. */
-  findEnd(): void {
-    this.#upper = NO_FINGER;
-    this.#pathNode[0] = this.#root;
-    for (let level = 0; level < this.#height; level++) {
-      this.#pathSlot[level] = this.#inners.count(this.#pathNode[level] as number) - 1;
-      this.#descendStep(level);
+  /**
+   * Fills the empty tree with the rows from 1 to `lastId`, whose keys ascend. The way down and its
+   * counts are touched once for each leaf.
+   */
+  fill(lastId: number): void {
+    assert(this.#size === 0, 'only an empty tree is filled');
+    for (let id = 1; id <= lastId; id += FANOUT) {
+      this.#findEnd();
+      // This makes the next leaf.
+      this.insertAtPath(id);
+      this.#findEnd();
+      this.#fillLeaf(id, Math.min(FANOUT, lastId - id + 1));
     }
-    this.#pathSlot[this.#height] = this.#leaves.count(this.#pathNode[this.#height] as number);
   }
 
   /** The arena's key before the path, or at it where a leaf begins. The tree must not be empty. */
@@ -231,6 +235,33 @@ export class KeyTree {
     assert(seen.keys === this.#size, `size ${this.#size}, found ${seen.keys}`);
     assert(seen.live === this.#live, `live ${this.#live}, found ${seen.live}`);
     return seen.keys;
+  }
+
+  /** Puts the path behind the last key. */
+  #findEnd(): void {
+    this.#upper = NO_FINGER;
+    this.#pathNode[0] = this.#root;
+    for (let level = 0; level < this.#height; level++) {
+      this.#pathSlot[level] = this.#inners.count(this.#pathNode[level] as number) - 1;
+      this.#descendStep(level);
+    }
+    this.#pathSlot[this.#height] = this.#leaves.count(this.#pathNode[this.#height] as number);
+  }
+
+  /** Gives the path's leaf `count` rows from `firstId` on; it has the first, counted as live. */
+  #fillLeaf(firstId: number, count: number): void {
+    const leaf = this.#pathNode[this.#height] as number;
+    const words = this.#leaves.words(leaf);
+    const base = this.#leaves.base(leaf);
+    for (let i = 0; i < count; i++) {
+      const id = firstId + i;
+      words[base + 1 + i] = this.#entries.version(id) === 0 ? id | DEAD_BIT : id;
+    }
+    words[base] = count;
+    const moreLive = this.#leaves.live(leaf, count) - 1;
+    this.#size += count - 1;
+    this.#live += moreLive;
+    this.#addLiveOnPath(moreLive);
   }
 
   /** Descends to where `key` is or belongs; true when it is there. */

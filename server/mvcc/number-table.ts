@@ -39,6 +39,21 @@ export class NumberTable {
     if (value >= TWO_32 || this.#isWide) this.#setHigh(row >>> CHUNK_SHIFT, at, value);
   }
 
+  /** Sets the first four columns of a row, as `set` does, with one look for its chunk. */
+  setFour(row: number, first: number, second: number, third: number, fourth: number): void {
+    const lows = this.#lows[row >>> CHUNK_SHIFT] as Uint32Array;
+    const at = (row & CHUNK_MASK) * this.#columns;
+    lows[at] = first;
+    lows[at + 1] = second;
+    lows[at + 2] = third;
+    lows[at + 3] = fourth;
+    if (!this.#isWide && Math.max(first, second, third, fourth) < TWO_32) return;
+    this.#setHigh(row >>> CHUNK_SHIFT, at, first);
+    this.#setHigh(row >>> CHUNK_SHIFT, at + 1, second);
+    this.#setHigh(row >>> CHUNK_SHIFT, at + 2, third);
+    this.#setHigh(row >>> CHUNK_SHIFT, at + 3, fourth);
+  }
+
   #withHigh(chunk: number, at: number, low: number): number {
     const high = this.#highs[chunk]?.[at] ?? 0;
     return high === 0 ? low : high * TWO_32 + low;

@@ -54,10 +54,7 @@ export class RevisionHistory {
     const cells = this.#cells;
     const block = this.#writable(head);
     const cell = cells.get(block, END);
-    cells.set(cell, MAIN, main);
-    cells.set(cell, SUB, sub);
-    cells.set(cell, CREATE, create);
-    cells.set(cell, VERSION, version);
+    cells.setFour(cell, main, sub, create, version);
     cells.set(block, END, cell + 1);
     this.#recordCount++;
     return block;

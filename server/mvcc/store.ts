@@ -9,7 +9,7 @@ import { EtcdError } from '../base/errors.ts';
 import { FAILPOINTS } from '../base/failpoint.ts';
 import { CompactionJob, HashKvJob, type JobHost } from './background-jobs.ts';
 import type { WatchSource } from './event-batch.ts';
-import { type ImageSource, loadImage } from './image-reader.ts';
+import { fitImage, type IndexImage } from './image-reader.ts';
 import { type ImageHost, ImageJob, type LeaseOf } from './index-image.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
@@ -110,10 +110,10 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
 
   /**
    * Starts rebuilding the store from its backend, or from the one of a received snapshot. `onLease`
-   * is told every live key that has a lease. An image of the index, if it can be used, is read at
-   * once and replaces reading the records. Watchers stay and are brought up to date afterwards.
+   * is told every live key that has a lease. An image of the index, if it can be used, is taken
+   * over and replaces reading the records. Watchers stay and are brought up to date afterwards.
    */
-  restore(onLease?: LeaseFound, backend?: Backend, source?: ImageSource): RestoreJob {
+  restore(onLease?: LeaseFound, backend?: Backend, image?: IndexImage): RestoreJob {
     assert(!this.#txn.isOpen, 'no restore inside a transaction');
     this.#ready = false;
     this.#epoch++;
@@ -126,10 +126,9 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.cache.clear();
     const epoch = this.#epoch;
     const marks = readCompactMarks(this.#backend);
-    const image = source && loadImage(source, this.#backend, marks);
     const job = new RestoreJob(
       this.#backend,
-      image,
+      image && fitImage(image, this.#backend, marks),
       (restored) => {
         assert(epoch === this.#epoch, 'one restore at a time');
         this.#finishRestore(restored);

@@ -103,13 +103,14 @@ class World {
     const kept = how === 'scan' ? undefined : this.kept;
     this.store = new MvccStore(this.backend, { valueCacheBytes: 200 });
     const attach = (key: Uint8Array, lease: bigint): unknown => leases.set(utf8Text(key), lease);
-    const job = this.store.restore(attach, undefined, kept?.image.rewind());
+    const job = this.store.restore(attach, undefined, kept?.image.read());
     job.run();
     const isUsable = kept !== undefined && this.state.compacted <= kept.revision;
     expect(job.imageRevision).toBe(isUsable ? kept.revision : 0);
     if (isUsable) {
-      expect(kept.image.isSpent()).toBe(true);
       used++;
+      // What follows meets keys that are in the hash table and keys that are not yet.
+      this.store.index.hashAppended(this.store.index.size >>> 1);
     }
     this.store.index.verify();
     expect(this.store.revision).toBe(this.state.revision);

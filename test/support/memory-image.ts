@@ -1,11 +1,10 @@
 // Owns an image of the index in memory, for tests: what storage keeps in a file.
 
-import type { ImageSource } from '../../server/mvcc/image-reader.ts';
+import { type IndexImage, readImage } from '../../server/mvcc/image-reader.ts';
 import type { ImageJob } from '../../server/mvcc/index-image.ts';
 
-export class MemoryImage implements ImageSource {
+export class MemoryImage {
   readonly pieces: Uint8Array[] = [];
-  #next = 0;
 
   /** All pieces of a job; undefined when it came to nothing. */
   static of(job: ImageJob): MemoryImage | undefined {
@@ -16,18 +15,9 @@ export class MemoryImage implements ImageSource {
     return job.isComplete ? image : undefined;
   }
 
-  next(): Uint8Array | undefined {
-    return this.pieces[this.#next++];
-  }
-
-  /** True when all of it was read. */
-  isSpent(): boolean {
-    return this.#next === this.pieces.length;
-  }
-
-  /** To be read once more. */
-  rewind(): this {
-    this.#next = 0;
-    return this;
+  /** Reads it, as often as asked. */
+  read(): IndexImage | undefined {
+    const pieces = this.pieces.values();
+    return readImage({ next: () => pieces.next().value });
   }
 }

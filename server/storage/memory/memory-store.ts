@@ -144,9 +144,7 @@ export class MemoryStore implements Backend, ViewedStore {
     this.#accounting = new Accounting(inUseBytes, inUseBytes);
   }
 
-  readImage(use: (image: undefined) => boolean): void {
-    use(undefined);
-  }
+  dropImage(): void {}
 
   async beginImage(): Promise<undefined> {}
 

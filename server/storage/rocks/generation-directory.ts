@@ -41,6 +41,12 @@ interface Found {
  */
 export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
 
+export interface OpenHooks {
+  readonly check: StoreCheck | undefined;
+  /** Runs while a thread opens the database in that directory; it may only read. */
+  readonly meanwhile: ((directory: string) => void) | undefined;
+}
+
 export class GenerationDirectory {
   readonly path: string;
   readonly #logger: Logger;
@@ -64,12 +70,12 @@ export class GenerationDirectory {
   static async open(
     directory: string,
     logger: Logger,
-    check?: StoreCheck,
+    hooks: OpenHooks,
   ): Promise<{ generations: GenerationDirectory; live: Generation }> {
     try {
       const found = await look(directory);
       const generations = new GenerationDirectory(directory, logger, found);
-      const live = await generations.#openLive(found, check);
+      const live = await generations.#openLive(found, hooks);
       return { generations, live };
     } catch (cause) {
       if (cause instanceof StoreOpenError && cause.failure !== 'unreadable') throw cause;
@@ -115,7 +121,7 @@ export class GenerationDirectory {
     this.#isOdd = false;
   }
 
-  async #openLive({ isNamed }: Found, check?: StoreCheck): Promise<Generation> {
+  async #openLive({ isNamed }: Found, { check, meanwhile }: OpenHooks): Promise<Generation> {
     const directory = this.#pathOf(this.#liveNumber);
     const verdict = await inspectUnlocked(directory, this.path);
     if (verdict.kind === 'none' && isNamed) {
@@ -127,7 +133,9 @@ export class GenerationDirectory {
     if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
     if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
     const open = verdict.kind === 'none' ? Generation.create : Generation.open;
-    const live = await open(directory).catch((cause: unknown) => {
+    const opening = open(directory);
+    meanwhile?.(directory);
+    const live = await opening.catch((cause: unknown) => {
       throw isLocked(cause) ? lockedError(this.path, cause) : cause;
     });
     try {

@@ -108,20 +108,22 @@ export class KeptImage {
     return existsSync(path.join(directory, IMAGE_FILE));
   }
 
-  /** The image in a directory, if there is one. It must be closed. */
-  static open(directory: string): KeptImage | undefined {
+  /** Hands out the image in a directory while `use` runs, if there is one. */
+  static read(directory: string, use: (image: KeptImage) => void): void {
     let descriptor: number;
     try {
       descriptor = openSync(path.join(directory, IMAGE_FILE), 'r');
     } catch {
       // None there, or one that cannot be read: the database is read instead.
-      return undefined;
+      return;
     }
-    const image = new KeptImage(descriptor);
-    const magic = Buffer.alloc(MAGIC.length);
-    if (image.#fill(magic) && magic.equals(MAGIC)) return image;
-    image.close();
-    return undefined;
+    try {
+      const image = new KeptImage(descriptor);
+      const magic = Buffer.alloc(MAGIC.length);
+      if (image.#fill(magic) && magic.equals(MAGIC)) use(image);
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   /**
@@ -134,10 +136,6 @@ export class KeptImage {
     if (length > this.#piece.length) this.#piece = Buffer.alloc(2 * length);
     const piece = this.#piece.subarray(0, length);
     return this.#fill(piece) && crc32(piece) === this.#head.readUInt32LE(4) ? piece : undefined;
-  }
-
-  close(): void {
-    closeSync(this.#descriptor);
   }
 
   #fill(target: Uint8Array): boolean {

@@ -58,6 +58,8 @@ export interface RocksBackendOptions {
   readonly logger: Logger;
   /** Asked before anything is changed. */
   readonly check?: StoreCheck;
+  /** Given the image of the index, if one is kept, while RocksDB opens in a thread. */
+  readonly onImage?: (image: KeptImage) => void;
 }
 
 export class RocksBackend implements Backend {
@@ -119,8 +121,11 @@ export class RocksBackend implements Backend {
    * has changed.
    */
   static async open(options: RocksBackendOptions): Promise<RocksBackend> {
-    const { directory, logger, check } = options;
-    const { generations, live } = await GenerationDirectory.open(directory, logger, check);
+    const { directory, logger, check, onImage } = options;
+    const { generations, live } = await GenerationDirectory.open(directory, logger, {
+      check,
+      meanwhile: onImage && ((path) => KeptImage.read(path, onImage)),
+    });
     try {
       const store = new RocksBackend(generations, live, await loadState(live), options);
       store.#hasImage = KeptImage.isKept(live.path);
@@ -336,19 +341,10 @@ export class RocksBackend implements Backend {
     return this.#hasImage;
   }
 
-  /**
-   * Hands out the image of the index that is kept, if any, while `use` runs; removes one that `use`
-   * finds no good.
-   */
-  readImage(use: (image: KeptImage | undefined) => boolean): void {
-    const { path } = this.#live;
-    const image = KeptImage.open(path);
-    try {
-      this.#hasImage = use(image);
-    } finally {
-      image?.close();
-    }
-    if (!this.#hasImage) removeImage(path);
+  /** Removes an image that is no good, and what a crash left of one being written. */
+  dropImage(): void {
+    this.#hasImage = false;
+    removeImage(this.#live.path);
   }
 
   /**

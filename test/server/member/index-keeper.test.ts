@@ -4,10 +4,15 @@
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../server/base/logger.ts';
 import { IndexKeeper } from '../../../server/member/index-keeper.ts';
-import { IMAGE_AT_STOP_WITHIN_MS, IMAGE_RECORDS_MIN } from '../../../server/member/limits.ts';
+import {
+  HASHED_KEYS_PER_TURN,
+  IMAGE_AT_STOP_WITHIN_MS,
+  IMAGE_RECORDS_MIN,
+} from '../../../server/member/limits.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { StoreFatalError } from '../../../server/storage/rocks/errors.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
+import { MemoryImage } from '../../support/memory-image.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
@@ -51,12 +56,15 @@ function diskOf(disk: Disk): ConstructorParameters<typeof IndexKeeper>[0]['backe
 function setUp(
   keyCount: number = IMAGE_RECORDS_MIN,
   restored = { imageRevision: 0, recordCount: 0 },
+  isFromImage = false,
 ) {
   const store = new MvccStore(new MemoryBackend());
   store.restore().run();
   const txn = store.beginWrite();
   for (let i = 0; i < keyCount; i++) txn.put(Buffer.from(`k${i}`), new Uint8Array(1), 0n);
   txn.end();
+  const job = isFromImage ? store.beginImage(() => 0n) : undefined;
+  if (job !== undefined) store.restore(undefined, undefined, MemoryImage.of(job)?.read()).run();
   const time = new SteppedTime();
   const disk: Disk = { hasImage: false, images: [], ends: [], failure: undefined };
   const fatal: unknown[] = [];
@@ -109,6 +117,18 @@ describe('index keeper', () => {
     expect(world.disk.ends).toEqual(['published', 'published']);
     await world.keeper.stop(world.time.monotonicMs());
     expect(world.disk.ends).toHaveLength(2);
+  });
+
+  it('hashes the keys of an image over several turns, and no more once it stops', async () => {
+    for (const isStopped of [false, true]) {
+      const { store, time, keeper } = setUp(4 * HASHED_KEYS_PER_TURN, undefined, true);
+      time.turn();
+      expect(store.index.hasUnhashed).toBe(true);
+      if (isStopped) await keeper.stop(time.monotonicMs());
+      time.settle();
+      expect(store.index.hasUnhashed).toBe(isStopped);
+      store.index.verify();
+    }
   });
 
   it('leaves small stores alone', async () => {

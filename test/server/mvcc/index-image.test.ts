@@ -50,7 +50,7 @@ function restored(
   const leases: string[] = [];
   const attach = (key: Uint8Array, lease: bigint): unknown =>
     leases.push(`${utf8Text(key)} ${lease}`);
-  const job = again.restore(attach, undefined, image?.rewind());
+  const job = again.restore(attach, undefined, image?.read());
   job.run();
   again.index.verify();
   return { again, job, leases: leases.sort() };

@@ -59,7 +59,7 @@ describe('key hash', () => {
     expect(index.size).toBe(3000);
   });
 
-  it('is filled at once with any number of keys, with those that collide too', () => {
+  it('takes over the keys of an image, those that collide too, while keys come and go', () => {
     for (const count of [0, 1, 700, 20_000]) {
       const index = new KeyIndex();
       const collided = Array.from({ length: count / 20 }, (_, i) => colliding(i * 2654435, 77));
@@ -69,6 +69,15 @@ describe('key hash', () => {
         index.appendRecord(index.appendKey(key, 0), i + 2, 0, i + 2, 1);
       }
       index.endAppend();
+      index.verify();
+      index.hashAppended(count / 2);
+      // Rows on both sides of the place that hashing has come to are given to other keys.
+      for (const key of keys.filter((_, i) => i % 3 === 0)) {
+        index.compactRow(index.tombstone(key, 40_000, 0), 40_001);
+      }
+      for (let i = 0; i < count / 4; i++) index.put(new TextEncoder().encode(`l${i}`), 40_002, 0);
+      index.verify();
+      while (index.hasUnhashed) index.hashAppended(100);
       index.verify();
       for (const key of keys) index.put(key, 50_000, 0);
       for (let i = 0; i < count; i++) index.put(new TextEncoder().encode(`l${i}`), 50_000, 0);

@@ -7,7 +7,9 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { KeptImage } from '../../../../server/storage/rocks/kept-image.ts';
+import { type PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
 const PIECES = [new Uint8Array(100_000).fill(7), Uint8Array.of(1, 2, 3), new Uint8Array(0)];
@@ -25,14 +27,13 @@ async function write(store: RocksBackend, pieces = PIECES): Promise<PendingImage
 /** What the store gives back. */
 function found(store: RocksBackend, isGood = true): Uint8Array[] | 'none' {
   let result: Uint8Array[] | 'none' = 'none';
-  store.readImage((image) => {
-    if (image === undefined) return false;
+  KeptImage.read(store.liveGeneration.path, (image) => {
     result = [];
     for (let piece = image.next(); piece !== undefined; piece = image.next()) {
       result.push(new Uint8Array(piece));
     }
-    return isGood;
   });
+  if (result === 'none' || !isGood) store.dropImage();
   return result;
 }
 
@@ -60,6 +61,17 @@ describe('kept image', () => {
       store.commit();
       await store.close();
     }
+  });
+
+  it('is handed out while the database opens, unless that is refused before', async () => {
+    const directory = await keptStore();
+    const firstBytes: (number | undefined)[] = [];
+    const onImage = (image: KeptImage): number => firstBytes.push(image.next()?.[0]);
+    const options = { directory, logger: SILENT_LOGGER, onImage };
+    await expect(RocksBackend.open({ ...options, check: () => 'no' })).rejects.toThrow('no');
+    expect(firstBytes).toEqual([]);
+    await (await RocksBackend.open(options)).close();
+    expect(firstBytes).toEqual([7]);
   });
 
   it('goes when it was found no good', async () => {
