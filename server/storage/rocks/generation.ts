@@ -38,6 +38,7 @@ import {
   KEY_CACHE_BYTES,
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
+  READ_AHEAD_BYTES,
 } from './limits.ts';
 import { LogWriteback } from './log-writeback.ts';
 import { BALLAST_KEY } from './meta-buckets.ts';
@@ -241,6 +242,24 @@ export class Generation {
     } catch (cause) {
       throw new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
     }
+  }
+
+  /**
+   * Brings the revisions that follow a stored one into the system's cache, with one read: an
+   * iterator does that when it is made.
+   */
+  readAhead(key: Uint8Array): void {
+    const iterator = native.iterator_init(this.#db, {
+      ...this.#scanOptions,
+      column: this.#columns.default,
+      gte: key,
+      lt: Buffer.concat([key, Uint8Array.of(0)]),
+      readaheadSize: READ_AHEAD_BYTES,
+      // Either would make the read smaller.
+      autoReadaheadSize: false,
+      asyncIO: false,
+    });
+    native.iterator_close(iterator);
   }
 
   /** At most `limit` rows of a column with from <= key < to, key and value in turn. */

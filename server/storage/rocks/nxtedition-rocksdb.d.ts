@@ -51,6 +51,9 @@ declare module '@nxtedition/rocksdb/binding.js' {
     readonly fillCache: boolean;
     readonly reverse?: boolean;
     readonly highWaterMarkBytes?: number;
+    readonly readaheadSize?: number;
+    readonly autoReadaheadSize?: boolean;
+    readonly asyncIO?: boolean;
   }
 
   export interface Rows {

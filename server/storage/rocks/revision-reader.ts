@@ -7,7 +7,7 @@ import { DeletedRuns, isBefore } from './deleted-runs.ts';
 import { StoreFatalError } from './errors.ts';
 import type { Generation } from './generation.ts';
 import { LastScan } from './last-scan.ts';
-import { GET_MANY_KEYS } from './limits.ts';
+import { CACHED_READ_KEYS_MAX, GET_MANY_KEYS, RECORD_OVERHEAD_BYTES } from './limits.ts';
 import {
   FIRST_MAIN,
   isRevisionKey,
@@ -17,6 +17,7 @@ import {
   subOf,
 } from './revision-key.ts';
 import type { RevisionPrefetch } from './revision-prefetch.ts';
+import { SequentialReads } from './sequential-reads.ts';
 import type { StagedRevisions } from './staged-revisions.ts';
 
 export class RevisionReader {
@@ -28,6 +29,7 @@ export class RevisionReader {
   readonly #places: number[];
   readonly #lastScan: LastScan;
   readonly #deletedRuns: DeletedRuns;
+  readonly #sequential: SequentialReads;
   #prefetch: RevisionPrefetch | undefined;
 
   constructor(staged: StagedRevisions) {
@@ -39,6 +41,7 @@ export class RevisionReader {
     this.#places = [];
     this.#lastScan = new LastScan();
     this.#deletedRuns = new DeletedRuns();
+    this.#sequential = new SequentialReads();
     this.#prefetch = undefined;
   }
 
@@ -224,8 +227,18 @@ export class RevisionReader {
   #readInto(generation: Generation, values: (Uint8Array | undefined)[]): void {
     const found = generation.getMany(this.#keys);
     for (let i = 0; i < found.length; i++) values[at(this.#places, i)] = found[i];
+    if (found.length > CACHED_READ_KEYS_MAX) this.#maybeReadAhead(generation, found);
     this.#keys.length = 0;
     this.#places.length = 0;
+  }
+
+  #maybeReadAhead(generation: Generation, found: readonly (Uint8Array | undefined)[]): void {
+    const count = found.length;
+    const last = at(this.#keys, count - 1);
+    let sizeBytes = count * RECORD_OVERHEAD_BYTES;
+    for (const value of found) sizeBytes += value?.length ?? 0;
+    const list = { firstMain: mainOf(at(this.#keys, 0)), lastMain: mainOf(last), count, sizeBytes };
+    if (this.#sequential.note(list)) generation.readAhead(last);
   }
 
   #pooledKey(index: number): RevisionKeyScratch {
