@@ -7,8 +7,9 @@ import { fillKeys } from '../load/fill.ts';
 import { Keys } from '../load/keys.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { KEY_BYTES, putRate, restartKilled, SIZES, VALUE_BYTES } from './large.ts';
-import { fill } from './load-process.ts';
+import { fill, runLoad } from './load-process.ts';
 import type { Emit } from './samples.ts';
+import { MANY } from './scenarios.ts';
 import { type Cluster, withCluster } from './server-processes.ts';
 import { figureOf } from './statistics.ts';
 
@@ -20,6 +21,8 @@ const RATE_SECONDS = 3;
 const HANDFUL = ['--key-space-size', '10000', ...SIZES];
 /** The keys of the small store, as a share of all. */
 const FEW = 0.1;
+/** Puts for each key between the image of the index and a kill: half of what makes one due. */
+const PUTS_BEFORE_KILL = 1 / 16;
 
 export async function runHuge(binary: string, emit: Emit, keyCount: number): Promise<void> {
   const few = Math.floor(FEW * keyCount);
@@ -40,6 +43,8 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
       await compareRates(binary, cluster, keyCount, emit);
       emit('restart ms', await restart(cluster));
       const grownBytes = (await cluster.idleRssBytes()) - before;
+      const total = ['--total', String(Math.ceil(PUTS_BEFORE_KILL * keyCount)), '--warmup', '0'];
+      await runLoad(cluster, ['put', ...MANY, ...total, ...allOf(keyCount)]);
       emit('restart after a kill ms', await restartKilled(cluster, HANDFUL));
       return grownBytes / keyCount;
     },
@@ -47,6 +52,10 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
   );
   emit('bytes per key', manyBytes);
   emit('bytes per key, growth', manyBytes / fewBytes);
+}
+
+function allOf(keyCount: number): string[] {
+  return ['--key-space-size', String(keyCount), ...SIZES];
 }
 
 async function fillInParts(cluster: Cluster, keyCount: number, emit: Emit): Promise<void> {
@@ -74,8 +83,7 @@ async function compareRates(
   keyCount: number,
   emit: Emit,
 ): Promise<void> {
-  const all = ['--key-space-size', String(keyCount), ...SIZES];
-  const fullRate = await putRate(full, all, RATE_SECONDS);
+  const fullRate = await putRate(full, allOf(keyCount), RATE_SECONDS);
   const emptyRate = await withCluster(binary, 1, async (empty) => {
     // Uncounted: the full store's code was compiled long ago, and its keys are there.
     await putRate(empty, HANDFUL, RATE_SECONDS);

@@ -28,6 +28,7 @@ const LOAD = [
   '--fill',
   'never',
 ];
+const QUIET_SECONDS = 10;
 const PAUSE_MS = 2000;
 const POLL_MS = 200;
 const JOIN_MS_MAX = 300_000;
@@ -46,11 +47,14 @@ export function runMaintenance(binary: string, emit: Emit, seconds: number): Pro
   return withCluster(binary, 1, async (cluster) => {
     await fill(cluster, KEY_COUNT, SIZES);
     const rate = (await runLoad(cluster, [...LOAD, '--seconds', '3'])).operationsPerSecond / 2;
+    const paced = [...LOAD, '--rate', String(rate), '--seconds'];
+    const quiet = await runLoad(cluster, [...paced, String(QUIET_SECONDS)]);
     const [report, taskCount] = await Promise.all([
-      runLoad(cluster, [...LOAD, '--rate', String(rate), '--seconds', String(seconds)]),
+      runLoad(cluster, [...paced, String(seconds)]),
       runTasks(cluster, performance.now() + 1000 * seconds),
     ]);
     emit('offered rate', rate);
+    emit('p99.9 before the tasks, ms', quiet.p999Us / 1000);
     emit('p99 ms', report.p99Us / 1000);
     emit('p99.9 ms', report.p999Us / 1000);
     emit('worst ms', report.maxUs / 1000);
