@@ -26,8 +26,6 @@ export class KeyIndex {
   readonly #history: RevisionHistory = new RevisionHistory();
   readonly #tree: KeyTree = new KeyTree(this.#arena, this.#entries);
   readonly #hash: KeyHash = new KeyHash(this.#arena, this.#entries);
-  /** The arena's key that was appended last. */
-  #appendedRef = 0;
   /** The rows from 1 to this one came from an image and may be missing in the hash table. */
   #lastUnhashed = 0;
 
@@ -172,10 +170,11 @@ export class KeyIndex {
    * key it is found only after `endAppend`.
    */
   appendKey(key: Uint8Array, shared: number): number {
-    const before = this.#appendedRef;
-    const ref = before === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, before, shared);
-    this.#appendedRef = ref;
-    return this.#entries.add(ref);
+    const entries = this.#entries;
+    const last = entries.endId - 1;
+    const ref =
+      last === 0 ? this.#arena.add(key) : this.#arena.addBeside(key, entries.keyRef(last), shared);
+    return entries.add(ref);
   }
 
   /** Adds a record of the key appended last, oldest first; `version` 0 for a tombstone. */

@@ -108,6 +108,7 @@ class World {
     const isUsable = kept !== undefined && this.state.compacted <= kept.revision;
     expect(job.imageRevision).toBe(isUsable ? kept.revision : 0);
     if (isUsable) {
+      expect(kept.image.isSpent()).toBe(true);
       used++;
       // What follows meets keys that are in the hash table and keys that are not yet.
       this.store.index.hashAppended(this.store.index.size >>> 1);

@@ -5,6 +5,7 @@ import type { ImageJob } from '../../server/mvcc/index-image.ts';
 
 export class MemoryImage {
   readonly pieces: Uint8Array[] = [];
+  #next = 0;
 
   /** All pieces of a job; undefined when it came to nothing. */
   static of(job: ImageJob): MemoryImage | undefined {
@@ -17,7 +18,12 @@ export class MemoryImage {
 
   /** Reads it, as often as asked. */
   read(): IndexImage | undefined {
-    const pieces = this.pieces.values();
-    return readImage({ next: () => pieces.next().value });
+    this.#next = 0;
+    return readImage({ next: () => this.pieces[this.#next++] });
+  }
+
+  /** True when all of it was read. */
+  isSpent(): boolean {
+    return this.#next === this.pieces.length;
   }
 }
