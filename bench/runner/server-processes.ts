@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { usageOf } from '../load/process-usage.ts';
 
 const READY_MS = 180_000;
-/** A member of a hundred million keys makes an image of its index before it ends. */
+/** Leaves a member with very many keys the time for an image of its index. */
 const STOP_MS = 300_000;
 /** Members are idle that take less than a fifth of a processor for so long. */
 const IDLE_MS = 250;
