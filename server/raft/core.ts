@@ -54,6 +54,11 @@ export class RaftCore {
   isLeaderGone: boolean;
   /** The last term in which this member campaigned without waiting for a tick. */
   hurriedTerm = 0;
+  /**
+   * The last pre-vote that was ignored for the leader's sake, until its sender would ask again: it
+   * may only have noticed first that the leader is gone.
+   */
+  earlyPreVote: { readonly message: Message; ticksLeft: number } | undefined = undefined;
 
   /** Whom leadership is being handed to. */
   transferee: MemberId;
@@ -202,6 +207,7 @@ export class RaftCore {
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;
     this.isLeaderGone = false;
+    this.earlyPreVote = undefined;
     this.#drawElectionTimeout();
     this.transferee = NO_MEMBER;
     this.pendingConfIndex = 0;

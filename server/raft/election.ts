@@ -44,12 +44,16 @@ export function leaderGone(core: RaftCore, id: MemberId): void {
   if (core.role !== 'follower' || core.leader !== id || !core.config.preVote) return;
   core.isLeaderGone = true;
   core.electionElapsed = Math.max(core.electionElapsed, core.config.electionTicks);
+  const early = core.earlyPreVote?.message;
+  core.earlyPreVote = undefined;
   if (core.isPromotable && turnOf(core, core.id) === 0) campaignAtOnce(core);
+  else if (early !== undefined) answerVoteRequest(core, early);
 }
 
 /**
  * Once a term: a leader that refuses connections may still be heard, and is then reported again and
- * again. Voters that have not noticed yet ignore this campaign; the next tick asks them again.
+ * again. Voters that have not noticed yet answer once they have; Go's are asked again at the next
+ * tick.
  */
 function campaignAtOnce(core: RaftCore): void {
   if (core.hurriedTerm === core.term) return;

@@ -15,7 +15,7 @@
 
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import type { RaftCore } from './core.ts';
-import { ENTRY_OVERHEAD_BYTES } from './limits.ts';
+import { APPENDS_PER_READY_MAX, ENTRY_OVERHEAD_BYTES } from './limits.ts';
 import { UNKNOWN_TERM } from './memory-log.ts';
 import { NO_ENTRIES } from './messages.ts';
 import type { Progress } from './progress.ts';
@@ -120,7 +120,9 @@ export function flushAppends(core: RaftCore): void {
       if (isHeld) core.holdsNotice = true;
       continue;
     }
-    while (maybeSendAppend(core, member, false));
+    // The rest follows the member's answers.
+    let count = 1;
+    while (count < APPENDS_PER_READY_MAX && maybeSendAppend(core, member, false)) count++;
   }
 }
 

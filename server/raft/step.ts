@@ -7,6 +7,7 @@ import type { RaftCore } from './core.ts';
 import { answerVoteRequest, sendVoteAnswer, TRANSFER_CONTEXT } from './election.ts';
 import { stepFollower } from './follower.ts';
 import { stepLeader } from './leader.ts';
+import { GONE_RETRY_TICKS } from './limits.ts';
 import { ignored, type StepResult, TAKEN } from './step-result.ts';
 import { type Message, MessageType, NO_MEMBER } from './types.ts';
 import { messageProblem } from './validate.ts';
@@ -18,7 +19,7 @@ export function stepMessage(core: RaftCore, message: Message): StepResult {
   // Term 0: a request on its way to the leader, of no term.
   if (message.term !== 0) {
     if (message.term > core.term) {
-      if (isHeldOff(core, message)) return ignored('leaderAlive');
+      if (isHeldOff(core, message)) return holdOff(core, message);
       adoptTerm(core, message);
     } else if (message.term < core.term) {
       return answerOldTerm(core, message);
@@ -55,6 +56,13 @@ function isHeldOff(core: RaftCore, message: Message): boolean {
     core.leader !== NO_MEMBER &&
     core.electionElapsed < core.config.electionTicks
   );
+}
+
+function holdOff(core: RaftCore, message: Message): StepResult {
+  if (message.type === MessageType.preVote && core.role === 'follower') {
+    core.earlyPreVote = { message, ticksLeft: GONE_RETRY_TICKS };
+  }
+  return ignored('leaderAlive');
 }
 
 /**

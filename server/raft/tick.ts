@@ -15,6 +15,9 @@ export function tickCore(core: RaftCore): void {
 
 function tickElection(core: RaftCore): void {
   core.electionElapsed++;
+  if (core.earlyPreVote !== undefined && --core.earlyPreVote.ticksLeft === 0) {
+    core.earlyPreVote = undefined;
+  }
   if (core.electionElapsed < timeoutOf(core) || !core.isPromotable) return;
   core.electionElapsed = 0;
   maybeCampaign(core, core.config.preVote ? 'preElection' : 'election');
