@@ -48,6 +48,8 @@ export class IndexKeeper {
   readonly #deps: IndexKeeperDeps;
   #kept: Kept | undefined;
   #making: Promise<void> | undefined = undefined;
+  /** Changes counted when the last image was begun. */
+  #begunChanges = 0;
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel = () => undefined;
   #isStopping = false;
@@ -73,12 +75,13 @@ export class IndexKeeper {
   async stop(stoppingSinceMs: number): Promise<void> {
     this.#cancel();
     this.#isStopping = true;
-    const isLate = (): boolean =>
-      this.#deps.clock.monotonicMs() - stoppingSinceMs > IMAGE_AT_STOP_WITHIN_MS;
-    this.#isGivenUp = isLate();
+    const isLate = this.#deps.clock.monotonicMs() - stoppingSinceMs > IMAGE_AT_STOP_WITHIN_MS;
+    // A start reads all that came after an image's beginning, however late the image ended.
+    this.#isGivenUp = isLate || this.#isMuchSince(this.#begunChanges);
     await this.#making;
+    this.#isGivenUp = false;
     if (!this.#isDue()) return;
-    if (isLate()) this.#deps.logger.info('skipped saving the key-index image');
+    if (isLate) this.#deps.logger.info('skipped saving the key-index image');
     else await this.#make();
   }
 
@@ -100,12 +103,20 @@ export class IndexKeeper {
   }
 
   #isDue(): boolean {
-    const { index, compactRevision } = this.#deps.store;
-    const records = index.size + index.historyCount;
-    if (records < IMAGE_RECORDS_MIN) return false;
+    if (this.#records() < IMAGE_RECORDS_MIN) return false;
     const kept = this.#deps.backend.hasImage ? this.#kept : undefined;
-    if (kept === undefined || compactRevision > kept.revision) return true;
-    return (this.#changes() - kept.changes) * IMAGE_TAIL_PARTS > records;
+    if (kept === undefined || this.#deps.store.compactRevision > kept.revision) return true;
+    return this.#isMuchSince(kept.changes);
+  }
+
+  /** Whether a start would read too many records behind an image begun at so many changes. */
+  #isMuchSince(changes: number): boolean {
+    return (this.#changes() - changes) * IMAGE_TAIL_PARTS > this.#records();
+  }
+
+  #records(): number {
+    const { index } = this.#deps.store;
+    return index.size + index.historyCount;
   }
 
   /** Records written since the process began. */
@@ -133,6 +144,7 @@ export class IndexKeeper {
     const { store, backend, leaseOf, clock, logger } = this.#deps;
     const startMs = clock.monotonicMs();
     const changes = this.#changes();
+    this.#begunChanges = changes;
     const job = store.beginImage(leaseOf);
     const file = job && (await backend.beginImage());
     if (job === undefined || file === undefined) return 0;

@@ -216,6 +216,17 @@ describe('index keeper', () => {
     expect(busy.disk.ends).toEqual(['published']);
   });
 
+  it('ends with a new image, however long that takes, when much was written beside one', async () => {
+    const { store, time, disk, keeper } = setUp();
+    time.advance(1000);
+    await turns();
+    change(store, IMAGE_RECORDS_MIN);
+    const stopped = keeper.stop(time.monotonicMs());
+    time.advance(2 * IMAGE_AT_STOP_WITHIN_MS);
+    await stopped;
+    expect(disk.ends).toEqual(['abandoned', 'published']);
+  });
+
   it('ends without an image when the stop has taken long, also without one begun before', async () => {
     const busy = setUp();
     const sinceMs = busy.time.monotonicMs();
