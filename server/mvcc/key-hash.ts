@@ -21,10 +21,10 @@ const SEGMENT_PLACES = 1024;
 const PLACE_MASK = SEGMENT_PLACES - 1;
 
 /**
- * A segment is split when more than three of four places are taken: longer probes would cost more
- * than the split.
+ * A segment is split when 13 of 16 places are taken: the search for a new key then passes 15 places
+ * on average, two lines of the processor's cache. A key takes 10 bytes before a split and 20 after.
  */
-const SEGMENT_KEYS_MAX = (SEGMENT_PLACES * 3) / 4;
+const SEGMENT_KEYS_MAX = (SEGMENT_PLACES * 13) / 16;
 
 /** What a segment held before it is split. */
 const splitPlaces = new Uint32Array(2 * SEGMENT_PLACES);
