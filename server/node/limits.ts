@@ -92,6 +92,12 @@ export const VERSION_MONITOR_INTERVAL_MS = 4000;
 export const LOG_COMPACT_STEP = 1000;
 
 /**
+ * Entries that stay, and are copied, for each one that is dropped: a long log that a learner works
+ * through is not copied at each of its answers.
+ */
+export const LOG_COMPACT_COPIES_MAX = 16;
+
+/**
  * How much more log a leader keeps in memory, beyond the catch-up window, while a member takes it
  * over entry by entry: cut off in the middle, that one would start over with a snapshot of all
  * data.

@@ -7,7 +7,12 @@ import { FAILPOINTS } from '../base/failpoint.ts';
 import type { Logger } from '../base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import type { ConfState, Snapshot } from '../raft/types.ts';
-import { LOG_COMPACT_STEP, LONE_CATCHUP_ENTRIES, STREAMED_LOG_BYTES_MAX } from './limits.ts';
+import {
+  LOG_COMPACT_COPIES_MAX,
+  LOG_COMPACT_STEP,
+  LONE_CATCHUP_ENTRIES,
+  STREAMED_LOG_BYTES_MAX,
+} from './limits.ts';
 
 /** Where snapshots go. Failures of the disk are fatal there, not here. */
 export interface SnapshotStore {
@@ -157,7 +162,8 @@ export class SnapshotKeeper {
     if (this.#holds > 0) return;
     const window = this.#isLone() ? this.#loneCatchupEntries : this.#catchupEntries;
     const target = this.#sparing(index - window);
-    if (target - this.#raft.firstIndex < this.#compactStep) return;
+    const step = Math.max(this.#compactStep, (index - target) / LOG_COMPACT_COPIES_MAX);
+    if (target - this.#raft.firstIndex < step) return;
     this.#raft.compact(target);
   }
 

@@ -79,6 +79,12 @@ export const CHUNK_KEYS_MAX = 5000;
 export const SNAPSHOT_PIECE_BYTES: number = 32 * 1024;
 
 /**
+ * Bytes of a snapshot that are read at once. A read takes a turn of the event loop, 3 ms on a busy
+ * member: read piece by piece, a snapshot left at 12 MB/s.
+ */
+export const SNAPSHOT_READ_BYTES: number = 8 * SNAPSHOT_PIECE_BYTES;
+
+/**
  * Times that a password is checked because users changed meanwhile; each takes a tenth of a second.
  */
 export const LOGIN_TRIES_MAX = 10;

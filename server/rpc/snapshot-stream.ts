@@ -1,8 +1,9 @@
 // Owns Maintenance.Snapshot: the database file in pieces of 32 KiB, then the SHA-256 of all of it.
-// Reads one piece ahead of the client and no further, and lets go of the file as soon as the client
+// Reads a few pieces ahead of the client, no more, and lets go of the file as soon as the client
 // has: left, or taken nothing for long. etcd: server/etcdserver/api/v3rpc/maintenance.go Snapshot.
 
 import { createHash, type Hash } from 'node:crypto';
+import { EMPTY_BYTES } from '../base/bytes.ts';
 import type { Cancel, Scheduler } from '../node/scheduler.ts';
 import { encodeSnapshotResponse } from '../proto/gen/rpc.ts';
 import type {
@@ -12,7 +13,7 @@ import type {
   ServerStreamCall,
   ServerStreamListener,
 } from './grpc/types.ts';
-import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_STALL_MS } from './limits.ts';
+import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_READ_BYTES, SNAPSHOT_STALL_MS } from './limits.ts';
 import { failCall, failWith } from './status.ts';
 
 /** A finished snapshot file. */
@@ -36,6 +37,8 @@ export class SnapshotStream implements ServerStreamListener {
   #source: SnapshotSource | undefined = undefined;
   #cancelOpening: Cancel = nothing;
   #cancelStall: Cancel = nothing;
+  /** Read and not sent yet. */
+  #unsent: Uint8Array = EMPTY_BYTES;
   #sentBytes = 0;
   #reading = false;
 
@@ -77,31 +80,46 @@ export class SnapshotStream implements ServerStreamListener {
   #next(): void {
     const source = this.#source;
     if (source === undefined || this.#reading) return;
+    while (this.#unsent.length > 0) {
+      if (this.#sendPiece(source)) continue;
+      if (!this.#call.finished) this.#awaitDrain();
+      return;
+    }
+    this.#read(source);
+  }
+
+  #read(source: SnapshotSource): void {
     this.#reading = true;
-    source.read(SNAPSHOT_PIECE_BYTES, (result) => {
+    source.read(SNAPSHOT_READ_BYTES, (result) => {
       this.#reading = false;
       if (result instanceof Error) {
         this.#close();
         failCall(this.#call, result);
       } else if (!this.#call.finished) {
-        this.#send(source, result);
+        this.#take(result);
       }
     });
   }
 
-  #send(source: SnapshotSource, piece: Uint8Array): void {
-    if (piece.length === 0) {
+  #take(bytes: Uint8Array): void {
+    if (bytes.length === 0) {
       const blob = this.#hash.digest();
       this.#call.sendBytes(this.#response(0, blob));
       this.#call.end();
       this.#close();
       return;
     }
-    this.#hash.update(piece);
+    this.#hash.update(bytes);
+    this.#unsent = bytes;
+    this.#next();
+  }
+
+  /** False when the client has enough for now. */
+  #sendPiece({ totalBytes }: SnapshotSource): boolean {
+    const piece = this.#unsent.subarray(0, SNAPSHOT_PIECE_BYTES);
+    this.#unsent = this.#unsent.subarray(piece.length);
     this.#sentBytes += piece.length;
-    const ready = this.#call.sendBytes(this.#response(source.totalBytes - this.#sentBytes, piece));
-    if (ready) this.#next();
-    else if (!this.#call.finished) this.#awaitDrain();
+    return this.#call.sendBytes(this.#response(totalBytes - this.#sentBytes, piece));
   }
 
   #response(remainingBytes: number, blob: Uint8Array): Uint8Array {

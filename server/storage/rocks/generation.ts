@@ -240,7 +240,7 @@ export class Generation {
       // null would mean cut short by a deadline or a size limit, and neither is set.
       return native.db_get_many_sync(this.#db, keys, options) as (Uint8Array | undefined)[];
     } catch (cause) {
-      throw new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
+      throw this.#readError(cause);
     }
   }
 
@@ -249,7 +249,7 @@ export class Generation {
    * iterator does that when it is made.
    */
   readAhead(key: Uint8Array): void {
-    const iterator = native.iterator_init(this.#db, {
+    const options: IteratorOptions = {
       ...this.#scanOptions,
       column: this.#columns.default,
       gte: key,
@@ -258,8 +258,12 @@ export class Generation {
       // Either would make the read smaller.
       autoReadaheadSize: false,
       asyncIO: false,
-    });
-    native.iterator_close(iterator);
+    };
+    try {
+      native.iterator_close(native.iterator_init(this.#db, options));
+    } catch (cause) {
+      throw this.#readError(cause);
+    }
   }
 
   /** At most `limit` rows of a column with from <= key < to, key and value in turn. */
@@ -280,7 +284,7 @@ export class Generation {
       native.iterator_close(iterator);
       return rows;
     } catch (cause) {
-      throw new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
+      throw this.#readError(cause);
     }
   }
 
@@ -300,7 +304,7 @@ export class Generation {
       native.iterator_close(iterator);
       return rows[0];
     } catch (cause) {
-      throw new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
+      throw this.#readError(cause);
     }
   }
 
@@ -431,6 +435,10 @@ export class Generation {
       native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
       this.#write(batch);
     }
+  }
+
+  #readError(cause: unknown): StoreFatalError {
+    return new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
   }
 
   #column(column: ColumnName): External {

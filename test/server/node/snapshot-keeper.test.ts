@@ -5,6 +5,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../server/base/logger.ts';
 import {
+  LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
   LONE_CATCHUP_ENTRIES,
   STREAMED_LOG_BYTES_MAX,
@@ -220,6 +221,18 @@ describe('the log in memory of a leader', () => {
     expect(raft.streamedIndex).toBe(lastIndex);
     keeper.afterCommit(lastIndex, 2);
     expect(raft.firstIndex).toBe(lastIndex - 1000 + 1);
+  });
+
+  it('is not copied for a few entries that go', () => {
+    leadWithLaggard(0, 1);
+    cluster.cut.clear();
+    append(1500, 1);
+    cluster.cut.add('1>3');
+    append(1500 * LOG_COMPACT_COPIES_MAX + 100, 1);
+    keeper.afterCommit(raft.lastIndex, 2);
+    expect(raft.firstIndex).toBe(1);
+    keeper.afterCommit(raft.lastIndex - 1000, 2);
+    expect(raft.firstIndex).toBe(raft.streamedIndex + 1);
   });
 
   it('does not grow without bounds for it', () => {

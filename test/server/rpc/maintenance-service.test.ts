@@ -258,6 +258,18 @@ describe('snapshot', () => {
     expect(source.isClosed).toBe(true);
   });
 
+  it('is read many pieces at a time, and not again before they are sent', () => {
+    const content = Uint8Array.from({ length: 600_000 }, (_, i) => i % 251);
+    const [call, source] = start(content, 3);
+    source.pending?.();
+    expect([call.sent.length, source.pending]).toEqual([3, undefined]);
+    call.drain();
+    expect(call.sent).toHaveLength(8);
+    source.run();
+    const blobs = call.sent.map((bytes) => decodeSnapshotResponse(bytes).blob);
+    expect(concatBytes(blobs.slice(0, -1))).toEqual(content);
+  });
+
   it('of nothing is the digest alone', () => {
     const [call, source] = start(EMPTY_BYTES);
     source.run();
@@ -330,8 +342,6 @@ describe('snapshot', () => {
     source.run();
     world.time.advance(SNAPSHOT_STALL_MS - 1);
     call.drain(1);
-    world.time.advance(1);
-    source.run();
     expect(call.sent).toHaveLength(2);
     world.time.advance(SNAPSHOT_STALL_MS - 1);
     expect([endOf(call), source.isClosed]).toEqual(['open after 2', false]);
