@@ -29,7 +29,8 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
   const fewBytes = await withCluster(binary, 1, async (cluster) => {
     const before = rssBytes(cluster);
     await fill(cluster, few, SIZES);
-    await restart(cluster);
+    await stop(cluster);
+    await cluster.startMembers();
     return ((await cluster.idleRssBytes()) - before) / few;
   });
   emit('bytes per key, a tenth of the keys', fewBytes);
@@ -41,7 +42,8 @@ export async function runHuge(binary: string, emit: Emit, keyCount: number): Pro
       await fillInParts(cluster, keyCount, emit);
       emit('memory after fill', rssBytes(cluster) / 1e6);
       await compareRates(binary, cluster, keyCount, emit);
-      emit('restart ms', await restart(cluster));
+      emit('stop ms', await stop(cluster));
+      emit('restart ms', await cluster.startMembers());
       const grownBytes = (await cluster.idleRssBytes()) - before;
       const total = ['--total', String(Math.ceil(PUTS_BEFORE_KILL * keyCount)), '--warmup', '0'];
       await runLoad(cluster, ['put', ...MANY, ...total, ...allOf(keyCount)]);
@@ -95,13 +97,14 @@ async function compareRates(
 }
 
 /**
- * Milliseconds of a planned restart, after which memory is looked at. Single puts first: a member
+ * Milliseconds of a planned stop; memory is looked at after the start. Single puts first: a member
  * holds thousands of log entries, and those of the fill are of a hundred puts each.
  */
-async function restart(cluster: Cluster): Promise<number> {
+async function stop(cluster: Cluster): Promise<number> {
   await putRate(cluster, HANDFUL, RATE_SECONDS);
+  const startedAt = performance.now();
   await cluster.stopMembers();
-  return cluster.startMembers();
+  return performance.now() - startedAt;
 }
 
 function rssBytes(cluster: Cluster): number {

@@ -2,6 +2,7 @@
 // half of its own highest rate, while one task follows another.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { at } from '../../server/base/assert.ts';
 import { Connection } from '../load/connection.ts';
 import {
   addLearner,
@@ -35,12 +36,12 @@ const JOIN_MS_MAX = 300_000;
 
 type Task = (connection: Connection, cluster: Cluster) => Promise<unknown>;
 
-const TASKS: readonly Task[] = [
-  (connection) => compact(connection, true),
-  snapshot,
-  hashKv,
-  defragment,
-  joinAndLeave,
+const TASKS: readonly (readonly [name: string, task: Task])[] = [
+  ['compaction', (connection) => compact(connection, true)],
+  ['snapshot', snapshot],
+  ['hash', hashKv],
+  ['defragmentation', defragment],
+  ['learner', joinAndLeave],
 ];
 
 export function runMaintenance(binary: string, emit: Emit, seconds: number): Promise<void> {
@@ -51,7 +52,7 @@ export function runMaintenance(binary: string, emit: Emit, seconds: number): Pro
     const quiet = await runLoad(cluster, [...paced, String(QUIET_SECONDS)]);
     const [report, taskCount] = await Promise.all([
       runLoad(cluster, [...paced, String(seconds)]),
-      runTasks(cluster, performance.now() + 1000 * seconds),
+      runTasks(cluster, emit, performance.now() + 1000 * seconds),
     ]);
     emit('offered rate', rate);
     emit('p99.9 before the tasks, ms', quiet.p999Us / 1000);
@@ -63,12 +64,15 @@ export function runMaintenance(binary: string, emit: Emit, seconds: number): Pro
   });
 }
 
-async function runTasks(cluster: Cluster, endAt: number): Promise<number> {
+async function runTasks(cluster: Cluster, emit: Emit, endAt: number): Promise<number> {
   const connection = await Connection.open(cluster.endpoints[0] ?? '');
   let count = 0;
   for (; performance.now() + PAUSE_MS < endAt; count++) {
     await sleep(PAUSE_MS);
-    await TASKS[count % TASKS.length]?.(connection, cluster);
+    const [name, task] = at(TASKS, count % TASKS.length);
+    const startedAt = performance.now();
+    await task(connection, cluster);
+    emit(`${name}, seconds`, (performance.now() - startedAt) / 1000);
   }
   connection.close();
   return count;
