@@ -1,25 +1,21 @@
 // Owns the Backend port over RocksDB: staged writes that reads see, one native batch per commit,
-// sizes, durability, and replacing the whole database while it is in use. ARCHITECTURE section 4
-// says why commits are not synced: the raft log is, and the consistent index in each batch says
-// from where to replay it.
+// sizes and durability. ARCHITECTURE section 4 says why commits are not synced: the raft log is,
+// and the consistent index in each batch says from where to replay it.
 //
-// Replacing (defragmentation, an installed snapshot) builds the next generation and then switches.
-// While a defragmentation runs there is a `successor`: every write goes to both, and whatever the
-// successor does not have yet is copied from the live generation in slices (defragment.ts).
+// Replacing the whole database is replacer.ts's work; while it defragments there is a `successor`,
+// and every write goes to both.
 
-import { messageOf } from '../../../process/message-of.ts';
 import { nextTurn, sleep } from '../../../process/real-timers.ts';
-import { AssertionError, assert, broken } from '../../base/assert.ts';
+import { assert, broken } from '../../base/assert.ts';
 import type { Backend, MetaBucket, RevisionRecord } from '../../base/backend.ts';
 import type { Logger } from '../../base/logger.ts';
-import { copyLiveRecords } from './defragment.ts';
-import { GenerationBuildError, StoreFatalError } from './errors.ts';
-import { type BucketSources, fillGeneration } from './fill-generation.ts';
+import type { BucketSources } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';
 import { ImageFile, KeptImage, removeImage } from './kept-image.ts';
 import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS, PREFETCH_RECORDS_MIN } from './limits.ts';
 import { MetaKeyScratch, STAT_KEY } from './meta-buckets.ts';
+import { Replacer } from './replacer.ts';
 import {
   FIRST_MAIN,
   REVISION_KEY_BYTES,
@@ -30,7 +26,7 @@ import { RevisionPrefetch } from './revision-prefetch.ts';
 import { RevisionReader } from './revision-reader.ts';
 import { StagedRevisions } from './staged-revisions.ts';
 import { loadState, type StoredState } from './stored-state.ts';
-import { Successor } from './successor.ts';
+import type { Successor } from './successor.ts';
 import { canRunThreads } from './thread-script.ts';
 import { markUnfinished, unmarkUnfinished } from './unfinished.ts';
 import { BackendView } from './view.ts';
@@ -63,7 +59,6 @@ export interface RocksBackendOptions {
 }
 
 export class RocksBackend implements Backend {
-  readonly #logger: Logger;
   readonly #generations: GenerationDirectory;
   #live: Generation;
   #state: StoredState;
@@ -84,10 +79,7 @@ export class RocksBackend implements Backend {
   #isUnfinished: boolean;
   /** How many wait for a moment without staged writes. */
   #awaiting: number;
-  /** Old generations that are still read by views. */
-  readonly #retiring: Set<Generation>;
-  #defragmenting: Promise<void> | undefined;
-  #replacing: Promise<void> | undefined;
+  readonly #replacer: Replacer;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -96,7 +88,6 @@ export class RocksBackend implements Backend {
     state: StoredState,
     { logger }: RocksBackendOptions,
   ) {
-    this.#logger = logger;
     this.#hasImage = false;
     this.#isUnread = true;
     this.#generations = generations;
@@ -110,9 +101,17 @@ export class RocksBackend implements Backend {
     this.#isStaged = false;
     this.#isUnfinished = false;
     this.#awaiting = 0;
-    this.#retiring = new Set();
-    this.#defragmenting = undefined;
-    this.#replacing = undefined;
+    this.#replacer = new Replacer(generations, logger, {
+      live: () => this.#live,
+      state: () => this.#state,
+      firstRevisionKey: () => this.firstRevisionKey(),
+      whenCommitted: () => this.whenCommitted(),
+      writeAlsoTo: (successor) => {
+        this.#successor = successor;
+      },
+      switchTo: (generation) => this.#switchTo(generation),
+      startOver: (stored) => this.#startOver(stored),
+    });
     this.#closing = undefined;
   }
 
@@ -317,10 +316,7 @@ export class RocksBackend implements Backend {
    * (GenerationBuildError).
    */
   defragment(): Promise<void> {
-    this.#defragmenting ??= this.#defragment().finally(() => {
-      this.#defragmenting = undefined;
-    });
-    return this.#defragmenting;
+    return this.#replacer.defragment();
   }
 
   /**
@@ -329,11 +325,7 @@ export class RocksBackend implements Backend {
    * written meanwhile is lost with the old content, so the caller stops applying first.
    */
   replaceContents(buckets: BucketSources): Promise<void> {
-    assert(this.#replacing === undefined, 'the content is already being replaced');
-    this.#replacing = this.#replaceContents(buckets).finally(() => {
-      this.#replacing = undefined;
-    });
-    return this.#replacing;
+    return this.#replacer.replaceContents(buckets);
   }
 
   /** Whether the next start will find an image. */
@@ -354,7 +346,7 @@ export class RocksBackend implements Backend {
    */
   async beginImage(): Promise<PendingImage | undefined> {
     const generation = this.#live;
-    if (this.#isChanging()) return undefined;
+    if (this.#replacer.isChanging) return undefined;
     const file = await ImageFile.begin(generation.path);
     if (file === undefined) return undefined;
     return {
@@ -379,7 +371,7 @@ export class RocksBackend implements Backend {
    */
   async #publishImage(file: ImageFile, generation: Generation): Promise<boolean> {
     await this.#awaitCommit();
-    const isKept = (): boolean => generation === this.#live && !this.#isChanging();
+    const isKept = (): boolean => generation === this.#live && !this.#replacer.isChanging;
     const isCommitted = !this.#isStaged && isKept();
     if (isCommitted) await generation.sync();
     if (!isCommitted || !isKept()) {
@@ -402,11 +394,6 @@ export class RocksBackend implements Backend {
     this.#awaiting--;
   }
 
-  /** The generation will not be the live one for long, or not be open. */
-  #isChanging(): boolean {
-    return [this.#defragmenting, this.#replacing, this.#closing].some((work) => work !== undefined);
-  }
-
   /** Reads many revisions ahead, from one up to the last. */
   #readAhead(fromMain: number): void {
     this.#isUnread = false;
@@ -419,133 +406,26 @@ export class RocksBackend implements Backend {
     this.#reader.usePrefetch(new RevisionPrefetch(this.#live, range));
   }
 
-  async #defragment(): Promise<void> {
-    await this.#replacing?.catch(() => undefined);
-    const successor = new Successor(await this.#createGeneration());
-    try {
-      // From here to the stream nothing else runs: a write is either in the stream or goes to both.
-      await this.whenCommitted();
-      this.#checkSuccessor(successor);
-      this.#successor = successor;
-      await this.#fillSuccessor(successor);
-    } catch (cause) {
-      this.#successor = undefined;
-      await this.#generations.discard(successor.generation);
-      throw asBuildError(cause);
-    }
-    await this.#makeCurrent();
-    if (successor.failure !== undefined) {
-      throw new StoreFatalError(`cannot write the store: ${messageOf(successor.failure)}`);
-    }
-    this.#successor = undefined;
-    successor.accounting.follow(this.#state.accounting.inUseBytes);
-    this.#state.accounting = successor.accounting;
-    this.#switchTo(successor.generation);
+  #switchTo(generation: Generation): void {
+    this.#hasImage = false;
+    this.#isUnread = false;
+    this.#live = generation;
+    this.#reader.forget();
   }
 
-  async #fillSuccessor(successor: Successor): Promise<void> {
-    const revisions = this.#live.openStream('revisions', this.#reader.firstRevisionKey());
-    try {
-      await copyLiveRecords({
-        successor,
-        revisions,
-        meta: this.#state.meta,
-        whenCommitted: () => this.whenCommitted(),
-        check: () => this.#checkSuccessor(successor),
-      });
-    } finally {
-      await revisions.close();
-    }
-    // The record of sizes, which is no bucket's.
-    await this.whenCommitted();
-    successor.commit(this.#state.accounting.inUseBytes);
-    await successor.sync();
-    this.#checkSuccessor(successor);
-  }
-
-  async #replaceContents(buckets: BucketSources): Promise<void> {
-    await this.#defragmenting?.catch(() => undefined);
-    const generation = await this.#createGeneration();
-    let state: StoredState;
-    try {
-      state = await fillGeneration(generation, buckets);
-      await generation.sync();
-    } catch (cause) {
-      await this.#generations.discard(generation);
-      throw asBuildError(cause);
-    }
-    await this.#makeCurrent();
-    this.#switchTo(generation);
+  #startOver(state: StoredState): void {
     this.#state = state;
     this.#staged.clear();
     this.#isStaged = false;
     this.#isUnfinished = false;
   }
 
-  async #createGeneration(): Promise<Generation> {
-    if (this.#closing !== undefined) throw new GenerationBuildError('the store is closing');
-    try {
-      return await this.#generations.create();
-    } catch (cause) {
-      throw asBuildError(cause);
-    }
-  }
-
-  /**
-   * After a failure here nobody knows which generation the next start finds, so it is not one to
-   * survive.
-   */
-  async #makeCurrent(): Promise<void> {
-    try {
-      await this.#generations.makeCurrent();
-    } catch (cause) {
-      throw new StoreFatalError(`cannot switch the store: ${messageOf(cause)}`, { cause });
-    }
-  }
-
-  #checkSuccessor(successor: Successor): void {
-    if (this.#closing !== undefined) throw new GenerationBuildError('the store is closing');
-    if (successor.failure !== undefined) throw asBuildError(successor.failure);
-  }
-
-  #switchTo(generation: Generation): void {
-    this.#hasImage = false;
-    this.#isUnread = false;
-    this.#retire(this.#live);
-    this.#live = generation;
-    this.#reader.forget();
-  }
-
-  #retire(generation: Generation): void {
-    this.#retiring.add(generation);
-    const retired = generation.whenIdle().then(() => this.#generations.discard(generation));
-    retired.catch((error: unknown) => {
-      this.#logger.warn('failed to remove an old generation of the store', {
-        path: generation.path,
-        error: messageOf(error),
-      });
-    });
-    void retired.finally(() => this.#retiring.delete(generation)).catch(() => undefined);
-  }
-
   async #close(): Promise<void> {
-    await this.#live.closeBorrowers();
-    await Promise.allSettled([this.#defragmenting, this.#replacing]);
-    await Promise.all(
-      [...this.#retiring].map((generation) => this.#generations.discard(generation)),
-    );
+    await this.#replacer.close();
     try {
       await this.#live.sync();
     } finally {
       await this.#live.close();
     }
   }
-}
-
-function asBuildError(cause: unknown): GenerationBuildError {
-  if (cause instanceof AssertionError) throw cause;
-  if (cause instanceof GenerationBuildError) return cause;
-  return new GenerationBuildError(`cannot build the next generation: ${messageOf(cause)}`, {
-    cause,
-  });
 }
