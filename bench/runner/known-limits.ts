@@ -27,20 +27,43 @@ const FAN_OUT =
   'those buffers, several revisions in one response.';
 
 const RANGE_STREAM =
-  'A key of 1 KiB costs 8 us over all threads right after the fill, on a busy machine; 800 MB/s leave the event loop 1.35 us. The largest ' +
-  "parts are RocksDB's lookup of each value, which returns a buffer for each, and garbage collection; memory grew by 23 to 80 MB with " +
-  '100 000 to 200 000 keys. Kept: one chunk a turn, in the slice that large reads share. Not tried: reading the next chunk in a thread, ' +
-  'bypassing the value cache.';
+  'Kept: lists in the order of the store read ahead (53 to 98 MB/s before; a record that is not in memory 6 instead of 20 us), and ' +
+  'bypass the value cache. In vain: the binding hands over a record of 1 KiB in 3.3 to 6 us whether by multi-get, by a scan or in ' +
+  'four threads, a buffer for each; 800 MB/s leave 1.35 us. That would take several records in one value of RocksDB. The first ' +
+  'chunk was not worked on apart from this.';
 
 const HOT_PATH =
   'Kept: output buffers used again, short responses encoded in one buffer, no string built for counting a request (together a read ' +
-  'from 7.0 to between 4.4 and 5.3 us on one host), CRC-32C over words (2.0 to 0.8 ns a byte). In vain: letting the heap grow further ' +
-  'between collections. The profile of a put is flat: writes 11 %, garbage collection 6 %, nothing else over 6 %. Absolute figures ' +
-  'moved by a factor of two on one host within a day.';
+  'from 7.0 to between 4.4 and 5.3 us on one host), CRC-32C over words (2.0 to 0.8 ns a byte). In vain: letting the heap grow ' +
+  'further between collections; huge pages for malloc and for code; thresholds of malloc; sweeping buffers on the event loop; plain ' +
+  'instead of private class fields (4 % at most). The profile of a put is flat: writes 11 %, garbage collection 6 %, nothing else ' +
+  'over 6 %. Absolute figures moved by a factor of two on one host within a day.';
 
 const BUSY_SOAK =
   'The soak ran beside the whole test suite, at a load of 5 to 12 on two processors: its tails and stalls follow the suites, and say ' +
   'little of the server. A soak on a quiet machine is still to be run.';
+
+const API_SERVER =
+  'A transaction takes the event loop 17 us, and 100 000 a second leave it 10. It goes the way of a put, with all that was tried ' +
+  'there; no function has over 4 % of the profile (our code 42 %, V8 and Node.js 28 %, the kernel 20 %, RocksDB 4 %). The 80 000 a ' +
+  'second that are offered are more than the server takes, so that p99.9 is the length of a growing queue.';
+
+const TLS =
+  'Profiled, nothing changed. TLS adds 0.8 to 2.5 us to a read of 6.4 in the server, and 2.2 to 3 us in the load generator, on the ' +
+  'same two processors. OpenSSL and node:tls are 6 % of the profile of a put and the cipher under 1 %, so another cipher would not ' +
+  'help.';
+
+const START =
+  'Kept: the image of the index is read while RocksDB opens, the tree is filled leaf by leaf, the hash table after the member ' +
+  'serves, and the WAL is read once: 1335 to 859 ms, after kill -9 1582 to 1364, in three paired runs. Left: Node.js and the bundle ' +
+  '150 to 190 ms; reading and checking the logs, opening RocksDB and reading the image 620 ms; after a kill 12 us for each record ' +
+  'behind the image.';
+
+const VAST_START =
+  'A start reads the image of the index, 1 GB, at 0.2 us a key, into 4.6 GB of new memory. After the kill it also reads the 6 ' +
+  'million records behind the image, at 11 us each. Kept: a stop gives up an image that many writes have outdated and makes a new ' +
+  'one, which takes it 60 s (before, the member did not serve within 180 s); the hash table, 0.7 us a key, is filled while the ' +
+  'member serves. Not tried: reading the image in several threads, images of the changes alone.';
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
@@ -61,8 +84,8 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['100 watchers x 10 000 puts/s: put to event, p99', FAN_OUT],
   [
     'stalled watchers: 1 M events caught up',
-    "It took 24 s on a machine with five times more work than processors. About half of the profile is RocksDB's scan on the event " +
-      'loop, a fifth is writes, under a tenth garbage collection. Not tried: scanning ahead in a thread, as a start does.',
+    "About half of the profile is RocksDB's scan on the event loop, a fifth is writes, under a tenth garbage collection. Reading in " +
+      'threads was tried for lists, and left the time of a record as it was.',
   ],
   ['put, 1 member', HOT_PATH],
   ['put, 3 members', HOT_PATH],
@@ -98,5 +121,42 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
       '(copied, V8 collected its whole heap four times a second) and does not cut the log off in the middle; tables, databases and ' +
       "RocksDB's log reach the disk in pieces (75 MB at once before). With 512 MB, p99 before and during, under a load of the same shape: " +
       '35 and 85 ms, now 31 and 35. Tried in vain: rests three times as long, smaller messages and slices.',
+  ],
+  ["an API server's transactions, 1 member", API_SERVER],
+  ["an API server's transactions at 80 000/s: p99.9", API_SERVER],
+  ['put rate, plain to TLS', TLS],
+  ['range rate, plain to TLS', TLS],
+  ['1 M keys: restart', START],
+  ['1 M keys: restart after kill -9', START],
+  ['100 M keys: restart', VAST_START],
+  ['100 M keys: restart after kill -9', VAST_START],
+  ['RangeStream of 1 GiB: first chunk', RANGE_STREAM],
+  ['put, one client, 3 members: p99 after a change of load', LONE_WRITER],
+  [
+    'put rate, authentication disabled to enabled',
+    'Profiled, nothing changed. A put with a token takes the event loop 17.7 us, one without 15.4 before it and 13.3 after it; the ' +
+      'check of its rights is 0.7 % of the profile. The rounds differ by more than the target is missed.',
+  ],
+  [
+    'puts as JSON a second',
+    'Profiled, nothing changed. A put takes the event loop 38 us, and 30 000 a second leave it 33. HTTP/1.1 has one request on a ' +
+      'connection at a time, so each has a read and a write of its own: the kernel is 35 % of the profile, V8 and Node.js 31 %, and no ' +
+      'function of ours has over 2 %.',
+  ],
+  [
+    '1 M idle watchers: put rate',
+    'Profiled, nothing changed: looking a key up among a million watchers is 4 % of a put, and faults of new pages are 7 %. The ' +
+      'rounds differ by more than the target is missed.',
+  ],
+  [
+    'stalled watchers: memory growth',
+    'The figure includes the million puts that the watchers miss: without any watcher they make a member grow by 269 MB. Kept: the ' +
+      'parts of a stream that are sent are let go at once.',
+  ],
+  [
+    '10 M keys: memory per key',
+    '46 bytes are the key, its row and its place in the tree, 13 the hash table (10 to 20, by how full it is); the rest is what the ' +
+      'process grows by whatever the number of keys. Kept: shared prefixes and revisions of four bytes (half the memory), a hash table ' +
+      'that is filled to 13 of 16 places.',
   ],
 ]);
