@@ -135,7 +135,7 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   [
     'put rate, authentication disabled to enabled',
     'Profiled, nothing changed. A put with a token takes the event loop 17.7 us, one without 15.4 before it and 13.3 after it; the ' +
-      'check of its rights is 0.7 % of the profile. The rounds differ by more than the target is missed.',
+      'check of permissions is 0.7 % of the profile. The rounds differ by more than the target is missed.',
   ],
   [
     'puts as JSON a second',
