@@ -65,6 +65,14 @@ const VAST_START =
   'one, which takes it 60 s (before, the member did not serve within 180 s); the hash table, 0.7 us a key, is filled while the ' +
   'member serves. Not tried: reading the image in several threads, images of the changes alone.';
 
+const MAINTENANCE =
+  'The seconds are a queue in the load generator, which grows while a learner on the same two processors takes over the data: none ' +
+  'is idle, the leader gets 60 to 70 % of one, and serves down to two thirds of the offered rate. Another round had 11 s. Beside ' +
+  'that a small read waited 175 ms at most, and up to 97 ms during the other four tasks, in which the rate held; up to 49 ms ' +
+  'without any task. Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a ' +
+  'snapshot is read 256 KiB at a time (50 s before, 26 after). Not taken: resting while the learner imports, which would slow every ' +
+  'join. Left: compaction has 2 ms of each turn, about 30 000 records a second at this load.';
+
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
   ['soak: longest stall', BUSY_SOAK],
@@ -120,7 +128,8 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
       'their disk. Tried and kept: a learner reads 512 KiB and rests as long as that took; its leader sends large entries uncopied ' +
       '(copied, V8 collected its whole heap four times a second) and does not cut the log off in the middle; tables, databases and ' +
       "RocksDB's log reach the disk in pieces (75 MB at once before). With 512 MB, p99 before and during, under a load of the same shape: " +
-      '35 and 85 ms, now 31 and 35. Tried in vain: rests three times as long, smaller messages and slices.',
+      '35 and 85 ms, now 31 and 35. Tried in vain: rests three times as long, smaller messages and slices. With 1 GiB the join takes 39 s, eight to ' +
+      "ten times as long as etcd's, and p99 during it is lower than etcd's.",
   ],
   ["an API server's transactions, 1 member", API_SERVER],
   ["an API server's transactions at 80 000/s: p99.9", API_SERVER],
@@ -159,4 +168,6 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
       'process grows by whatever the number of keys. Kept: shared prefixes and revisions of four bytes (half the memory), a hash table ' +
       'that is filled to 13 of 16 places.',
   ],
+  ['maintenance at half load: p99.9', MAINTENANCE],
+  ['maintenance at half load: worst answer', MAINTENANCE],
 ]);

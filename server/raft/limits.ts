@@ -22,8 +22,8 @@ export const DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES: number = 1024 * 1024;
 export const DEFAULT_MAX_INFLIGHT_MESSAGES = 512;
 
 /**
- * Append messages for one member in one Ready. etcd fills the whole window at once; here that held
- * the event loop for 0.3 s when a learner came back from its snapshot 700 000 entries behind.
+ * Append messages for one member in one Ready. etcd fills the whole window at once; here all
+ * requests wait meanwhile, and a learner may come back from its snapshot 700 000 entries behind.
  */
 export const APPENDS_PER_READY_MAX = 8;
 
