@@ -48,13 +48,11 @@ export class IndexKeeper {
   readonly #deps: IndexKeeperDeps;
   #kept: Kept | undefined;
   #making: Promise<void> | undefined = undefined;
-  /** Changes counted when the last image was begun. */
-  #begunChanges = 0;
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel = () => undefined;
   #isStopping = false;
-  /** The image being made is not worth the wait for it. */
-  #isGivenUp = false;
+  /** The stop has taken too long to wait for an image. */
+  #isLate = false;
 
   /** `restored` is how the store came to life: the image it used stays. */
   constructor(deps: IndexKeeperDeps, restored: Pick<RestoreJob, 'imageRevision' | 'recordCount'>) {
@@ -75,13 +73,10 @@ export class IndexKeeper {
   async stop(stoppingSinceMs: number): Promise<void> {
     this.#cancel();
     this.#isStopping = true;
-    const isLate = this.#deps.clock.monotonicMs() - stoppingSinceMs > IMAGE_AT_STOP_WITHIN_MS;
-    // A start reads all that came after an image's beginning, however late the image ended.
-    this.#isGivenUp = isLate || this.#isMuchSince(this.#begunChanges);
+    this.#isLate = this.#deps.clock.monotonicMs() - stoppingSinceMs > IMAGE_AT_STOP_WITHIN_MS;
     await this.#making;
-    this.#isGivenUp = false;
     if (!this.#isDue()) return;
-    if (isLate) this.#deps.logger.info('skipped saving the key-index image');
+    if (this.#isLate) this.#deps.logger.info('skipped saving the key-index image');
     else await this.#make();
   }
 
@@ -114,6 +109,14 @@ export class IndexKeeper {
     return (this.#changes() - changes) * IMAGE_TAIL_PARTS > this.#records();
   }
 
+  /**
+   * Whether a stop does not wait for an image begun at so many changes: a start reads all that came
+   * after its beginning, however late it ended.
+   */
+  #isGivenUp(changes: number): boolean {
+    return this.#isLate || (this.#isStopping && this.#isMuchSince(changes));
+  }
+
   #records(): number {
     const { index } = this.#deps.store;
     return index.size + index.historyCount;
@@ -144,7 +147,6 @@ export class IndexKeeper {
     const { store, backend, leaseOf, clock, logger } = this.#deps;
     const startMs = clock.monotonicMs();
     const changes = this.#changes();
-    this.#begunChanges = changes;
     const job = store.beginImage(leaseOf);
     const file = job && (await backend.beginImage());
     if (job === undefined || file === undefined) return 0;
@@ -155,7 +157,7 @@ export class IndexKeeper {
         const piece = job.next();
         const tookMs = clock.monotonicMs() - sliceMs;
         busyMs += tookMs;
-        if (piece === undefined || this.#isGivenUp) break;
+        if (piece === undefined || this.#isGivenUp(changes)) break;
         await file.write(piece);
         if (!this.#isStopping) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
       }
@@ -163,7 +165,7 @@ export class IndexKeeper {
       await file.abandon().catch(() => undefined);
       throw error;
     }
-    const isKept = await this.#settle(job.isComplete && !this.#isGivenUp, file);
+    const isKept = await this.#settle(job.isComplete && !this.#isGivenUp(changes), file);
     if (isKept) this.#kept = { revision: job.revision, changes };
     logger.info(isKept ? 'saved the key-index image' : 'canceled the key-index image', {
       revision: job.revision,

@@ -9,7 +9,7 @@
 
 import { at } from '../../base/assert.ts';
 import { GenerationBuildError } from './errors.ts';
-import { COPY_ROWS, SLICE_BYTES, SLICE_ROWS } from './limits.ts';
+import { SLICE_BYTES, SLICE_ROWS } from './limits.ts';
 import { type MetaBuckets, MetaKeyScratch } from './meta-buckets.ts';
 import { Pacer } from './pacer.ts';
 import { isTombstoneKey } from './revision-key.ts';
@@ -35,19 +35,16 @@ export async function copyLiveRecords(job: CopyJob): Promise<void> {
 
 async function copyRevisions(job: CopyJob, pacer: Pacer): Promise<void> {
   for (let finished = false; !finished; ) {
-    const batch = await job.revisions.next(COPY_ROWS);
+    const batch = await job.revisions.next(SLICE_ROWS);
     finished = batch.finished;
-    let rowCount = 0;
     let sizeBytes = 0;
     for (let i = 0; i < batch.rows.length; i += 2) {
       const key = at(batch.rows, i);
       const value = at(batch.rows, i + 1);
       job.successor.copyRevision(key, value, isTombstoneKey(key));
-      rowCount += 1;
       sizeBytes += value.length;
-      if (rowCount < SLICE_ROWS && sizeBytes < SLICE_BYTES) continue;
+      if (sizeBytes < SLICE_BYTES) continue;
       await endSlice(job, pacer);
-      rowCount = 0;
       sizeBytes = 0;
     }
     await endSlice(job, pacer);

@@ -88,11 +88,6 @@ export const SLICE_MS = 2;
  */
 export const VIEW_ROWS = 512;
 
-/**
- * Rows a defragmentation reads per step, which is one turn of the event loop: about a slice's work.
- */
-export const COPY_ROWS = 256;
-
 /** Bytes after which a view's step ends early. */
 export const VIEW_BYTES: number = 1024 * 1024;
 
