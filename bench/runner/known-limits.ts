@@ -66,10 +66,11 @@ const VAST_START =
   'member serves. Not tried: reading the image in several threads, images of the changes alone.';
 
 const MAINTENANCE =
-  'The seconds are a queue in the load generator, which grows while a learner on the same two processors takes over the data: none ' +
-  'is idle, the leader gets 60 to 70 % of one, and serves down to two thirds of the offered rate. Another round had 11 s. Beside ' +
-  'that a small read waited 175 ms at most, and up to 97 ms during the other four tasks, in which the rate held; up to 49 ms ' +
-  'without any task. Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a ' +
+  'Another round had 11 s. The cause was looked for in separate, shorter runs: a queue grows in the load generator while a learner ' +
+  'on the same two processors takes over the data. None is idle then, and the leader gets 60 to 70 % of one and serves down to two ' +
+  'thirds of the offered rate. In those runs a small read waited up to 471 ms beside the learner (175 after the changes, with a ' +
+  'smaller store), up to 97 ms during the other four tasks, in which the rate held, and up to 49 ms without any task. ' +
+  'Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a ' +
   'snapshot is read 256 KiB at a time (50 s before, 26 after). Not taken: resting while the learner imports, which would slow every ' +
   'join. Left: compaction has 2 ms of each turn, about 30 000 records a second at this load.';
 
