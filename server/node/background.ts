@@ -8,7 +8,13 @@ import type { Logger } from '../base/logger.ts';
 import type { CompactionJob, HashKvJob } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { COMPACTION_STEP_RECORDS, HASH_STEP_RECORDS, HOUSEWORK_SLICE_MS } from './limits.ts';
+import {
+  COMPACTED_PER_REVISION,
+  COMPACTION_SLICE_MS_MAX,
+  COMPACTION_STEP_RECORDS,
+  HASH_STEP_RECORDS,
+  HOUSEWORK_SLICE_MS,
+} from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -20,6 +26,8 @@ export interface BackgroundOptions {
   readonly compactionBatchLimit: number;
   readonly compactionPauseMs: number;
 }
+
+type StepOutcome = 'working' | 'batch' | 'waiting' | 'done';
 
 export class Background {
   readonly #store: MvccStore;
@@ -33,6 +41,8 @@ export class Background {
   #compactionStartMs = 0;
   /** Records handled of the batch under way. */
   #batchRecords = 0;
+  /** The store's revision at the last slice. */
+  #sliceRevision = 0;
   #compactionWaiters: (() => void)[] = [];
   #isStopped = false;
 
@@ -61,6 +71,7 @@ export class Background {
   compact(): void {
     if (this.#isCompacting || this.#store.pendingCompaction === undefined) return;
     this.#isCompacting = true;
+    this.#sliceRevision = this.#store.revision;
     this.#compactionStartMs = this.#clock.monotonicMs();
     this.#scheduler.soon(() => this.#compactSlice());
   }
@@ -119,11 +130,7 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
-    const endMs = startMs + HOUSEWORK_SLICE_MS;
-    let state = this.#compactStep(job);
-    while (state === 'working' && this.#clock.monotonicMs() < endMs) {
-      state = this.#compactStep(job);
-    }
+    const state = this.#compactSteps(job, startMs);
     FAILPOINTS.compactBeforeCommitBatch.hit();
     this.#commit();
     FAILPOINTS.compactAfterCommitBatch.hit();
@@ -137,10 +144,24 @@ export class Background {
     );
   }
 
+  /** The steps of one slice: more of them when much was written since the last one. */
+  #compactSteps(job: CompactionJob, startMs: number): StepOutcome {
+    const { revision } = this.#store;
+    const dueRecords =
+      this.#batchRecords + COMPACTED_PER_REVISION * (revision - this.#sliceRevision);
+    this.#sliceRevision = revision;
+    for (;;) {
+      const state = this.#compactStep(job);
+      const sliceMs =
+        this.#batchRecords < dueRecords ? COMPACTION_SLICE_MS_MAX : HOUSEWORK_SLICE_MS;
+      if (state !== 'working' || this.#clock.monotonicMs() >= startMs + sliceMs) return state;
+    }
+  }
+
   /**
    * A part of a batch small enough to look at the clock after it; `batch` when the batch is full.
    */
-  #compactStep(job: CompactionJob): 'working' | 'batch' | 'waiting' | 'done' {
+  #compactStep(job: CompactionJob): StepOutcome {
     const { compactionBatchLimit } = this.#options;
     const records = Math.min(COMPACTION_STEP_RECORDS, compactionBatchLimit - this.#batchRecords);
     const state = job.step(records);

@@ -125,6 +125,16 @@ export const BACKGROUND_SLICE_MS = 4;
 export const HOUSEWORK_SLICE_MS = 2;
 
 /**
+ * Records that a slice of a compaction handles for each revision written since the slice before,
+ * even if that takes longer than HOUSEWORK_SLICE_MS; the end of a batch still ends the slice. With
+ * less than one, each compaction takes longer than the last. The idea is that of Go's mark assists.
+ */
+export const COMPACTED_PER_REVISION = 2;
+
+/** The longest slice of a compaction that writes are ahead of; a default batch takes 5 ms. */
+export const COMPACTION_SLICE_MS_MAX = 8;
+
+/**
  * Between two looks whether clients have read enough for reads to go on that wait with their rows.
  */
 export const ROOM_RETRY_MS = 10;

@@ -1,7 +1,8 @@
 // Goal: compaction, hashing and watchers catching up proceed in slices, finish, and tell who waits.
 // Method: a store in memory and stepped time. A failure means a loop that is held, or work that
 // never ends.
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { must } from '../../../server/base/assert.ts';
 import { utf8Bytes } from '../../../server/base/bytes.ts';
 import { isEtcdError } from '../../../server/base/errors.ts';
 import { SILENT_LOGGER } from '../../../server/base/logger.ts';
@@ -10,6 +11,7 @@ import type { WatchResponse } from '../../../server/mvcc/watch-types.ts';
 import { Background } from '../../../server/node/background.ts';
 import {
   BACKGROUND_SLICE_MS,
+  COMPACTION_SLICE_MS_MAX,
   COMPACTION_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
 } from '../../../server/node/limits.ts';
@@ -81,6 +83,28 @@ describe('compaction', () => {
     expect(records()).toBe(atBatch);
     time.advance(1);
     expect(records()).toBeLessThan(atBatch ?? 0);
+  });
+
+  it.each([
+    [0, 1],
+    [COMPACTION_STEP_RECORDS / 2, 1],
+    [COMPACTION_STEP_RECORDS, 2],
+    [5 * COMPACTION_STEP_RECORDS, COMPACTION_SLICE_MS_MAX / HOUSEWORK_SLICE_MS],
+  ])('after %i writes takes %i steps in a slice, then one again', (writes, steps) => {
+    background = createBackground(world, 1e6);
+    world.store.scheduleCompaction(1900);
+    background.compact();
+    time.lookMs = HOUSEWORK_SLICE_MS;
+    const later = vi.spyOn(time, 'after');
+    const nextSlice = (): void => later.mock.lastCall?.[1]();
+    // The first slice looks for what is kept at all.
+    time.turn();
+    const step = vi.spyOn(must(world.store.pendingCompaction, 'it is scheduled'), 'step');
+    for (let i = 0; i < writes; i++) world.put('written', 'v');
+    nextSlice();
+    expect(step).toHaveBeenCalledTimes(steps);
+    nextSlice();
+    expect(step).toHaveBeenCalledTimes(steps + 1);
   });
 
   it('of less than a batch is over within a turn', () => {
