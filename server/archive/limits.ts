@@ -13,6 +13,12 @@ export const SEGMENT_BYTES_MAX: number = 8 * 1024 * 1024;
 export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
+ * Entries from before its raft snapshot that a member reads at a start, in case that all members
+ * were killed before those were archived: 10 s at 5,000 puts of 300 bytes a second.
+ */
+export const BEFORE_SNAPSHOT_BYTES: number = 16 * 1024 * 1024;
+
+/**
  * A base is due when the log since the last one is as large as the database, but not before it has
  * this size: replaying so much takes seconds, less than a snapshot more is worth.
  */

@@ -48,7 +48,8 @@ export class RecentLog {
 
   /**
    * Takes entries that were committed at `timeMs`, in their order. After a snapshot of the leader
-   * they begin later than the last ones ended: what was before is of no use then.
+   * they begin later than the last ones ended: what was before is of no use then. The first ones
+   * may also begin earlier than the constructor was told.
    */
   add(entries: readonly Entry[], timeMs: number): void {
     // The clock for people may go back; the log does not.

@@ -3,6 +3,7 @@
 import { openBucket } from '../../bucket/open-bucket.ts';
 import { type ArchivedMember, Archiver } from '../archive/archiver.ts';
 import type { BaseSource } from '../archive/base-writer.ts';
+import { BEFORE_SNAPSHOT_BYTES } from '../archive/limits.ts';
 import { createArchiveMetrics } from '../archive/metrics.ts';
 import { ProcessVerifier } from '../archive/process-verifier.ts';
 import { RecentLog } from '../archive/recent-log.ts';
@@ -19,19 +20,22 @@ import type { MemberParts } from './member-parts.ts';
 import type { MemberStorage } from './member-storage.ts';
 
 /**
- * The log that a member keeps for the archive. What was applied before this start begins it, as far
- * as the log on disk goes back: when it was committed is not known any more, so the time is now.
+ * The log that a member keeps for the archive. What was applied before this start begins it, also
+ * some of what came before the raft snapshot: the archive may end there. When it was committed is
+ * not known any more, so the time is now.
  */
 export function openRecentLog(
   { features }: ServerConfig,
-  { log, position }: Pick<MemberStorage, 'log' | 'position'>,
+  storage: Pick<MemberStorage, 'log' | 'position' | 'readBeforeSnapshot'>,
   minTtlSeconds: number,
 ): RecentLog {
+  const { log, position } = storage;
   const before = log.firstIndex - 1;
   const recent = new RecentLog(
     { index: before, term: log.term(before) },
     { minTtlSeconds, keepsCheckpoints: features.leaseCheckpointPersist },
   );
+  recent.add(storage.readBeforeSnapshot?.(BEFORE_SNAPSHOT_BYTES) ?? [], SYSTEM_CLOCK.wallMs());
   if (position.index > before) {
     recent.add(log.slice(log.firstIndex, position.index + 1), SYSTEM_CLOCK.wallMs());
   }

@@ -6,7 +6,7 @@ import type { Member } from '../cluster/member.ts';
 import type { IndexImage } from '../mvcc/image-reader.ts';
 import type { LogWriter } from '../node/ready-loop.ts';
 import type { MemoryLog } from '../raft/memory-log.ts';
-import type { HardState } from '../raft/types.ts';
+import type { Entry, HardState } from '../raft/types.ts';
 import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
 import type { ViewedStore } from '../storage/rocks/store-hash.ts';
 import type { SnapDirectory } from '../storage/snap/snap-directory.ts';
@@ -36,6 +36,8 @@ export interface MemberStorage {
   readonly snapshotIndex: number;
   /** What that snapshot carries beside the database; empty without one. */
   readonly snapshotData: Uint8Array;
+  /** The entries that led to that snapshot, where a disk still has them; see `readBefore`. */
+  readBeforeSnapshot?(keptBytes: number): readonly Entry[];
   /** How far the store has come. */
   readonly position: { readonly index: number; readonly term: number };
   /** Members of the cluster that is being joined, until the log tells who they are. */

@@ -38,7 +38,7 @@ import type { FoundCluster } from './found-cluster.ts';
 import { createLogOfStore, type LoneMember } from './lone-store.ts';
 import type { MemberStorage } from './member-storage.ts';
 import { adoptDatabase, finishTakeover, hasDatabase, maybeDefragment } from './prepare-database.ts';
-import { type FoundLog, findLog } from './raft-log.ts';
+import { type FoundLog, findBeforeSnapshot, findLog } from './raft-log.ts';
 import { StartError } from './start-error.ts';
 
 /** A member's disk, open and locked, with what it says. */
@@ -236,6 +236,7 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
   const isTakenOver =
     found.kind !== 'nothing' && (await adoptDatabase(backend, paths.member, logger));
   const onDisk = await openLog(found, disk);
+  const start = { index: onDisk.snapshotIndex, term: onDisk.log.term(onDisk.snapshotIndex) };
   snapshots.removeLeftovers();
   await backend.removeLeftovers();
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
@@ -243,6 +244,7 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
     isTakenOver,
     finishTakeover: (told) => finishTakeover(paths.member, told),
     databases: databaseFiles(backend, snapshots),
+    readBeforeSnapshot: (keptBytes) => findBeforeSnapshot(paths.wal, start, keptBytes, logger),
     ...{ backend, snapshots, position: readPosition(backend) },
     ...onDisk,
   };

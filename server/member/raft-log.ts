@@ -3,9 +3,10 @@
 
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../base/logger.ts';
-import type { ConfState } from '../raft/types.ts';
+import type { ConfState, Entry } from '../raft/types.ts';
 import { NODE_FILE_SYSTEM } from '../storage/node-file-system.ts';
 import type { SnapDirectory } from '../storage/snap/snap-directory.ts';
+import { readBefore } from '../storage/wal/read-before.ts';
 import {
   type LogContents,
   type LogStart,
@@ -29,6 +30,21 @@ export interface FoundLog {
 /** Throws WalError when the log is damaged. */
 export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
   return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
+}
+
+/** As `readBefore`, but none when they are damaged: a member needs nothing of them to serve. */
+export function findBeforeSnapshot(
+  directory: string,
+  snapshot: LogStart,
+  keptBytes: number,
+  logger: Logger,
+): readonly Entry[] {
+  try {
+    return readBefore(NODE_FILE_SYSTEM, directory, snapshot, keptBytes);
+  } catch (error) {
+    logger.warn('failed to read the write-ahead log before the newest snapshot', { error });
+    return [];
+  }
 }
 
 /**

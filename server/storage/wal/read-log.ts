@@ -112,12 +112,13 @@ export function isLogEnd(fileSystem: FileSystem, directory: string, end: LogEnd)
 }
 
 /** A record whose frame and CRC are right but whose content does not parse is a damaged log too. */
-function asWalError(error: unknown, detail: string): unknown {
+export function asWalError(error: unknown, detail: string): unknown {
   if (!(error instanceof DecodeError)) return error;
   return new WalError('malformed', detail, { cause: error });
 }
 
-function checkedEntry(entry: Entry): Entry {
+/** Throws DecodeError when term or index are too large to be exact. */
+export function checkedEntry(entry: Entry): Entry {
   const { term, index } = entry;
   if (!Number.isSafeInteger(term) || !Number.isSafeInteger(index)) {
     throw new DecodeError(`entry ${index} of term ${term}`);

@@ -1,0 +1,110 @@
+// Owns reading the entries that a snapshot has made needless for raft, as far as the log still has
+// them. Changes nothing on disk.
+
+import { SILENT_LOGGER } from '../../base/logger.ts';
+import { copyToSlab } from '../../base/slab.ts';
+import { decodeEntry } from '../../proto/gen/raft.ts';
+import type { Entry } from '../../raft/types.ts';
+import type { FileSystem } from '../file-system.ts';
+import { asWalError, checkedEntry, type LogStart } from './read-log.ts';
+import { RecordType } from './record-encoder.ts';
+import { RecordReader } from './record-reader.ts';
+import { listSegments, segmentsFrom } from './segment-name.ts';
+import { WalError } from './wal-error.ts';
+import { decodeWalSnapshot } from './wal-messages.ts';
+
+/**
+ * Committed entries without a gap, the last of them the one that `snapshot` names; none if that
+ * snapshot came from a leader. They are from the snapshot's segment and the one before it. The
+ * oldest are left out when their data come to twice `keptBytes`, never so many that less than
+ * `keptBytes` remain. Throws WalError when these segments are damaged.
+ */
+export function readBefore(
+  fileSystem: FileSystem,
+  directory: string,
+  snapshot: LogStart,
+  keptBytes: number,
+): Entry[] {
+  const all = listSegments(fileSystem, directory, SILENT_LOGGER);
+  const segments = all.slice(-segmentsFrom(all, snapshot.index).length - 1);
+  const run = new EntryRun(snapshot.index, keptBytes);
+  let crc = 0;
+  for (const { name } of segments) {
+    const file = fileSystem.open(`${directory}/${name}`, 'read');
+    try {
+      const reader = new RecordReader(file, { crc, isLast: false, checked: true });
+      if (run.readToSnapshot(reader)) return run.entries;
+      crc = reader.crc;
+    } catch (error) {
+      throw asWalError(error, file.path);
+    } finally {
+      file.close();
+    }
+  }
+  throw new WalError('snapshotNotFound', `index ${snapshot.index}, in ${directory}`);
+}
+
+/** The last entries up to an index that follow each other, as the log stands record by record. */
+class EntryRun {
+  readonly entries: Entry[] = [];
+  readonly #lastIndex: number;
+  readonly #keptBytes: number;
+  #sizeBytes = 0;
+
+  constructor(lastIndex: number, keptBytes: number) {
+    this.#lastIndex = lastIndex;
+    this.#keptBytes = keptBytes;
+  }
+
+  /** Takes the records of a segment; true when it ended at the snapshot of the last index. */
+  readToSnapshot(reader: RecordReader): boolean {
+    while (reader.next() === 'record') {
+      const { type, bytes, dataStart, dataEnd } = reader;
+      if (type === RecordType.entry) {
+        this.#takeEntry(checkedEntry(decodeEntry(bytes, dataStart, dataEnd)));
+      } else if (type === RecordType.snapshot) {
+        const snapshot = decodeWalSnapshot(bytes.subarray(dataStart, dataEnd));
+        this.#takeSnapshot(snapshot);
+        if (snapshot.index === this.#lastIndex) return true;
+      }
+    }
+    return false;
+  }
+
+  #takeEntry({ type, term, index, data }: Entry): void {
+    if (index > this.#lastIndex) return;
+    // An entry takes the place of everything from its index on; after a gap nothing is of use.
+    const position = this.#positionOf(index);
+    this.#keepFirst(position > this.entries.length ? 0 : position);
+    // The reader's block is used again.
+    this.entries.push({ type, term, index, data: copyToSlab(data) });
+    this.#sizeBytes += data.length;
+    if (this.#sizeBytes >= 2 * this.#keptBytes) this.#dropOldest();
+  }
+
+  /** A leader's snapshot that the entries do not lead to: they may never have been committed. */
+  #takeSnapshot({ index, term }: LogStart): void {
+    const position = this.#positionOf(index);
+    if (position >= 0 && this.entries[position]?.term !== term) this.#keepFirst(0);
+  }
+
+  #positionOf(index: number): number {
+    return index - (this.entries[0]?.index ?? index);
+  }
+
+  #keepFirst(count: number): void {
+    while (this.entries.length > Math.max(0, count)) {
+      this.#sizeBytes -= (this.entries.pop() as Entry).data.length;
+    }
+  }
+
+  #dropOldest(): void {
+    let count = 0;
+    for (const { data } of this.entries) {
+      if (this.#sizeBytes - data.length < this.#keptBytes) break;
+      this.#sizeBytes -= data.length;
+      count++;
+    }
+    this.entries.splice(0, count);
+  }
+}
