@@ -49,9 +49,10 @@ const API_SERVER =
   'second that are offered are more than the server takes, so that p99.9 is the length of a growing queue.';
 
 const TLS =
-  'Profiled, nothing changed. TLS adds 0.8 to 2.5 us to a read of 6.4 in the server, and 2.2 to 3 us in the load generator, on the ' +
-  'same two processors. OpenSSL and node:tls are 6 % of the profile of a put and the cipher under 1 %, so another cipher would not ' +
-  'help.';
+  'TLS adds 0.8 to 2.5 us to a read of 6.4 in the server, and 2.2 to 3 us in the load generator, on the same two processors. ' +
+  'OpenSSL and node:tls are 6 % of the profile of a put and the cipher under 1 %. In vain: AES-128 instead of AES-256. Beside the ' +
+  'unchanged build, in five pairs, a put took 1.03 and a read 0.98 times as long on the event loop; a put without TLS, which the ' +
+  'change does not touch, 0.97.';
 
 const START =
   'Kept: the image of the index is read while RocksDB opens, the tree is filled leaf by leaf, the hash table after the member ' +
@@ -72,7 +73,7 @@ const MAINTENANCE =
   'smaller store), up to 97 ms during the other four tasks, in which the rate held, and up to 49 ms without any task. ' +
   'Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a ' +
   'snapshot is read 256 KiB at a time (50 s before, 26 after). Not taken: resting while the learner imports, which would slow every ' +
-  'join. Left: compaction has 2 ms of each turn, about 30 000 records a second at this load.';
+  'join. Left: compaction handles about 30 000 records a second at this load; it takes longer slices only where writes are more than half as fast.';
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
@@ -144,18 +145,21 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['put, one client, 3 members: p99 after a change of load', LONE_WRITER],
   [
     'put rate, authentication disabled to enabled',
-    'Profiled, nothing changed. A put with a token takes the event loop 17.7 us, one without 15.4 before it and 13.3 after it; the ' +
-      'check of permissions is 0.7 % of the profile. The rounds differ by more than the target is missed.',
+    'The check of permissions is 0.7 % of the profile. In vain: leaving out the expiry of a token and its second lookup altogether ' +
+      '(16.4 to 15.8 us of the event loop, in five pairs; a put without a token differed as much). The rounds differ by more than ' +
+      'the target is missed.',
   ],
   [
     'puts as JSON a second',
-    'Profiled, nothing changed. A put takes the event loop 38 us, and 30 000 a second leave it 33. HTTP/1.1 has one request on a ' +
-      'connection at a time, so each has a read and a write of its own: the kernel is 35 % of the profile, V8 and Node.js 31 %, and no ' +
-      'function of ours has over 2 %.',
+    'A put takes the event loop 38 us, and 30 000 a second leave it 33. HTTP/1.1 has one request on a connection at a time, so each ' +
+      'has a read and a write of its own: the kernel is 35 % of the profile, V8 and Node.js 31 %, and no function of ours has over ' +
+      '2 %. Tried and not taken: no timer for idle connections, and heads compared as bytes. Together they saved 8 % in five pairs, ' +
+      'where untouched code differed by 3 %; idle connections must end.',
   ],
   [
     '1 M idle watchers: put rate',
-    'Profiled, nothing changed: looking a key up among a million watchers is 4 % of a put, and faults of new pages are 7 %. The ' +
+    'Looking a key up among a million watchers is 4 % of a put, and faults of new pages are 7 %. Tried and not taken: a filter of ' +
+      '1 MB in front of the table (17.3 to 16.4 us of the event loop, in five pairs where untouched code differed by 3 %). The ' +
       'rounds differ by more than the target is missed.',
   ],
   [
