@@ -1,20 +1,10 @@
 // Owns the comparison of our server with etcd: `npm run bench -- [options]`. Rounds alternate
 // between the programs, each on a new cluster, the load generator in a process of its own.
 
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { messageOf } from '../process/message-of.ts';
 import { printErrorLine, printLine } from '../process/output.ts';
 import type { LoadReport } from './load/load.ts';
-import {
-  bestRatiosOf,
-  findFailures,
-  findRegressions,
-  ratiosOf,
-  readBaseline,
-  worseTargets,
-  writeBaseline,
-} from './runner/baseline.ts';
+import { comparisonsOf, comparisonText, findFailures } from './runner/baseline.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
 import type { Experiment } from './runner/experiments.ts';
 import { runLoad } from './runner/load-process.ts';
@@ -25,7 +15,7 @@ import { createSamples, type Samples } from './runner/samples.ts';
 import type { Scenario } from './runner/scenarios.ts';
 import { Cluster } from './runner/server-processes.ts';
 import { commandText, readSettings, type Settings } from './runner/settings.ts';
-import { OURS, STABLE_ETCD, type System } from './runner/systems.ts';
+import { OURS, type System } from './runner/systems.ts';
 
 const WARMING = ['txn-mixed', '--conns', '100', '--clients', '1000'];
 /**
@@ -44,10 +34,11 @@ function scenariosOf(settings: Settings, members: number): readonly Scenario[] {
 }
 
 async function runRounds(settings: Settings, members: number, samples: Samples): Promise<void> {
-  const isGateOnly = settings.isComparing && !settings.isPublishing && !settings.isSavingBaseline;
   for (let round = 0; round < settings.rounds; round++) {
     const scenarios =
-      isGateOnly && round > 0 ? stillWorse(settings, members, samples) : settings.scenarios;
+      settings.isComparing && round > 0
+        ? stillWorse(settings, members, samples)
+        : settings.scenarios;
     if (scenarios.length === 0) return;
     for (const system of orderOf(settings.systems, round)) {
       await runRound({ ...settings, scenarios }, members, system, samples);
@@ -58,18 +49,11 @@ async function runRounds(settings: Settings, members: number, samples: Samples):
 
 /** One good round clears a load: a further round ends after the last load that has had none. */
 function stillWorse(settings: Settings, members: number, samples: Samples): Scenario[] {
-  const worse = worseTargets(
-    readBaseline(baselineFile(settings)),
-    bestRatiosOf(samples, OURS, STABLE_ETCD),
-  );
+  const worse = comparisonsOf(samples).filter(({ isWorse }) => isWorse);
   const last = settings.scenarios.findLastIndex(({ name }) =>
-    worse.some(({ row }) => row === `${name}/${members}`),
+    worse.some(({ target }) => target.row === `${name}/${members}`),
   );
   return settings.scenarios.slice(0, last + 1);
-}
-
-function baselineFile({ root }: Settings): string {
-  return path.join(root, 'bench/baseline.json');
 }
 
 /**
@@ -175,19 +159,15 @@ function rowNamesOf(settings: Settings): RowName[] {
   return [...loads, ...settings.experiments];
 }
 
-/** Compares with the stored ratios, or stores these. */
-function gate(settings: Settings, samples: Samples): void {
-  if (!settings.isComparing && !settings.isSavingBaseline) return;
-  const file = baselineFile(settings);
-  const stored = existsSync(file) ? readBaseline(file) : {};
-  if (settings.isSavingBaseline) writeBaseline(file, stored, ratiosOf(samples, OURS, STABLE_ETCD));
-  if (!settings.isComparing) return;
-  const best = bestRatiosOf(samples, OURS, STABLE_ETCD);
-  const comparedCount = Object.keys(best).filter((key) => key in stored).length;
-  const worse = [...findFailures(samples, OURS), ...findRegressions(stored, best)];
+/** Prints the ratios to the baseline, and fails the run for those that are worse. */
+function gate(samples: Samples): void {
+  const comparisons = comparisonsOf(samples);
+  for (const comparison of comparisons) printLine(comparisonText(comparison));
+  const regressions = comparisons.filter(({ isWorse }) => isWorse).map(comparisonText);
+  const worse = [...findFailures(samples), ...regressions];
   for (const line of worse) printErrorLine(`worse than the baseline: ${line}`);
-  printErrorLine(`${comparedCount} ratios compared, ${worse.length} worse than the baseline`);
-  if (worse.length > 0 || comparedCount === 0) process.exitCode = 1;
+  printErrorLine(`${comparisons.length} ratios compared, ${worse.length} worse than the baseline`);
+  if (worse.length > 0 || comparisons.length === 0) process.exitCode = 1;
 }
 
 function elapsedText(): string {
@@ -208,8 +188,8 @@ async function main(argv: readonly string[]): Promise<void> {
     // After each part, so that an interrupted run keeps what it has finished.
     if (settings.isPublishing) publish(settings.root, resultsOf(names, samples, run));
   }
-  if (!settings.isPublishing) printLine(renderMeasured(resultsOf(names, samples, run)));
-  gate(settings, samples);
+  if (settings.isComparing) gate(samples);
+  else if (!settings.isPublishing) printLine(renderMeasured(resultsOf(names, samples, run)));
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {

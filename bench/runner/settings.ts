@@ -3,9 +3,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { buildBaseline } from './baseline-build.ts';
 import { EXPERIMENTS, type Experiment } from './experiments.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
-import { NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
+import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
   --rounds N          rounds per program (5)
@@ -18,8 +19,8 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
   --ours PATH         our launcher (bin/etcd); "none" for a program leaves it out
   --publish           put the measured rows into docs/benchmarks.md instead of printing them
-  --compare           fail when a ratio to etcd is in every round under 0.85 of bench/baseline.json's
-  --save-baseline     write the ratios there`;
+  --compare           beside the commit of bench/baseline.json instead of etcd; fail when a rate is
+                      under 0.85 of its rate in every round, or a cost as much higher`;
 
 const PATH_OPTIONS = ['--etcd', '--newest', '--ours'];
 
@@ -35,7 +36,6 @@ export interface Settings {
   readonly systems: readonly System[];
   readonly isPublishing: boolean;
   readonly isComparing: boolean;
-  readonly isSavingBaseline: boolean;
 }
 
 const text = { type: 'string' } as const;
@@ -45,12 +45,13 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   const { values } = parseArgs({
     args: [...argv],
     options: {
-      ...{ help: flag, publish: flag, compare: flag, 'save-baseline': flag },
+      ...{ help: flag, publish: flag, compare: flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
       ...{ experiments: text, etcd: text, newest: text, ours: text },
     },
   });
   if (values.help) throw new Error(USAGE);
+  if (values.compare && values.publish) throw new Error('--compare has no rows to publish');
   const hasLoads = values.experiments === undefined || values.workloads !== undefined;
   const members = values.members ?? (hasLoads ? '1' : 'none');
   return {
@@ -64,7 +65,6 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     systems: systemsOf(root, values),
     isPublishing: values.publish,
     isComparing: values.compare,
-    isSavingBaseline: values['save-baseline'],
   };
 }
 
@@ -94,12 +94,19 @@ function scenariosOf(names: string | undefined): readonly Scenario[] {
 
 function systemsOf(
   root: string,
-  { ours, etcd, newest }: { ours?: string; etcd?: string; newest?: string },
+  {
+    ours,
+    etcd,
+    newest,
+    compare,
+  }: { ours?: string; etcd?: string; newest?: string; compare: boolean },
 ): System[] {
+  const own = { name: OURS, binary: ours ?? path.join(root, 'bin/etcd') };
+  if (compare) return [own, { name: BASELINE, binary: buildBaseline(root) }];
   const fetched = path.join(root, '.cache/etcd-debian/root/usr/bin/etcd');
   const fetchedNewest = path.join(root, '.cache/etcd-newest/root/usr/bin/etcd');
   const systems = [
-    { name: OURS, binary: ours ?? path.join(root, 'bin/etcd') },
+    own,
     { name: STABLE_ETCD, binary: etcd ?? process.env['ETCD_BIN'] ?? fetched },
     { name: NEWEST_ETCD, binary: newest ?? (existsSync(fetchedNewest) ? fetchedNewest : 'none') },
   ].filter(({ binary }) => binary !== 'none');

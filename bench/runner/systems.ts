@@ -1,10 +1,12 @@
 // Owns the names of the programs that are compared.
 
 export const OURS = 'etcd-ts';
-/** Of Debian's stable suite; the baseline of `bench:compare` has ratios to it. */
+/** Of Debian's stable suite. */
 export const STABLE_ETCD = 'etcd';
 /** Of Debian's newest suite; targets are judged against it where it was measured. */
 export const NEWEST_ETCD = 'newest etcd';
+/** An earlier build of ours, for `bench:compare`; it is not on the page. */
+export const BASELINE = 'baseline';
 
 export const SYSTEM_NAMES: readonly string[] = [OURS, STABLE_ETCD, NEWEST_ETCD];
 

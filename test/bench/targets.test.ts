@@ -3,14 +3,10 @@
 // that passes.
 
 import { expect, it } from 'vitest';
-import {
-  bestRatiosOf,
-  findFailures,
-  findRegressions,
-  ratiosOf,
-} from '../../bench/runner/baseline.ts';
+import { comparisonsOf, comparisonText, findFailures } from '../../bench/runner/baseline.ts';
 import { KNOWN_LIMITS } from '../../bench/runner/known-limits.ts';
 import { createSamples, type Samples } from '../../bench/runner/samples.ts';
+import { BASELINE, OURS } from '../../bench/runner/systems.ts';
 import { outcomeOf, TARGETS } from '../../bench/runner/targets.ts';
 
 function verdict(samples: Samples, work: string): string {
@@ -57,38 +53,41 @@ it('knows limits of targets only', () => {
   for (const work of KNOWN_LIMITS.keys()) expect(works).toContain(work);
 });
 
-it('finds ratios that fell, of rates and of costs', () => {
-  const samples = withPuts(200, 100);
-  samples.add('ours', 'put/1', 'p99 ms', 1);
-  samples.add('etcd', 'put/1', 'p99 ms', 2);
-  const stored = ratiosOf(samples, 'ours', 'etcd');
-  expect(stored).toEqual({ 'put/1 rate': 2, 'put/1 p99 ms': 0.5 });
-  expect(findRegressions(stored, { 'put/1 rate': 1.71, 'put/1 p99 ms': 0.58 })).toEqual([]);
-  expect(findRegressions(stored, { 'put/1 rate': 1.69, 'put/1 p99 ms': 0.6 })).toHaveLength(2);
-  expect(findRegressions(stored, { 'put/1 rate': 3 })).toEqual([]);
-});
-
-it('takes the best round of each figure, side by side with the same round of etcd', () => {
+/** The lines of what is worse, from rounds of ours and the baseline's figure. */
+function worseOf(figure: string, ...rounds: (readonly [number, number])[]): string[] {
   const samples = createSamples();
-  for (const [ours, theirs] of [
-    [100, 100],
-    [300, 150],
-    [120, 100],
-  ] as const) {
-    samples.add('ours', 'put/1', 'rate', ours);
-    samples.add('etcd', 'put/1', 'rate', theirs);
-    samples.add('ours', 'put/1', 'p99 ms', ours);
-    samples.add('etcd', 'put/1', 'p99 ms', theirs);
+  for (const [ours, theirs] of rounds) {
+    samples.add(OURS, 'put/1', figure, ours);
+    samples.add(BASELINE, 'put/1', figure, theirs);
   }
-  samples.add('ours', 'put/3', 'rate', 1);
-  const best = bestRatiosOf(samples, 'ours', 'etcd');
-  expect(best).toEqual({ 'put/1 rate': 2, 'put/1 p99 ms': 1 });
+  // Not compared: the baseline has no such figure.
+  samples.add(OURS, 'put/3', figure, 1);
+  return comparisonsOf(samples)
+    .filter(({ isWorse }) => isWorse)
+    .map(comparisonText);
+}
+
+it('finds rates that fell and costs that rose', () => {
+  expect(worseOf('rate', [86, 100])).toEqual([]);
+  expect(worseOf('rate', [300, 100])).toEqual([]);
+  expect(worseOf('rate', [84, 100])).toEqual(['put, 1 member: 0.84']);
+  expect(worseOf('p99 ms', [117, 100])).toEqual([]);
+  expect(worseOf('p99 ms', [118, 100])).toEqual(['put, 1000 clients, 1 member: p99: 1.18']);
 });
 
-it('counts a row that failed as worse', () => {
-  const samples = withPuts(200, 100);
-  expect(findFailures(samples, 'ours')).toEqual([]);
-  samples.fail('ours', 'put/3', 'no leader\nmore');
-  samples.fail('etcd', 'range/3', 'no leader');
-  expect(findFailures(samples, 'ours')).toEqual(['put/3 failed: no leader']);
+it('takes each round side by side with the same round of the baseline, and one good one clears', () => {
+  expect(worseOf('rate', [50, 100], [120, 200])).toEqual(['put, 1 member: 0.50, 0.60']);
+  expect(worseOf('rate', [50, 100], [45, 50], [50, 100])).toEqual([]);
+  expect(worseOf('p99 ms', [200, 100], [220, 200])).toEqual([]);
+});
+
+it('counts a row that failed as worse, with either build', () => {
+  const samples = createSamples();
+  expect(findFailures(samples)).toEqual([]);
+  samples.fail(OURS, 'put/3', 'no leader\nmore');
+  samples.fail(BASELINE, 'range/3', 'gone');
+  expect(findFailures(samples)).toEqual([
+    'put/3 failed with etcd-ts: no leader',
+    'range/3 failed with baseline: gone',
+  ]);
 });
