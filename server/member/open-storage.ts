@@ -236,7 +236,6 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
   const isTakenOver =
     found.kind !== 'nothing' && (await adoptDatabase(backend, paths.member, logger));
   const onDisk = await openLog(found, disk);
-  const start = { index: onDisk.snapshotIndex, term: onDisk.log.term(onDisk.snapshotIndex) };
   snapshots.removeLeftovers();
   await backend.removeLeftovers();
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
@@ -244,7 +243,8 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
     isTakenOver,
     finishTakeover: (told) => finishTakeover(paths.member, told),
     databases: databaseFiles(backend, snapshots),
-    readBeforeSnapshot: (keptBytes) => findBeforeSnapshot(paths.wal, start, keptBytes, logger),
+    readBeforeSnapshot: (keptBytes) =>
+      findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
     ...{ backend, snapshots, position: readPosition(backend) },
     ...onDisk,
   };

@@ -35,12 +35,12 @@ export function findLog(directory: string, snapshots: SnapDirectory, logger: Log
 /** As `readBefore`, but none when they are damaged: a member needs nothing of them to serve. */
 export function findBeforeSnapshot(
   directory: string,
-  snapshot: LogStart,
+  index: number,
   keptBytes: number,
   logger: Logger,
 ): readonly Entry[] {
   try {
-    return readBefore(NODE_FILE_SYSTEM, directory, snapshot, keptBytes);
+    return readBefore(NODE_FILE_SYSTEM, directory, index, keptBytes);
   } catch (error) {
     logger.warn('failed to read the write-ahead log before the newest snapshot', { error });
     return [];

@@ -14,7 +14,7 @@ import { WalError } from './wal-error.ts';
 import { decodeWalSnapshot } from './wal-messages.ts';
 
 /**
- * Committed entries without a gap, the last of them the one that `snapshot` names; none if that
+ * Committed entries without a gap, the last of them that of a snapshot's `index`; none if that
  * snapshot came from a leader. They are from the snapshot's segment and the one before it. The
  * oldest are left out when their data come to twice `keptBytes`, never so many that less than
  * `keptBytes` remain. Throws WalError when these segments are damaged.
@@ -22,12 +22,12 @@ import { decodeWalSnapshot } from './wal-messages.ts';
 export function readBefore(
   fileSystem: FileSystem,
   directory: string,
-  snapshot: LogStart,
+  index: number,
   keptBytes: number,
 ): Entry[] {
   const all = listSegments(fileSystem, directory, SILENT_LOGGER);
-  const segments = all.slice(-segmentsFrom(all, snapshot.index).length - 1);
-  const run = new EntryRun(snapshot.index, keptBytes);
+  const segments = all.slice(-segmentsFrom(all, index).length - 1);
+  const run = new EntryRun(index, keptBytes);
   let crc = 0;
   for (const { name } of segments) {
     const file = fileSystem.open(`${directory}/${name}`, 'read');
@@ -41,7 +41,7 @@ export function readBefore(
       file.close();
     }
   }
-  throw new WalError('snapshotNotFound', `index ${snapshot.index}, in ${directory}`);
+  throw new WalError('snapshotNotFound', `index ${index}, in ${directory}`);
 }
 
 /** The last entries up to an index that follow each other, as the log stands record by record. */

@@ -33,8 +33,8 @@ function snapshot(index: number, term = 1): void {
   fileSystem.finishSyncs();
 }
 
-function read(index: number, term = 1, keptBytes = 1e6): Entry[] {
-  return readBefore(fileSystem, DIRECTORY, { index, term }, keptBytes);
+function read(index: number, keptBytes = 1e6): Entry[] {
+  return readBefore(fileSystem, DIRECTORY, index, keptBytes);
 }
 
 it('gives the entries up to the snapshot, across earlier ones', () => {
@@ -43,7 +43,7 @@ it('gives the entries up to the snapshot, across earlier ones', () => {
   snapshot(10);
   append(13, 15);
   expect(read(10)).toEqual(entries.slice(0, 10));
-  expect(read(0, 0)).toEqual([]);
+  expect(read(0)).toEqual([]);
 });
 
 it('goes back into the segment before, wherever the snapshot lies in its own', () => {
@@ -62,7 +62,7 @@ it('leaves out entries that were replaced', () => {
   const old = append(1, 9);
   const replacing = append(4, 7, 2);
   snapshot(6, 2);
-  expect(read(6, 2)).toEqual([...old.slice(0, 3), ...replacing.slice(0, 3)]);
+  expect(read(6)).toEqual([...old.slice(0, 3), ...replacing.slice(0, 3)]);
 });
 
 it.each([
@@ -74,15 +74,15 @@ it.each([
   snapshot(6, 2);
   const after = append(7, 9, 2);
   snapshot(9, 2);
-  expect(read(6, 2)).toEqual([]);
-  expect(read(9, 2)).toEqual(after);
+  expect(read(6)).toEqual([]);
+  expect(read(9)).toEqual(after);
 });
 
 it('keeps the newest entries, in bounded memory', () => {
   for (let index = 5; index <= 30; index++) {
     append(index === 5 ? 1 : index, index);
     snapshot(index);
-    const found = read(index, 1, 5 * ENTRY_BYTES);
+    const found = read(index, 5 * ENTRY_BYTES);
     expect(found).toEqual(entriesOf(index - found.length + 1, index));
     expect(found.length).toBeGreaterThanOrEqual(5);
     expect(found.length).toBeLessThan(10);
