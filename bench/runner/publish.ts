@@ -49,12 +49,18 @@ const CHARTS: readonly Chart[] = [
   },
 ];
 
+const FOLDER = 'docs/benchmarks';
+const RESULTS = `${FOLDER}/results.jsonl`;
+
+export function readPublished(root: string): RowResult[] {
+  return readResults(path.join(root, RESULTS));
+}
+
 /** Replaces the rows of `fresh`, and keeps the others. */
 export function publish(root: string, fresh: readonly RowResult[]): void {
-  const folder = path.join(root, 'docs/benchmarks');
-  const file = path.join(folder, 'results.jsonl');
-  const results = mergeResults(readResults(file), fresh);
-  writeResults(file, results);
+  const folder = path.join(root, FOLDER);
+  const results = mergeResults(readPublished(root), fresh);
+  writeResults(path.join(root, RESULTS), results);
   const samples = samplesOf(results);
   const pictures = CHARTS.map(({ name, title, groups }) => {
     const bars = groups.map(([label, row, figure]) => ({

@@ -33,7 +33,7 @@ export function renderMeasured(results: readonly RowResult[]): string {
 }
 
 function bodyLines(results: readonly RowResult[], targets: readonly Target[]): string[] {
-  const runs = [...new Set(results.map(runText))];
+  const runs = [...new Set(results.flatMap(runTexts))];
   const lines = ['## Targets', '', ...targetLines(results, targets, runs)];
   lines.push('', '## Runs', '', ...runs.map((run, i) => `${i + 1}. ${run}`));
   for (const title of new Set(results.map(({ section }) => section))) {
@@ -44,8 +44,11 @@ function bodyLines(results: readonly RowResult[], targets: readonly Target[]): s
   return lines;
 }
 
-function runText({ run }: RowResult): string {
-  return `${run.date}, commit ${run.commit}: \`${run.command}\`. ${run.programs}. ${run.machine}.`;
+function runTexts({ runs }: RowResult): string[] {
+  return runs.map(
+    (run) =>
+      `${run.date}, commit ${run.commit}: \`${run.command}\`. ${run.programs}. ${run.machine}.`,
+  );
 }
 
 /** The etcd that a row is judged against. */
@@ -65,7 +68,8 @@ function targetLines(
     const samples = result?.samples ?? {};
     const { verdict } = outcomeOf(target, all, OURS, barOf(samples));
     if (isMissed(verdict)) missed.push(target.work);
-    const run = result === undefined ? '' : String(runs.indexOf(runText(result)) + 1);
+    const own = result === undefined ? [] : runTexts(result);
+    const run = own.map((text) => runs.indexOf(text) + 1).join(', ');
     const figures = figureCells(samples, target.figure, target.unit);
     return [target.work, ...figures, limitText(target), verdict, run];
   });

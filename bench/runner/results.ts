@@ -1,7 +1,9 @@
 // Owns the results behind the page. All rows together take hours, so a run replaces only the rows
-// that it measured, each with all its programs: a ratio never mixes two runs.
+// that it measured, each with all its programs: a ratio never mixes two machines. The rounds of a
+// very long row may come from several runs, each of which had all its programs.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { must } from '../../server/base/assert.ts';
 import { createSamples, type RowSamples, type Samples } from './samples.ts';
 
 /** What a figure must be read with. */
@@ -21,7 +23,8 @@ export interface RowName {
 }
 
 export interface RowResult extends RowName {
-  readonly run: Run;
+  /** Those that its rounds are from. */
+  readonly runs: readonly Run[];
   readonly samples: RowSamples;
 }
 
@@ -29,13 +32,48 @@ export interface RowResult extends RowName {
 export function resultsOf(names: readonly RowName[], { rows }: Samples, run: Run): RowResult[] {
   return names.flatMap(({ row, section, about }) => {
     const samples = rows[row];
-    return samples === undefined ? [] : [{ row, section, about, run, samples }];
+    return samples === undefined ? [] : [{ row, section, about, runs: [run], samples }];
   });
 }
 
 /** Rows keep their places; new ones come last. */
 export function mergeResults(kept: readonly RowResult[], fresh: readonly RowResult[]): RowResult[] {
   return [...new Map([...kept, ...fresh].map((result) => [result.row, result])).values()];
+}
+
+/** Throws unless rounds of this row with these programs measure what its kept rounds did. */
+export function checkAddable(
+  kept: readonly RowResult[],
+  { row, about }: RowName,
+  programs: readonly string[],
+): void {
+  const before = kept.find((result) => result.row === row);
+  if (before === undefined) return;
+  const [had, has] = [Object.keys(before.samples), programs].map((names) =>
+    names.toSorted().join(', '),
+  );
+  if (before.about === about && had === has) return;
+  throw new Error(`cannot add "${about}" of ${has} to "${before.about}" of ${had}`);
+}
+
+/** The rows of `fresh`, each with its kept rounds first. A round that failed stays failed. */
+export function withKeptRounds(
+  kept: readonly RowResult[],
+  fresh: readonly RowResult[],
+): RowResult[] {
+  return fresh.map((result) => {
+    const before = kept.find(({ row }) => row === result.row);
+    if (before === undefined) return result;
+    const samples = structuredClone(before.samples);
+    for (const [program, { figures, failure }] of Object.entries(result.samples)) {
+      const all = must(samples[program], 'a program of the kept rounds');
+      for (const [figure, values] of Object.entries(figures)) {
+        all.figures[figure] = [...(all.figures[figure] ?? []), ...values];
+      }
+      if (failure !== undefined) all.failure = failure;
+    }
+    return { ...result, runs: [...before.runs, ...result.runs], samples };
+  });
 }
 
 export function samplesOf(results: readonly RowResult[]): Samples {

@@ -19,6 +19,7 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
   --ours PATH         our launcher (bin/etcd); "none" for a program leaves it out
   --publish           put the measured rows into docs/benchmarks.md instead of printing them
+  --add               with --publish and experiments alone: add the rounds to those on the page
   --compare           beside the commit of bench/baseline.json instead of etcd; fail when a rate is
                       under 0.85 of its rate in every round, or a cost as much higher`;
 
@@ -35,6 +36,7 @@ export interface Settings {
   readonly experiments: readonly Experiment[];
   readonly systems: readonly System[];
   readonly isPublishing: boolean;
+  readonly isAdding: boolean;
   readonly isComparing: boolean;
 }
 
@@ -45,7 +47,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   const { values } = parseArgs({
     args: [...argv],
     options: {
-      ...{ help: flag, publish: flag, compare: flag },
+      ...{ help: flag, publish: flag, add: flag, compare: flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
       ...{ experiments: text, etcd: text, newest: text, ours: text },
     },
@@ -54,6 +56,9 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   if (values.compare && values.publish) throw new Error('--compare has no rows to publish');
   const hasLoads = values.experiments === undefined || values.workloads !== undefined;
   const members = values.members ?? (hasLoads ? '1' : 'none');
+  if (values.add && !(values.publish && members === 'none')) {
+    throw new Error('--add needs --publish, and takes experiments but no loads');
+  }
   return {
     root,
     rounds: numberOf(values.rounds ?? '5'),
@@ -64,6 +69,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     experiments: experimentsOf(values.experiments),
     systems: systemsOf(root, values),
     isPublishing: values.publish,
+    isAdding: values.add,
     isComparing: values.compare,
   };
 }

@@ -3,10 +3,16 @@
 
 import { expect, it } from 'vitest';
 import { renderPage } from '../../bench/runner/report.ts';
-import { mergeResults, type RowResult, resultsOf } from '../../bench/runner/results.ts';
+import {
+  checkAddable,
+  mergeResults,
+  type RowResult,
+  resultsOf,
+  withKeptRounds,
+} from '../../bench/runner/results.ts';
 import { createSamples } from '../../bench/runner/samples.ts';
 import { soakTrends } from '../../bench/runner/soak-figures.ts';
-import { SYSTEM_NAMES } from '../../bench/runner/systems.ts';
+import { OURS, SYSTEM_NAMES } from '../../bench/runner/systems.ts';
 
 function measured(row: string, commit: string, rates: readonly number[]): RowResult[] {
   const samples = createSamples();
@@ -38,6 +44,36 @@ it('replaces a row with all its programs, and keeps the other rows', () => {
     'etcd not measured',
     '2',
   ]);
+});
+
+it('adds rounds to the kept ones, once however often it is asked, and names their runs', () => {
+  const kept = [...measured('put/1', 'a', [400, 100]), ...measured('put/3', 'a', [300, 100])];
+  const fresh = measured('put/3', 'b', [900, 200]);
+  withKeptRounds(kept, fresh);
+  const results = mergeResults(kept, withKeptRounds(kept, fresh));
+  expect(outcomeIn(results, 'put, 1 member')).toEqual(['4.00', 'ratio >= 3.5', 'met', '1']);
+  expect(outcomeIn(results, 'put, 3 members')).toEqual(['4.00', 'ratio >= 3', 'met', '1, 2']);
+});
+
+it('does not let a good round hide one that failed, before it or after', () => {
+  const good = measured('put/3', 'a', [300]);
+  const bad = good.map((result) => ({
+    ...result,
+    samples: { [OURS]: { figures: {}, failure: 'no leader' } },
+  }));
+  for (const results of [withKeptRounds(good, bad), withKeptRounds(bad, good)]) {
+    expect(outcomeIn(results, 'put, 3 members')?.[2]).toBe('**failed**: no leader');
+  }
+});
+
+it('refuses to add rounds of another size or of other programs', () => {
+  const kept = measured('large', 'a', [300, 100]);
+  const name = { row: 'large', section: 'Loads', about: 'large' };
+  const both = SYSTEM_NAMES.slice(0, 2);
+  expect(() => checkAddable(kept, name, both.toReversed())).not.toThrow();
+  expect(() => checkAddable(kept, { ...name, row: 'new' }, [OURS])).not.toThrow();
+  expect(() => checkAddable(kept, name, [OURS])).toThrow('cannot add');
+  expect(() => checkAddable(kept, { ...name, about: 'small' }, both)).toThrow('cannot add');
 });
 
 it('sees growth in a soak, but not the filling of its first eighth', () => {
