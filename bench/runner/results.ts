@@ -1,6 +1,6 @@
 // Owns the results behind the page. All rows together take hours, so a run replaces only the rows
-// that it measured, each with all its programs: a ratio never mixes two machines. The rounds of a
-// very long row may come from several runs, each of which had all its programs.
+// that it measured, or adds rounds to them, each time with all their programs: both sides of a
+// ratio are from the same runs.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { must } from '../../server/base/assert.ts';
