@@ -64,6 +64,7 @@ const START =
   'behind the image.';
 
 const VAST_START =
+  'Of four rounds; the times that follow are of the first, on a faster host. ' +
   'A start reads the image of the index, 1 GB, at 0.2 us a key, into 4.6 GB of new memory. After the kill it also reads the 6 ' +
   'million records behind the image, at 11 us each. Kept: a stop gives up an image that many writes have outdated and makes a new ' +
   'one, which takes it 60 s (before, the member did not serve within 180 s); the hash table, 0.7 us a key, is filled while the ' +

@@ -68,8 +68,8 @@ function targetLines(
     const samples = result?.samples ?? {};
     const { verdict } = outcomeOf(target, all, OURS, barOf(samples));
     if (isMissed(verdict)) missed.push(target.work);
-    const own = result === undefined ? [] : runTexts(result);
-    const run = own.map((text) => runs.indexOf(text) + 1).join(', ');
+    const own = new Set(result === undefined ? [] : runTexts(result));
+    const run = [...own].map((text) => runs.indexOf(text) + 1).join(', ');
     const figures = figureCells(samples, target.figure, target.unit);
     return [target.work, ...figures, limitText(target), verdict, run];
   });
