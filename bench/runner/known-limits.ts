@@ -143,6 +143,11 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['range rate, plain to TLS', TLS],
   ['1 M keys: restart', START],
   ['1 M keys: restart after kill -9', START],
+  [
+    'restore of a base and ten minutes of log, until the member serves',
+    'The first round took 143 s; the other four ran on another host, which also filled a store a quarter more slowly. Nothing was ' +
+      'tried yet, and the two builds were not measured side by side.',
+  ],
   ['100 M keys: restart', VAST_START],
   ['100 M keys: restart after kill -9', VAST_START],
   ['RangeStream of 1 GiB: first chunk', RANGE_STREAM],
