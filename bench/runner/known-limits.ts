@@ -16,7 +16,7 @@ const LARGE_STORE =
   'Right after a fill of 10 M keys the rate does not collapse; what is left is cache and TLB misses in the index: 0.5 us an ' +
   'update with 10 000 keys, 1.95 us with 4 M since a row lies in one piece (2.3 before). RocksDB takes under 5 % of the time. ' +
   'Commit c225bfb met this row, and still does beside ours (one fill each, medians of seven turns): 0.94 against 1.18. Ours is ' +
-  'faster with both stores, but more so with the empty one: 68 800 to 46 300 puts a second, and 57 600 to 49 700 with the full one.';
+  'faster with both stores, but more so with the empty one: 68 800 puts a second against 46 300, and 57 600 against 49 700 when full.';
 
 const LONE_CLIENT =
   'Met on the hosts before and after (0.98, 0.78), missed on one that was slower for both programs: its disk takes over 0.6 ms a sync, ' +
