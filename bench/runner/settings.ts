@@ -67,7 +67,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     scenarios: scenariosOf(values.workloads),
     memberCounts: members === 'none' ? [] : members.split(',').map(numberOf),
     experiments: experimentsOf(values.experiments),
-    systems: systemsOf(root, values),
+    systems: chosenSystems(root, values),
     isPublishing: values.publish,
     isAdding: values.add,
     isComparing: values.compare,
@@ -98,7 +98,7 @@ function scenariosOf(names: string | undefined): readonly Scenario[] {
   return SCENARIOS.filter(({ name }) => wanted?.includes(name) ?? true);
 }
 
-function systemsOf(
+function chosenSystems(
   root: string,
   {
     ours,
