@@ -71,13 +71,15 @@ const VAST_START =
   'member serves. Not tried: reading the image in several threads, images of the changes alone.';
 
 const MAINTENANCE =
-  'Another round had 11 s. The cause was looked for in separate, shorter runs: a queue grows in the load generator while a learner ' +
-  'on the same two processors takes over the data. None is idle then, and the leader gets 60 to 70 % of one and serves down to two ' +
-  'thirds of the offered rate. In those runs a small read waited up to 471 ms beside the learner (175 after the changes, with a ' +
-  'smaller store), up to 97 ms during the other four tasks, in which the rate held, and up to 49 ms without any task. ' +
-  'Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a ' +
-  'snapshot is read 256 KiB at a time (50 s before, 26 after). Not taken: resting while the learner imports, which would slow every ' +
-  'join. Left: compaction handles about 30 000 records a second at this load; it takes longer slices only where writes are more than half as fast.';
+  'Each program is offered half of its own highest rate, ours 20 000 to 26 000 a second, so the ratio is not one of equal loads. ' +
+  'The seconds are a queue in the load generator. In four of the rounds our count of requests was read once a second. In three ' +
+  'the queue was longest (1.6 to 5.9 s) while a learner on the same two processors took over the data, and the event loop got 70 % ' +
+  'of one; the other tasks began queues of up to 1.6 s. In the fourth it had 10 s then, and grew to 45 s during the compaction that ' +
+  'followed. Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a snapshot is ' +
+  'read 256 KiB at a time (50 s before, 26 after); a compaction takes slices of up to 8 ms instead of 2 while writes are ahead of ' +
+  'it. Those may be why the queue grew in the fourth round; that was not measured. Not taken: resting while the learner imports, ' +
+  'which would slow every join. Not tried: compaction, hash and defragmentation in a thread. They share the event loop with the ' +
+  "requests, and take several times as long as etcd's, the hash and the defragmentation tens of times.";
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
