@@ -53,7 +53,6 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: SIZE,
     about: 'SIZE keys of 40 bytes, values of 256; MB',
     size: 10_000_000,
-    isOursOnly: true,
     run: runHuge,
   },
   {

@@ -1,6 +1,5 @@
 // Owns the experiment with very many keys: does a put cost more than in a store with none, and a
-// key more memory than in a store with a tenth of them. It compares a program with itself, so one
-// program is enough.
+// key more memory than in a store with a tenth of them; and how long do a stop and a start take.
 
 import { Connection } from '../load/connection.ts';
 import { fillKeys } from '../load/fill.ts';
