@@ -4,6 +4,10 @@
 // server/etcdserver/api/v3rpc/quota.go check.
 
 import { EtcdError } from '../base/errors.ts';
+import type { Logger } from '../base/logger.ts';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../proto/gen/rpc.ts';
+import { PayloadField } from '../proto/payload-field.ts';
+import type { Proposer } from './api.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
 import type { ProposalListener } from './proposals.ts';
 
@@ -12,6 +16,18 @@ export interface NoSpaceAlarmPort {
   isRaised(): boolean;
   /** Proposes the alarm; `done` once it is in force, or given up. */
   propose(done: () => void): void;
+}
+
+/** Logs that the quota is used up, and proposes the alarm; `done` as for the port's `propose`. */
+export function proposeNoSpace(
+  node: Proposer,
+  { memberId, logger }: { readonly memberId: bigint; readonly logger: Logger },
+  quotaBytes: number,
+  done: () => void,
+): void {
+  logger.warn('exceeded backend quota; raising alarm', { 'quota-size-bytes': quotaBytes });
+  const request = { action: AlarmAction.activate, memberId, alarm: AlarmType.nospace };
+  node.submit(node.prepare(PayloadField.alarm, encodeAlarmRequest(request)), { onOutcome: done });
 }
 
 export class NoSpaceAlarm {

@@ -12,18 +12,11 @@ import type { Backend } from '../base/backend.ts';
 import type { Clock } from '../base/clock.ts';
 import { EtcdError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
-import type { LeaseCheckpoint, Lessor } from '../lease/lessor.ts';
+import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { decodeConfChange } from '../proto/gen/raft.ts';
-import {
-  AlarmAction,
-  AlarmType,
-  encodeAlarmRequest,
-  encodeLeaseCheckpointRequest,
-  encodeLeaseRevokeRequest,
-} from '../proto/gen/rpc.ts';
 import { encodeRaftRequest } from '../proto/hot.ts';
-import { PayloadField, type PayloadFieldNumber } from '../proto/payload-field.ts';
+import type { PayloadFieldNumber } from '../proto/payload-field.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { ignored, type StepResult } from '../raft/step-result.ts';
 import {
@@ -41,9 +34,10 @@ import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { ForeignProposals } from './foreign-proposals.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { LeaseProposer } from './lease-proposer.ts';
 import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import { NoSpaceAlarm } from './no-space-alarm.ts';
+import { NoSpaceAlarm, proposeNoSpace } from './no-space-alarm.ts';
 import type { Membership, SnapshotInstaller } from './ports.ts';
 import { Proposal, type ProposalListener, Proposals } from './proposals.ts';
 import { ReadIndexQueue, type ReadListener } from './read-index.ts';
@@ -143,15 +137,13 @@ export class Node implements Proposer {
     this.#entries = this.#createEntryApplier();
     this.#commits = new StoreCommits(this.#entries, deps, options);
     const leaseTime = { clock: deps.leaseClock ?? deps.clock, scheduler: deps.scheduler };
-    this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, {
-      revoke: (id) => this.#revokeExpired(id),
-      checkpoint: (checkpoints, done) => this.#proposeCheckpoints(checkpoints, done),
-    });
+    const proposer = new LeaseProposer(this, deps);
+    this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, proposer);
     this.#snapshots = deps.snapshots;
     this.#confChanges = new ConfChanges((data) => deps.raft.proposeConfChange(data));
     this.#noSpace = new NoSpaceAlarm({
       isRaised: () => this.applier.hasNoSpace,
-      propose: (done) => this.#proposeNoSpace(done),
+      propose: (done) => proposeNoSpace(this, deps, options.quotaBytes, done),
     });
     this.#slow = new SlowRequests(options.warningApplyMs, deps.logger, deps.metrics.slowApplies);
     this.#queue = this.#createApplyQueue();
@@ -331,69 +323,6 @@ export class Node implements Proposer {
       return new EtcdError('tooManyRequests');
     }
     return undefined;
-  }
-
-  #proposeNoSpace(done: () => void): void {
-    const request = { action: AlarmAction.activate, memberId: this.#deps.memberId };
-    this.#deps.logger.warn('exceeded backend quota; raising alarm', {
-      'quota-size-bytes': this.#options.quotaBytes,
-    });
-    this.proposeOwn(
-      PayloadField.alarm,
-      encodeAlarmRequest({ ...request, alarm: AlarmType.nospace }),
-      done,
-    );
-  }
-
-  /**
-   * A leader that was replaced and does not know it yet must not end a lease that its successor
-   * keeps alive: what it proposes would be passed on. etcd: server.go revokeExpiredLeases,
-   * ensureLeadership.
-   */
-  #revokeExpired(id: bigint): void {
-    this.readIndex({
-      onReadable: (error) => {
-        // Otherwise the lease comes again, if it is still this member's business.
-        if (error !== undefined || !this.isLeader) return;
-        this.#deps.metrics.leasesExpired.inc();
-        const request = encodeLeaseRevokeRequest({ id });
-        this.submit(this.prepare(PayloadField.leaseRevoke, request, this.#rootIdentity()), {
-          onOutcome: nothing,
-        });
-      },
-    });
-  }
-
-  /**
-   * In whose name leases end: root may write every key that hangs on them. There is always such a
-   * user while authentication is on, and no token is needed. etcd: store.go WithRoot.
-   */
-  #rootIdentity(): Identity | undefined {
-    const { isEnabled, revision } = this.#deps.auth;
-    return isEnabled ? { name: 'root', revision } : undefined;
-  }
-
-  /** As with revocations: a former leader knows no renewals of its successor. */
-  #proposeCheckpoints(
-    checkpoints: readonly LeaseCheckpoint[],
-    done: (isApplied: boolean) => void,
-  ): void {
-    this.readIndex({
-      onReadable: (error) => {
-        if (error !== undefined || !this.isLeader) {
-          done(false);
-          return;
-        }
-        const all = checkpoints.map(({ id, remainingTtlSeconds: remainingTtl }) => ({
-          id,
-          remainingTtl,
-        }));
-        const request = encodeLeaseCheckpointRequest({ checkpoints: all });
-        this.proposeOwn(PayloadField.leaseCheckpoint, request, (outcome) =>
-          done(!(outcome instanceof EtcdError)),
-        );
-      },
-    });
   }
 
   #tick(): void {
