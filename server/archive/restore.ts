@@ -2,6 +2,8 @@
 // there on, applied to a store of its own. What was recorded on the way is compared.
 import { join } from 'node:path';
 import type { Bucket } from '../../bucket/bucket.ts';
+import { must } from '../base/assert.ts';
+import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../storage/rocks/snapshot-file.ts';
 import { ArchiveError } from './archive-error.ts';
 import { readBytes } from './bucket-bytes.ts';
@@ -48,10 +50,19 @@ export async function restoreArchive(options: ArchiveRestore): Promise<RestoredD
     checkRevision(replay, target, run);
     listener?.onPhase('saving the database', 0);
     const file = join(directory, 'db');
-    const reached = { index: replay.appliedIndex, digest: replay.digest() };
-    await exportSnapshot(backend, file, { durable: false });
-    return { file, timeMs: lastMs, ...reached };
+    const digest = await saveDatabase(replay, backend, file);
+    return { file, timeMs: lastMs, index: replay.appliedIndex, digest };
   });
+}
+
+/** Returns the HashKV of what was saved. Both read every record, so they go side by side. */
+async function saveDatabase(replay: Replay, backend: RocksBackend, file: string): Promise<Digest> {
+  let digest: Digest | undefined;
+  const onView = (): void => {
+    digest = replay.digest();
+  };
+  await exportSnapshot(backend, file, { durable: false, onView });
+  return must(digest, 'a snapshot that was written had a view');
 }
 
 interface Found {
