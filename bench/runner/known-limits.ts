@@ -13,6 +13,7 @@ const LONE_WRITER =
   'feedback at once; small integers kept small in cold code took a third of the deoptimizations, and little of the time.';
 
 const LARGE_STORE =
+  'Medians of five rounds were 1.33 and 1.13 on two hosts, without a change for it. ' +
   'Right after a fill of 10 M keys the rate does not collapse; what is left is cache and TLB misses in the index: 0.5 us an ' +
   'update with 10 000 keys, 1.95 us with 4 M since a row lies in one piece (2.3 before). RocksDB takes under 5 % of the time. ' +
   'Commit c225bfb met this row, and still does beside ours (one fill each, medians of seven turns): 0.94 against 1.18. Ours is ' +
@@ -64,7 +65,7 @@ const START =
   'behind the image.';
 
 const VAST_START =
-  'Of four rounds; the times that follow are of the first, on a faster host. ' +
+  'The times that follow are of the first round. ' +
   'A start reads the image of the index, 1 GB, at 0.2 us a key, into 4.6 GB of new memory. After the kill it also reads the 6 ' +
   'million records behind the image, at 11 us each. Kept: a stop gives up an image that many writes have outdated and makes a new ' +
   'one, which takes it 60 s (before, the member did not serve within 180 s); the hash table, 0.7 us a key, is filled while the ' +
@@ -72,14 +73,17 @@ const VAST_START =
 
 const MAINTENANCE =
   'Each program is offered half of its own highest rate, ours 20 000 to 26 000 a second, so the ratio is not one of equal loads. ' +
-  'The seconds are a queue in the load generator. In four of the rounds our count of requests was read once a second. In three ' +
-  'the queue was longest (1.6 to 5.9 s) while a learner on the same two processors took over the data, and the event loop got 70 % ' +
-  'of one; the other tasks began queues of up to 1.6 s. In the fourth it had 10 s then, and grew to 45 s during the compaction that ' +
-  'followed. Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took 0.3 s); a snapshot is ' +
-  'read 256 KiB at a time (50 s before, 26 after); a compaction takes slices of up to 8 ms instead of 2 while writes are ahead of ' +
-  'it. Those may be why the queue grew in the fourth round; that was not measured. Not taken: resting while the learner imports, ' +
-  'which would slow every join. Not tried: compaction, hash and defragmentation in a thread. They share the event loop with the ' +
-  "requests, and take several times as long as etcd's, the hash and the defragmentation tens of times.";
+  'The seconds are a queue in the load generator. In four of the rounds our count of requests was read once a second. In three of ' +
+  'these the queue was longest (1.6 to 5.9 s) while a learner on the same two processors took over the data, and the event loop ' +
+  'got 70 % of one; the other tasks began queues of up to 1.6 s. In the remaining one it had 10 s then, and grew to 45 s during ' +
+  'the compaction that followed. Kept: a leader sends a backlog in steps and does not copy its log at each answer (a turn took ' +
+  '0.3 s); a snapshot is read 256 KiB at a time (50 s before, 26 after); a compaction takes slices of up to 8 ms instead of 2 ' +
+  'while writes are ahead of it. What the longer slices cost, in one compaction of about 1.4 M records: at half load no queue ' +
+  'forms with either build (worst answer 150 and 158 ms before, 167 and 182 after); at full load the member serves 68 % of its ' +
+  'highest rate instead of 85 %, and the compaction ends after 44 s instead of outlasting the load of 60 s (one pair). That is ' +
+  'more than half, so at this size the slices alone make no queue grow. Not taken: resting while the learner imports, which would ' +
+  'slow every join. Not tried: compaction, hash and defragmentation in a thread. They share the event loop with the requests, and ' +
+  "take several times as long as etcd's, the hash and the defragmentation tens of times.";
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['soak: p99.9, last eighth to first', BUSY_SOAK],
@@ -147,8 +151,8 @@ export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
   ['1 M keys: restart after kill -9', START],
   [
     'restore of a base and ten minutes of log, until the member serves',
-    'The first round took 143 s; the other four ran on another host, which also filled a store a quarter more slowly. Nothing was ' +
-      'tried yet, and the two builds were not measured side by side.',
+    'Medians of five rounds were 184 and 104 s, on hosts where a base and its verification took 54 and 36 s. Kept between ' +
+      'the two: the restored database is hashed while a thread saves it. Not tried: writing it once instead of twice.',
   ],
   ['100 M keys: restart', VAST_START],
   ['100 M keys: restart after kill -9', VAST_START],

@@ -19,6 +19,8 @@ export function renderPage(results: readonly RowResult[], pictures: readonly str
     'Written by `npm run bench -- --publish` from `benchmarks/results.jsonl`; [bench/README.md](../bench/README.md) says how.',
     'Medians over the rounds, with the smallest and the largest in parentheses. "etcd" is that of Debian\'s stable suite. The',
     'ratio is ours to the newest etcd measured in the same [run](#runs): for rates more is better, for everything else less.',
+    'Where an etcd has no figure it lacks the feature, except for the soak and 100 M keys, which were not run on etcd. Ten times',
+    'the memory that it takes for 10 M keys is three times what the machine has.',
     '',
     ...pictures.flatMap((picture) => [picture, '']),
     ...bodyLines(results, TARGETS),
