@@ -1,6 +1,7 @@
 // Owns what the services may ask of a member: one interface, so that rpc and http know the node's
 // abilities and nothing of its insides.
 
+import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { PayloadFieldNumber } from '../proto/payload-field.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
@@ -35,4 +36,13 @@ export interface Proposer {
    * called.
    */
   readIndex(listener: ReadListener): void;
+}
+
+/** For commands of the member itself: nobody waits for one but `done`. */
+export interface OwnProposer {
+  proposeOwn(
+    field: PayloadFieldNumber,
+    raw: Uint8Array,
+    done?: (outcome: ApplyOutcome) => void,
+  ): void;
 }

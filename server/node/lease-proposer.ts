@@ -7,7 +7,7 @@ import { EtcdError } from '../base/errors.ts';
 import type { LeaseCheckpoint } from '../lease/lessor.ts';
 import { encodeLeaseCheckpointRequest, encodeLeaseRevokeRequest } from '../proto/gen/rpc.ts';
 import { PayloadField } from '../proto/payload-field.ts';
-import type { Proposer } from './api.ts';
+import type { OwnProposer, Proposer } from './api.ts';
 import type { LeaseProposals } from './lease-keeper.ts';
 import type { NodeMetrics } from './metrics.ts';
 
@@ -16,7 +16,7 @@ export interface LeaseProposerDeps {
   readonly metrics: NodeMetrics;
 }
 
-type ProposingNode = Proposer & { readonly isLeader: boolean };
+type ProposingNode = Proposer & OwnProposer & { readonly isLeader: boolean };
 
 export class LeaseProposer implements LeaseProposals {
   readonly #node: ProposingNode;
@@ -49,9 +49,9 @@ export class LeaseProposer implements LeaseProposals {
         remainingTtl,
       }));
       const request = encodeLeaseCheckpointRequest({ checkpoints: all });
-      this.#node.submit(this.#node.prepare(PayloadField.leaseCheckpoint, request), {
-        onOutcome: (outcome) => done(!(outcome instanceof EtcdError)),
-      });
+      this.#node.proposeOwn(PayloadField.leaseCheckpoint, request, (outcome) =>
+        done(!(outcome instanceof EtcdError)),
+      );
     });
   }
 

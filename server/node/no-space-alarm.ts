@@ -7,7 +7,7 @@ import { EtcdError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../proto/gen/rpc.ts';
 import { PayloadField } from '../proto/payload-field.ts';
-import type { Proposer } from './api.ts';
+import type { OwnProposer } from './api.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
 import type { ProposalListener } from './proposals.ts';
 
@@ -20,14 +20,14 @@ export interface NoSpaceAlarmPort {
 
 /** Logs that the quota is used up, and proposes the alarm; `done` as for the port's `propose`. */
 export function proposeNoSpace(
-  node: Proposer,
+  node: OwnProposer,
   { memberId, logger }: { readonly memberId: bigint; readonly logger: Logger },
   quotaBytes: number,
   done: () => void,
 ): void {
   logger.warn('exceeded backend quota; raising alarm', { 'quota-size-bytes': quotaBytes });
   const request = { action: AlarmAction.activate, memberId, alarm: AlarmType.nospace };
-  node.submit(node.prepare(PayloadField.alarm, encodeAlarmRequest(request)), { onOutcome: done });
+  node.proposeOwn(PayloadField.alarm, encodeAlarmRequest(request), done);
 }
 
 export class NoSpaceAlarm {
