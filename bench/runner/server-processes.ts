@@ -13,8 +13,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usageOf } from '../load/process-usage.ts';
 
-/** A start with very many keys takes minutes where it reads all records, as etcd's does. */
-const READY_MS = 300_000;
+const READY_MS = 180_000;
 /** Leaves a member with very many keys the time for an image of its index. */
 const STOP_MS = 300_000;
 /** Members are idle that take less than a fifth of a processor for so long. */
