@@ -103,6 +103,12 @@ spec:
                 booted:
                   type: boolean
                   description: Whether it has ever answered, so that its volume has data.
+                answeredContainer:
+                  type: string
+                  description: >-
+                    Pod UID and restart count of the last container that answered before it passed
+                    its startup probe.
+                  maxLength: 80
                 phaseSince:
                   type: string
                   description: Time of the last change of phase.

@@ -62,6 +62,8 @@ export interface EtcdMemberStatus {
   readonly image?: string;
   /** True from the first status call that was answered: the volume holds data from then on. */
   readonly booted?: boolean;
+  /** The last container that answered before it was reported as started: "Pod UID/restarts". */
+  readonly answeredContainer?: string;
   readonly phaseSince?: string;
   readonly unhealthySince?: string;
   /** The last entry it had applied then, if it said: one that goes on replaying is not sick. */

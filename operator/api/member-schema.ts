@@ -23,6 +23,10 @@ const STATUS: Schema = record('Last observed state of the member.', {
     maxLength: 1024,
   }),
   booted: flag('Whether it has ever answered, so that its volume has data.'),
+  answeredContainer: text(
+    'Pod UID and restart count of the last container that answered before it passed its startup probe.',
+    { maxLength: 80 },
+  ),
   phaseSince: text('Time of the last change of phase.', { maxLength: 32 }),
   unhealthySince: text('Time since which it has been unhealthy.', { maxLength: 32 }),
   appliedIndex: { ...whole('Last entry it had applied at that time.'), format: 'int64' },

@@ -10,6 +10,7 @@ import { formatTime, parseTime } from '../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../model/action.ts';
 import { isVouched } from './identity.ts';
 import { REPLAY_LOOK_MS } from './limits.ts';
+import { containerKey, isWaiting } from './trouble.ts';
 import { imageToRecord } from './upgrade-backup.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from './view.ts';
 
@@ -40,6 +41,7 @@ function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus
     ...(listed === undefined ? {} : { memberID: listed.id }),
     ...volumeRecord(view, member),
     ...(hasBooted(view, member) ? { booted: true } : {}),
+    ...startRecord(member),
     ...(image === undefined ? {} : { image }),
     ...sick,
   };
@@ -104,6 +106,14 @@ function volumeRecord(view: ClusterView, member: MemberView): EtcdMemberStatus {
 function hasBooted(view: ClusterView, { answer, listed, isForeign }: MemberView): boolean {
   if (answer === undefined || isForeign || view.list === undefined) return false;
   return answer.memberId === listed?.id;
+}
+
+/** The end of a start that the node has yet to report, and never will if it is lost just then. */
+function startRecord(member: MemberView): EtcdMemberStatus {
+  const { pod, answer } = member;
+  if (pod === undefined || answer === undefined) return {};
+  const isUnreported = isWaiting(member) || pod.status?.container?.startingSince !== undefined;
+  return isUnreported ? { answeredContainer: containerKey(pod) } : {};
 }
 
 type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;

@@ -37,14 +37,25 @@ function isBuiltAs(one: Pod | undefined, other: Pod | undefined): boolean {
 
 /**
  * Reading a long log or a big database at a start takes longer than a member may be unhealthy, and
- * costs nobody a good volume. A container that ends soon after each start is not starting, and
- * neither is one that takes longer than its startup probe allows: its node has gone silent.
+ * costs nobody a good volume. A container that ends soon after each start is not starting.
+ *
+ * A lost node leaves the status of its Pods as it was. So a container is not starting either when
+ * it has answered, when it should have ended, or when it outlasts what its startup probe allows.
  */
-export function isStarting({ nowMs }: ClusterView, { pod }: MemberView): boolean {
+export function isStarting({ nowMs }: ClusterView, { pod, object }: MemberView): boolean {
   const { startingSince, restartCount = 0 } = pod?.status?.container ?? {};
   const since = parseTime(startingSince);
-  if (since === undefined || nowMs - since >= START_MS_MAX) return false;
+  if (pod === undefined || since === undefined || nowMs - since >= START_MS_MAX) return false;
+  if (object.status?.answeredContainer === containerKey(pod)) return false;
+  // The time of a deletion is the end of its grace period.
+  const endMs = parseTime(pod.metadata.deletionTimestamp);
+  if (endMs !== undefined && nowMs > endMs) return false;
   return restartCount === 0 || nowMs - since >= STEADY_START_MS;
+}
+
+/** Tells one start of a member from every other, without comparing the clocks of two machines. */
+export function containerKey({ metadata, status }: Pod): string {
+  return `${metadata.uid}/${status?.container?.restartCount ?? 0}`;
 }
 
 /** What keeps a member from running, as Kubernetes tells it; empty when nothing is known. */

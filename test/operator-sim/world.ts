@@ -77,6 +77,8 @@ export class World {
   readonly turnedDown: Set<string>;
   /** Pods that are held, and whose etcd replays its log: it answers nothing but its metrics. */
   readonly replaying: Set<string>;
+  /** Pods whose kubelet has yet to report that their etcd is up. */
+  readonly unreported: Set<string>;
   /** UIDs of Pods that are never restarted, and whose container has run. */
   readonly #spent: Set<string>;
   /** Storage classes that do not exist; '' is the default one. */
@@ -113,6 +115,7 @@ export class World {
     this.missingClasses = new Set();
     this.turnedDown = new Set();
     this.replaying = new Set();
+    this.unreported = new Set();
     this.#spent = new Set();
     this.outcomes = new Map();
     this.fights = new Map();
@@ -362,7 +365,7 @@ export class World {
 
   #reportReadiness(pod: Pod): void {
     const { name, uid = '' } = pod.metadata;
-    if (this.api.pods.get(name)?.metadata.uid !== uid) return;
+    if (this.api.pods.get(name)?.metadata.uid !== uid || this.unreported.has(name)) return;
     const process = this.etcd.processes.get(name);
     const current = this.api.pods.get(name) ?? pod;
     if (!this.isNodeAlive(pod)) {

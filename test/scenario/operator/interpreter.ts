@@ -12,6 +12,8 @@
 //    pod-delete M, pod-end M, crash M, node-kill M, nodes-revive, volume-destroy M, disk-wipe M, isolate M, join
 //    hold M REASON, release M    the container does not run, and why; "starting": it runs and is not up yet;
 //                                "replaying": it answers /livez and replays its log
+//    unreported M                its kubelet does not report that it is up
+//    evict M                     its Pod is deleted, with 30 s to end
 //    turn-down M                 its kubelet fails each Pod of it at once
 //    no-class [NAME]             there is no such storage class, or no default one
 //    corrupt M, foreign M, blind, see, restart-all
@@ -74,6 +76,8 @@ export class Interpreter {
       isolate: ([member]) => this.#quiet(this.#world.etcd.isolated.add(this.#node(member))),
       join: () => this.#quiet(this.#world.etcd.isolated.clear()),
       hold: ([member, reason]) => this.#quiet(this.#hold(this.#real(member), reason ?? '')),
+      unreported: ([member]) => this.#quiet(this.#world.unreported.add(this.#real(member))),
+      evict: ([member]) => this.#quiet(this.#evict(this.#pod(member))),
       'turn-down': ([member]) => this.#quiet(this.#world.turnedDown.add(this.#real(member))),
       'no-class': ([name = '']) => this.#quiet(this.#world.missingClasses.add(name)),
       release: ([member]) => this.#quiet(this.#release(this.#real(member))),
@@ -235,6 +239,12 @@ export class Interpreter {
     this.#world.stopProcess(pod.metadata.name);
     const status = { phase: 'Failed', ready: false } as const;
     this.#world.api.update(this.#world.api.pods, { ...pod, status });
+  }
+
+  #evict(pod: Pod): void {
+    const deletionTimestamp = formatTime(this.#world.nowMs + 30_000);
+    const metadata = { ...pod.metadata, deletionTimestamp };
+    this.#world.api.update(this.#world.api.pods, { ...pod, metadata });
   }
 
   #killNode(pod: Pod): void {
