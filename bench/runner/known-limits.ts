@@ -43,9 +43,10 @@ const HOT_PATH =
   'instead of private class fields (4 % at most). The profile of a put is flat: writes 11 %, garbage collection 6 %, nothing else ' +
   'over 6 %. Absolute figures moved by a factor of two on one host within a day.';
 
-const BUSY_SOAK =
-  'The soak ran beside the whole test suite, at a load of 5 to 12 on two processors: its tails and stalls follow the suites, and say ' +
-  'little of the server. A soak on a quiet machine is still to be run.';
+const SOAK =
+  'Nothing else ran on the machine. p99.9 of the eighths was 11, 12, 17, 22, 27, 34, 27 and 23 ms, with memory and disk level. ' +
+  'Eight of 152 windows had a stall over 50 ms: the first, and seven in the second half. Whether the member or the host became ' +
+  'slower is not known, and nothing was tried: that takes a new member measured beside the old one.';
 
 const API_SERVER =
   'A transaction takes the event loop 17 us, and 100 000 a second leave it 10. It goes the way of a put, with all that was tried ' +
@@ -86,8 +87,8 @@ const MAINTENANCE =
   "take several times as long as etcd's, the hash and the defragmentation tens of times.";
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
-  ['soak: p99.9, last eighth to first', BUSY_SOAK],
-  ['soak: longest stall', BUSY_SOAK],
+  ['soak: p99.9, last eighth to first', SOAK],
+  ['soak: longest stall', SOAK],
   [
     'range of 1000 keys, 1 member',
     'The profile is flat: the kernel 29 %, walking the key index 14 %, encoding and copying 12 %. In vain: plain instead of private ' +
