@@ -5,7 +5,6 @@
 // other, or an operator that has locked itself out.
 import { expect, it } from 'vitest';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
-import { formatTime } from '../../operator/api/time.ts';
 import { encryptionOf, type Surface, wantedEncryption } from '../../operator/api/tls.ts';
 import { Prng } from '../../server/base/prng.ts';
 import { memberOf, Violation } from './etcd-model.ts';
@@ -28,8 +27,7 @@ function deletePod(world: World, prng: Prng): string {
   const pods = [...world.api.pods.values()];
   const pod = pods[prng.below(pods.length)];
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return 'nothing';
-  const metadata = { ...pod.metadata, deletionTimestamp: formatTime(world.nowMs) };
-  world.api.update(world.api.pods, { ...pod, metadata });
+  world.deletePod(pod);
   return `Pod ${pod.metadata.name} deleted`;
 }
 

@@ -6,7 +6,6 @@ import type { EtcdMember } from '../../operator/api/etcd-member.ts';
 import type { Pod } from '../../operator/api/kube-objects.ts';
 import { ANNOTATION_INITIAL_CLUSTER_STATE, LABEL_MEMBER } from '../../operator/api/labels.ts';
 import { CLUSTER_FINALIZER } from '../../operator/api/names.ts';
-import { formatTime } from '../../operator/api/time.ts';
 import type { Action } from '../../operator/model/action.ts';
 import type { MaintenanceWork } from '../../operator/model/maintenance.ts';
 import type { Alarm } from '../../operator/model/observed.ts';
@@ -143,8 +142,7 @@ export function perform(world: World, action: Action): string | undefined {
       });
     case 'deletePod':
       return withUid(api.pods, action, (pod) => {
-        const deletionTimestamp = pod.metadata.deletionTimestamp ?? formatTime(nowMs);
-        api.update(api.pods, { ...pod, metadata: { ...pod.metadata, deletionTimestamp } });
+        world.deletePod(pod);
         if (world.isNodeAlive(pod)) world.stopProcess(action.name);
       });
     default:

@@ -72,8 +72,7 @@ function deletePod(world: World): string | undefined {
   const pod = anyPod(world);
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined;
   if (isMemoryPodNeeded(world, pod)) return undefined;
-  const deletionTimestamp = formatTime(world.nowMs);
-  world.api.update(world.api.pods, { ...pod, metadata: { ...pod.metadata, deletionTimestamp } });
+  world.deletePod(pod);
   if (world.isNodeAlive(pod)) world.stopProcess(pod.metadata.name);
   return `pod ${pod.metadata.name} deleted`;
 }

@@ -6,7 +6,6 @@
 // an operator that has locked itself out.
 import { expect, it } from 'vitest';
 import { ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
-import { formatTime } from '../../operator/api/time.ts';
 import { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import { reconcile, settle } from './history.ts';
@@ -33,8 +32,7 @@ function disturb(world: World, prng: Prng): string {
     const pods = [...world.api.pods.values()];
     const pod = pods[prng.below(pods.length)];
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return 'nothing';
-    const metadata = { ...pod.metadata, deletionTimestamp: formatTime(world.nowMs) };
-    world.api.update(world.api.pods, { ...pod, metadata });
+    world.deletePod(pod);
   }
   const name = AUTHORITIES[prng.below(AUTHORITIES.length)] ?? '';
   if (kind === 4) world.api.secrets.delete(name);

@@ -16,6 +16,7 @@ import {
 } from '../../operator/api/labels.ts';
 import type { StringMap } from '../../operator/api/meta.ts';
 import { parseQuantity } from '../../operator/api/quantity.ts';
+import { formatTime } from '../../operator/api/time.ts';
 import { isChangingEncryption } from '../../operator/api/tls.ts';
 import type { ActionKind } from '../../operator/model/action.ts';
 import type { LoadedCertificates } from '../../operator/model/loaded.ts';
@@ -223,6 +224,12 @@ export class World {
   /** Ends a process without a trace on its volume. */
   stopProcess(name: string): void {
     this.etcd.processes.delete(name);
+  }
+
+  /** Somebody deletes a Pod, which then has `graceMs` to end. A second deletion keeps the time. */
+  deletePod(pod: Pod, graceMs = 0): void {
+    const deletionTimestamp = pod.metadata.deletionTimestamp ?? formatTime(this.nowMs + graceMs);
+    this.api.update(this.api.pods, { ...pod, metadata: { ...pod.metadata, deletionTimestamp } });
   }
 
   /** A Pod object goes for good, and what it kept in memory with it. */

@@ -77,7 +77,7 @@ export class Interpreter {
       join: () => this.#quiet(this.#world.etcd.isolated.clear()),
       hold: ([member, reason]) => this.#quiet(this.#hold(this.#real(member), reason ?? '')),
       unreported: ([member]) => this.#quiet(this.#world.unreported.add(this.#real(member))),
-      evict: ([member]) => this.#quiet(this.#evict(this.#pod(member))),
+      evict: ([member]) => this.#quiet(this.#world.deletePod(this.#pod(member), 30_000)),
       'turn-down': ([member]) => this.#quiet(this.#world.turnedDown.add(this.#real(member))),
       'no-class': ([name = '']) => this.#quiet(this.#world.missingClasses.add(name)),
       release: ([member]) => this.#quiet(this.#release(this.#real(member))),
@@ -239,12 +239,6 @@ export class Interpreter {
     this.#world.stopProcess(pod.metadata.name);
     const status = { phase: 'Failed', ready: false } as const;
     this.#world.api.update(this.#world.api.pods, { ...pod, status });
-  }
-
-  #evict(pod: Pod): void {
-    const deletionTimestamp = formatTime(this.#world.nowMs + 30_000);
-    const metadata = { ...pod.metadata, deletionTimestamp };
-    this.#world.api.update(this.#world.api.pods, { ...pod, metadata });
   }
 
   #killNode(pod: Pod): void {
