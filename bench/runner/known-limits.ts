@@ -44,7 +44,8 @@ const HOT_PATH =
   'over 6 %. Absolute figures moved by a factor of two on one host within a day.';
 
 const SOAK =
-  'Nothing else ran on the machine. p99.9 of the eighths was 11, 12, 17, 22, 27, 34, 27 and 23 ms, with memory and disk level. ' +
+  'No test or build ran beside it; logs were searched during the first window. ' +
+  'p99.9 of the eighths was 11, 12, 17, 22, 27, 34, 27 and 23 ms, with memory and disk level. ' +
   'Eight of 152 windows had a stall over 50 ms: the first, and seven in the second half. Whether the member or the host became ' +
   'slower is not known, and nothing was tried: that takes a new member measured beside the old one.';
 
