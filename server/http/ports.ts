@@ -20,7 +20,7 @@ export interface HttpPorts {
   status(): HttpStatus;
   /**
    * Reads at most one key with root's rights, and calls `done` once, by the request timeout at the
-   * latest.
+   * latest. A linearizable read fails as long as clients are not served.
    */
   rangeCheck(serializable: boolean, done: (error: Error | undefined) => void): void;
   isAuthEnabled(): boolean;

@@ -131,7 +131,7 @@ export class RunningServer {
         this.#consoleListeners = await openConsole(parts, options, this.#logger);
       }
       this.#serve();
-      this.#services.gateway?.serve();
+      this.#services.serve();
     } catch (error) {
       await this.stop();
       throw error;

@@ -55,6 +55,8 @@ export interface Services {
   readonly top: LazyTop;
   /** The JSON form of the API; undefined without --enable-grpc-gateway. */
   readonly gateway: Gateway | undefined;
+  /** Clients are let in from now on: the gateway answers, and probes may hear of a ready member. */
+  serve(): void;
   /** Stops watching the process. */
   close(): void;
 }
@@ -145,7 +147,9 @@ function createHttp(
   const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
   const gateway = config.enableGrpcGateway ? createGateway(grpc, config) : undefined;
   const v2 = config.enableV2 ? createV2Api(member, passwords, logging) : undefined;
+  let isServing = false;
   const httpPorts = createHttpPorts(member, reader, logging, {
+    isServing: () => isServing,
     gateway,
     v2,
     recent,
@@ -155,6 +159,10 @@ function createHttp(
     gateway,
     http: createHttpHandler(httpPorts, httpOptions(config)),
     metricsHttp: createMetricsHandler(httpPorts),
+    serve: () => {
+      isServing = true;
+      gateway?.serve();
+    },
     close: () => processMetrics.close(),
   };
 }
@@ -287,6 +295,7 @@ function everyProgressInterval({ config, host }: MemberParts, task: () => void):
 
 /** Parts of the HTTP side; most may be off. */
 interface HttpParts {
+  readonly isServing: () => boolean;
   readonly processMetrics: ProcessMetrics;
   readonly gateway: Gateway | undefined;
   readonly v2: HttpPorts['v2'];
@@ -297,7 +306,7 @@ function createHttpPorts(
   member: MemberParts,
   reader: KvReader,
   logging: Logging,
-  { gateway, v2, recent, processMetrics }: HttpParts,
+  { isServing, gateway, v2, recent, processMetrics }: HttpParts,
 ): HttpPorts {
   const { book, alarms, node, registry } = member;
   return {
@@ -308,7 +317,11 @@ function createHttpPorts(
       clusterVersion: book.clusterVersion,
       storageVersion: book.clusterVersion,
     }),
-    rangeCheck: (serializable, done) => rangeCheck(node, reader, serializable, done),
+    rangeCheck: (serializable, done) => {
+      // Whoever hears "ready" may stop the next member, so clients must be able to read, too.
+      if (serializable || isServing()) rangeCheck(node, reader, serializable, done);
+      else done(new Error('not ready to serve client requests'));
+    },
     isAuthEnabled: () => member.auth.isEnabled,
     debugVars: () => ({
       cmdline: process.argv,

@@ -3,13 +3,13 @@
 // server/etcdserver/server.go publishV3, monitorClusterVersions, monitorDowngrade, and v3compactor.
 
 import type { Clock } from '../base/clock.ts';
-import { isEtcdError } from '../base/errors.ts';
+import { type EtcdError, isEtcdError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { encodeClusterMemberAttrSetRequest } from '../proto/gen/membership.ts';
 import { encodeCompactionRequest } from '../proto/gen/rpc.ts';
 import { PayloadField } from '../proto/payload-field.ts';
 import type { AutoCompactor } from './auto-compactor.ts';
-import { PUBLISH_RETRY_MS, VERSION_MONITOR_INTERVAL_MS } from './limits.ts';
+import { PUBLISH_REPEAT_MS, PUBLISH_RETRY_MS, VERSION_MONITOR_INTERVAL_MS } from './limits.ts';
 import type { Node } from './node.ts';
 import type { Cancel, Scheduler } from './scheduler.ts';
 import { VersionMonitor, type VersionMonitorDeps } from './version-monitor.ts';
@@ -34,6 +34,7 @@ export class ClusterDuties {
   readonly #cancels: Cancel[] = [];
   /** Called once, then forgotten. */
   #onPublished: (() => void) | undefined = undefined;
+  #cancelRepeat: Cancel | undefined = undefined;
   #isStopped = false;
 
   constructor(deps: ClusterDutiesDeps) {
@@ -45,6 +46,7 @@ export class ClusterDuties {
   start(onPublished: () => void): void {
     const { scheduler, compactor, downgradeCheckMs } = this.#deps;
     this.#onPublished = onPublished;
+    this.#repeatPublish(false);
     this.#publish();
     this.#cancels.push(scheduler.every(VERSION_MONITOR_INTERVAL_MS, () => this.monitorVersion()));
     if (downgradeCheckMs > 0) {
@@ -64,11 +66,13 @@ export class ClusterDuties {
   confirmPublished(): void {
     const onPublished = this.#onPublished;
     this.#onPublished = undefined;
+    this.#cancelRepeat?.();
     if (!this.#isStopped) onPublished?.();
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#cancelRepeat?.();
     this.#versions.stop();
     for (const cancel of this.#cancels) cancel();
   }
@@ -78,20 +82,43 @@ export class ClusterDuties {
     this.#versions.decideVersion();
   }
 
+  get #isPublishing(): boolean {
+    return !this.#isStopped && this.#onPublished !== undefined;
+  }
+
   #publish(): void {
-    if (this.#isStopped || this.#onPublished === undefined) return;
-    const { node, memberId, name, clientUrls, scheduler, logger } = this.#deps;
+    const { memberId, scheduler, logger } = this.#deps;
+    this.#proposeAttributes((error) => {
+      logger.warn('failed to publish local member to cluster through raft', {
+        'local-member-id': memberId.toString(16),
+        error: error.message,
+      });
+      scheduler.after(PUBLISH_RETRY_MS, () => this.#publish());
+    });
+  }
+
+  /**
+   * A proposal on its way to the leader is lost with a stream or with that leader; clients would
+   * wait out its timeout. Applied twice it does no harm. Without a leader it has not left yet.
+   */
+  #repeatPublish(hadLeader: boolean): void {
+    const { node, scheduler } = this.#deps;
+    const hasLeader = node.leader !== 0n;
+    if (hadLeader && hasLeader) this.#proposeAttributes();
+    this.#cancelRepeat = scheduler.after(PUBLISH_REPEAT_MS, () => this.#repeatPublish(hasLeader));
+  }
+
+  #proposeAttributes(onFailed?: (error: EtcdError) => void): void {
+    if (!this.#isPublishing) return;
+    const { node, memberId, name, clientUrls, logger } = this.#deps;
     const raw = encodeClusterMemberAttrSetRequest({
       memberId,
       memberAttributes: { name, clientUrls: [...clientUrls] },
     });
     node.proposeOwn(PayloadField.clusterMemberAttrSet, raw, (outcome) => {
+      if (!this.#isPublishing) return;
       if (isEtcdError(outcome)) {
-        logger.warn('failed to publish local member to cluster through raft', {
-          'local-member-id': memberId.toString(16),
-          error: outcome.message,
-        });
-        scheduler.after(PUBLISH_RETRY_MS, () => this.#publish());
+        onFailed?.(outcome);
         return;
       }
       logger.info('published local member to cluster through raft', {

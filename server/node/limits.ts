@@ -163,6 +163,9 @@ export const LEASE_EXPIRED_RETRY_MS = 50;
 /** etcd: publish waits the request timeout for an answer; a failed try is repeated after this. */
 export const PUBLISH_RETRY_MS = 500;
 
+/** A publish that a known leader has left unanswered for so long may be lost, and is repeated. */
+export const PUBLISH_REPEAT_MS = 1000;
+
 /**
  * Membership changes that wait. Raft takes one at a time, and a person or an operator makes them.
  */

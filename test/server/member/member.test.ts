@@ -61,7 +61,8 @@ class Member {
     return this.#process;
   }
 
-  async start(args: readonly string[] = []): Promise<void> {
+  /** Starts the process and waits for nothing. */
+  async launch(args: readonly string[]): Promise<void> {
     const [clientPort = 0, peerPort = 0] = await freePorts(2);
     const options = {
       dataDir: this.#dataDir,
@@ -70,12 +71,17 @@ class Member {
       advertisedPeerPort: 2380,
       args,
     };
-    this.#process = await MemberProcess.start({
+    this.#process = new MemberProcess({
       ...options,
       prefix: [process.execPath, '--import', LOADER],
       bin: MAIN,
     });
-    this.#client = new Client(this.#process.endpoint, credentials.createInsecure(), {
+  }
+
+  async start(args: readonly string[] = []): Promise<void> {
+    await this.launch(args);
+    await this.process.ready();
+    this.#client = new Client(this.process.endpoint, credentials.createInsecure(), {
       'grpc.use_local_subchannel_pool': 1,
     });
   }
@@ -317,6 +323,24 @@ describe('snapshots', () => {
     const { log } = member.process;
     const stopLog = log.slice(log.indexOf('closing etcd server'));
     expect(stopLog).not.toContain('sending database snapshot to client');
+  });
+});
+
+describe('a member that leads but is not published', () => {
+  const member = new Member();
+  // Its own name and addresses are too large a request.
+  beforeAll(() => member.launch(['--max-request-bytes=10']));
+  afterAll(() => member.remove());
+
+  it('is alive, and neither ready nor healthy', async () => {
+    await expect
+      .poll(() => member.page('/metrics'), { timeout: 120_000 })
+      .toContain('etcd_server_is_leader 1');
+    const reason = 'not ready to serve client requests';
+    expect(await member.page('/readyz')).toContain(`[-]linearizable_read failed: ${reason}`);
+    expect(await member.page('/health')).toContain(`"false","reason":"RANGE ERROR:${reason}"`);
+    expect(await member.page('/livez')).toBe('ok\n');
+    expect(await member.page('/health?serializable=true')).toContain('"health":"true"');
   });
 });
 

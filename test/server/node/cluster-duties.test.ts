@@ -5,6 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../server/base/logger.ts';
 import { createAutoCompactor } from '../../../server/node/auto-compactor.ts';
 import { ClusterDuties, type ClusterDutiesDeps } from '../../../server/node/cluster-duties.ts';
+import { createMessage } from '../../../server/proto/gen/raft.ts';
+import { MessageType } from '../../../server/raft/types.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 function dutiesOf(world: NodeWorld, more: Partial<ClusterDutiesDeps> = {}): ClusterDuties {
@@ -60,6 +62,28 @@ describe('publishing', () => {
     expect(world.node.pendingProposals).toBe(0);
     expect(isPublished).toBe(false);
   });
+
+  it.each(['confirmPublished', 'stop'] as const)(
+    'is repeated each second while a leader does not answer, until %s',
+    (end) => {
+      const world = new NodeWorld({ voters: [1n, 2n] }).start();
+      const follow = (seconds: number): number => {
+        for (let i = 0; i < 10 * seconds; i++) {
+          world.node.step(
+            createMessage({ type: MessageType.heartbeat, from: 2n, to: 1n, term: 1 }),
+          );
+          world.time.advance(100);
+        }
+        const proposals = world.sent.filter(({ type }) => type === MessageType.prop);
+        return proposals.flatMap(({ entries }) => entries).length;
+      };
+      const duties = dutiesOf(world);
+      duties.start(() => undefined);
+      expect([follow(1.5), follow(1), follow(1)]).toEqual([1, 2, 3]);
+      duties[end]();
+      expect(follow(10)).toBe(3);
+    },
+  );
 });
 
 describe('the cluster version', () => {
