@@ -3,14 +3,15 @@
 // each, so a scan that starts where a million revisions were compacted away would block the thread
 // for a third of a second. Scans therefore jump over the runs noted here. It is knowledge only in
 // memory, learned from scans whose records were then deleted, and it is complete enough for that:
-// whoever compacts scans first.
+// whoever compacts scans first. A run is as long as the gap between the live records around it,
+// also when that has grown by one record in each of many compactions.
 //
 //   scan gave 5 6 7 8 9, then 6 7 8 were deleted: nothing lives in [5_1, 9_0)
 
 import { at } from '../../base/assert.ts';
 import { DELETED_RUN_RECORDS_MIN, DELETED_RUNS_MAX } from './limits.ts';
 
-/** No record is live at or after `from` and before `to`; `count` were deleted there. */
+/** No record is live at or after `from` and before `to`; about `count` were deleted. */
 export interface DeletedRun {
   readonly fromMain: number;
   readonly fromSub: number;
@@ -22,13 +23,17 @@ export interface DeletedRun {
 export class DeletedRuns {
   /** Ascending; no two overlap or touch. */
   #runs: DeletedRun[];
+  /** Rises when there are too many runs, so that the longest are the ones known. */
+  #countMin: number;
 
   constructor() {
     this.#runs = [];
+    this.#countMin = DELETED_RUN_RECORDS_MIN;
   }
 
   clear(): void {
     this.#runs = [];
+    this.#countMin = DELETED_RUN_RECORDS_MIN;
   }
 
   get size(): number {
@@ -56,9 +61,12 @@ export class DeletedRuns {
       }
       count += other.count;
     }
-    if (count < DELETED_RUN_RECORDS_MIN && !mayGrow) return;
-    if (end === first && this.#runs.length >= DELETED_RUNS_MAX) return;
+    // Short runs of earlier compactions were not noted, but each main revision had a record, and
+    // the sub revisions at the ends hint at how many more.
+    count = Math.max(count, (toMain - fromMain - 1) * Math.max(1, fromSub, toSub));
+    if (count < this.#countMin && !mayGrow) return;
     this.#runs.splice(first, end - first, { fromMain, fromSub, toMain, toSub, count });
+    if (this.#runs.length > DELETED_RUNS_MAX) this.#forgetShortest();
   }
 
   /** The first run that ends after the revision: it holds the revision or comes after it. */
@@ -72,6 +80,15 @@ export class DeletedRuns {
   /** The last run that ends before the revision. */
   previous(main: number, sub: number): DeletedRun | undefined {
     return this.#runs[this.#firstTouching(main, sub) - 1];
+  }
+
+  /** Makes room for as many runs as stay, or more, so that this is rare. */
+  #forgetShortest(): void {
+    for (;;) {
+      this.#runs = this.#runs.filter(({ count }) => count >= this.#countMin);
+      if (2 * this.#runs.length <= DELETED_RUNS_MAX) return;
+      this.#countMin *= 2;
+    }
   }
 
   /** Index of the first run that ends at or after the revision. */

@@ -111,7 +111,8 @@ export const FLUSH_POLL_MS = 5;
 export const DELETED_RUN_RECORDS_MIN = 64;
 
 /**
- * Runs of deleted revisions remembered, 50 bytes each. More would mean 4 million deleted records.
+ * Runs of deleted revisions remembered, 50 bytes each. More mean 4 million deleted records; the
+ * shorter runs are forgotten then.
  */
 export const DELETED_RUNS_MAX: number = 64 * 1024;
 

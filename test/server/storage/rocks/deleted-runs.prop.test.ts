@@ -7,6 +7,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DeletedRuns, isBefore } from '../../../../server/storage/rocks/deleted-runs.ts';
 import { LastScan } from '../../../../server/storage/rocks/last-scan.ts';
+import {
+  DELETED_RUN_RECORDS_MIN,
+  DELETED_RUNS_MAX,
+} from '../../../../server/storage/rocks/limits.ts';
 
 type Revision = readonly [main: number, sub: number];
 
@@ -85,5 +89,31 @@ describe('DeletedRuns', () => {
       { from: [0, 0], to: [500, 0], count: 499 },
       { from: [510, 1], to: [900, 0], count: 389 },
     ]);
+  });
+
+  it.each([1, 50])('finds gaps that grew slowly, in revisions of %i records', (subs) => {
+    const runs = new DeletedRuns();
+    const revisionAt = (i: number): Revision => [1 + Math.floor(i / subs), i % subs];
+    let live = Array.from({ length: 50_000 }, (_, i) => revisionAt(i));
+    // One record in five at a time, so that no compaction deletes two neighbours.
+    while (live.length > 20) live = compact(live, runs, 97, [false, false, true, false, false]);
+    const places = live.map(([main, sub]) => (main - 1) * subs + sub);
+    const steppedOver = live.slice(1).map(([main, sub], i) => {
+      const run = runs.previous(main, sub + 1);
+      const isJumped = run?.toMain === main && run.toSub === sub;
+      const end = isJumped ? (run.fromMain - 1) * subs + run.fromSub : (places[i + 1] ?? 0);
+      return end - (places[i] ?? 0);
+    });
+    expect(Math.max(...steppedOver)).toBeLessThan(4 * DELETED_RUN_RECORDS_MIN);
+  });
+
+  it('keeps the long runs when there are too many', () => {
+    const runs = new DeletedRuns();
+    const add = (fromMain: number, count: number): void =>
+      runs.add({ fromMain, fromSub: 0, toMain: fromMain + count, toSub: 0, count }, false);
+    add(1, 900);
+    for (let i = 1; i <= DELETED_RUNS_MAX; i++) add(1000 * i, DELETED_RUN_RECORDS_MIN);
+    add(1e9, 1e6);
+    expect(runsOf(runs).map(({ count }) => count)).toEqual([900, 1e6]);
   });
 });
