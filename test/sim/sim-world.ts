@@ -72,6 +72,8 @@ export class SimWorld implements SimHost {
   failure: Error | undefined = undefined;
   readonly #byId: Map<bigint, Machine> = new Map();
   readonly #requests: Map<string, TrackedRequest> = new Map();
+  /** Removed members that were seen to leave a single voter behind. */
+  readonly #lastRemoved: Set<bigint> = new Set();
   #mustSettle = false;
   #isTense = false;
   #isTrouble = false;
@@ -129,7 +131,8 @@ export class SimWorld implements SimHost {
   retire(machine: Machine): void {
     if (machine.isRetired) return;
     const calmUs = this.isTrouble ? 0 : this.queue.nowUs - this.#calmSinceUs;
-    if (calmUs < LAST_TWO_CALM_US && this.#leavesOne(machine.id)) {
+    this.#noteIfLast(machine.id);
+    if (calmUs < LAST_TWO_CALM_US && this.#lastRemoved.has(machine.id)) {
       // Of two members the one that stays may not know of the removal, or lose what it knows, and
       // then needs the vote of the other: whoever shrinks a cluster so far in the middle of a
       // disaster had better wait until they have met again.
@@ -323,6 +326,7 @@ export class SimWorld implements SimHost {
 
   /** etcd: a removed member tells what is still under way and stops after a moment. */
   onRemoved(process: SimProcess): void {
+    this.#noteIfLast(process.machine.id);
     this.queue.after(REMOVED_STOP_US, () => this.retire(process.machine));
   }
 
@@ -378,9 +382,12 @@ export class SimWorld implements SimHost {
   }
 
   /** Whether the cluster without this member has a single voter. */
-  #leavesOne(id: bigint): boolean {
+  /** Kept, because all who know it may be down when the member is about to go. */
+  #noteIfLast(id: bigint): void {
     const books = this.machines.map(({ process }) => process?.parts?.book);
-    return books.some((book) => book?.isRemoved(id) === true && book.voters().length === 1);
+    if (books.some((book) => book?.isRemoved(id) === true && book.voters().length === 1)) {
+      this.#lastRemoved.add(id);
+    }
   }
 
   #numberOf(id: bigint): number {

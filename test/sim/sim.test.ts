@@ -11,7 +11,7 @@ import { simulate } from './simulate.ts';
 const TICKS = 1200;
 
 /** Seeds that found something once stay; the others vary size, network and load. */
-const SEEDS = [1, 3, 5, 8, 10, 11, 13, 14, 22, 24, 30, 32, 35, 57, 63, 68, 88];
+const SEEDS = [1, 3, 5, 8, 10, 11, 13, 14, 22, 24, 30, 32, 35, 57, 63, 68, 88, 29473087];
 
 /** Fresh seeds are as many as there is time for. */
 const FRESH_SEEDS_MS = 5 * 60_000;
