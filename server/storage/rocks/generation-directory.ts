@@ -72,6 +72,7 @@ export class GenerationDirectory {
     logger: Logger,
     hooks: OpenHooks,
   ): Promise<{ generations: GenerationDirectory; live: Generation }> {
+    const before = await namedGeneration(directory);
     try {
       const found = await look(directory);
       const generations = new GenerationDirectory(directory, logger, found);
@@ -79,6 +80,7 @@ export class GenerationDirectory {
       return { generations, live };
     } catch (cause) {
       if (cause instanceof StoreOpenError && cause.failure !== 'unreadable') throw cause;
+      await refuseIfReplaced(directory, before);
       // RocksDB's texts have line ends in them.
       const reason = messageOf(cause).replace(/\s+/g, ' ').trim();
       const message = `the store in ${directory} cannot be opened: ${reason}`;
@@ -210,6 +212,24 @@ export async function findGeneration(
   throw new StoreOpenError('unreadable', `${path.join(directory, CURRENT)} is missing`);
 }
 
+/** The number of the live generation; undefined where CURRENT is missing or damaged. */
+export async function namedGeneration(directory: string): Promise<number | undefined> {
+  return (await readPointer(directory).catch(() => undefined))?.generation;
+}
+
+/**
+ * Throws StoreOpenError 'locked' unless the generation that was live `before` still is. The lock
+ * belongs to a generation, so a process that replaces one leaves it unlocked and half removed.
+ */
+export async function refuseIfReplaced(
+  directory: string,
+  before: number | undefined,
+): Promise<void> {
+  if (before !== undefined && (await namedGeneration(directory)) !== before) {
+    throw lockedError(directory);
+  }
+}
+
 /** Whether there is a store, whatever its state. */
 export async function hasStore(directory: string): Promise<boolean> {
   const names = await readdir(directory).catch(() => []);
@@ -283,8 +303,9 @@ function choiceOf(generations: readonly string[]): string {
 
 /** While another process has the directory open, what is read of it may not fit together. */
 async function inspectUnlocked(directory: string, store: string): Promise<GenerationVerdict> {
-  const first = await inspectGeneration(directory);
-  if (first.kind === 'whole' || first.kind === 'none') return first;
+  // A file that was listed may be gone. What the disk throws otherwise, it throws again below.
+  const first = await inspectGeneration(directory).catch(() => undefined);
+  if (first?.kind === 'whole' || first?.kind === 'none') return first;
   if (await Generation.isLocked(directory)) throw lockedError(store);
   const verdict = await inspectGeneration(directory);
   if (verdict.kind === 'lost') throw new StoreOpenError('unreadable', verdict.reason);

@@ -1,23 +1,23 @@
 // Owns reading the store of a member that is not running, for tools: nothing in its directory is
 // created, removed or changed. RocksDB cannot open a database without writing to its directory, so
-// it gets one of its own, in which the large files are links and the small ones copies.
+// it gets one of its own, in which the tables are links and the other files copies.
 //
-// RocksDB never changes a table or a log that it finds: it writes new files, under numbers above
-// all it sees, and removes names, which here are links. The lock is a link as well, so a running
-// member is noticed.
+// RocksDB never changes a table that it finds: it writes new files, under numbers above all it
+// sees, and removes names, which here are links. Logs are copied because opening cuts off a damaged
+// end. The lock is a link as well, so a running member is noticed.
 
 import { constants } from 'node:fs';
 import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Logger } from '../../base/logger.ts';
-import { StoreOpenError } from './errors.ts';
-import { findGeneration } from './generation-directory.ts';
+import { lockedError, StoreOpenError } from './errors.ts';
+import { Generation } from './generation.ts';
+import { findGeneration, namedGeneration, refuseIfReplaced } from './generation-directory.ts';
 import { writePointer } from './pointer.ts';
 import { RocksBackend } from './rocks-backend.ts';
 
-/** Tables and logs: what is large, and is never written again. */
-const LINKED_NAME = /^[0-9]+\.(?:sst|log)$/;
+const TABLE_NAME = /^[0-9]+\.sst$/;
 const LOCK = 'LOCK';
 
 /** The store of a stopped member. */
@@ -47,13 +47,31 @@ export interface StoppedStoreOptions {
  */
 export async function openStoppedStore(options: StoppedStoreOptions): Promise<StoppedStore> {
   const directory = path.resolve(options.directory);
+  const before = await namedGeneration(directory);
+  let opened: StoppedStore | undefined;
+  try {
+    opened = await openCopy(directory, options);
+    await refuseIfReplaced(directory, before);
+    return opened;
+  } catch (error) {
+    await opened?.close();
+    await refuseIfReplaced(directory, before);
+    throw error;
+  }
+}
+
+async function openCopy(directory: string, options: StoppedStoreOptions): Promise<StoppedStore> {
   const { name, isNamed } = await findGeneration(directory);
   const parent = options.temporaryDirectory ?? tmpdir();
   const temporary = await mkdtemp(path.join(parent, 'etcd-store-'));
   const remove = (): Promise<void> => rm(temporary, { recursive: true, force: true });
   try {
     await writePointer(path.join(temporary, 'CURRENT'), Number.parseInt(name, 16));
-    await linkFiles(path.join(directory, name), path.join(temporary, name));
+    const [from, to] = [path.join(directory, name), path.join(temporary, name)];
+    await mkdir(to, { mode: 0o700 });
+    // First, because the files of a running member come and go while they are listed.
+    if (await isLinkedLockTaken(from, to)) throw lockedError(temporary);
+    await linkFiles(from, to);
     const store = await RocksBackend.open({ directory: temporary, logger: options.logger });
     const close = async (): Promise<void> => {
       await store.close();
@@ -66,15 +84,21 @@ export async function openStoppedStore(options: StoppedStoreOptions): Promise<St
   }
 }
 
+/** Links the lock, and tells whether another process has it. */
+async function isLinkedLockTaken(from: string, to: string): Promise<boolean> {
+  const lock = path.join(from, LOCK);
+  // The lock of a file system that is mounted for reading cannot be taken, and nobody has it.
+  if (!(await isWritable(lock))) return false;
+  await symlink(lock, path.join(to, LOCK));
+  return Generation.isLocked(to);
+}
+
 async function linkFiles(from: string, to: string): Promise<void> {
-  await mkdir(to, { mode: 0o700 });
   for (const name of await readdir(from)) {
     const source = path.join(from, name);
     const target = path.join(to, name);
-    if (LINKED_NAME.test(name)) await symlink(source, target);
+    if (TABLE_NAME.test(name)) await symlink(source, target);
     else if (name !== LOCK) await copyFile(source, target);
-    // The lock of a file system that is mounted for reading cannot be taken, and nobody has it.
-    else if (await isWritable(source)) await symlink(source, target);
   }
 }
 

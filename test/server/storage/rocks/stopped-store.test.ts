@@ -5,18 +5,22 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../../server/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStoppedStore } from '../../../../server/storage/rocks/stopped-store.ts';
+import { SYNCED_FILE } from '../../../../server/storage/rocks/synced-logs.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
 const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
 const WRITER = fileURLToPath(new URL('./writing-process.ts', import.meta.url));
+/** Files come and go under one attempt in ten, a whole generation under one in fifty. */
+const ATTEMPTS = 100;
 
 /** A closed store with tables, of a first process, and logs, of a second one. */
 async function closedStore(): Promise<{ directory: string; content: string[] }> {
@@ -65,6 +69,22 @@ describe('the store of a stopped member', () => {
     expect(contentOf(await openStore(directory))).toEqual(content);
   });
 
+  it('with a damaged log is read up to the damage, and stays as it was', async () => {
+    const { directory } = await closedStore();
+    const names = await readdir(directory, { recursive: true });
+    const log = path.join(directory, names.sort().findLast((name) => name.endsWith('.log')) ?? '');
+    const bytes = await readFile(log);
+    await writeFile(log, bytes.fill(0xff, bytes.length >> 1, (bytes.length >> 1) + 8));
+    // Damage in what was synced is refused.
+    await rm(path.join(path.dirname(log), SYNCED_FILE));
+    const before = await filesOf(directory);
+    const opened = await openStoppedStore({ directory, logger: SILENT_LOGGER });
+    const content = contentOf(opened.store);
+    await opened.close();
+    expect(await filesOf(directory)).toEqual(before);
+    expect(content).toEqual(contentOf(await openStore(directory)));
+  });
+
   it('that could be either of two is an error, and nothing is left', async () => {
     const { directory } = await closedStore();
     await rm(path.join(directory, 'CURRENT'));
@@ -74,22 +94,31 @@ describe('the store of a stopped member', () => {
     await expect(openStoppedStore(options)).rejects.toMatchObject({ failure: 'unreadable' });
     expect(await readdir(temporary)).toEqual([]);
   });
+});
 
-  it('that is not stopped is refused, and its process is not disturbed', async () => {
+describe.each([
+  ['a tool', openStoppedStore],
+  ['a second member', RocksBackend.open],
+])('the store of a running member is refused to %s', (_, open) => {
+  it.each(['write', 'defragment'])('which goes on to %s', async (mode) => {
     const directory = await temporaryDirectory();
-    const writer = spawn(process.execPath, ['--import', LOADER, WRITER, directory], {
+    const writer = spawn(process.execPath, ['--import', LOADER, WRITER, directory, mode], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
+    const exited = once(writer, 'exit');
     try {
       await once(writer.stdout, 'data');
-      await expect(openStoppedStore({ directory, logger: SILENT_LOGGER })).rejects.toMatchObject({
-        failure: 'locked',
-        message: `data directory ${directory} is used by another process`,
-      });
+      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+        await expect(open({ directory, logger: SILENT_LOGGER })).rejects.toMatchObject({
+          failure: 'locked',
+          message: `data directory ${directory} is used by another process`,
+        });
+      }
       await once(writer.stdout, 'data');
+      expect(writer.exitCode).toBeNull();
     } finally {
       writer.kill('SIGKILL');
-      await once(writer, 'exit');
+      await exited;
     }
   });
 });
