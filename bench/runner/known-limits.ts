@@ -22,7 +22,8 @@ const LARGE_STORE =
 const LONE_CLIENT =
   'Met on the hosts before and after (0.98, 0.78), missed on one that was slower for both programs: its disk takes over 0.6 ms a sync, ' +
   'so that a lone put waits for a thread of the pool, and a halted processor takes up to 1 ms to wake. Beside commit c225bfb, ' +
-  'which met this row, p99 was 1.04 times as long: inside the spread of the rounds. Nothing was tried for this row alone.';
+  'which met this row, p99 was 1.04 times as long: inside the spread of the rounds. Six more rounds at commit ec896b8, on the ' +
+  'host of the soak, gave 0.83 ms beside 0.98 of the newest etcd. Nothing was tried for this row alone.';
 
 const FAN_OUT =
   'An event costs the server 0.76 to 0.96 us and the load generator 0.5 to 0.6 us, measured on a busy machine: a million a second take ' +
@@ -44,10 +45,17 @@ const HOT_PATH =
   'over 6 %. Absolute figures moved by a factor of two on one host within a day.';
 
 const SOAK =
-  'No test or build ran beside it; logs were searched during the first window. ' +
-  'p99.9 of the eighths was 11, 12, 17, 22, 27, 34, 27 and 23 ms, with memory and disk level. ' +
-  'Eight of 152 windows had a stall over 50 ms: the first, and seven in the second half. Whether the member or the host became ' +
-  'slower is not known, and nothing was tried: that takes a new member measured beside the old one.';
+  'Beside it ran only a script that read /proc and, once a window, /metrics; its log was read twice. Fourteen of 120 windows had a ' +
+  'stall over 50 ms. In six of them the host withheld 6 to 28 % of the processors (steal time); the longest, 236 ms, came with none' +
+  ' and is not explained. Kept: scans jump over gaps that grow by a few deletions in each compaction (longest step in 100 ' +
+  'compactions 92 ms before, 31 after); here 11 of 100 608 slices took over 32 ms and none over 64. The row of p99.9 is met only ' +
+  'because the host disturbed the first eighth: in windows with under 1 % of steal time p99.9 of the eighths was 15, 18, 20, 23, ' +
+  '22, 24, 26 and 24 ms, 1.6 times. Before that change, 76 minutes gave 2.07 times and a longest stall of 98 ms. Not tried: ' +
+  'compaction in a thread.';
+
+const SOAK_DISK =
+  'The eighths took 228, 389, 439, 425, 416, 409, 413 and 439 MB: level from the third on. In a run of 60 minutes the disk is still' +
+  ' filling during the second; one of 76 minutes gave 1.06. Nothing was changed for it.';
 
 const API_SERVER =
   'A transaction takes the event loop 17 us, and 100 000 a second leave it 10. It goes the way of a put, with all that was tried ' +
@@ -88,7 +96,7 @@ const MAINTENANCE =
   "take several times as long as etcd's, the hash and the defragmentation tens of times.";
 
 export const KNOWN_LIMITS: ReadonlyMap<string, string> = new Map([
-  ['soak: p99.9, last eighth to first', SOAK],
+  ['soak: disk, last eighth to second', SOAK_DISK],
   ['soak: longest stall', SOAK],
   [
     'range of 1000 keys, 1 member',
