@@ -381,8 +381,7 @@ export class SimWorld implements SimHost {
     return machine;
   }
 
-  /** Whether the cluster without this member has a single voter. */
-  /** Kept, because all who know it may be down when the member is about to go. */
+  /** Remembers that a removal leaves one voter: all who know may be down when the member goes. */
   #noteIfLast(id: bigint): void {
     const books = this.machines.map(({ process }) => process?.parts?.book);
     if (books.some((book) => book?.isRemoved(id) === true && book.voters().length === 1)) {

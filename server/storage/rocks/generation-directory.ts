@@ -202,9 +202,9 @@ export class GenerationDirectory {
 export async function findGeneration(
   directory: string,
 ): Promise<{ readonly name: string; readonly isNamed: boolean }> {
-  const pointer = await readPointer(directory).catch(() => undefined);
+  const named = await namedGeneration(directory);
   const [only, ...others] = await listGenerations(directory);
-  if (pointer === undefined && only !== undefined && others.length === 0) {
+  if (named === undefined && only !== undefined && others.length === 0) {
     return { name: only, isNamed: false };
   }
   const { isNamed, liveNumber } = await look(directory);
