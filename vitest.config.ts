@@ -5,11 +5,12 @@ import { UnsteadyReporter } from './test/support/unsteady-reporter.ts';
 
 /**
  * Tests of code without state of its own share their processes: a process for each file would take
- * half a second of the processor, which is more than most of them need. Of those left out, two
- * measure the memory of their process, and one replaces modules.
+ * half a second of the processor, which is more than most of them need. The two left out
+ * measure the memory of their process.
  */
 const SHARING: string[] = [
-  'test/server/{raft,lease,proto,base,alarm,mvcc,apply,http,http2,node,config}/**/!(key-index-memory|sender-memory|scheduler).test.ts',
+  'test/server/{raft,lease,alarm,mvcc,apply,http,http2,node,config}/**/!(key-index-memory|sender-memory).test.ts',
+  'test/lib/{base,proto}/**/*.test.ts',
   'test/{operator,charts,bench,scripts,scenario,property}/**/*.test.ts',
 ];
 
@@ -18,10 +19,11 @@ const SHARING: string[] = [
  * fail for a reason that is not in the program: it is played once more, and told as unsteady.
  */
 const PROCESSES: string[] = [
-  'test/{bucket,client,ctl,docs,plugin,process}/**/*.test.ts',
+  'test/{client,ctl,docs}/**/*.test.ts',
+  'test/lib/{bucket,process}/**/*.test.ts',
   'test/server/{cli,member}/**/*.test.ts',
-  'test/operator/member/**/*.test.ts',
-  'test/{testing,server/embed}/**/*.test.ts',
+  'test/operator/{kubectl,member}/**/*.test.ts',
+  'test/server/{testing,embed}/**/*.test.ts',
 ];
 
 const config: ViteUserConfig = defineConfig({

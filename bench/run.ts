@@ -1,8 +1,8 @@
 // Owns the comparison of our server with etcd: `npm run bench -- [options]`. Rounds alternate
 // between the programs, each on a new cluster, the load generator in a process of its own.
 
-import { messageOf } from '../process/message-of.ts';
-import { printErrorLine, printLine } from '../process/output.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { printErrorLine, printLine } from '../lib/process/output.ts';
 import { comparisonsOf, comparisonText, findFailures } from './runner/baseline.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
 import type { Experiment } from './runner/experiments.ts';

@@ -3,8 +3,8 @@
 // request fails the run. Memory, tails and disk are printed beside their targets.
 
 import { parseArgs } from 'node:util';
-import { messageOf } from '../process/message-of.ts';
-import { printErrorLine, printLine } from '../process/output.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { printErrorLine, printLine } from '../lib/process/output.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
 import { directoryBytes, SIZES } from './runner/large.ts';
 import { fill, runLoad, runProber } from './runner/load-process.ts';

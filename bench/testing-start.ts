@@ -1,7 +1,7 @@
 // Owns `npm run bench:testing`: what an etcd inside a test costs a new process, step by step. The
 // package is imported by its name, so that the figures are of the files that users load.
-import { printLine } from '../process/output.ts';
-import type * as Testing from '../testing/index.ts';
+import { printLine } from '../lib/process/output.ts';
+import type * as Testing from '../server/testing/index.ts';
 
 const ENTRY = 'etcd-ts/testing';
 const FURTHER_COUNT = 99;

@@ -1,5 +1,5 @@
 // Owns users, roles and the switch of authentication.
-import { type Permission, PermissionType } from '../server/proto/gen/auth.ts';
+import { type Permission, PermissionType } from '../lib/proto/gen/auth.ts';
 import {
   type AuthDisableResponse,
   type AuthEnableResponse,
@@ -49,7 +49,7 @@ import {
   encodeAuthUserGrantRoleRequest,
   encodeAuthUserListRequest,
   encodeAuthUserRevokeRoleRequest,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { type KeyRangeOptions, keyRange } from './key-range.ts';
 import { type BytesLike, type CallOptions, reading, writing } from './method.ts';

@@ -5,7 +5,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
-import { ERROR_TABLE, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../server/base/errors.ts';
+import { ERROR_TABLE, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
 import { API_VERSION } from './api-version.ts';
 import {
   type CallFailure,

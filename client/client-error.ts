@@ -8,7 +8,7 @@ import {
   GrpcStatus,
   type GrpcStatusCode,
   isEtcdError,
-} from '../server/base/errors.ts';
+} from '../lib/base/errors.ts';
 import type { DialFailure } from './dial-failure.ts';
 import { DIAL_FAILURES_TOLD_MAX } from './limits.ts';
 

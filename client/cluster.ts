@@ -15,7 +15,7 @@ import {
   type MemberPromoteResponse,
   type MemberRemoveResponse,
   type MemberUpdateResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { type CallOptions, reading, writing } from './method.ts';
 

@@ -1,6 +1,6 @@
 // Owns turning values into bytes and back, for the recipes that hold values of a program's own
 // type.
-import { utf8Text } from '../server/base/bytes.ts';
+import { utf8Text } from '../lib/base/bytes.ts';
 import type { BytesLike } from './method.ts';
 
 /** Converts between a program's values and the bytes in etcd. */

@@ -1,7 +1,7 @@
 // Owns the connections of a client, one per endpoint, and picks one for each call: in turn among
 // those that are connected, passing over members at which a call has just failed. A member that
 // goes away is left, and used again when it is back, without anybody saying so.
-import { GrpcStatus } from '../server/base/errors.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
 import { ClientError, canceled, deadlineExceeded } from './client-error.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { type DialFailure, dialTimeout } from './dial-failure.ts';

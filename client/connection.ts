@@ -12,8 +12,8 @@ import {
   type Metadata,
   type VerifyOptions,
 } from '@grpc/grpc-js';
-import { setImmediate } from '../process/real-timers.ts';
-import { GrpcStatus } from '../server/base/errors.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
+import { setImmediate } from '../lib/process/real-timers.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
 import { publishConnection } from './diagnostics.ts';

@@ -1,10 +1,10 @@
 // Owns elections between sessions: a queue of candidates, each with a value, of which the first is
 // the leader. etcd: client/v3/concurrency/election.go.
 
-import { utf8Text } from '../server/base/bytes.ts';
-import { GrpcStatus } from '../server/base/errors.ts';
-import type { KeyValue } from '../server/proto/gen/kv.ts';
-import type { RangeResponse, ResponseHeader } from '../server/proto/gen/rpc.ts';
+import { utf8Text } from '../lib/base/bytes.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
+import type { KeyValue } from '../lib/proto/gen/kv.ts';
+import type { RangeResponse, ResponseHeader } from '../lib/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate, putOp } from './op.ts';

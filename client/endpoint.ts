@@ -2,7 +2,7 @@
 // and what it says about TLS. etcd: client/v3/internal/endpoint.
 
 import { isIPv4 } from 'node:net';
-import { GrpcStatus } from '../server/base/errors.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
 import { ClientError } from './client-error.ts';
 
 /** `optional`: TLS when the client was given TLS options, as for an endpoint without a scheme. */

@@ -6,7 +6,7 @@ export {
   type EtcdErrorCode,
   GrpcStatus,
   type GrpcStatusCode,
-} from '../server/base/errors.ts';
+} from '../lib/base/errors.ts';
 export { type ClientOptions, EtcdClient } from './client.ts';
 export { type CallFailure, ClientError } from './client-error.ts';
 export { type Codec, jsonCodec, textCodec } from './codec.ts';

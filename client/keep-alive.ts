@@ -5,13 +5,13 @@
 import { EventEmitter } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { EtcdError, GrpcStatus } from '../server/base/errors.ts';
+import { EtcdError, GrpcStatus } from '../lib/base/errors.ts';
 import {
   decodeLeaseKeepAliveResponse,
   encodeLeaseKeepAliveRequest,
   type LeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import { type Caller, isUnavailable, type OpenStream } from './caller.ts';
 import { type CallFailure, ClientError, toCallFailure } from './client-error.ts';
 import {

@@ -1,6 +1,6 @@
 // Owns how callers say which keys they mean: one key, an interval, a prefix, or all keys from one
 // on.
-import { EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../server/base/bytes.ts';
+import { EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../lib/base/bytes.ts';
 import type { BytesLike } from './method.ts';
 
 /** At most one of these; none means the single key. */

@@ -1,8 +1,8 @@
 // Owns a namespace: clients see the keys below a prefix as if there were no others. Keys of
 // requests get the prefix, keys of answers lose it. Pure. etcd: client/v3/namespace.
-import { concatBytes, prefixRangeEnd } from '../server/base/bytes.ts';
-import { EtcdError } from '../server/base/errors.ts';
-import type { Event, KeyValue } from '../server/proto/gen/kv.ts';
+import { concatBytes, prefixRangeEnd } from '../lib/base/bytes.ts';
+import { EtcdError } from '../lib/base/errors.ts';
+import type { Event, KeyValue } from '../lib/proto/gen/kv.ts';
 import type {
   DeleteRangeRequest,
   DeleteRangeResponse,
@@ -14,7 +14,7 @@ import type {
   ResponseOp,
   TxnRequest,
   TxnResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 
 interface KeyRange {
   readonly key: Uint8Array;

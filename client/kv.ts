@@ -19,7 +19,7 @@ import {
   type RangeResponse,
   type RequestOp,
   type TxnResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import type { KeySpace } from './key-space.ts';
 import { type BytesLike, type CallOptions, mapped, reading, writing } from './method.ts';

@@ -1,6 +1,6 @@
 // Owns leases: granting, revoking, asking about them, and keeping them alive.
 
-import { EtcdError } from '../server/base/errors.ts';
+import { EtcdError } from '../lib/base/errors.ts';
 import {
   decodeLeaseGrantResponse,
   decodeLeaseLeasesResponse,
@@ -15,7 +15,7 @@ import {
   type LeaseLeasesResponse,
   type LeaseRevokeResponse,
   type LeaseTimeToLiveResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { KeepAliveStream, type LeaseKeeper, type LeasePromise } from './keep-alive.ts';
 import type { KeySpace } from './key-space.ts';

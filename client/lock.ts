@@ -2,8 +2,8 @@
 // whose session is done must stop what it does, and a store that is changed under the lock should
 // compare the key's revision in its transactions. etcd: client/v3/concurrency/mutex.go.
 
-import { GrpcStatus } from '../server/base/errors.ts';
-import type { Compare, ResponseHeader } from '../server/proto/gen/rpc.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
+import type { Compare, ResponseHeader } from '../lib/proto/gen/rpc.ts';
 import { ClientError } from './client-error.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate } from './op.ts';

@@ -1,5 +1,5 @@
 // Owns what is asked of single members, and of the cluster as a whole apart from its data.
-import { GrpcStatus } from '../server/base/errors.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
 import {
   AlarmAction,
   type AlarmMember,
@@ -29,7 +29,7 @@ import {
   type MoveLeaderResponse,
   type SnapshotResponse,
   type StatusResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import type { Caller } from './caller.ts';
 import { ClientError } from './client-error.ts';
 import { type CallOptions, reading, writing } from './method.ts';

@@ -1,6 +1,6 @@
 // Owns building requests on keys, alone or inside a transaction, and the comparisons of
 // transactions.
-import { EMPTY_BYTES } from '../server/base/bytes.ts';
+import { EMPTY_BYTES } from '../lib/base/bytes.ts';
 import {
   type Compare,
   CompareResult,
@@ -18,7 +18,7 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import { type KeyRangeOptions, keyRange, toBytes } from './key-range.ts';
 import type { BytesLike } from './method.ts';
 

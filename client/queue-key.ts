@@ -1,14 +1,14 @@
 // Owns the queue that locks and elections have in common: every contender has a key under a prefix,
 // named after its lease; the one whose key was created first is in front, and the others wait for
 // the key before theirs to go. etcd: client/v3/concurrency/key.go, mutex.go.
-import { GrpcStatus } from '../server/base/errors.ts';
-import type { KeyValue } from '../server/proto/gen/kv.ts';
+import { GrpcStatus } from '../lib/base/errors.ts';
+import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type {
   RangeResponse,
   RequestOp,
   ResponseHeader,
   TxnResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import { awaitChange } from './await-change.ts';
 import type { EtcdClient } from './client.ts';
 import { canceled, toCallFailure } from './client-error.ts';

@@ -2,7 +2,7 @@
 // leaderships are tied. etcd: client/v3/concurrency/session.go.
 
 import { setMaxListeners } from 'node:events';
-import { isEtcdError } from '../server/base/errors.ts';
+import { isEtcdError } from '../lib/base/errors.ts';
 import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './client-error.ts';
 import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';

@@ -1,5 +1,5 @@
 // Owns what a client may say about TLS, and reading it from files.
-import { readPemFile } from '../process/text-file.ts';
+import { readPemFile } from '../lib/process/text-file.ts';
 
 /**
  * PEM texts. Everything is optional: an empty object asks for TLS with the system's authorities.

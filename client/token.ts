@@ -1,12 +1,12 @@
 // Owns the token of a user: fetched with name and password when first needed, and again after the
 // server refused it.
 
-import { isEtcdError } from '../server/base/errors.ts';
+import { isEtcdError } from '../lib/base/errors.ts';
 import {
   type AuthenticateRequest,
   decodeAuthenticateResponse,
   encodeAuthenticateRequest,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import { type CallOptions, type Method, reading } from './method.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
   encodePrefixSizesRequest,
   type HotKeysResponse,
   type PrefixSizesResponse,
-} from '../server/proto/gen/top.ts';
+} from '../lib/proto/gen/top.ts';
 import type { Caller } from './caller.ts';
 import { toBytes } from './key-range.ts';
 import { type BytesLike, type CallOptions, reading } from './method.ts';

@@ -6,8 +6,8 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../server/base/errors.ts';
-import type { Event } from '../server/proto/gen/kv.ts';
+import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
+import type { Event } from '../lib/proto/gen/kv.ts';
 import {
   createWatchCreateRequest,
   createWatchRequest,
@@ -17,7 +17,7 @@ import {
   type WatchCreateRequest,
   type WatchRequest,
   type WatchResponse,
-} from '../server/proto/gen/rpc.ts';
+} from '../lib/proto/gen/rpc.ts';
 import { AsyncQueue } from './async-queue.ts';
 import type { Caller, OpenStream, StreamOptions } from './caller.ts';
 import {

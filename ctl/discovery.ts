@@ -1,9 +1,9 @@
 // Owns the endpoints of --discovery-srv. etcd: etcdctl/ctlv3/command/global.go
 // endpointsFromFlagValue.
-import { messageOf } from '../process/message-of.ts';
-import { writeError } from '../process/output.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
+import { writeError } from '../lib/process/output.ts';
 import { type ClientService, findClientEndpoints } from '../server/discovery/client-endpoints.ts';
-import { Exit, ExitError } from './line/exit-error.ts';
 
 export interface Discovery extends ClientService {
   /** True takes endpoints without TLS too. */

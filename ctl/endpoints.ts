@@ -1,12 +1,12 @@
 // Owns commands that ask each endpoint by itself: those of the flags, or with --cluster those that
 // the members advertise.
 import type { EtcdClient } from '../client/client.ts';
-import { formatDurationNs } from '../server/base/duration.ts';
+import { formatDurationNs } from '../lib/base/duration.ts';
+import type { Invocation } from '../lib/command-line/command.ts';
+import { Exit } from '../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../lib/command-line/flag-set.ts';
 import { clientCall } from './failure.ts';
 import { type ClientSettings, endpointsOf, openClient, timeoutOf } from './global-flags.ts';
-import type { Invocation } from './line/command.ts';
-import { Exit } from './line/exit-error.ts';
-import type { FlagSpec } from './line/flag-set.ts';
 
 export const CLUSTER_FLAG: FlagSpec = {
   name: 'cluster',

@@ -1,7 +1,9 @@
 // Owns the program etcd-ts-backup, which saves a snapshot of a cluster in a bucket and makes a
 // member from one: by hand, and as the operator's agent.
 
-import { runMain } from '../process/run-main.ts';
+import type { Command } from '../lib/command-line/command.ts';
+import { runProgram } from '../lib/command-line/program.ts';
+import { runMain } from '../lib/process/run-main.ts';
 import {
   deleteCommand,
   listCommand,
@@ -10,8 +12,6 @@ import {
   saveCommand,
 } from './backup/commands.ts';
 import { versionCommand } from './commands/version.ts';
-import type { Command } from './line/command.ts';
-import { runProgram } from './line/program.ts';
 
 const program: Command = {
   use: 'etcd-ts-backup',

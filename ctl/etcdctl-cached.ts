@@ -1,5 +1,5 @@
 // Owns the start of the bundled etcdctl, through the code cache.
 import { join } from 'node:path';
-import { loadCached } from '../process/cached-loader.ts';
+import { loadCached } from '../lib/process/cached-loader.ts';
 
 loadCached(join(import.meta.dirname, 'etcdctl.cjs'));

@@ -1,11 +1,11 @@
 // Starts etcdctl, with the commands of the API version that the environment asks for.
 
-import { enableCompileCache } from '../process/compile-cache.ts';
-import { printErrorLine } from '../process/output.ts';
-import { runMain } from '../process/run-main.ts';
+import { Exit } from '../lib/command-line/exit-error.ts';
+import { runProgram } from '../lib/command-line/program.ts';
+import { enableCompileCache } from '../lib/process/compile-cache.ts';
+import { printErrorLine } from '../lib/process/output.ts';
+import { runMain } from '../lib/process/run-main.ts';
 import { ETCDCTL } from './commands/program.ts';
-import { Exit } from './line/exit-error.ts';
-import { runProgram } from './line/program.ts';
 
 enableCompileCache();
 runMain(main);

@@ -1,10 +1,10 @@
 // Starts etcdutl, whose commands need the native addon of the store.
-import { messageOf } from '../process/message-of.ts';
-import { printErrorLine } from '../process/output.ts';
-import { runMain } from '../process/run-main.ts';
-import { withStoreAddon } from '../server/member/store-addon.ts';
-import { Exit } from './line/exit-error.ts';
-import { runProgram } from './line/program.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { Exit } from '../lib/command-line/exit-error.ts';
+import { runProgram } from '../lib/command-line/program.ts';
+import { printErrorLine } from '../lib/process/output.ts';
+import { runMain } from '../lib/process/run-main.ts';
+import { withStoreAddon } from '../server/member/boot/store-addon.ts';
 
 runMain(async () => {
   const { ETCDUTL } = await withStoreAddon(() => import('./utl/program.ts')).catch(

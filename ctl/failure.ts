@@ -1,8 +1,8 @@
 // Owns the words for failed calls: those that etcdctl has for them.
 import { type CallFailure, ClientError } from '../client/client-error.ts';
-import { messageOf } from '../process/message-of.ts';
-import { type EtcdErrorCode, GrpcStatus, isEtcdError } from '../server/base/errors.ts';
-import { ExitError } from './line/exit-error.ts';
+import { type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { ExitError } from '../lib/command-line/exit-error.ts';
 
 /** Go's names of statuses. */
 const STATUS_NAMES: ReadonlyMap<number, string> = new Map(

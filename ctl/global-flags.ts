@@ -5,17 +5,17 @@ import type { EtcdClient } from '../client/client.ts';
 import type { DialFailure } from '../client/dial-failure.ts';
 import { readTlsFiles, type TlsOptions } from '../client/tls.ts';
 import type { Credentials } from '../client/token.ts';
-import { messageOf } from '../process/message-of.ts';
-import { writeError } from '../process/output.ts';
-import { checkAuthorities, checkKeyPair } from '../process/tls-problems.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import type { Invocation } from '../lib/command-line/command.ts';
+import { setFromEnvironment } from '../lib/command-line/environment.ts';
+import { badArgs, Exit, ExitError } from '../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../lib/command-line/flag-set.ts';
+import { logLine } from '../lib/command-line/log-line.ts';
+import { askSecret } from '../lib/command-line/terminal.ts';
+import { writeError } from '../lib/process/output.ts';
+import { checkAuthorities, checkKeyPair } from '../lib/process/tls-problems.ts';
 import { clientCall, errorText } from './failure.ts';
 import { KEEP_ALIVE_TIME_MIN_MS } from './limits.ts';
-import type { Invocation } from './line/command.ts';
-import { setFromEnvironment } from './line/environment.ts';
-import { badArgs, Exit, ExitError } from './line/exit-error.ts';
-import type { FlagSpec } from './line/flag-set.ts';
-import { logLine } from './line/log-line.ts';
-import { askSecret } from './line/terminal.ts';
 import { Display } from './print/display.ts';
 
 export const GLOBAL_FLAGS: readonly FlagSpec[] = [

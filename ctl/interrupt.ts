@@ -1,6 +1,6 @@
 // Owns commands that last until they are interrupted.
 import { setTimeout as pause } from 'node:timers/promises';
-import { Exit, ExitError } from './line/exit-error.ts';
+import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
 
 /** Aborted by SIGINT and SIGTERM, as long as `use` runs. */
 export async function untilInterrupted<Result>(

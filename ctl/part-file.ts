@@ -1,8 +1,8 @@
 // Owns the file that a snapshot is written to until it is whole. It is opened first, so that a
 // target that cannot be written is refused before any work is done.
 import { type FileHandle, open, stat } from 'node:fs/promises';
-import { messageOf } from '../process/message-of.ts';
-import { ExitError } from './line/exit-error.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { ExitError } from '../lib/command-line/exit-error.ts';
 
 /** Only its owner may read it: it holds every key. */
 const FILE_MODE = 0o600;

@@ -1,5 +1,5 @@
 // Owns what the tools accept as peer URLs. etcd: client/pkg/types/urls.go.
-import { Exit, ExitError } from './line/exit-error.ts';
+import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
 
 /** The URLs sorted, without blanks around them. Throws ExitError for one that is none. */
 export function checkPeerUrls(texts: readonly string[]): readonly string[] {

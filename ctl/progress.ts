@@ -1,8 +1,9 @@
 // Owns telling how far something long is: on a terminal one line that changes, else a log line now
 // and then. It goes to standard error, so that results stay alone on standard output.
-import { writeError } from '../process/output.ts';
+
+import { logLine } from '../lib/command-line/log-line.ts';
+import { writeError } from '../lib/process/output.ts';
 import { PROGRESS_LINE_MS, PROGRESS_LOG_MS } from './limits.ts';
-import { logLine } from './line/log-line.ts';
 import { humanSize } from './print/go-text.ts';
 
 /** How far it is, and for how long it has been going on. */

@@ -9,7 +9,7 @@
 // (default: one per processor).
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { printLine } from '../process/output.ts';
+import { printLine } from '../lib/process/output.ts';
 import { ensureAddon } from './image/addon.ts';
 import { parseArchitecture } from './image/image-config.ts';
 

@@ -3,9 +3,9 @@
 // after `npm run build`.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { printErrorLine, printLine } from '../process/output.ts';
-import { scriptOptions } from '../process/script-options.ts';
-import { SERVER_VERSION } from '../server/base/version.ts';
+import { SERVER_VERSION } from '../lib/base/version.ts';
+import { printErrorLine, printLine } from '../lib/process/output.ts';
+import { scriptOptions } from '../lib/process/script-options.ts';
 import { ensureAddon } from './image/addon.ts';
 import { writeArchive } from './image/archive.ts';
 import { IMAGE_REPOSITORY, imageConfig, parseArchitecture } from './image/image-config.ts';

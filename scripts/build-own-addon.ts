@@ -13,9 +13,9 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { messageOf } from '../process/message-of.ts';
-import { printErrorLine, printLine } from '../process/output.ts';
-import { scriptOptions } from '../process/script-options.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { printErrorLine, printLine } from '../lib/process/output.ts';
+import { scriptOptions } from '../lib/process/script-options.ts';
 import { compile, PRODUCT } from './image/addon.ts';
 import { ADDON_PACKAGE } from './image/addon-plan.ts';
 import { parseArchitecture } from './image/image-config.ts';

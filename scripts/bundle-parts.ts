@@ -19,7 +19,10 @@ const root = resolve(import.meta.dirname, '../..');
 
 await bundle({ input: join(root, 'ctl/etcdctl.ts'), directory: join(root, 'dist/ctl') });
 // With what it uses of the client for S3, whose packages are then needed by nobody who runs it.
-await bundle({ input: join(root, 'bucket/s3-bucket.ts'), directory: join(root, 'dist/bucket') });
+await bundle({
+  input: join(root, 'lib/bucket/s3-bucket.ts'),
+  directory: join(root, 'dist/lib/bucket'),
+});
 await bundleConsole(root);
 
 // What bin/etcd and bin/etcdctl start. Each is bundled by itself, which splits it into fewer files.

@@ -7,8 +7,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { messageOf } from '../process/message-of.ts';
-import { writeOut } from '../process/output.ts';
+import { messageOf } from '../lib/base/message-of.ts';
+import { writeOut } from '../lib/process/output.ts';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
 

@@ -1,11 +1,11 @@
-// Writes server/proto/gen/*.ts from server/proto/*.proto. Runs from the repository's root: `npm run
+// Writes lib/proto/gen/*.ts from lib/proto/*.proto. Runs from the repository's root: `npm run
 // gen:proto`.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { emitFile } from './proto/emit.ts';
 import { emitJsonTable } from './proto/emit-json.ts';
 import { parseSchema } from './proto/schema.ts';
 
-const SOURCES = 'server/proto';
+const SOURCES = 'lib/proto';
 const TARGET = `${SOURCES}/gen`;
 
 const schemas = readdirSync(SOURCES)

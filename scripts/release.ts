@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { printErrorLine, printLine } from '../process/output.ts';
-import { RELEASE } from '../process/release.ts';
-import { scriptOptions } from '../process/script-options.ts';
+import { RELEASE } from '../lib/base/release.ts';
+import { printErrorLine, printLine } from '../lib/process/output.ts';
+import { scriptOptions } from '../lib/process/script-options.ts';
 
 const USAGE = `Builds package, image, charts and manifests into dist/release: npm run release -- [options]
 
@@ -17,7 +17,7 @@ const CHARTS = ['etcd-ts-operator', 'etcd-ts-cluster'];
 
 /** Files that name the version and are not generated. */
 const VERSIONED = [
-  'process/release.ts',
+  'lib/base/release.ts',
   ...CHARTS.map((chart) => `charts/${chart}/Chart.yaml`),
   'charts/etcd-ts-cluster/values.yaml',
 ];

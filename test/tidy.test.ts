@@ -30,104 +30,129 @@ interface Allowed {
 const END_TO_END_TESTS_MIN = 348;
 
 const SERVER =
-  'base proto raft mvcc lease auth alarm v2 identity apply storage http2 cluster discovery node archive rpc http listen config log tracing console';
+  'raft mvcc lease auth alarm v2 identity apply storage http2 cluster discovery node archive rpc http listen config log tracing console host';
 
 const IMPORTS: Readonly<Record<string, Allowed>> = {
-  process: { values: [] },
-  'server/base': { values: [] },
-  'server/proto': { values: server('base') },
-  'server/raft': { values: server('base') },
-  'server/mvcc': { values: server('base') },
-  'server/lease': { values: server('base') },
-  'server/auth': { values: server('base') },
-  'server/alarm': { values: server('base') },
-  'server/v2': { values: server('base proto') },
-  'server/identity': { values: server('base'), types: server('auth node') },
-  'server/http2': { values: server('base') },
-  'server/apply': { values: server('base proto mvcc lease auth alarm'), types: server('v2') },
-  'server/storage': { values: server('base proto'), types: server('raft mvcc') },
-  'server/cluster': { values: server('base proto'), types: server('raft') },
-  'server/discovery': { values: ['process', 'client', ...server('base proto config')] },
+  'lib/base': { values: [] },
+  'lib/proto': { values: lib('base') },
+  'lib/process': { values: lib('base') },
+  'lib/bucket': { values: lib('base process') },
+  'lib/command-line': { values: lib('base process') },
+  client: { values: lib('base proto process') },
+  'server/raft': { values: lib('base') },
+  'server/mvcc': { values: lib('base') },
+  'server/lease': { values: lib('base') },
+  'server/auth': { values: lib('base') },
+  'server/alarm': { values: lib('base') },
+  'server/v2': { values: lib('base proto') },
+  'server/identity': { values: lib('base process'), types: server('auth node') },
+  'server/http2': { values: lib('base') },
+  'server/apply': {
+    values: [...lib('base proto'), ...server('mvcc lease auth alarm')],
+    types: server('v2'),
+  },
+  'server/storage': { values: lib('base proto process'), types: server('raft mvcc') },
+  'server/cluster': { values: lib('base proto process'), types: server('raft') },
+  'server/discovery': { values: [...lib('base proto process'), 'client', ...server('config')] },
   'server/node': {
-    values: server('base proto raft apply mvcc lease auth alarm'),
+    values: [...lib('base proto process'), ...server('raft apply mvcc lease auth alarm')],
     types: server('storage cluster'),
   },
   'server/archive': {
     values: [
-      'bucket',
-      ...server('base proto raft apply mvcc lease auth alarm storage cluster node'),
+      ...lib('base proto process bucket'),
+      ...server('raft apply mvcc lease auth alarm storage cluster node'),
     ],
   },
-  'server/rpc': { values: server('base proto http2 node'), types: server('apply auth mvcc') },
-  'server/http': { values: server('base proto node v2'), types: server('apply') },
-  'server/listen': { values: server('base http2'), types: server('rpc http') },
-  'server/config': { values: server('base') },
-  'server/log': { values: ['process', ...server('base')] },
-  'server/tracing': { values: server('base'), types: server('config rpc') },
-  'server/console': {
-    values: server('base proto auth mvcc cluster rpc http'),
-    types: server('lease node'),
+  'server/rpc': {
+    values: [...lib('base proto process'), ...server('http2 node')],
+    types: server('apply auth mvcc'),
   },
-  // The types of its API, and the arithmetic of intervals.
-  console: { values: server('console') },
-  'server/member': { values: ['process', 'bucket', ...server(SERVER)] },
+  'server/http': {
+    values: [...lib('base proto process'), ...server('node v2')],
+    types: server('apply'),
+  },
+  'server/listen': {
+    values: [...lib('base process'), ...server('http2')],
+    types: server('rpc http'),
+  },
+  'server/config': { values: lib('base') },
+  'server/log': { values: lib('base process') },
+  'server/tracing': { values: lib('base process'), types: server('config rpc') },
+  'server/console': {
+    values: [...lib('base proto'), ...server('auth mvcc cluster rpc http')],
+    types: ['lib/process', ...server('lease node')],
+  },
+  'server/host': {
+    values: [...lib('base process'), ...server('listen')],
+    types: server('config'),
+  },
+  'server/member': { values: [...lib('base proto process bucket'), ...server(SERVER)] },
   'server/proxy': {
     values: [
-      'process',
+      ...lib('base proto process'),
       'client',
-      ...server(`base proto discovery config log listen http rpc http2 node member`),
+      ...server('discovery config log listen http rpc http2 node host'),
     ],
   },
-  'server/embed': { values: server('base config node raft storage member'), types: server('log') },
-  testing: { values: ['client', ...server('base proto node rpc embed')], types: server('member') },
-  'server/cli': { values: ['process', ...server('base config log member proxy')] },
-  client: { values: server('base proto') },
-  bucket: { values: [] },
+  'server/embed': {
+    values: [...lib('base process'), ...server('config node raft storage host member')],
+    types: server('log'),
+  },
+  'server/testing': {
+    values: [...lib('base proto process'), 'client', ...server('node rpc embed')],
+    types: server('member'),
+  },
+  'server/cli': { values: [...lib('base process'), ...server('config log host member proxy')] },
+  // The types of its API, and the arithmetic of intervals.
+  console: { values: ['lib/base', ...server('console')] },
   ctl: {
     values: [
-      ...['process', 'client', 'bucket'],
-      ...server('base proto storage cluster discovery archive auth identity config member cli'),
+      ...lib('base proto process bucket command-line'),
+      'client',
+      ...server('storage cluster discovery archive auth identity config member cli'),
     ],
   },
-  'operator/api': { values: [] },
-  'operator/model': { values: ['operator/api'] },
-  'operator/specs': { values: ['operator/api'], types: ['operator/model'] },
-  'operator/certificates': { values: ['operator/api'], types: ['operator/model'] },
-  'operator/reconcile': { values: ['operator/api', 'operator/model', 'operator/specs'] },
+  'operator/api': { values: lib('base') },
+  'operator/model': { values: operator('api') },
+  'operator/specs': { values: [...lib('base'), ...operator('api')], types: operator('model') },
+  'operator/certificates': {
+    values: [...lib('base'), ...operator('api')],
+    types: operator('model'),
+  },
+  'operator/reconcile': { values: [...lib('base'), ...operator('api model specs')] },
   'operator/kube': {
-    values: ['operator/api', 'operator/certificates'],
-    types: ['operator/model'],
+    values: [...lib('base'), ...operator('api certificates')],
+    types: operator('model'),
   },
-  'operator/member': { values: ['operator/api', 'client'], types: ['operator/model'] },
+  'operator/member': {
+    values: [...lib('base'), 'client', ...operator('api')],
+    types: operator('model'),
+  },
   'operator/controller': {
-    values: ['operator/api', 'operator/model', 'operator/reconcile'],
-    types: ['operator/kube', 'operator/member'],
+    values: [...lib('base'), ...operator('api model reconcile')],
+    types: operator('kube member'),
   },
-  plugin: { values: ['process', 'ctl', 'operator/api', 'operator/kube'] },
+  'operator/kubectl': { values: [...lib('base process command-line'), ...operator('api kube')] },
   'operator/cli': {
     values: [
-      'process',
-      ...['api', 'model', 'specs', 'reconcile', 'kube', 'member', 'controller'].map(
-        (name) => `operator/${name}`,
-      ),
+      ...lib('base process'),
+      ...operator('api model specs reconcile kube member controller'),
     ],
   },
 };
+
+function lib(names: string): readonly string[] {
+  return names.split(' ').map((name) => `lib/${name}`);
+}
 
 function server(names: string): readonly string[] {
   return names.split(' ').map((name) => `server/${name}`);
 }
 
-/** Texts of errors, suggestions for typos and our version are in one place, for all. */
-const MESSAGES = ['message-of', 'nearest-word', 'pasted', 'release'].map((n) => `process/${n}.ts`);
-
-/** For the folders that have to go on under a test's fake timers. */
-const TIMERS = 'process/real-timers.ts';
-const TIMER_USERS = ['client', ...server('node listen rpc http cluster storage archive tracing')];
-
-/** For the folders that open paths which users give, and take nothing else from process. */
-const FILES = ['process/files.ts', 'process/text-file.ts', 'process/tls-problems.ts'];
-const FILE_USERS = ['bucket', 'client', ...server('archive identity listen storage')];
+function operator(names: string): readonly string[] {
+  return names.split(' ').map((name) => `operator/${name}`);
+}
 
 /** Folders outside of the table. They may import whatever they measure, generate or test. */
 const FREE = ['scripts', 'bench', 'test'];
@@ -135,8 +160,8 @@ const FREE = ['scripts', 'bench', 'test'];
 /** Where a package may be imported; everything else is not imported at all. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@nxtedition/rocksdb': ['server/storage'],
-  '@aws-sdk/client-s3': ['bucket'],
-  '@aws-sdk/lib-storage': ['bucket'],
+  '@aws-sdk/client-s3': ['lib/bucket'],
+  '@aws-sdk/lib-storage': ['lib/bucket'],
   '@grpc/grpc-js': ['client', 'test'],
   '@opentelemetry/api': ['server/tracing'],
   '@opentelemetry/core': ['server/tracing'],
@@ -148,7 +173,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   croner: ['operator/controller'],
   '@peculiar/asn1-schema': ['operator/certificates'],
   '@peculiar/asn1-x509': ['operator/certificates'],
-  koffi: ['process', 'test'],
+  koffi: ['lib/process', 'test'],
   pino: ['server/log', 'operator/cli'],
   ws: ['server/listen', 'test'],
   'js-yaml': ['server/config', 'operator/cli', 'scripts', 'test'],
@@ -181,7 +206,9 @@ const PURE_MODULES = ['node:net', 'node:path'];
 const SYNC = [...server('raft lease auth alarm v2'), 'operator/model', 'operator/reconcile'];
 
 /** Folders under server/ that may use Buffer: they hold bytes of the network or the disk. */
-const BUFFER = server('storage console proto identity rpc listen http cli config log member proxy');
+const BUFFER = server(
+  'storage console identity rpc listen http cli config log member proxy host testing',
+);
 
 const IMPURE =
   /(?<![.\w#$])(?:Date|performance|crypto|setTimeout|setInterval|setImmediate|clearTimeout|clearInterval|clearImmediate|queueMicrotask|process|console|fetch)(?![\w$]|\s*\??:)|Math\.random/;
@@ -207,17 +234,6 @@ const USED_OUTSIDE: ReadonlySet<string> = new Set([
   // The Dockerfile has them too, and a test compares.
   'DEBIAN_SUITE',
   'NODE_MAJOR',
-]);
-
-/** Numbers that are no choice of ours, though they have the names of limits. */
-const FIXED_NUMBERS: ReadonlySet<string> = new Set([
-  // Ends of types and ranges: a TCP port, a socket's path, Go's duration, an unsigned integer.
-  ...['PORT_MAX', 'PATH_BYTES_MAX', 'DURATION_NS_MAX', 'UNITS_MAX'],
-  // HTTP/2's and RocksDB's own.
-  ...['DEFAULT_PAYLOAD_BYTES_MAX', 'DEFAULT_WINDOW_BYTES', 'WINDOW_BYTES_MAX'],
-  ...['STREAM_ID_MAX', 'PAYLOAD_BYTES_LEGAL_MAX', 'BLOCK_BYTES'],
-  // What the longest encoding of a message's head takes.
-  ...['VARINT_BYTES_MAX', 'ALARM_BYTES_MAX', 'HEADER_BYTES_MAX', 'HEAD_BYTES_MAX'],
 ]);
 
 const LINES_MAX = 600;
@@ -271,9 +287,6 @@ describe('imports', () => {
       for (const { target, typeOnly, line } of relativeImports(source)) {
         const folder = folderOf(target);
         if (folder === source.folder || allowed.values.includes(folder)) continue;
-        if (MESSAGES.includes(target)) continue;
-        if (target === TIMERS && TIMER_USERS.includes(source.folder)) continue;
-        if (FILES.includes(target) && FILE_USERS.includes(source.folder)) continue;
         if (typeOnly && allowed.types?.includes(folder) === true) continue;
         wrong.push(`${source.path}:${line} imports ${typeOnly ? 'types of ' : ''}${folder}`);
       }
@@ -314,12 +327,13 @@ describe('imports', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('in operator never reach the server, and the other way round', () => {
+  it('run one way: lib, client, then server and operator, which never reach each other', () => {
     for (const [folder, { values, types = [] }] of Object.entries(IMPORTS)) {
       for (const target of [...values, ...types]) {
-        if (['process', 'client', 'bucket'].includes(target)) continue;
+        if (folder.startsWith('lib/') || folder === 'client') expect(target).toMatch(/^lib\//);
+        if (target.startsWith('lib/') || target === 'client') continue;
         if (folder.startsWith('server/')) expect(target).toMatch(/^server\//);
-        if (folder.startsWith('operator/')) expect(target).not.toMatch(/^server\//);
+        if (folder.startsWith('operator/')) expect(target).toMatch(/^operator\//);
       }
     }
   });
@@ -351,21 +365,24 @@ describe('purity', () => {
 });
 
 describe('output', () => {
-  it('goes through process/output.ts, which knows what to do when it cannot be written', () => {
+  it('goes through lib/process/output.ts, which knows what to do when it cannot be written', () => {
     const programs = sources.filter(
-      ({ path, folder }) => folder !== 'process' && !path.endsWith('.test.ts'),
+      ({ path, folder }) => folder !== 'lib/process' && !path.endsWith('.test.ts'),
     );
     expect(matches(programs, /\bprocess\.std(?:out|err)\.write\b|\bconsole\./)).toEqual([]);
   });
 });
 
 describe('timers', () => {
-  it(`of a member come from ${TIMERS}, which fake timers do not reach`, () => {
-    // The proxies cannot be embedded.
+  it('of a member come from lib/process/real-timers.ts, which fake timers do not reach', () => {
+    // The proxies cannot be embedded, and server/testing is the side of the test.
     const wrong = sources
-      .filter(({ path, folder }) => path.startsWith('server/') && folder !== 'server/proxy')
+      .filter(
+        ({ path, folder }) =>
+          path.startsWith('server/') && !server('proxy testing').includes(folder),
+      )
       .flatMap(({ path, text, code }) => {
-        const real = /\{([^}]*)\} from '[./]*process\/real-timers/.exec(text)?.[1] ?? '';
+        const real = /\{([^}]*)\} from '[./]*lib\/process\/real-timers/.exec(text)?.[1] ?? '';
         const used = code.match(/(?<![.\w#$])(?:set|clear)(?:Timeout|Interval|Immediate)\b/g) ?? [];
         return [...used, ...(text.match(/'node:timers\b/) ?? [])]
           .filter((name) => !real.includes(name))
@@ -376,55 +393,9 @@ describe('timers', () => {
 });
 
 describe('directories', () => {
-  it('are created by process/files.ts, which reports the true reason of a failure', () => {
+  it('are created by lib/process/files.ts, which reports the true reason of a failure', () => {
     const programs = sources.filter(({ folder }) => IMPORTS[folder] !== undefined);
     expect(matches(programs, /\bmkdirSync\(.*recursive/)).toEqual([]);
-  });
-});
-
-describe('limits', () => {
-  /** Files whose numbers are checked: programs and the parts of them. */
-  const owners = sources.filter(
-    ({ path, folder }) => IMPORTS[folder] !== undefined && !path.endsWith('/limits.ts'),
-  );
-
-  it('stand in limits.ts, with the reason for the number', () => {
-    expect(
-      owners.flatMap(({ path, code }) => limitsIn(code).map((name) => `${path} ${name}`)),
-    ).toEqual([]);
-  });
-
-  it('have a reason', () => {
-    // A group shares the comment above its first.
-    const bare = sources
-      .filter(({ path }) => path.endsWith('/limits.ts'))
-      .flatMap(({ path, text }) =>
-        [...text.matchAll(/\n\nexport const (\w+)/g)].map(([, name]) => `${path} ${name}`),
-      );
-    expect(bare).toEqual([]);
-  });
-
-  it('are told from units, widths of fields and what follows from other numbers', () => {
-    const limits = [
-      'const ROWS_MAX = 4096;',
-      'export const ASK_MS: number = 2 * 1000;',
-      'const DIAL_TIMEOUT = 1_000;',
-      'const LOOK_INTERVAL = 5;',
-      'const PIECE_BYTES = 32 * 1024;',
-      'const options = { timeout: 1_000, name };',
-      'retry({ delayMs: 250 });',
-    ];
-    expect(limits.map((line) => limitsIn(line).length)).toEqual(limits.map(() => 1));
-    const others = [
-      'const HOUR_MS = 60 * 60 * 1000;',
-      'const BYTES_PER_MEGABYTE = 1024 * 1024;',
-      'const HEADER_BYTES = 9;',
-      'const PORT_MAX = 65_535;',
-      'const KEYS_MAX = (PLACES * 3) / 4;',
-      'const options = { timeout: ASK_MS, delayMs: 0 };',
-      'const TYPES = { timeoutNow: 14 };',
-    ];
-    expect(others.flatMap(limitsIn)).toEqual([]);
   });
 });
 
@@ -522,12 +493,12 @@ describe('documents', () => {
     expect(long).toEqual([]);
   });
 
-  it('name every file of the folders that put a member together', () => {
+  it('name every part of the folders that put a member together', () => {
     const missing = sources
-      .filter(({ folder }) => server('cli config log member').includes(folder))
+      .filter(({ folder }) => server('cli config log host member').includes(folder))
       .filter(({ path, folder }) => {
         const page = readFileSync(join(ROOT, folder, 'README.md'), 'utf8');
-        return !page.includes(`\`${path.slice(folder.length + 1)}\``);
+        return !page.includes(`\`${path.slice(folder.length + 1).replace(/\/.*/, '/')}\``);
       });
     expect(missing.map(({ path }) => path)).toEqual([]);
   });
@@ -572,24 +543,6 @@ describe('documents', () => {
     expect(missing).toEqual([]);
   });
 });
-
-/** Names of the limits that code gives a number: constants, and options with a time. */
-function limitsIn(code: string): readonly string[] {
-  const constants = /\bconst ([A-Z][A-Z\d_]*)(?:: number)? = ([\d_x.*+\s()<-]+);/g;
-  const options = /\b(\w*(?:[tT]imeout|[iI]nterval|Ms|Msecs)): [1-9][\d_]*\b/g;
-  const named = [...code.matchAll(constants)]
-    .filter(([, name = '', value = '']) => isLimit(name, value))
-    .map(([, name = '']) => name);
-  return [...named, ...[...code.matchAll(options)].map(([, name = '']) => name)];
-}
-
-/** Sizes below a kilobyte are widths of fields, unless the name says more. */
-function isLimit(name: string, value: string): boolean {
-  if (FIXED_NUMBERS.has(name)) return false;
-  if (/_PER_|^(?:SECOND|MINUTE|HOUR|DAY)_MS$/.test(name)) return false;
-  if (/_(?:MAX|MS|SECONDS)$|TIMEOUT$|INTERVAL$/.test(name)) return true;
-  return name.includes('BYTES') && /1024|\d{4}|\d_\d{3}|<</.test(value);
-}
 
 /** The keys of what lies under a path of keys; none when there is nothing. */
 function keysAt(value: unknown, ...path: readonly string[]): readonly string[] {

@@ -56,7 +56,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['docs/style.md', 'CHANGELOG.md'])
 const READ = ['README.md', 'docs', 'charts', 'manifests', 'kind-config.yaml'];
 
 /** Folders whose texts in quotes are printed, logged or sent. */
-const PRINTED = ['bucket', 'ctl', 'operator', 'plugin', 'server', 'client', 'process'];
+const PRINTED = ['lib', 'ctl', 'operator', 'server', 'client'];
 
 function filesIn(path: string): readonly string[] {
   if (!statSync(join(ROOT, path)).isDirectory()) return [path];

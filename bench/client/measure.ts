@@ -1,6 +1,6 @@
 // Owns one round of one client library in a process of its own. Arguments: library, endpoint, and
 // the number of events under `events/`. Prints the figures as JSON, by the titles of their rows.
-import { flushOutput, writeOut } from '../../process/output.ts';
+import { flushOutput, writeOut } from '../../lib/process/output.ts';
 import { DRIVERS } from './drivers.ts';
 
 const IN_FLIGHT = 64;

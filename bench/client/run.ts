@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { putOp } from '../../client/op.ts';
-import { flushOutput, writeOut } from '../../process/output.ts';
+import { flushOutput, writeOut } from '../../lib/process/output.ts';
 import { TestCluster } from '../../test/cluster/test-cluster.ts';
 import { ROOT } from '../../test/support/paths.ts';
 import { DRIVERS } from './drivers.ts';

@@ -3,7 +3,7 @@
 // on a small machine the server is what is measured. A call costs about 2 us of this process.
 
 import type { Socket } from 'node:net';
-import { NumberMap } from '../../server/base/number-map.ts';
+import { NumberMap } from '../../lib/base/number-map.ts';
 import { FrameReader, type FrameSink } from '../../server/http2/frame-reader.ts';
 import { FrameWriter } from '../../server/http2/frame-writer.ts';
 import {

@@ -6,7 +6,7 @@ import {
   createRequestOp,
   createTxnRequest,
   encodeTxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { call } from './call.ts';
 import type { Connection } from './connection.ts';
 import { type Keys, makeValue, placeOf } from './keys.ts';

@@ -12,7 +12,7 @@ import {
   createTxnRequest,
   decodeTxnResponse,
   encodeTxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { type Keys, makeValue, Random } from './keys.ts';
 import { type LoadOptions, Path, type Task } from './task.ts';
 

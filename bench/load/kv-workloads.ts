@@ -1,8 +1,8 @@
 // Owns the workloads over keys: put, range in its kinds, and transactions. Messages are encoded
 // once per client and patched for each call.
 
-import { must } from '../../server/base/assert.ts';
-import { concatBytes } from '../../server/base/bytes.ts';
+import { must } from '../../lib/base/assert.ts';
+import { concatBytes } from '../../lib/base/bytes.ts';
 import {
   createPutRequest,
   createRangeRequest,
@@ -12,7 +12,7 @@ import {
   encodePutRequest,
   encodeRangeRequest,
   encodeTxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { type Keys, makeValue, placeOf, Random } from './keys.ts';
 import { KubeTask } from './kube-task.ts';
 import { type LoadOptions, Path, type Task, type Workload } from './task.ts';

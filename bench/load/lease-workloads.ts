@@ -10,7 +10,7 @@ import {
   encodeLeaseKeepAliveRequest,
   encodeLeaseRevokeRequest,
   encodePutRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { call } from './call.ts';
 import type { Connection } from './connection.ts';
 import { makeValue } from './keys.ts';

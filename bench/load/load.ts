@@ -3,8 +3,8 @@
 // etcd's tools/benchmark where it has them.
 
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../process/message-of.ts';
-import { printErrorLine, printLine } from '../../process/output.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import { Connection } from './connection.ts';
 import { Driver, type DriverOptions, type DriverResult } from './driver.ts';
 import { fillKeys } from './fill.ts';

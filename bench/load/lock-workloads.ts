@@ -6,7 +6,7 @@ import {
   decodeLockResponse,
   encodeLockRequest,
   encodeUnlockRequest,
-} from '../../server/proto/gen/lock.ts';
+} from '../../lib/proto/gen/lock.ts';
 import { grantLease } from './lease-workloads.ts';
 import { type LoadOptions, Path, type Task, type Workload } from './task.ts';
 

@@ -2,8 +2,8 @@
 // thousand users, as many roles and ten thousand grants. Every connection has the token of a user
 // who is not root, because no permission of root is ever looked up.
 
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { PermissionType } from '../../server/proto/gen/auth.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { PermissionType } from '../../lib/proto/gen/auth.ts';
 import {
   decodeAuthenticateResponse,
   decodeAuthUserListResponse,
@@ -15,7 +15,7 @@ import {
   encodeAuthUserAddRequest,
   encodeAuthUserGrantRoleRequest,
   encodeAuthUserListRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { call } from './call.ts';
 import { Connection } from './connection.ts';
 

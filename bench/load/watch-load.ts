@@ -4,7 +4,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createPutRequest, encodePutRequest } from '../../server/proto/gen/rpc.ts';
+import { createPutRequest, encodePutRequest } from '../../lib/proto/gen/rpc.ts';
 import { Connection } from './connection.ts';
 import type { DriverHooks, DriverOptions, DriverResult } from './driver.ts';
 import { makeValue, placeOf, Random } from './keys.ts';

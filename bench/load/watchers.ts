@@ -6,8 +6,8 @@ import {
   createWatchRequest,
   encodeWatchRequest,
   type WatchCreateRequest,
-} from '../../server/proto/gen/rpc.ts';
-import { Reader } from '../../server/proto/reader.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { Reader } from '../../lib/proto/reader.ts';
 import type { Connection } from './connection.ts';
 import { Path } from './task.ts';
 

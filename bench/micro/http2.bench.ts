@@ -3,7 +3,7 @@
 // header block, for a block with a field that differs every time (a deadline, as grpc-go sends it),
 // and the throughput of a large body.
 
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { ServerConnection } from '../../server/http2/connection.ts';
 import { CLIENT_PREFACE, Flag, FrameType, writeFrameHeader } from '../../server/http2/frames.ts';
 import { constantFields } from '../../server/http2/hpack-field.ts';

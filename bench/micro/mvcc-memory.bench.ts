@@ -4,7 +4,7 @@
 // Run with: node --expose-gc dist/bench/micro/mvcc-memory.bench.js [sorted|random] [keys]. The budget is 150 bytes
 // per key and 10 ms for any operation.
 
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { KeyIndex } from '../../server/mvcc/key-index.ts';
 
 const KEY_BYTES = 40;

@@ -5,8 +5,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
 

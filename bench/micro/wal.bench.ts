@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import type { Entry } from '../../server/raft/types.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 

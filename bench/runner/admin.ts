@@ -27,7 +27,7 @@ import {
   encodeSnapshotRequest,
   encodeStatusRequest,
   type StatusResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { call } from '../load/call.ts';
 import type { Connection } from '../load/connection.ts';
 import { Path } from '../load/task.ts';

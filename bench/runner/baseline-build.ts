@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { printErrorLine } from '../../process/output.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 
 /** Returns its launcher. Throws when the commit is not in the history, or cannot be built. */
 export function buildBaseline(root: string): string {

@@ -1,6 +1,6 @@
 // Renders the table of docs/performance.md from the published results.
 
-import { must } from '../../server/base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import { tableLines } from './markdown-table.ts';
 import { type RowResult, samplesOf } from './results.ts';
 import { figureOf, short } from './statistics.ts';

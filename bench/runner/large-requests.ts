@@ -8,7 +8,7 @@ import {
   decodeDeleteRangeResponse,
   encodeDeleteRangeRequest,
   encodeRangeRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { call } from '../load/call.ts';
 import type { Connection } from '../load/connection.ts';
 import { usageOf } from '../load/process-usage.ts';

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { must } from '../../server/base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import type { LoadReport } from '../load/load.ts';
 import type { ProbeReport } from './prober.ts';
 import type { Cluster } from './server-processes.ts';

@@ -1,7 +1,7 @@
 // Owns the rounds of the loads: which program runs which load when, and on what cluster.
 
-import { messageOf } from '../../process/message-of.ts';
-import { printErrorLine } from '../../process/output.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 import type { LoadReport } from '../load/load.ts';
 import { comparisonsOf } from './baseline.ts';
 import { runLoad } from './load-process.ts';

@@ -2,7 +2,7 @@
 // half of its own highest rate, while one task follows another.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { at } from '../../server/base/assert.ts';
+import { at } from '../../lib/base/assert.ts';
 import { Connection } from '../load/connection.ts';
 import {
   addLearner,

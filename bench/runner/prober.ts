@@ -4,8 +4,8 @@
 // late that was there in time. Prints one line of JSON, a ProbeReport.
 
 import { constants, setPriority } from 'node:os';
-import { messageOf } from '../../process/message-of.ts';
-import { printErrorLine, printLine } from '../../process/output.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import { Connection } from '../load/connection.ts';
 import { probeRead } from './admin.ts';
 

@@ -3,7 +3,7 @@
 // ratio are from the same runs.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { must } from '../../server/base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import { createSamples, type RowSamples, type Samples } from './samples.ts';
 
 /** What a figure must be read with. */

@@ -1,6 +1,6 @@
 // Owns what the experiments measured: numbers by row, program and figure, one per round, and the
 // rows that failed.
-import { printErrorLine } from '../../process/output.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 
 /** Takes one number of one round. */
 export type Emit = (figure: string, value: number) => void;

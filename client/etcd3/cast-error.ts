@@ -1,6 +1,6 @@
 // Owns which of etcd3's errors stands for a failure of our client, of gRPC or of the server.
 import { status } from '@grpc/grpc-js';
-import { type EtcdErrorCode, isEtcdError } from '../../server/base/errors.ts';
+import { type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
 import { ClientError, maybeQuotedError } from '../client-error.ts';
 import * as errors from './errors.ts';
 

@@ -1,9 +1,10 @@
 // Owns the table of etcd's RPCs under etcd3's names, each as a method that our client can call.
-import { messageOf } from '../../process/message-of.ts';
-import { GrpcStatus } from '../../server/base/errors.ts';
-import { METHODS } from '../../server/proto/gen/json-table.ts';
-import { type JsonMessage, jsonMessage } from '../../server/proto/json/descriptor.ts';
-import type { MethodText } from '../../server/proto/json/table-types.ts';
+
+import { GrpcStatus } from '../../lib/base/errors.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { METHODS } from '../../lib/proto/gen/json-table.ts';
+import { type JsonMessage, jsonMessage } from '../../lib/proto/json/descriptor.ts';
+import type { MethodText } from '../../lib/proto/json/table-types.ts';
 import { ClientError } from '../client-error.ts';
 import { type Method, writing } from '../method.ts';
 import { decodeMessage, encodeMessage } from './wire.ts';

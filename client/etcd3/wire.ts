@@ -1,8 +1,8 @@
 // Owns messages in etcd3's shape, to and from bytes: field names as in the .proto files, 64-bit
 // integers as decimal strings, enums by name, bytes as Buffers, missing messages as null.
-import type { JsonField, JsonMessage } from '../../server/proto/json/descriptor.ts';
-import { Reader } from '../../server/proto/reader.ts';
-import { sizeId, writeId } from '../../server/proto/writer.ts';
+import type { JsonField, JsonMessage } from '../../lib/proto/json/descriptor.ts';
+import { Reader } from '../../lib/proto/reader.ts';
+import { sizeId, writeId } from '../../lib/proto/writer.ts';
 import { memberName } from './enum.ts';
 
 /** Throws for a value that does not fit its field. */

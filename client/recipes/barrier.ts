@@ -1,6 +1,6 @@
 // Owns barriers: one that holds processes until it is released, and one that lets a group begin and
 // end together. After ZooKeeper's recipes.
-import { EventType } from '../../server/proto/gen/kv.ts';
+import { EventType } from '../../lib/proto/gen/kv.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled } from '../client-error.ts';

@@ -2,9 +2,9 @@
 // listed again when the watch fell behind a compaction. After the informers of Kubernetes'
 // client-go.
 import { setTimeout as wait } from 'node:timers/promises';
-import { utf8Text } from '../../server/base/bytes.ts';
-import { EventType, type KeyValue } from '../../server/proto/gen/kv.ts';
-import type { RangeResponse } from '../../server/proto/gen/rpc.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { EventType, type KeyValue } from '../../lib/proto/gen/kv.ts';
+import type { RangeResponse } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled, deadlineExceeded } from '../client-error.ts';
 import type { Codec } from '../codec.ts';

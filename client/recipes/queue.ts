@@ -1,8 +1,8 @@
 // Owns a queue with priorities for many producers and consumers. Keys are NAME/PRIORITY/RANDOM:
 // their order gives the priority, their revisions the order within it.
 import { randomUUID } from 'node:crypto';
-import { utf8Text } from '../../server/base/bytes.ts';
-import type { KeyValue } from '../../server/proto/gen/kv.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import type { KeyValue } from '../../lib/proto/gen/kv.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';

@@ -1,8 +1,8 @@
 // Owns a lock for many readers or one writer, first come, first served: a reader waits for the
 // writers before it, a writer for everybody before it. After ZooKeeper's recipe for shared locks.
 import { randomUUID } from 'node:crypto';
-import { EtcdError } from '../../server/base/errors.ts';
-import type { Compare } from '../../server/proto/gen/rpc.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Compare } from '../../lib/proto/gen/rpc.ts';
 import type { CallOptions } from '../method.ts';
 import { compareCreate } from '../op.ts';
 import { type WaitOptions, waitForFront } from '../queue-key.ts';

@@ -1,7 +1,7 @@
 // Owns software transactional memory: a function reads one revision of the store, and its writes
 // are committed together if nothing that it read has changed; otherwise it runs again. etcd:
 // client/v3/concurrency/stm.go.
-import type { Compare, RangeResponse } from '../../server/proto/gen/rpc.ts';
+import type { Compare, RangeResponse } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
 import { toBytes } from '../key-range.ts';

@@ -1,6 +1,6 @@
 // Owns the small parts that only show something.
 import type { ComponentChildren } from 'preact';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { linkTo } from '../route.ts';

@@ -1,8 +1,8 @@
 // Owns the flags that name a bucket, and running something with the bucket they name.
-import { type Bucket, BucketError } from '../../bucket/bucket.ts';
-import { openBucket, type S3Options } from '../../bucket/open-bucket.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
+import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
+import { openBucket, type S3Options } from '../../lib/bucket/open-bucket.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 const ENCRYPTIONS = ['AES256', 'aws:kms'] as const;
 

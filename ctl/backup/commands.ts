@@ -2,13 +2,13 @@
 // output, and in the file of --report, where Kubernetes reads the last words of a container.
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { messageOf } from '../../process/message-of.ts';
-import { writeOut } from '../../process/output.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../global-flags.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
 import { BUCKET_FLAGS, withBucket } from './bucket-flags.ts';

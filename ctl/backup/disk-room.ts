@@ -1,7 +1,7 @@
 // Owns refusing what would not fit, before anything is written: a full disk stops a member.
 import { statfs } from 'node:fs/promises';
-import { makeDirectories } from '../../process/files.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { makeDirectories } from '../../lib/process/files.ts';
 import { humanSize } from '../print/go-text.ts';
 
 /** Makes the directory where it is missing. Throws ExitError when less than `bytes` are free. */

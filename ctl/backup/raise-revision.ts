@@ -12,12 +12,12 @@
 import { existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { effectiveMemberIds } from '../../server/cluster/force-new.ts';
 import { maybeParseId, parseMember } from '../../server/cluster/member.ts';
 import { syncDirectory } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 import { withDatabase } from '../utl/database-file.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import { restoreSnapshot } from '../utl/snapshot-restore.ts';

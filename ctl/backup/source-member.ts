@@ -1,10 +1,10 @@
 // Owns the choice of the member that a snapshot is taken from: sending it costs disk and network,
 // which a leader needs for writes. So a follower has it, the one that is furthest on.
 import type { EtcdClient } from '../../client/client.ts';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { atEndpoint } from '../endpoints.ts';
 import type { ClientSettings } from '../global-flags.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 import { ANSWER_TIMEOUT_MS } from './limits.ts';
 
 export interface MemberAnswer {

@@ -2,8 +2,10 @@
 // the rest of its log applied. Entries that it did not know to be committed count too, since the
 // lost leader may have acknowledged them. The data directory is only read.
 import { join } from 'node:path';
-import { messageOf } from '../../process/message-of.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
@@ -12,8 +14,6 @@ import { openStoppedStore } from '../../server/storage/rocks/stopped-store.ts';
 import { type LogContents, readLog, validSnapshots } from '../../server/storage/wal/read-log.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 import { WalError } from '../../server/storage/wal/wal-error.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import { logLine } from '../line/log-line.ts';
 import { withDatabase } from '../utl/database-file.ts';
 import { META_BUCKET, MetaKey, metaValue, readU64 } from '../utl/revision-record.ts';
 import { maybeBbolt } from '../utl/stopped-member.ts';

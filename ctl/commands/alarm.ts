@@ -1,9 +1,10 @@
 // Owns `etcdctl alarm`. etcd: alarm_command.go.
-import { type AlarmMember, type AlarmResponse, AlarmType } from '../../server/proto/gen/rpc.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { type AlarmMember, type AlarmResponse, AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { type Session, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
 import { alarmPrinter } from '../print/cluster.ts';
 
 export const alarmCommand: Command = {

@@ -1,10 +1,11 @@
 // Owns `etcdctl auth`. etcd: auth_command.go.
-import { writeOut } from '../../process/output.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
+
+import { isEtcdError } from '../../lib/base/errors.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { type Session, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
 import { authStatusPrinter } from '../print/users.ts';
 
 export const authCommand: Command = {

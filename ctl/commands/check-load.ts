@@ -2,7 +2,7 @@
 // what came of them. etcd: check.go and pkg/report.
 import { randomBytes } from 'node:crypto';
 import type { EtcdClient } from '../../client/client.ts';
-import { concatBytes, utf8Bytes } from '../../server/base/bytes.ts';
+import { concatBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { errorText } from '../failure.ts';
 
 const RANDOM_BYTES = 8;

@@ -1,7 +1,11 @@
 // Owns `etcdctl check`: whether a cluster keeps up with a load, and what memory data takes. The
 // lines of the result and its thresholds are etcd's: check.go.
 import type { EtcdClient } from '../../client/client.ts';
-import { writeOut } from '../../process/output.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
 import {
@@ -11,7 +15,6 @@ import {
   endpointsOf,
   openClient,
 } from '../global-flags.ts';
-import { Group } from '../groups.ts';
 import { untilInterrupted } from '../interrupt.ts';
 import {
   CHECK_CLEANUP_MS,
@@ -19,9 +22,6 @@ import {
   DEVIATION_SECONDS_MAX,
   SLOWEST_SECONDS_MAX,
 } from '../limits.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { Exit, ExitError, SilentExit } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import { Progress } from '../progress.ts';
 import { type LoadReport, runLoad } from './check-load.ts';
 import { residentBytes } from './check-memory.ts';

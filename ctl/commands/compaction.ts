@@ -1,10 +1,11 @@
 // Owns `etcdctl compaction`. etcd: compaction_command.go.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { parseInt64 } from '../../lib/command-line/go-number.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import { parseInt64 } from '../line/go-number.ts';
 
 export const compactionCommand: Command = {
   use: 'compaction [options] <revision>',

@@ -1,10 +1,11 @@
 // Owns `etcdctl completion`: scripts by which a shell completes commands and flags. They ask
 // etcdctl itself, see line/completions.ts.
-import { writeOut } from '../../process/output.ts';
-import { Group } from '../groups.ts';
-import type { Command } from '../line/command.ts';
-import { FILES_TOO } from '../line/completions.ts';
-import { badArgs } from '../line/exit-error.ts';
+
+import type { Command } from '../../lib/command-line/command.ts';
+import { FILES_TOO } from '../../lib/command-line/completions.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 
 const BASH = `# bash completion for etcdctl
 # Source it, or put it into /etc/bash_completion.d or ~/.local/share/bash-completion/completions.

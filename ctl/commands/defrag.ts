@@ -1,11 +1,12 @@
 // Owns `etcdctl defrag`. etcd: defrag_command.go.
-import { writeError, writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeError, writeOut } from '../../lib/process/output.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
 import { applyEnvironment, clientSettings, timeoutOf } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
 
 export const defragCommand: Command = {
   use: 'defrag',

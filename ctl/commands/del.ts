@@ -1,13 +1,13 @@
 // Owns `etcdctl del`. etcd: del_command.go.
 import { setTimeout as wait } from 'node:timers/promises';
 import type { DeleteOptions } from '../../client/op.ts';
-import { writeError } from '../../process/output.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeError } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
 import { RANGE_PAUSE_MS } from '../limits.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import { quoted } from '../print/go-text.ts';
 import { deletePrinter } from '../print/keys.ts';
 import { chooseOne, tooMany } from './get.ts';

@@ -1,8 +1,9 @@
 // Owns `etcdctl downgrade`. etcd: downgrade_command.go.
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
 import { downgradePrinter } from '../print/cluster.ts';
 
 export const downgradeCommand: Command = {

@@ -1,11 +1,11 @@
 // Owns `etcdctl elect`. etcd: elect_command.go.
 import { Election } from '../../client/election.ts';
 import { Session as ClientSession } from '../../client/session.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { type Session, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
 import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { getPrinter } from '../print/keys.ts';
 
 export const electCommand: Command = {

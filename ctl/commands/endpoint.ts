@@ -1,8 +1,11 @@
 // Owns `etcdctl endpoint`. etcd: ep_command.go.
 import type { EtcdClient } from '../../client/client.ts';
-import { writeError } from '../../process/output.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import type { AlarmMember } from '../../server/proto/gen/rpc.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeError } from '../../lib/process/output.ts';
+import type { AlarmMember } from '../../lib/proto/gen/rpc.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk, tookSince } from '../endpoints.ts';
 import { errorText } from '../failure.ts';
 import {
@@ -11,9 +14,6 @@ import {
   clientSettings,
   timeoutOf,
 } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { Exit, ExitError, SilentExit } from '../line/exit-error.ts';
 import { Display } from '../print/display.ts';
 import type { EndpointHealth } from '../print/endpoints.ts';
 import {

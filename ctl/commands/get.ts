@@ -1,12 +1,12 @@
 // Owns `etcdctl get`. etcd: get_command.go.
 
 import type { GetOptions } from '../../client/op.ts';
-import type { RangeResponse, SortTarget } from '../../server/proto/gen/rpc.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import type { RangeResponse, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { type Session, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
 import { getPrinter, valuesPrinter } from '../print/keys.ts';
 
 const FLAGS: readonly FlagSpec[] = [

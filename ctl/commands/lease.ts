@@ -1,11 +1,12 @@
 // Owns `etcdctl lease`. etcd: lease_command.go.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
+import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';
 import { openSession, type Session } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit } from '../line/exit-error.ts';
-import { NumberError, parseInt64 } from '../line/go-number.ts';
 import { hexLease } from '../print/go-text.ts';
 import {
   leaseGrantPrinter,

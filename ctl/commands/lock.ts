@@ -1,12 +1,12 @@
 // Owns `etcdctl lock`. etcd: lock_command.go.
 import { Mutex } from '../../client/lock.ts';
 import { Session as ClientSession } from '../../client/session.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { runChild } from '../child-process.ts';
 import { type Session, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
 import { untilInterrupted, whenAborted, withCleanupLimit } from '../interrupt.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { getPrinter } from '../print/keys.ts';
 
 export const lockCommand: Command = {

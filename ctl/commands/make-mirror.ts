@@ -3,9 +3,13 @@
 import { setInterval } from 'node:timers';
 import type { EtcdClient } from '../../client/client.ts';
 import { deleteOp, putOp } from '../../client/op.ts';
-import { writeOut } from '../../process/output.ts';
-import { concatBytes, prefixRangeEnd, utf8Bytes } from '../../server/base/bytes.ts';
-import type { RequestOp, WatchResponse } from '../../server/proto/gen/rpc.ts';
+import { concatBytes, prefixRangeEnd, utf8Bytes } from '../../lib/base/bytes.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
+import type { RequestOp, WatchResponse } from '../../lib/proto/gen/rpc.ts';
 import {
   type ClientSettings,
   clientSettings,
@@ -14,11 +18,7 @@ import {
   userCredentials,
   withSession,
 } from '../global-flags.ts';
-import { Group } from '../groups.ts';
 import { MIRROR_COUNT_INTERVAL_MS } from '../limits.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import { Progress } from '../progress.ts';
 import { chooseOne } from './get.ts';
 import { readResumed, writeResumed } from './mirror-resume.ts';

@@ -1,12 +1,13 @@
 // Owns `etcdctl member`. etcd: member_command.go.
-import { writeOut } from '../../process/output.ts';
-import type { MemberAddResponse } from '../../server/proto/gen/rpc.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { NumberError, parseUint64 } from '../../lib/command-line/go-number.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
+import type { MemberAddResponse } from '../../lib/proto/gen/rpc.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
-import { NumberError, parseUint64 } from '../line/go-number.ts';
 import { checkPeerUrls } from '../peer-urls.ts';
 import { quoted } from '../print/go-text.ts';
 import {

@@ -2,9 +2,9 @@
 // and those before it are in the other cluster. Changes that were copied and not noted are copied
 // again, which changes nothing. Beyond etcd.
 import { renameSync, writeFileSync } from 'node:fs';
-import { readTextFile } from '../../process/text-file.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { readTextFile } from '../../lib/process/text-file.ts';
 import { errorText } from '../failure.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 
 /** 0 when nothing was copied yet. Throws ExitError. */
 export function readResumed(path: string): number {

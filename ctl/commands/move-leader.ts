@@ -1,4 +1,9 @@
 // Owns `etcdctl move-leader`. etcd: move_leader_command.go.
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
+import { NumberError, parseUint64 } from '../../lib/command-line/go-number.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
 import {
@@ -8,10 +13,6 @@ import {
   endpointsOf,
   timeoutOf,
 } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit } from '../line/exit-error.ts';
-import { NumberError, parseUint64 } from '../line/go-number.ts';
 import { moveLeaderPrinter } from '../print/cluster.ts';
 import { Display } from '../print/display.ts';
 import { listText } from '../print/go-text.ts';

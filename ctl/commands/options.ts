@@ -1,9 +1,10 @@
 // Owns `etcdctl options`.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command } from '../../lib/command-line/command.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { flagLines } from '../../lib/command-line/usage.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { GLOBAL_FLAGS } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command } from '../line/command.ts';
-import { flagLines } from '../line/usage.ts';
 
 export const optionsCommand: Command = {
   use: 'options',

@@ -1,7 +1,7 @@
 // The commands of etcdctl. etcd: etcdctl/ctlv3/ctl.go.
 
+import type { Command } from '../../lib/command-line/command.ts';
 import { GLOBAL_FLAGS } from '../global-flags.ts';
-import type { Command } from '../line/command.ts';
 import { alarmCommand } from './alarm.ts';
 import { authCommand } from './auth.ts';
 import { checkCommand } from './check.ts';

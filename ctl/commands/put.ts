@@ -1,14 +1,14 @@
 // Owns `etcdctl put`. etcd: put_command.go.
 
 import type { PutOptions } from '../../client/op.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { readInput } from '../../lib/command-line/terminal.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
-import { NumberError, parseInt64 } from '../line/go-number.ts';
-import { readInput } from '../line/terminal.ts';
 import { putPrinter } from '../print/keys.ts';
 
 const FLAGS: readonly FlagSpec[] = [

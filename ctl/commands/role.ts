@@ -1,10 +1,10 @@
 // Owns `etcdctl role`. etcd: role_command.go.
 import { type KeyRange, keyRange } from '../../client/key-range.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import {
   roleAddPrinter,
   roleDeletePrinter,

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, rename, rm } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/client.ts';
-import { equalBytes } from '../../server/base/bytes.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import { logLine } from '../line/log-line.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';

@@ -1,11 +1,12 @@
 // Owns `etcdctl snapshot`. etcd: snapshot_command.go.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { atEndpoint } from '../endpoints.ts';
 import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, timeoutOf } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { listText } from '../print/go-text.ts';
 
 export const snapshotCommand: Command = {

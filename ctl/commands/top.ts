@@ -1,11 +1,11 @@
 // Owns `etcdctl top`, which etcd does not have: hot keys and the largest prefixes.
 import { ClientError } from '../../client/client-error.ts';
-import { GrpcStatus } from '../../server/base/errors.ts';
+import { GrpcStatus } from '../../lib/base/errors.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk } from '../endpoints.ts';
 import { applyEnvironment, clientSettings, timeoutOf, withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { Display } from '../print/display.ts';
 import { hotKeysPrinter, prefixSizesPrinter } from '../print/top.ts';
 

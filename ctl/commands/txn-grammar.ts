@@ -12,13 +12,13 @@ import {
   getOp,
   putOp,
 } from '../../client/op.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import type { Compare, RequestOp } from '../../server/proto/gen/rpc.ts';
-import { type Command, nameOf } from '../line/command.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import { FlagError, FlagSet } from '../line/flag-set.ts';
-import { NumberError, parseInt64 } from '../line/go-number.ts';
-import { unquote, words } from '../line/words.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { type Command, nameOf } from '../../lib/command-line/command.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { FlagError, FlagSet } from '../../lib/command-line/flag-set.ts';
+import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
+import { unquote, words } from '../../lib/command-line/words.ts';
+import type { Compare, RequestOp } from '../../lib/proto/gen/rpc.ts';
 import { quoted } from '../print/go-text.ts';
 import { delCommand, deleteRequest } from './del.ts';
 import { getCommand, getRequest } from './get.ts';

@@ -1,10 +1,11 @@
 // Owns `etcdctl txn`. etcd: txn_command.go.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { inputLines } from '../../lib/command-line/terminal.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
-import { inputLines } from '../line/terminal.ts';
 import { txnPrinter } from '../print/keys.ts';
 import { parseCompare, parseRequest } from './txn-grammar.ts';
 

@@ -1,11 +1,12 @@
 // Owns `etcdctl user`. etcd: user_command.go.
-import { writeOut } from '../../process/output.ts';
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { askSecret, inputLines } from '../../lib/command-line/terminal.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
-import { askSecret, inputLines } from '../line/terminal.ts';
 import { roleGetPrinter } from '../print/roles.ts';
 import {
   userAddPrinter,

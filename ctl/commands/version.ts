@@ -1,9 +1,9 @@
 // Owns `version` of both tools.
 import { API_VERSION } from '../../client/api-version.ts';
-import { writeOut } from '../../process/output.ts';
-import { SERVER_VERSION } from '../../server/base/version.ts';
-import { Group } from '../groups.ts';
-import type { Command } from '../line/command.ts';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
+import type { Command } from '../../lib/command-line/command.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { writeOut } from '../../lib/process/output.ts';
 
 export function versionCommand(program: string): Command {
   return {

@@ -2,8 +2,8 @@
 // command after "--". etcd: parseWatchArgs in watch_command.go.
 
 import type { WatchOptions } from '../../client/watch.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 export const WATCH_FLAGS: readonly FlagSpec[] = [
   {

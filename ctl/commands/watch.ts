@@ -1,17 +1,17 @@
 // Owns `etcdctl watch`. etcd: watch_command.go.
 
 import { WatchCanceledError, type Watcher } from '../../client/watch.ts';
-import { writeError, writeOut } from '../../process/output.ts';
-import { createWatchResponse, type WatchResponse } from '../../server/proto/gen/rpc.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { FlagError, FlagSet } from '../../lib/command-line/flag-set.ts';
+import { Group } from '../../lib/command-line/groups.ts';
+import { inputLines } from '../../lib/command-line/terminal.ts';
+import { words } from '../../lib/command-line/words.ts';
+import { writeError, writeOut } from '../../lib/process/output.ts';
+import { createWatchResponse, type WatchResponse } from '../../lib/proto/gen/rpc.ts';
 import { runChild } from '../child-process.ts';
 import { errorText, isCallFailure } from '../failure.ts';
 import { openSession, type Session } from '../global-flags.ts';
-import { Group } from '../groups.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError, SilentExit } from '../line/exit-error.ts';
-import { FlagError, FlagSet } from '../line/flag-set.ts';
-import { inputLines } from '../line/terminal.ts';
-import { words } from '../line/words.ts';
 import { eventTypeName } from '../print/enum-names.ts';
 import { quoted } from '../print/go-text.ts';
 import { watchPrinter } from '../print/keys.ts';

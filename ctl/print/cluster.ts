@@ -6,7 +6,7 @@ import {
   encodeDowngradeResponse,
   encodeMoveLeaderResponse,
   type MoveLeaderResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { alarmName } from './enum-names.ts';
 import { field, headerFields, idField } from './fields.ts';
 import { withoutEmpty } from './go-json.ts';

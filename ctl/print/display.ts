@@ -1,7 +1,8 @@
 // Owns showing results in the format the user chose.
-import { writeError, writeOut } from '../../process/output.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import type { FlagSet } from '../line/flag-set.ts';
+
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet } from '../../lib/command-line/flag-set.ts';
+import { writeError, writeOut } from '../../lib/process/output.ts';
 import { jsonText } from './go-json.ts';
 import type { Printer } from './printer.ts';
 import { drawTable } from './table.ts';

@@ -1,5 +1,5 @@
 // Owns how the answers of several endpoints are printed: endpoint health, status and hashkv.
-import type { HashKVResponse, StatusResponse } from '../../server/proto/gen/rpc.ts';
+import type { HashKVResponse, StatusResponse } from '../../lib/proto/gen/rpc.ts';
 import { field, headerFields } from './fields.ts';
 import { type Json, withoutEmpty } from './go-json.ts';
 import { hexId, humanSize, listText, quoted } from './go-text.ts';

@@ -1,5 +1,5 @@
 // Owns the lines of --write-out=fields that several answers have. etcd: printer_fields.go.
-import type { ResponseHeader } from '../../server/proto/gen/rpc.ts';
+import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { hexId, hexLease } from './go-text.ts';
 
 export function field(name: string, value: string | number | bigint | boolean): string {

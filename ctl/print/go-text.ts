@@ -1,5 +1,5 @@
 // Owns Go's ways of writing values as text: quoted strings, hexadecimal ids, sizes for people.
-import { maybeUtf8Text, utf8Text } from '../../server/base/bytes.ts';
+import { maybeUtf8Text, utf8Text } from '../../lib/base/bytes.ts';
 
 /** What Go calls printable: letters, marks, numbers, punctuation, symbols, and the plain space. */
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;

@@ -1,6 +1,6 @@
 // Owns the parts of --write-out=json that several answers have: the Go structs of etcd's client as
 // encoding/json writes them. etcd: printer_json.go.
-import type { ResponseHeader } from '../../server/proto/gen/rpc.ts';
+import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { type JsonObject, withoutEmpty } from './go-json.ts';
 
 export function headerJson(header: ResponseHeader | undefined): JsonObject | undefined {

@@ -1,6 +1,6 @@
 // Owns how answers about keys are printed: get, put, del, txn and watch.
-import type { Piece } from '../../process/output.ts';
-import type { KeyValue } from '../../server/proto/gen/kv.ts';
+import type { Piece } from '../../lib/process/output.ts';
+import type { KeyValue } from '../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
   type DeleteRangeResponse,
@@ -14,7 +14,7 @@ import {
   type ResponseOp,
   type TxnResponse,
   type WatchResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { eventTypeName } from './enum-names.ts';
 import { field, headerFields, leaseField } from './fields.ts';
 import { type JsonObject, withoutEmpty } from './go-json.ts';

@@ -1,5 +1,6 @@
 // Owns how answers about leases are printed.
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import {
   createResponseHeader,
   encodeResponseHeader,
@@ -9,8 +10,7 @@ import {
   type LeaseRevokeResponse,
   type LeaseTimeToLiveResponse,
   type ResponseHeader,
-} from '../../server/proto/gen/rpc.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { field, headerFields, leaseField } from './fields.ts';
 import { hexLease, listText, quoted } from './go-text.ts';
 import { headerJson } from './json.ts';

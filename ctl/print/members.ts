@@ -12,7 +12,7 @@ import {
   type MemberRemoveResponse,
   type MemberUpdateResponse,
   type ResponseHeader,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { field, headerFields, idField } from './fields.ts';
 import { type JsonObject, withoutEmpty } from './go-json.ts';
 import { hexId, quoted } from './go-text.ts';

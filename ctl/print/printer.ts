@@ -1,7 +1,7 @@
 // Owns what a printer is: one answer's form in every format of --write-out. There is one printer
 // for each answer that etcdctl shows; a new one needs no change anywhere else in this folder.
-import type { Piece } from '../../process/output.ts';
-import { encodeAuthUserAddResponse, type ResponseHeader } from '../../server/proto/gen/rpc.ts';
+import type { Piece } from '../../lib/process/output.ts';
+import { encodeAuthUserAddResponse, type ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { headerFields } from './fields.ts';
 import type { Json } from './go-json.ts';
 import { messageJson } from './json.ts';

@@ -1,13 +1,14 @@
 // Owns how answers about roles and their permissions are printed.
-import type { Piece } from '../../process/output.ts';
-import { equalBytes, prefixRangeEnd } from '../../server/base/bytes.ts';
-import { type Permission, PermissionType } from '../../server/proto/gen/auth.ts';
+
+import { equalBytes, prefixRangeEnd } from '../../lib/base/bytes.ts';
+import type { Piece } from '../../lib/process/output.ts';
+import { type Permission, PermissionType } from '../../lib/proto/gen/auth.ts';
 import {
   type AuthRoleGetResponse,
   type AuthRoleListResponse,
   encodeAuthRoleGetResponse,
   encodeAuthRoleListResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { permissionName } from './enum-names.ts';
 import { field, headerFields } from './fields.ts';
 import { withoutEmpty } from './go-json.ts';

@@ -1,5 +1,5 @@
 // Owns the printers of `etcdctl top`. Keys are quoted: any client can put control characters there.
-import type { HotKeysResponse, PrefixSizesResponse } from '../../server/proto/gen/top.ts';
+import type { HotKeysResponse, PrefixSizesResponse } from '../../lib/proto/gen/top.ts';
 import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';
 import { drawTable, type Rows } from './table.ts';

@@ -1,5 +1,5 @@
 // Owns saying that a result cannot be shown in a format.
-import { Exit, ExitError } from '../line/exit-error.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 
 export class Unsupported extends ExitError {
   constructor(format: string) {

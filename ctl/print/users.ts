@@ -6,7 +6,7 @@ import {
   encodeAuthStatusResponse,
   encodeAuthUserGetResponse,
   encodeAuthUserListResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { messageJson } from './json.ts';
 import {
   type Acknowledgement,

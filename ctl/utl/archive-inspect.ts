@@ -3,12 +3,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeDirectories } from '../../process/files.ts';
-import { writeOut } from '../../process/output.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { makeDirectories } from '../../lib/process/files.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import type { Depth, Inspection } from '../../server/archive/inspect-archive.ts';
 import { S3_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
 import { ARCHIVE_FLAG, archiveUrl, withProgress } from './archive-replay.ts';
 
 export const archiveCommand: Command = {

@@ -1,12 +1,12 @@
 // Owns making the database of a past moment from an archive, for the commands that restore one.
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import type { RestoredDatabase } from '../../server/archive/restore.ts';
 import type { RestoreListener } from '../../server/archive/restore-base.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
 import { Progress } from '../progress.ts';
 
 /** RFC 3339, as logs and Kubernetes write times. */

@@ -1,11 +1,12 @@
 // Owns `etcdutl restore`: the first member of a new cluster with the data that an archived one had
 // at some moment. Beyond etcd.
+
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet } from '../../lib/command-line/flag-set.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import { S3_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSet } from '../line/flag-set.ts';
-import { logLine } from '../line/log-line.ts';
 import { ARCHIVE_FLAG, archiveUrl, momentOf, replayArchive } from './archive-replay.ts';
 import { placeFields, RESTORE_FLAGS, readRestoreFlags } from './restore-flags.ts';
 import { restoreMade } from './snapshot-restore.ts';

@@ -1,10 +1,10 @@
 // `etcdutl check`: reports what a start with a member's present settings would change or refuse.
-import { shorten } from '../../process/message-of.ts';
-import { writeOut } from '../../process/output.ts';
+import { shorten } from '../../lib/base/message-of.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import type { LogNote } from '../../server/config/config-error.ts';
-import type { Finding } from '../../server/member/dry-run.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
+import type { Finding } from '../../server/member/boot/dry-run.ts';
 
 /** The flags of the command itself, which are a member's too. */
 const OWN = ['config-file', 'data-dir'] as const;
@@ -51,7 +51,7 @@ async function findAll(args: readonly string[], dataDir: string): Promise<readon
     if (settings.some(({ kind }) => kind === 'refused')) return settings;
     return [...settings, { kind: 'refused', text: line || 'these flags start no member' }];
   }
-  const { dryRun } = await import('../../server/member/dry-run.ts');
+  const { dryRun } = await import('../../server/member/boot/dry-run.ts');
   const config = dataDir === '' ? outcome.config : { ...outcome.config, dataDir };
   return [...settings, ...(await dryRun(config))];
 }

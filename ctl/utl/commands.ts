@@ -1,11 +1,12 @@
 // Owns the commands of etcdutl. etcd: etcdutl/etcdutl.
-import { writeOut } from '../../process/output.ts';
-import { cleanPath } from '../../server/base/clean-path.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import type { Command, Invocation } from '../line/command.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
-import { logLine } from '../line/log-line.ts';
+
+import { cleanPath } from '../../lib/base/clean-path.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { withDatabase } from './database-file.ts';
 import { hashKv } from './hash-kv.ts';
 import { defragmentOffline, migrateOffline, parseTargetVersion } from './offline-store.ts';

@@ -1,12 +1,12 @@
 // Owns opening a database for reading: a snapshot, a copy of a member's database, or the data
 // directory of a stopped member.
 import { statSync } from 'node:fs';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { BboltError } from '../../server/storage/bbolt/page.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { errorText } from '../failure.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 import { dataDirOf, withDatabaseOf } from './stopped-member.ts';
 
 /**

@@ -2,8 +2,8 @@
 // is read twice: the first time to learn which records of the compacted past are still to be
 // counted. etcd: server/storage/mvcc/hash.go.
 
-import { crc32c } from '../../server/base/crc32c.ts';
-import { EtcdError } from '../../server/base/errors.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import {
   isTombstone,

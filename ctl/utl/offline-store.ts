@@ -3,15 +3,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { messageOf } from '../../process/message-of.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
-import { compareMinorVersions } from '../../server/base/version.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { compareMinorVersions } from '../../lib/base/version.ts';
+import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import { FIRST_WITH_STORAGE_VERSION, markStorage } from '../../server/cluster/storage-version.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
-import { badArgs, Exit, ExitError } from '../line/exit-error.ts';
-import { logLine } from '../line/log-line.ts';
 import { LOCK_LOOK_MS } from './limits.ts';
 import { MetaKey } from './revision-record.ts';
 

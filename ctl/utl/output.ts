@@ -1,7 +1,8 @@
 // Owns how etcdutl shows what it found. etcd: etcdutl/etcdutl/printer*.go.
-import { writeOut } from '../../process/output.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import type { FlagSet } from '../line/flag-set.ts';
+
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet } from '../../lib/command-line/flag-set.ts';
+import { writeOut } from '../../lib/process/output.ts';
 import { jsonText } from '../print/go-json.ts';
 import { humanSize } from '../print/go-text.ts';
 import { commaLines, drawTable, type Rows } from '../print/table.ts';

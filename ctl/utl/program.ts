@@ -1,6 +1,7 @@
 // The commands of etcdutl. etcd: etcdutl/ctl.go.
+
+import type { Command } from '../../lib/command-line/command.ts';
 import { versionCommand } from '../commands/version.ts';
-import type { Command } from '../line/command.ts';
 import { archiveCommand } from './archive-inspect.ts';
 import { restoreCommand } from './archive-restore.ts';
 import { checkCommand } from './check.ts';

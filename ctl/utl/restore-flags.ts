@@ -1,9 +1,9 @@
 // Owns the flags that say what a restored member is to be: where its data goes, which cluster it
 // founds, and how far the revision jumps.
 
-import { cleanPath } from '../../server/base/clean-path.ts';
-import { badArgs } from '../line/exit-error.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
+import { cleanPath } from '../../lib/base/clean-path.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
 import type { Admin } from './restored-admin.ts';
 

@@ -3,10 +3,10 @@
 // built with it.
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { makeDirectoriesSync } from '../../process/files.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import { syncDirectory } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 
 export interface RestorePlaces {
   /** Where member/snap is built. */

@@ -1,10 +1,10 @@
 // Owns who the members of a restored cluster are: from the flags of `etcdutl snapshot restore`,
 // checked as etcd checks them. etcd: server/config/config.go VerifyBootstrap,
 // client/pkg/types/urlsmap.go.
-import { addressOf } from '../../server/base/address.ts';
+import { addressOf } from '../../lib/base/address.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BootstrapError, initialCluster } from '../../server/cluster/bootstrap.ts';
 import type { Member } from '../../server/cluster/member.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 import { checkPeerUrls } from '../peer-urls.ts';
 
 export interface RestoreFlags {

@@ -1,7 +1,8 @@
 // Adds one administrator to the users of a restored database. The operator needs it: the backup has
 // the passwords of another cluster, or of an earlier time, and may have none for root at all.
+
+import { equalBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { encodeUser } from '../../server/auth/auth-record.ts';
-import { equalBytes, utf8Bytes } from '../../server/base/bytes.ts';
 import { BCRYPT_COST_DEFAULT } from '../../server/config/limits.ts';
 import { loadBcrypt } from '../../server/identity/bcrypt.ts';
 import type { BboltReader, Pair } from '../../server/storage/bbolt/bbolt-reader.ts';

@@ -1,9 +1,9 @@
 // Owns the records of the bucket "key": revision, tombstone mark, and whose key it is. The file
 // comes from outside: what does not fit is refused. etcd: server/storage/mvcc/revision.go.
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
-import { decodeKeyValue } from '../../server/proto/gen/kv.ts';
-import { DecodeError } from '../../server/proto/reader.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
 
 export const KEY_BUCKET: Uint8Array = utf8Bytes('key');
 export const META_BUCKET: Uint8Array = utf8Bytes('meta');

@@ -3,7 +3,8 @@
 // start from it. The directory `member` appears complete or not at all. etcd:
 // etcdutl/snapshot/v3_snapshot.go.
 
-import { equalBytes, utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { type BootstrapLog, bootstrapLog } from '../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../server/cluster/member.ts';
 import { v2StoreJson } from '../../server/cluster/v2-store.ts';
@@ -14,7 +15,6 @@ import { checkSnapshotFile } from '../../server/storage/bbolt/snapshot-file.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
 import { Progress } from '../progress.ts';
 import { withDatabase } from './database-file.ts';
 import { ROWS_PER_BATCH } from './limits.ts';

@@ -1,6 +1,6 @@
 // Owns what `etcdutl snapshot status` tells of a file. etcd: etcdutl/snapshot/v3_snapshot.go.
-import { equalBytes, utf8Text } from '../../server/base/bytes.ts';
-import { crc32c } from '../../server/base/crc32c.ts';
+import { equalBytes, utf8Text } from '../../lib/base/bytes.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import {
   isTombstone,

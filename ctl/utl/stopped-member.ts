@@ -4,9 +4,11 @@
 import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { messageOf } from '../../process/message-of.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
@@ -16,8 +18,6 @@ import { holdsWrites } from '../../server/storage/rocks/generation-directory.ts'
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
 import { openStoppedStore } from '../../server/storage/rocks/stopped-store.ts';
-import { Exit, ExitError } from '../line/exit-error.ts';
-import { logLine } from '../line/log-line.ts';
 import { openPartFile } from '../part-file.ts';
 import { MetaKey } from './revision-record.ts';
 

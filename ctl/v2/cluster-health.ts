@@ -1,11 +1,11 @@
 // Owns `cluster-health`: asking every member how it is. etcd:
 // etcdctl/ctlv2/command/cluster_health.go.
 import { setTimeout as pause } from 'node:timers/promises';
-import { messageOf } from '../../process/message-of.ts';
-import { printLine } from '../../process/output.ts';
-import { readObject } from '../../server/base/json.ts';
+import { readObject } from '../../lib/base/json.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { SilentExit } from '../../lib/command-line/exit-error.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { untilInterrupted } from '../interrupt.ts';
-import { SilentExit } from '../line/exit-error.ts';
 import { switchFlag, type V2Command, type V2Invocation } from './command.ts';
 import { failure, V2Exit } from './failure.ts';
 import type { V2Client } from './http-client.ts';

@@ -1,5 +1,5 @@
 // Owns what a command of the v2 API is and what it gets to work with.
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 export interface V2Invocation {
   /** The flags in front of the command, which all commands share. */

@@ -1,9 +1,9 @@
 // Owns how commands of the v2 API fail: their exit codes, and the errors of the cluster as etcd's
 // client of that API words them. etcd: client/v2/cluster_error.go, etcdctl/ctlv2/command/error.go.
 
-import { messageOf } from '../../process/message-of.ts';
-import { printErrorLine } from '../../process/output.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 
 /** Exit codes of their own; etcd: pkg/cobrautl/error.go. */
 export const V2Exit = {

@@ -1,8 +1,8 @@
 // Owns reading command lines as etcdctl of the v2 API does: flags with one dash or two, all of a
 // command's before its arguments or after them. Messages are those of Go's flag package.
 // etcd: it uses github.com/urfave/cli.
-import { messageOf } from '../../process/message-of.ts';
-import { FlagError, type FlagSet, type FlagSpec } from '../line/flag-set.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { FlagError, type FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 /** Reads the flags in front and returns what follows the last of them. Throws FlagError. */
 export function parseLeading(flags: FlagSet, args: readonly string[]): readonly string[] {

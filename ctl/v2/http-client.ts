@@ -4,7 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { dialErrorText } from '../../client/dial-failure.ts';
 import type { TlsOptions } from '../../client/tls.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
 import { ClusterError, DeadlineError, EndpointError } from './failure.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 

@@ -1,9 +1,10 @@
 // Owns the commands that read and change keys once. etcd: the files of etcdctl/ctlv2/command.
-import { printErrorLine, printLine } from '../../process/output.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
-import { readInput } from '../line/terminal.ts';
+
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { readInput } from '../../lib/command-line/terminal.ts';
+import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import { switchFlag, TTL_FLAG, type V2Command, type V2Invocation } from './command.ts';
 import { failure, serverCall } from './failure.ts';
 import { type KeyEvent, type KeyNode, KeysApi } from './keys.ts';

@@ -1,6 +1,6 @@
 // Owns the requests of /v2/keys and their answers. etcd: client/v2/keys.go.
-import { cleanPath } from '../../server/base/clean-path.ts';
-import { JsonFormatError, readBoolean, readObject, readString } from '../../server/base/json.ts';
+import { cleanPath } from '../../lib/base/clean-path.ts';
+import { JsonFormatError, readBoolean, readObject, readString } from '../../lib/base/json.ts';
 import { KeyError } from './failure.ts';
 import type { V2Answer, V2Client, V2Request } from './http-client.ts';
 

@@ -1,7 +1,8 @@
 // Owns `member`: who is in the cluster, and changing that. etcd:
 // etcdctl/ctlv2/command/member_commands.go.
-import { printErrorLine, printLine, writeError } from '../../process/output.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
+
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { printErrorLine, printLine, writeError } from '../../lib/process/output.ts';
 import type { V2Command, V2Invocation } from './command.ts';
 import { plainFailure } from './failure.ts';
 import { MembersApi } from './members.ts';

@@ -1,5 +1,5 @@
 // Owns the requests of /v2/members and their answers. etcd: client/v2/members.go.
-import { readObject, readString, readStrings } from '../../server/base/json.ts';
+import { readObject, readString, readStrings } from '../../lib/base/json.ts';
 import { checkPeerUrls } from '../peer-urls.ts';
 import type { V2Answer, V2Client } from './http-client.ts';
 

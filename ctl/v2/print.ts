@@ -1,7 +1,8 @@
 // Owns how answers about keys are printed: simple, extended or json. etcd:
 // etcdctl/ctlv2/command/format.go.
-import { printErrorLine, printLine } from '../../process/output.ts';
-import { goJsonString } from '../../server/base/json.ts';
+
+import { goJsonString } from '../../lib/base/json.ts';
+import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import type { KeyEvent, KeyNode } from './keys.ts';
 
 export function printEvent(event: KeyEvent, format: string): void {

@@ -1,11 +1,11 @@
 // Owns etcdctl with ETCDCTL_API=2: the commands for the v2 API, which members serve with
 // --enable-v2. For programs and people that have not moved on yet. etcd: etcdctl/ctlv2/ctl.go.
-import { messageOf } from '../../process/message-of.ts';
-import { flushOutput, printErrorLine, writeOut } from '../../process/output.ts';
-import { SERVER_VERSION } from '../../server/base/version.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
-import { FlagError, FlagSet, type FlagSpec } from '../line/flag-set.ts';
-import { flagLines } from '../line/usage.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { FlagError, FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { flagLines } from '../../lib/command-line/usage.ts';
+import { flushOutput, printErrorLine, writeOut } from '../../lib/process/output.ts';
 import { clusterHealthCommand } from './cluster-health.ts';
 import { switchFlag, type V2Command } from './command.ts';
 import { V2Exit } from './failure.ts';

@@ -1,9 +1,9 @@
 // Owns the client that the global flags and the environment describe. etcd:
 // etcdctl/ctlv2/command/util.go.
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
-import { printErrorLine } from '../../process/output.ts';
-import type { FlagSet, FlagSpec } from '../line/flag-set.ts';
-import { askSecret } from '../line/terminal.ts';
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { askSecret } from '../../lib/command-line/terminal.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 import { switchFlag } from './command.ts';
 import { failure, isConnectionError, plainFailure, V2Exit } from './failure.ts';
 import { V2Client } from './http-client.ts';

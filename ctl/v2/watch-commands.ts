@@ -1,10 +1,11 @@
 // Owns the commands that wait for changes until they are interrupted. etcd: watch_command.go and
 // exec_watch_command.go of etcdctl/ctlv2/command.
-import { printErrorLine, writeError, writeOut } from '../../process/output.ts';
+
+import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { printErrorLine, writeError, writeOut } from '../../lib/process/output.ts';
 import { runChild } from '../child-process.ts';
 import { untilInterrupted, whenAborted } from '../interrupt.ts';
-import { Exit, SilentExit } from '../line/exit-error.ts';
-import type { FlagSpec } from '../line/flag-set.ts';
 import { switchFlag, type V2Command, type V2Invocation } from './command.ts';
 import { failure, serverCall } from './failure.ts';
 import { type KeyEvent, KeysApi } from './keys.ts';

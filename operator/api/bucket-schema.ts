@@ -3,7 +3,7 @@
 import { objectName } from './pod-schema.ts';
 import { type CelRule, flag, record, type Schema, text } from './schema.ts';
 
-/** Names in a bucket are paths of such parts; see bucket/bucket.ts. */
+/** Names in a bucket are paths of such parts; see lib/bucket/bucket.ts. */
 export const FILE_PATTERN = '^[A-Za-z0-9_-][-A-Za-z0-9_.]*(/[A-Za-z0-9_-][-A-Za-z0-9_.]*)*$';
 
 const SECRET = (description: string): Schema =>

@@ -1,10 +1,10 @@
 // Owns the command line of the operator: --name=value or --name value, and the environment for what
 // a Pod is told by its specification. What is not known is refused.
 
-import { shorten } from '../../process/message-of.ts';
-import { flagHint } from '../../process/nearest-word.ts';
-import { lookAlikeFlag, pastedValueProblem } from '../../process/pasted.ts';
-import { RELEASE } from '../../process/release.ts';
+import { shorten } from '../../lib/base/message-of.ts';
+import { flagHint } from '../../lib/base/nearest-word.ts';
+import { lookAlikeFlag, pastedValueProblem } from '../../lib/base/pasted.ts';
+import { RELEASE } from '../../lib/base/release.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 
 export interface OperatorConfig {

@@ -1,6 +1,6 @@
 // Owns where log lines go: JSON to standard error, one line each, written at once.
 import { pino } from 'pino';
-import { LogOutput } from '../../process/log-output.ts';
+import { LogOutput } from '../../lib/process/log-output.ts';
 import type { Log } from '../kube/log.ts';
 
 export function openLog(level: string): Log {

@@ -1,6 +1,6 @@
 // Owns the entry of the operator: the only reader of process.argv and process.env, and of signals,
 // on its side.
-import { writeError, writeOut } from '../../process/output.ts';
+import { writeError, writeOut } from '../../lib/process/output.ts';
 import { errorText } from '../kube/log.ts';
 import { parseFlags } from './flags.ts';
 import { openLog } from './logging.ts';

@@ -1,13 +1,13 @@
 // Owns carrying out the actions of a plan, in order: a failure ends the chain of its action, or all
 // of them when it has none. Each action that was done has its Event, and so has each write that the
 // API server refused; both are noted, for the next plan.
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type Action, type EventText, type MemberAction, warning } from '../model/action.ts';
 import type { MemberEndpoint } from '../model/observed.ts';
 import type { Outcomes, Refusal } from '../model/outcome.ts';
-import { withAttempt } from '../reconcile/failures.ts';
-import { objectOf, withOutcome } from '../reconcile/outcomes.ts';
+import { withAttempt } from '../reconcile/view/failures.ts';
+import { objectOf, withOutcome } from '../reconcile/view/outcomes.ts';
 import { KUBE_ACTION_DEADLINE_MS, MEMBERSHIP_CHANGE_DEADLINE_MS } from './limits.ts';
 import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
 import { refusalOf } from './refusal.ts';

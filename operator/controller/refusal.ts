@@ -1,5 +1,5 @@
 // Owns reading what the API server meant by refusing a write, off errors whose class is the edge's.
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Refusal } from '../model/outcome.ts';
 
 /** Undefined for a conflict: what was seen is old, and the next round sees better. */

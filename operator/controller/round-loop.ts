@@ -2,7 +2,7 @@
 // their rounds, a few at a time, and asks for the next one. A round that fails backs off; one that
 // is done says when it wants to look again.
 
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import type { RoundSignals } from './execution.ts';
 import { CONCURRENT_RECONCILES, JITTER_RATIO, STATUS_AGE_MS_MAX, STOP_GRACE_MS } from './limits.ts';

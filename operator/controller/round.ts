@@ -1,6 +1,6 @@
 // Owns one round of one cluster: observe, plan, execute, status. It decides nothing; the status is
 // written also when an action failed.
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
 import { clientUrl } from '../api/names.ts';
@@ -16,7 +16,7 @@ import type {
   StatusResult,
 } from '../model/observed.ts';
 import type { Plan } from '../reconcile/plan.ts';
-import { unobservedStatus } from '../reconcile/waits.ts';
+import { unobservedStatus } from '../reconcile/status/waits.ts';
 import { execute, type RoundPorts, type RoundSignals } from './execution.ts';
 import type { Journal } from './journal.ts';
 import {

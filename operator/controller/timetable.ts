@@ -2,11 +2,11 @@
 // comes next. The library knows clocks that are put forward and back; the planner knows neither
 // clocks nor calendars.
 import { Cron } from 'croner';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import { parseDuration, parseTime } from '../api/time.ts';
 import type { Timetable } from '../model/backups.ts';
-import { CLOCK_SKEW_MS_MAX } from '../reconcile/limits.ts';
+import { CLOCK_SKEW_MS_MAX } from '../reconcile/view/limits.ts';
 
 export function readTimetable(
   { metadata, spec, status }: EtcdBackupSchedule,

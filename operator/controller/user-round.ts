@@ -1,7 +1,7 @@
 // Owns one round of the EtcdUsers of one cluster: each is judged by what the caches say, and asked
 // about in etcd when it is new, changed, or was not looked at for a while. What fails for one holds
 // up no other.
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';

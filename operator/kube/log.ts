@@ -1,6 +1,6 @@
 // Owns the shape of the log that this folder writes to. The composition root says where lines go.
 
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 

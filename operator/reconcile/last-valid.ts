@@ -6,9 +6,9 @@ import { lastValidSpec } from '../api/valid-spec.ts';
 import { validateCluster } from '../api/validation.ts';
 import type { ClusterContext } from '../specs/context.ts';
 import { configHash } from '../specs/pod.ts';
-import { podOutcome } from './outcomes.ts';
-import type { Step } from './step.ts';
-import type { ClusterView } from './view.ts';
+import { podOutcome } from './view/outcomes.ts';
+import type { Step } from './view/step.ts';
+import type { ClusterView } from './view/view.ts';
 
 /** In the message of Progressing, between the problems and what is done meanwhile. */
 export const MEANWHILE = '; until it is corrected';

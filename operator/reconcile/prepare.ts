@@ -2,8 +2,8 @@
 // and no members that came from another cluster.
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
-import { withoutRestoredMembers } from './earlier.ts';
-import { withoutFutureOutcomes, withoutFutureTimes } from './future-times.ts';
+import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';
+import { withoutFutureOutcomes, withoutFutureTimes } from './view/future-times.ts';
 
 export function prepare(seen: Observed, nowMs: number): Observed {
   const valid = seen.invalidSpec === undefined ? withValidSpec(seen.cluster) : seen;

@@ -1,6 +1,6 @@
 // Owns what every builder needs to know about the cluster, and the owner reference of what is made
 // for it.
-import { RELEASE } from '../../process/release.ts';
+import { RELEASE } from '../../lib/base/release.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import { API_VERSION, type EtcdCluster, type ResolvedSpec } from '../api/etcd-cluster.ts';
 import type { OwnerReference } from '../api/meta.ts';

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { printErrorLine } from '../../process/output.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 import {
   ADDON_PACKAGE,
   adaptBuildFile,

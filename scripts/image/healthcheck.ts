@@ -1,8 +1,8 @@
 // Owns the health check of a container without Kubernetes: exit code 0 when the server in it says
 // that it is healthy. ETCD_TS_HEALTH_URL names another address, for a server that does not listen
 // on etcd's own port or only with TLS.
-import { messageOf } from '../../process/message-of.ts';
-import { writeOut } from '../../process/output.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { writeOut } from '../../lib/process/output.ts';
 
 const ANSWER_WITHIN_MS = 4_000;
 

@@ -43,19 +43,19 @@ export const PROGRAMS: Readonly<Record<string, string>> = {
   etcdutl: 'ctl/etcdutl.js',
   'etcd-ts-backup': 'ctl/etcd-ts-backup.js',
   'etcd-ts-operator': 'operator/cli/main.js',
-  'kubectl-etcd_ts': 'plugin/kubectl-etcd-ts.js',
+  'kubectl-etcd_ts': 'operator/kubectl/kubectl-etcd-ts.js',
   'etcd-ts-healthcheck': 'scripts/image/healthcheck.js',
 };
 
 /** Folders of dist/ that run in the image. */
 const BUILT = [
-  ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin', 'console'],
+  ...['lib', 'server', 'client', 'ctl', 'operator', 'console'],
   'bundle',
   'scripts/image/healthcheck.js',
 ];
 
 /** Modules that the build has bundled, with the packages they import, into another file. */
-const BUNDLED = /\/dist\/bucket\/s3-client\.js/;
+const BUNDLED = /\/dist\/lib\/bucket\/s3-client\.js/;
 
 export function imageLayers(options: LayerOptions): readonly Layer[] {
   const { root, cache, architecture } = options;

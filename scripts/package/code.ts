@@ -19,8 +19,8 @@ const ENTRIES = {
   ...Object.fromEntries(PUBLIC_MODULES.map(({ name, path }) => [name, `${path}.ts`])),
   etcdutl: 'ctl/etcdutl.ts',
   'etcd-ts-backup': 'ctl/etcd-ts-backup.ts',
-  'kubectl-etcd-ts': 'plugin/kubectl-etcd-ts.ts',
-  'remote-main': 'testing/remote-main.ts',
+  'kubectl-etcd-ts': 'operator/kubectl/kubectl-etcd-ts.ts',
+  'remote-main': 'server/testing/remote-main.ts',
 };
 
 const KUBERNETES_CHECK = `try {
@@ -49,7 +49,7 @@ const PROGRAMS = {
   'ctl/etcdctl.cjs': "require('../bundle/etcdctl-cached.cjs');",
   'ctl/etcdutl.js': "require('../bundle/etcdutl.cjs');",
   'ctl/etcd-ts-backup.js': "require('../bundle/etcd-ts-backup.cjs');",
-  'plugin/kubectl-etcd-ts.js': `${KUBERNETES_CHECK}require('../bundle/kubectl-etcd-ts.cjs');`,
+  'operator/kubectl/kubectl-etcd-ts.js': `${KUBERNETES_CHECK}require('../../bundle/kubectl-etcd-ts.cjs');`,
 };
 
 /** Returns the paths of all files that were bundled. */

@@ -2,11 +2,11 @@
 // that the npm package etcd3 gives them.
 import { memberName } from '../../client/etcd3/enum.ts';
 import { RPCS, type Rpc } from '../../client/etcd3/methods.ts';
-import { ENUMS } from '../../server/proto/gen/json-table.ts';
-import type { JsonField, JsonMessage } from '../../server/proto/json/descriptor.ts';
+import { ENUMS } from '../../lib/proto/gen/json-table.ts';
+import type { JsonField, JsonMessage } from '../../lib/proto/json/descriptor.ts';
 
 const HEAD = [
-  '// Made by scripts/gen-etcd3.ts from the files in server/proto. Do not edit: change the source and run',
+  '// Made by scripts/gen-etcd3.ts from the files in lib/proto. Do not edit: change the source and run',
   '// `npm run gen:etcd3`.',
   "import type { CallOptions } from '@grpc/grpc-js';",
   "import { type IDuplexStream, type IResponseStream, ServiceClient } from '../calls.ts';",

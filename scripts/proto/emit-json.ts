@@ -13,7 +13,7 @@ export function emitJsonTable(schemas: readonly Schema[]): string {
     addType(response, schemas, found);
   }
   let text =
-    '// Made by scripts/gen-proto.ts from the files in server/proto. Do not edit: change the source and run\n' +
+    '// Made by scripts/gen-proto.ts from the files in lib/proto. Do not edit: change the source and run\n' +
     '// `npm run gen:proto`.\n' +
     "import type { EnumText, MessageText, MethodText } from '../json/table-types.ts';\n\n" +
     'export const METHODS: readonly MethodText[] = [\n';

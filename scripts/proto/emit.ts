@@ -48,7 +48,7 @@ export function emitFile(schema: Schema, all: readonly Schema[]): string {
     body += type.kind === 'enum' ? emitEnum(type) : emitMessage(type, schema, kindOf);
   }
   const head =
-    `// Made by scripts/gen-proto.ts from server/proto/${schema.file}. Do not edit: change the source and run\n` +
+    `// Made by scripts/gen-proto.ts from lib/proto/${schema.file}. Do not edit: change the source and run\n` +
     '// `npm run gen:proto`.\n';
   return `${head}${emitImports(schema, all, body)}\n${body.trimEnd()}\n`;
 }

@@ -1,6 +1,6 @@
 // The reference pages of flags and commands.
-import { type Command, nameOf } from '../../ctl/line/command.ts';
-import type { FlagSpec } from '../../ctl/line/flag-set.ts';
+import { type Command, nameOf } from '../../lib/command-line/command.ts';
+import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { USAGE } from '../../operator/cli/flags.ts';
 import { featureGateUsage } from '../../server/config/feature-gates.ts';
 import { FLAG_GROUPS, type FlagRow } from '../../server/config/flag-table.ts';

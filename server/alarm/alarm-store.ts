@@ -1,8 +1,8 @@
 // Owns which alarms are raised by which member: replicated state in bucket "alarm", where the key
 // is an encoded etcdserverpb.AlarmMember {memberID 1, alarm 2} and the value is empty. What an
 // alarm forbids is apply's matter. etcd: server/etcdserver/api/v3alarm/alarms.go.
-import type { Backend } from '../base/backend.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 
 /** etcdserverpb.AlarmType NONE: never raised; asked for, it means all. */
 const ALL_KINDS = 0;

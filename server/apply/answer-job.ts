@@ -3,10 +3,10 @@
 // its place among the writes. Equal ranges at one place are read once. etcd reads them while every
 // later write waits.
 
-import { EtcdError, isEtcdError } from '../base/errors.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { encodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { encodeRangeRequest, type RangeRequest } from '../proto/gen/rpc.ts';
 import { checkAnswerSize, RangeJob } from './range-job.ts';
 import type { ApplyResult, RangeResult } from './result.ts';
 

@@ -6,20 +6,14 @@
 // itself.
 // etcd: server/etcdserver/apply/uber_applier.go.
 
-import type { AlarmStore } from '../alarm/alarm-store.ts';
-import type { AuthStore } from '../auth/auth-store.ts';
-import type { Identity } from '../auth/types.ts';
-import { broken } from '../base/assert.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Lessor } from '../lease/lessor.ts';
-import type { CompactionJob } from '../mvcc/background-jobs.ts';
-import type { MvccStore } from '../mvcc/store.ts';
-import type { Request } from '../proto/gen/etcdserver.ts';
+import { broken } from '../../lib/base/assert.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
   ClusterMemberAttrSetRequest,
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
-} from '../proto/gen/membership.ts';
+} from '../../lib/proto/gen/membership.ts';
 import {
   AlarmAction,
   type AlarmRequest,
@@ -27,7 +21,13 @@ import {
   type DeleteRangeRequest,
   type LeaseCheckpointRequest,
   type PutRequest,
-} from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import type { AlarmStore } from '../alarm/alarm-store.ts';
+import type { AuthStore } from '../auth/auth-store.ts';
+import type { Identity } from '../auth/types.ts';
+import type { Lessor } from '../lease/lessor.ts';
+import type { CompactionJob } from '../mvcc/background-jobs.ts';
+import type { MvccStore } from '../mvcc/store.ts';
 import type { V2Outcome } from '../v2/store.ts';
 import { type Applied, ApplyJob, type Steps } from './apply-job.ts';
 import { applyAuth, isAuthCommand } from './auth-command.ts';

@@ -2,7 +2,7 @@
 // go. Others may read between two steps: they see the store as it was before the command. Nothing
 // else may be applied meanwhile.
 
-import { must } from '../base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { AnswerJob } from './answer-job.ts';
 import type { ApplyOutcome } from './result.ts';

@@ -2,16 +2,16 @@
 // a range without visiting them, so that this costs next to nothing. Decides what is applied in
 // steps, and what is refused before it is proposed.
 
-import type { Lessor } from '../lease/lessor.ts';
-import type { MvccStore } from '../mvcc/store.ts';
 import type {
   Compare,
   DeleteRangeRequest,
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../proto/gen/rpc.ts';
-import { SortTarget } from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { SortTarget } from '../../lib/proto/gen/rpc.ts';
+import type { Lessor } from '../lease/lessor.ts';
+import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
 import { APPLY_ROWS_MAX, READ_SLICE_VALUES, VALUE_COMPARISON_COST } from './limits.ts';

@@ -2,21 +2,20 @@
 // pass and without the forty-field object of InternalRaftRequest; the rest goes through the general
 // decoder. Entries come from disk and from peers, so that malformed bytes end in a DecodeError.
 
-import type { Identity } from '../auth/types.ts';
-import { utf8Text } from '../base/bytes.ts';
-import { decodeRequest, type Request } from '../proto/gen/etcdserver.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { decodeRequest, type Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
   ClusterMemberAttrSetRequest,
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
-} from '../proto/gen/membership.ts';
+} from '../../lib/proto/gen/membership.ts';
 import {
   type DowngradeVersionTestRequest,
   decodeInternalRaftRequest,
   type InternalRaftRequest,
   type RequestHeader,
   readRequestHeader,
-} from '../proto/gen/raft-internal.ts';
+} from '../../lib/proto/gen/raft-internal.ts';
 import type {
   AlarmRequest,
   CompactionRequest,
@@ -27,15 +26,16 @@ import type {
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import {
   readDeleteRangeRequest,
   readLeaseGrantRequest,
   readLeaseRevokeRequest,
   readPutRequest,
   readTxnRequest,
-} from '../proto/gen/rpc.ts';
-import { DecodeError, Reader } from '../proto/reader.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { DecodeError, Reader } from '../../lib/proto/reader.ts';
+import type { Identity } from '../auth/types.ts';
 
 /** One command; `request` is the payload. */
 export type CommandBody =

@@ -2,12 +2,12 @@
 // decided by the index alone; values and leases are read. etcd: server/etcdserver/txn/txn.go
 // applyCompare.
 
-import { compareBytes } from '../base/bytes.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
+import { type Compare, CompareResult, CompareTarget } from '../../lib/proto/gen/rpc.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { decodeKeyValue } from '../proto/gen/kv.ts';
-import { type Compare, CompareResult, CompareTarget } from '../proto/gen/rpc.ts';
 import { READ_SLICE_KEYS, READ_SLICE_VALUES } from './limits.ts';
 
 let columns = new RevisionColumns();

@@ -2,12 +2,12 @@
 // server/etcdserver/txn/put.go, delete.go, and the lease part of
 // server/storage/mvcc/kvstore_txn.go.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
+import type { DeleteRangeRequest, PutRequest } from '../../lib/proto/gen/rpc.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
-import { decodeKeyValue } from '../proto/gen/kv.ts';
-import type { DeleteRangeRequest, PutRequest } from '../proto/gen/rpc.ts';
 import type { DeleteRangeResult, PutResult } from './result.ts';
 
 export class KeyWriter {

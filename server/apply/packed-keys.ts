@@ -1,7 +1,7 @@
 // Owns very many keys in few objects. A million small arrays that all survive cost each collection
 // of the young generation more than a turn may take.
 
-import { concatBytes } from '../base/bytes.ts';
+import { concatBytes } from '../../lib/base/bytes.ts';
 import { PACKED_BLOCK_KEYS } from './limits.ts';
 
 interface Block {

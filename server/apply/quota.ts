@@ -1,7 +1,7 @@
 // Owns the price of a request against the storage quota. etcd: server/storage/quota.go. An estimate
 // on purpose: the same request must cost the same on every member.
 
-import type { PutRequest, RequestOp, TxnRequest } from '../proto/gen/rpc.ts';
+import type { PutRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { Command } from './command.ts';
 
 /** etcd: what a key costs beside its bytes and its value's. */

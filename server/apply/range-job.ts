@@ -3,16 +3,16 @@
 // by value reads all values first. Whatever is written meanwhile, the answer is the one
 // `executeRange` would have given at the start, or an error.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { type RangeRequest, SortTarget } from '../../lib/proto/gen/rpc.ts';
+import { hasRevisionFilters } from '../../lib/proto/range-request.ts';
+import { noteRowsSize } from '../../lib/proto/row-bytes.ts';
+import { sizeUint32 } from '../../lib/proto/writer.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { type RangeRequest, SortTarget } from '../proto/gen/rpc.ts';
-import { hasRevisionFilters } from '../proto/range-request.ts';
-import { noteRowsSize } from '../proto/row-bytes.ts';
-import { sizeUint32 } from '../proto/writer.ts';
 import {
   ANSWER_BYTES_MAX,
   READ_SLICE_KEYS,

@@ -2,15 +2,15 @@
 // Filters and most orders work on the index alone; values are read for the rows that are answered.
 // etcd: server/etcdserver/txn/range.go.
 
-import { compareBytes, EMPTY_BYTES } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
+import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
+import { type RangeRequest, SortOrder, SortTarget } from '../../lib/proto/gen/rpc.ts';
+import { encodeKeyValueParts } from '../../lib/proto/hot.ts';
+import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectOptions } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { decodeKeyValue } from '../proto/gen/kv.ts';
-import { type RangeRequest, SortOrder, SortTarget } from '../proto/gen/rpc.ts';
-import { encodeKeyValueParts } from '../proto/hot.ts';
-import { hasRevisionFilters, isIndexOrder } from '../proto/range-request.ts';
 import { CHUNK_BYTES_MAX, READ_SLICE_VALUES, SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
 import type { RangeResult } from './result.ts';
 

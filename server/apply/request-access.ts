@@ -2,12 +2,17 @@
 // order etcd asks. A transaction is judged with all that is in it, whichever branch would run, so
 // that its outcome tells nothing. etcd: server/etcdserver/apply/auth.go.
 
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import type {
+  DeleteRangeRequest,
+  PutRequest,
+  RequestOp,
+  TxnRequest,
+} from '../../lib/proto/gen/rpc.ts';
 import { Access } from '../auth/access.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
 import type { Lessor } from '../lease/lessor.ts';
-import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../proto/gen/rpc.ts';
 import type { Steps } from './apply-job.ts';
 import { isAdminCommand } from './auth-command.ts';
 import type { Command } from './command.ts';

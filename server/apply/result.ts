@@ -2,8 +2,8 @@
 // Results carry stored bytes as they are (an encoded KeyValue is its own wire form), so that
 // answering decodes nothing.
 
+import type { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthAnswer } from '../auth/types.ts';
-import type { EtcdError } from '../base/errors.ts';
 import type { V2Outcome } from '../v2/store.ts';
 
 /** Rows of a range, ready for the wire. */

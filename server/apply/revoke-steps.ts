@@ -1,10 +1,10 @@
 // Owns ending a lease with very many keys in steps. It does what Lessor.revoke and
 // KeyWriter.deleteKeys do in one go: the keys go in their order, in one revision.
 
+import { noteRowsSize } from '../../lib/proto/row-bytes.ts';
+import { sizeBytes } from '../../lib/proto/writer.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { noteRowsSize } from '../proto/row-bytes.ts';
-import { sizeBytes } from '../proto/writer.ts';
 import type { Applied, Steps } from './apply-job.ts';
 import type { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, SORT_SLICE_ROWS } from './limits.ts';

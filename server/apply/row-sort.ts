@@ -2,7 +2,7 @@
 // goes on step by step. Numbers decide; where values are sorted, their first bytes are such a
 // number, and only equal ones are compared in full.
 
-import { compareBytes } from '../base/bytes.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
 import { SORT_RUN_ROWS } from './limits.ts';
 
 /** Bytes of a value that fit into a number exactly. */

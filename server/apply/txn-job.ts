@@ -2,8 +2,8 @@
 // they chose, one after the other, all at the revision the store had at the start. Its answer is
 // the one `readTxn` would have given then.
 
+import type { TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import type { TxnRequest } from '../proto/gen/rpc.ts';
 import { CompareJob } from './compare.ts';
 import { checkAnswerSize, RangeJob } from './range-job.ts';
 import type { OpResult, TxnResult } from './result.ts';

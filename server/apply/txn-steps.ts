@@ -2,15 +2,15 @@
 // comparisons of all levels, checks, then the operations. The ranges of its answer are left to an
 // AnswerJob where they are big.
 
-import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
-import type { MvccStore } from '../mvcc/store.ts';
-import type { WriteTxn } from '../mvcc/write-txn.ts';
 import {
   createRangeRequest,
   type DeleteRangeRequest,
   type RangeRequest,
   type TxnRequest,
-} from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
+import type { MvccStore } from '../mvcc/store.ts';
+import type { WriteTxn } from '../mvcc/write-txn.ts';
 import { AnswerJob, type ReadPlace } from './answer-job.ts';
 import type { Applied, Steps } from './apply-job.ts';
 import { rangeRows, readCost, readRows } from './command-rows.ts';

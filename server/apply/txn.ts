@@ -2,11 +2,11 @@
 // then the operations of the branches chosen. A transaction that passed its checks cannot fail.
 // etcd: server/etcdserver/txn/txn.go.
 
-import { assert } from '../base/assert.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { RangeRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
-import type { RangeRequest, RequestOp, TxnRequest } from '../proto/gen/rpc.ts';
 import { holds } from './compare.ts';
 import type { KeyWriter } from './key-writer.ts';
 import { executeRange } from './range.ts';

@@ -3,8 +3,9 @@
 // cannot, it begins a new chain. Nobody waits for any of it: a write that fails is tried again in
 // the next interval, and what does not fit into memory until then is lost to the archive, not to
 // the cluster.
+
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import { formatId } from '../cluster/member.ts';
-import type { Cancel, Scheduler } from '../node/scheduler.ts';
 import { ArchiveError } from './archive-error.ts';
 import { BaseKeeper, type BaseKeeperDeps } from './base-keeper.ts';
 import type { BaseSource } from './base-writer.ts';

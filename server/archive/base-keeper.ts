@@ -1,8 +1,9 @@
 // Owns when the leader writes a base and when it verifies one: one piece of work at a time, beside
 // the rounds of the archiver. What is left to do stands in the head, for the next leader too.
-import type { Bucket } from '../../bucket/bucket.ts';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { type BaseSource, writeBase } from './base-writer.ts';
 import {
   BASE_AGE_MS_MAX,

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { isFailure, putBytes } from './bucket-bytes.ts';
 import { baseName, type LogPosition, snapshotName, type Writer } from './names.ts';
 import { type Base, type Digest, encodeBase } from './records.ts';

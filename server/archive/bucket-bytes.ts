@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import type { Bucket, BucketFailure } from '../../bucket/bucket.ts';
-import { equalBytes } from '../base/bytes.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
+import type { Bucket, BucketFailure } from '../../lib/bucket/bucket.ts';
 
 /**
  * Stores bytes under a name that only this member uses. One that is taken is of an attempt whose

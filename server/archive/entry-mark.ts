@@ -1,6 +1,6 @@
 // Decides whether an entry is the one that a head names. Index and term are not enough: a restored
 // cluster may have the id of the old one, and counts both from 1 again.
-import { crc32c } from '../base/crc32c.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryMark } from './records.ts';
 import { maybeCommand, redact } from './redact.ts';

@@ -1,6 +1,6 @@
 // Owns reading segments one after the other as one log: what two of them have in common is left
 // out, and a segment of another history is refused.
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
 import { isFailure, readBytes } from './bucket-bytes.ts';
 import type { LogPosition, SegmentName } from './names.ts';

@@ -1,5 +1,5 @@
 // Owns what the archive tells about itself in /metrics. Beyond etcd.
-import type { Counter, Gauge, MetricRegistry } from '../base/metrics.ts';
+import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { RANGES_MAX } from './limits.ts';
 import type { TimeRange } from './time-ranges.ts';
 

@@ -3,8 +3,9 @@
 // leader proves that it still leads, so every later leader finds at least as much and adds more:
 // whatever a deposed leader writes, and however late, sorts before the heads of its successors. A
 // restored cluster counts terms from 1 again, and still comes after the history before it.
-import type { Bucket } from '../../bucket/bucket.ts';
-import { crc32c } from '../base/crc32c.ts';
+
+import { crc32c } from '../../lib/base/crc32c.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { formatId } from '../cluster/member.ts';
 import { SegmentError } from './archive-error.ts';
 import type { ChainBases } from './base-keeper.ts';

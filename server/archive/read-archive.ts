@@ -1,5 +1,5 @@
 // Owns reading what an archive holds while a leader may be writing to it.
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
 import type { FoundBase } from './find-replay.ts';

@@ -1,6 +1,6 @@
 // Finds the head that counts. In format 3 it has the last name. Format 2 numbered heads by a
 // counter that a returning or deposed leader went on with, so there the contents decide.
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
 import { isCommand, isMarked } from './entry-mark.ts';

@@ -2,7 +2,7 @@
 // so that whoever leads next goes on where the last one ended. They are kept as the segments that
 // would be written, in bounded memory: when the archive falls too far behind, the oldest go, and
 // its chain ends there.
-import { crc32c } from '../base/crc32c.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Entry } from '../raft/types.ts';
 import { isCommand, isMarked, isWrite } from './entry-mark.ts';
 import { CLOCK_STEP_MS_MAX, RECENT_BYTES_MAX, SEGMENT_BYTES_MAX } from './limits.ts';

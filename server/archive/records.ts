@@ -1,7 +1,7 @@
 // Owns the two small JSON records of an archive: what is known of a base, and the head, which says
 // how far the archive goes. Both come from outside when they are read.
-import { utf8Bytes, utf8Text } from '../base/bytes.ts';
-import { JsonFormatError, parseJson, readObject, readString } from '../base/json.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { JsonFormatError, parseJson, readObject, readString } from '../../lib/base/json.ts';
 import { ArchiveError, ArchiveFormatError } from './archive-error.ts';
 import type { LogPosition } from './names.ts';
 

@@ -4,13 +4,14 @@
 //   a login                the token and the password; a replay issues no tokens
 //   a user or a password   a clear password, which a replay does not store; the bcrypt hash stays
 //   a request of the v2 API    its values, among them v2 users; no snapshot has the v2 store
-import { type Command, changesOnlyKeys, decodeCommand } from '../apply/command.ts';
-import { encodeRequest, type Request } from '../proto/gen/etcdserver.ts';
+
+import { encodeRequest, type Request } from '../../lib/proto/gen/etcdserver.ts';
 import {
   decodeInternalRaftRequest,
   encodeInternalRaftRequest,
-} from '../proto/gen/raft-internal.ts';
-import { DecodeError } from '../proto/reader.ts';
+} from '../../lib/proto/gen/raft-internal.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
+import { type Command, changesOnlyKeys, decodeCommand } from '../apply/command.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 
 /** Where etcd 3.5 keeps the membership and the cluster version in the v2 store. */

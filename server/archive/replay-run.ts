@@ -1,6 +1,6 @@
 // Applies a run of segments to a restored base, and compares what was recorded on the way: the
 // HashKV of each compaction, and the entry that the head names.
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import type { Entry } from '../raft/types.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
 import { isMarked } from './entry-mark.ts';

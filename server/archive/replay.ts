@@ -1,14 +1,15 @@
 // Owns applying archived entries to a store that no member uses: with the applier of a running
 // member, and without its clock, so that no lease expires but those whose end is in the log. The
 // members of the archived cluster are nobody's here: a restored cluster has its own.
+
+import type { Backend } from '../../lib/base/backend.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import { Applier, type MembershipPort } from '../apply/applier.ts';
 import { decodeCommand } from '../apply/command.ts';
 import { AuthStore } from '../auth/auth-store.ts';
 import type { TokenKeeper } from '../auth/types.ts';
-import type { Backend } from '../base/backend.ts';
-import { crc32c } from '../base/crc32c.ts';
-import { SILENT_LOGGER } from '../base/logger.ts';
 import { MembershipBook } from '../cluster/membership-book.ts';
 import { parseV2Put } from '../cluster/v2-store.ts';
 import { keepsLeaseCheckpoints, Lessor } from '../lease/lessor.ts';

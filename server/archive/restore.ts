@@ -2,7 +2,7 @@
 // there on, applied to a store of its own. What was recorded on the way is compared.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { must } from '../base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import type { RocksBackend } from '../storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../storage/rocks/snapshot-file.ts';
 import type { ReplayTarget } from './find-replay.ts';

@@ -7,11 +7,11 @@
 //   time     milliseconds since 1970, for the entries after it
 //   digest   JSON: HashKV that its member had after a compaction
 
-import { crc32c } from '../base/crc32c.ts';
-import { readBoolean } from '../base/json.ts';
-import { decodeEntry } from '../proto/gen/raft.ts';
-import { DecodeError, Reader } from '../proto/reader.ts';
-import { sizeUint64, writeUint64 } from '../proto/writer.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
+import { readBoolean } from '../../lib/base/json.ts';
+import { decodeEntry } from '../../lib/proto/gen/raft.ts';
+import { DecodeError, Reader } from '../../lib/proto/reader.ts';
+import { sizeUint64, writeUint64 } from '../../lib/proto/writer.ts';
 import type { Entry } from '../raft/types.ts';
 import { RecordEncoder, RecordType } from '../storage/wal/record-encoder.ts';
 import { RecordReader, type RecordSource } from '../storage/wal/record-reader.ts';

@@ -1,6 +1,6 @@
 // Works out which times an archive can restore, from names and records and one segment per range.
 // A restore of a time and the reported ranges use the same stretches, so that they agree.
-import type { Bucket } from '../../bucket/bucket.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { SegmentError } from './archive-error.ts';
 import { type FoundBase, type ReachingRun, runFrom } from './find-replay.ts';
 import { lastTimeMs } from './log-reader.ts';

@@ -1,8 +1,9 @@
 // Owns the program that verifies one base and the log up to the head, in a process of its own: it
 // restores them as `etcdutl restore` would, sends its verdict to the member that started it, and
 // ends.
-import { openBucket, type S3Options } from '../../bucket/open-bucket.ts';
-import { messageOf } from '../../process/message-of.ts';
+
+import { messageOf } from '../../lib/base/message-of.ts';
+import { openBucket, type S3Options } from '../../lib/bucket/open-bucket.ts';
 import { withRestoredBase } from './restore-base.ts';
 import { type Verdict, verifyFromBase } from './verify-archive.ts';
 

@@ -1,7 +1,7 @@
 // Owns the answer to "may they?" for keys and for the cluster's administration, with the order of
 // refusals that etcd has. etcd: server/auth/store.go isOpPermitted, IsAdminPermitted.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore, Rights } from './auth-store.ts';
 import type { AccessRules, Identity } from './types.ts';
 

@@ -3,8 +3,8 @@
 // the order of their fields, empty ones left out. Written by hand because this folder knows no
 // codec but its own.
 
-import { assert } from '../base/assert.ts';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../base/bytes.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import type { Permission } from './types.ts';
 
 export interface User {

@@ -2,9 +2,9 @@
 // "authUsers" and "authRoles". Everything that changes it is called while the log is applied, and
 // comes out alike on every member. etcd: server/auth/store.go, whose errors come in this order.
 
-import type { Backend } from '../base/backend.ts';
-import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import {
   AuthRecordError,
   decodeRole,

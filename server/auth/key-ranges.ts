@@ -6,7 +6,7 @@
 //     granted   [a, c)  [b, e)  [e, f)  [x]        x alone is ["x", "x\0")
 //     kept      [a, f)  [x, x\0)                   what touches is one
 
-import { compareBytes, EMPTY_BYTES } from '../base/bytes.ts';
+import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 
 /** An interval of keys as requests and permissions name it. */
 export interface KeyRange {

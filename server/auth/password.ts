@@ -1,8 +1,8 @@
 // Owns what of a password is stored: the bytes of its hash, made before the request was proposed,
 // because hashing takes too long and gives another result on every member.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 
 /** A password as a request brings it. */
 export interface GivenPassword {

@@ -1,7 +1,7 @@
 // Owns the permissions of a role as they are stored: ascending by their keys, in the order that
 // etcd gives to those with equal keys. etcd: server/auth/store.go RoleGrantPermission.
 
-import { compareBytes, copyBytes, EMPTY_BYTES, equalBytes } from '../base/bytes.ts';
+import { compareBytes, copyBytes, EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import type { KeyRange } from './key-ranges.ts';
 import type { Permission } from './types.ts';
 

@@ -12,7 +12,7 @@
 // second. Letting a small heap grow further costs 30 MB and saves processor time.
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { setInterval } from '../../process/real-timers.ts';
+import { setInterval } from '../../lib/process/real-timers.ts';
 import {
   HEAP_LIMIT_BYTES_MIN,
   HEAP_LOOK_MS,

@@ -11,3 +11,6 @@ export const HEAP_LIMIT_BYTES_MIN: number = 512 << 20;
 
 /** Between two looks at the heap: a burst of watchers adds some 70 MB a second. */
 export const HEAP_LOOK_MS = 500;
+
+/** Terms of a failpoint are a line. */
+export const FAILPOINT_TERMS_BYTES_MAX = 4096;

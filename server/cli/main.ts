@@ -1,12 +1,13 @@
 // Owns the entry of the etcd command: command line, environment and file in; a running member, or
 // an exit code and its output, out.
-import { writeError, writeOut } from '../../process/output.ts';
-import { runMain } from '../../process/run-main.ts';
-import type { Logger } from '../base/logger.ts';
+
+import type { Logger } from '../../lib/base/logger.ts';
+import { writeError, writeOut } from '../../lib/process/output.ts';
+import { runMain } from '../../lib/process/run-main.ts';
 import type { LogNote } from '../config/config-error.ts';
 import { type LoadOutcome, PROXY_COMMANDS } from '../config/config-load.ts';
 import { type Logging, LogOutputError, openLogging } from '../log/logging.ts';
-import { withStoreAddon } from '../member/store-addon.ts';
+import { withStoreAddon } from '../member/boot/store-addon.ts';
 import { setCollectorFlag } from './collector-flag.ts';
 import { loadProcessConfig } from './process-config.ts';
 import { nameProcess } from './process-name.ts';
@@ -34,7 +35,7 @@ async function main(): Promise<void> {
   superviseFailures(logger);
   try {
     // Loaded only now: --version and a bad flag answer without the server and its native code.
-    const { serve } = await withStoreAddon(() => import('../member/serve-process.ts'));
+    const { serve } = await withStoreAddon(() => import('./serve-process.ts'));
     // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
     setCollectorFlag();
     await serve(outcome.config, logging);

@@ -1,7 +1,7 @@
 // Loads a member's configuration as this process sees it: its environment, files and address.
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import { messageOf } from '../../process/message-of.ts';
-import { readTextFile } from '../../process/text-file.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { readTextFile } from '../../lib/process/text-file.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { type LoadOutcome, loadConfig } from '../config/config-load.ts';
 import { CONFIG_FILE_BYTES_MAX } from '../config/limits.ts';

@@ -1,7 +1,7 @@
 // Owns what the members of a new cluster agree on without talking: their ids, the cluster's id, and
 // the first entries of the log, which add every member. etcd: server/etcdserver/bootstrap.go,
 // membership/cluster.go.
-import { ConfChangeType, EntryType, encodeConfChange } from '../proto/gen/raft.ts';
+import { ConfChangeType, EntryType, encodeConfChange } from '../../lib/proto/gen/raft.ts';
 import type { ConfState, Entry, HardState } from '../raft/types.ts';
 import { compareMembers, formatId, type Member, memberContext } from './member.ts';
 import { clusterIdOf, memberIdOf } from './member-id.ts';

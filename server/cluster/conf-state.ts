@@ -1,7 +1,7 @@
 // Owns the JSON form of raft's ConfState under meta/confState. etcd:
 // server/storage/schema/confstate.go, with the json tags of raftpb.ConfState.
 
-import { parseJson, readBoolean, readIds, readObject } from '../base/json.ts';
+import { parseJson, readBoolean, readIds, readObject } from '../../lib/base/json.ts';
 import type { ConfState } from '../raft/types.ts';
 
 /** {"voters":[1],"learners":[2],"auto_leave":false}; empty lists are left out. */

@@ -2,7 +2,7 @@
 // that every bootstrapping member computes alike. etcd: server/etcdserver/api/membership/member.go,
 // cluster.go.
 import { createHash } from 'node:crypto';
-import { utf8Bytes } from '../base/bytes.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 
 /**
  * `token`: --initial-cluster-token for a member of a new cluster, empty for one that is added to a

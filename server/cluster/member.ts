@@ -1,7 +1,7 @@
 // Owns what a member is and its JSON form, which is API three times over: in the backend's buckets,
 // in the context of conf changes in the log, and on the peers' /members. Key order and omissions
 // are Go's.
-import { utf8Bytes, utf8Text } from '../base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   goJsonString,
   goJsonStrings,
@@ -11,7 +11,7 @@ import {
   readObject,
   readString,
   readStrings,
-} from '../base/json.ts';
+} from '../../lib/base/json.ts';
 
 /** What a member says about itself once it runs. */
 export interface MemberAttributes {

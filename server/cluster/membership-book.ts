@@ -3,8 +3,8 @@
 // the log is applied, and is kept in the buckets members, members_removed, cluster and meta. The
 // peer transport reads it; it knows no transport. etcd:
 // server/etcdserver/api/membership/cluster.go.
-import type { Backend } from '../base/backend.ts';
-import { utf8Bytes, utf8Text } from '../base/bytes.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   goJsonString,
   JsonFormatError,
@@ -12,9 +12,9 @@ import {
   readBoolean,
   readObject,
   readString,
-} from '../base/json.ts';
-import type { Logger } from '../base/logger.ts';
-import { ConfChangeType } from '../proto/gen/raft.ts';
+} from '../../lib/base/json.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { ConfChangeType } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ConfState } from '../raft/types.ts';
 import { confStateJson, parseConfState } from './conf-state.ts';
 import { MAX_LEARNERS_DEFAULT } from './limits.ts';

@@ -1,5 +1,5 @@
 // Owns the metrics of membership; names and labels are etcd's. etcd: membership/metrics.go.
-import type { Gauge, MetricRegistry } from '../base/metrics.ts';
+import type { Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { formatId } from './member.ts';
 
 export class MembershipMetrics {

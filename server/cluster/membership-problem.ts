@@ -1,6 +1,6 @@
 // Owns why a conf change is refused when it is applied: etcd's texts, which travel between members
 // over HTTP, and the errors that clients see instead. etcd: membership/errors.go, v3rpc/util.go.
-import { EtcdError, type EtcdErrorCode } from '../base/errors.ts';
+import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
 
 export type MembershipProblem =
   | 'idRemoved'

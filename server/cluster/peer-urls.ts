@@ -1,6 +1,6 @@
 // Owns reading the peer URLs of a MemberAdd or MemberUpdate request. etcd: client/pkg/types/urls.go
 // NewURLs.
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 
 const URL_PARTS = /^([A-Za-z][A-Za-z0-9+.-]*):\/\/([^/?#]*)([^?#]*)/;
 const HOST_PORT = /^(?:\[[^\]]*\]|[^:[\]]*):\d*$/;

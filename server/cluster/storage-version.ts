@@ -1,8 +1,8 @@
 // Owns the mark that says which release's storage a database is in; releases before 3.6 have none
 // and refuse it. etcd: server/storage/schema/schema.go.
-import type { Backend } from '../base/backend.ts';
-import { utf8Bytes } from '../base/bytes.ts';
-import { compareMinorVersions } from '../base/version.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { compareMinorVersions } from '../../lib/base/version.ts';
 
 export const FIRST_WITH_STORAGE_VERSION = '3.6.0';
 

@@ -2,8 +2,8 @@
 // truth there: the bucket of members in their database knows who was added and removed, and nothing
 // of what changed since, be it a promotion, a name or an address. etcd: membership/store.go
 // unsafeSaveMemberToBackend of 3.5, membership/storev2.go.
-import { utf8Text } from '../base/bytes.ts';
-import { JsonFormatError, readObject, readString } from '../base/json.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { JsonFormatError, readObject, readString } from '../../lib/base/json.ts';
 import { type Member, maybeParseId, newMember, parseAttributes, parseMember } from './member.ts';
 import type { V2View } from './v2-store.ts';
 

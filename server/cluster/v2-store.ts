@@ -1,8 +1,8 @@
 // Owns the old (v2) form of membership: the JSON that raft snapshots carry for members of version
 // 3.5 and 3.6, and the two requests by which 3.5 still publishes attributes and the cluster
 // version. Users' keys are in server/v2. etcd: membership/storev2.go, v2store/store.go.
-import { utf8Bytes } from '../base/bytes.ts';
-import { goJsonString } from '../base/json.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { goJsonString } from '../../lib/base/json.ts';
 import {
   attributesJson,
   formatId,

@@ -1,6 +1,6 @@
 // Owns turning flag values into the configuration object: completing, checking in etcd's order, and
 // refusing what is not supported. etcd: server/embed/config.go Validate.
-import { DurationError, formatDurationNs, parseDurationNs } from '../base/duration.ts';
+import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base/duration.ts';
 import type { AutoCompaction, FeatureGates, ServerConfig } from './config.ts';
 import { readArchive } from './config-archive.ts';
 import { readDiscovery } from './config-discovery.ts';

@@ -1,5 +1,5 @@
 // Owns how configuration code reports: a refusal, and lines to be logged once there is a logger.
-import type { LogFields } from '../base/logger.ts';
+import type { LogFields } from '../../lib/base/logger.ts';
 
 /**
  * A configuration that is refused. Texts that etcd has are etcd's.

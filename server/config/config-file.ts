@@ -3,8 +3,8 @@
 // one release to the next. etcd: server/embed/config.go, where keys are the flags' names but for
 // the TLS, discovery and socket sections, in any case: Go's decoder does not tell capitals from
 // small letters.
-import { messageOf } from '../../process/message-of.ts';
-import { nearestWords } from '../../process/nearest-word.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { nearestWords } from '../../lib/base/nearest-word.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';

@@ -2,9 +2,9 @@
 // leaving the process: which of the three counts, and the exit codes and outputs etcd has. Touches
 // nothing itself: files and the machine's address are asked for through the sources.
 
-import { shorten } from '../../process/message-of.ts';
-import { commandHint } from '../../process/nearest-word.ts';
-import { pastedValueProblem } from '../../process/pasted.ts';
+import { shorten } from '../../lib/base/message-of.ts';
+import { commandHint } from '../../lib/base/nearest-word.ts';
+import { pastedValueProblem } from '../../lib/base/pasted.ts';
 import type { ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';

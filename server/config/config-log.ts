@@ -1,7 +1,7 @@
 // Owns the settings of the log: levels, outputs, and the rotation of a log file. etcd:
 // server/embed/config_logging.go, and lumberjack for the rotation.
-import { cleanPath } from '../base/clean-path.ts';
-import type { LogConfig, LogLevel, LogRotation } from '../base/logger.ts';
+import { cleanPath } from '../../lib/base/clean-path.ts';
+import type { LogConfig, LogLevel, LogRotation } from '../../lib/base/logger.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
 import { LOG_FILE_MEGABYTES_DEFAULT } from './limits.ts';

@@ -1,8 +1,8 @@
 // Owns the addresses of a configuration: what is listened on, what is advertised, and how one
 // follows from the other when only some are given. etcd: server/embed/config.go
 // UpdateDefaultClusterFromName.
-import { addressOf } from '../base/address.ts';
-import { at } from '../base/assert.ts';
+import { addressOf } from '../../lib/base/address.ts';
+import { at } from '../../lib/base/assert.ts';
 import type { EndpointUrl, InitialMember } from './config.ts';
 import { withLoopback } from './config-console.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';

@@ -2,7 +2,7 @@
 // are parsed, completed with defaults and validated. The rest of the server sees this one frozen
 // object and nothing of how it was written. Units are part of the names; addresses are parsed.
 
-import type { LogConfig } from '../base/logger.ts';
+import type { LogConfig } from '../../lib/base/logger.ts';
 
 /** An address a member listens on or advertises. */
 export interface EndpointUrl {

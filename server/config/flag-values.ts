@@ -1,10 +1,11 @@
 // Owns reading the values of flags from texts: Go's notation of numbers, booleans and durations,
 // and what Go's flag package says about texts it cannot read. Reads defaults from the same table,
 // so both take one path.
-import { pastedValueProblem } from '../../process/pasted.ts';
-import { must } from '../base/assert.ts';
-import { cleanPath } from '../base/clean-path.ts';
-import { DurationError, parseDurationNs } from '../base/duration.ts';
+
+import { must } from '../../lib/base/assert.ts';
+import { cleanPath } from '../../lib/base/clean-path.ts';
+import { DurationError, parseDurationNs } from '../../lib/base/duration.ts';
+import { pastedValueProblem } from '../../lib/base/pasted.ts';
 import type { EndpointUrl } from './config.ts';
 import { parseEndpointUrls, UrlError } from './endpoint-url.ts';
 import { parseFeatureGates } from './feature-gates.ts';

@@ -1,8 +1,8 @@
 // Owns reading a command line as Go's flag package reads it: one dash or two, "=" or the next
 // argument, booleans alone, and its words for what is wrong. Neither reads the environment nor
 // decides what the values mean.
-import { flagHint } from '../../process/nearest-word.ts';
-import { lookAlikeFlag } from '../../process/pasted.ts';
+import { flagHint } from '../../lib/base/nearest-word.ts';
+import { lookAlikeFlag } from '../../lib/base/pasted.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 

@@ -1,8 +1,8 @@
 // Owns --initial-cluster: reading it, and the checks of a member that forms or joins a cluster. A
 // member that has data already skips the checks: the membership is in its log. etcd:
 // server/config/config.go.
-import { addressOf } from '../base/address.ts';
-import { at } from '../base/assert.ts';
+import { addressOf } from '../../lib/base/address.ts';
+import { at } from '../../lib/base/assert.ts';
 import type { EndpointUrl, InitialMember, ServerConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import { parseEndpointUrls, UrlError, urlTexts } from './endpoint-url.ts';

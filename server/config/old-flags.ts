@@ -1,7 +1,7 @@
 // The settings that etcd 3.5 and 3.6 have and 3.7 does not, under every name they had. They are
 // accepted as flags, variables and keys of a file, and translated with one warning each, so that a
 // member starts with the settings that kubeadm, Talos or RKE2 wrote for the older release.
-import { must } from '../base/assert.ts';
+import { must } from '../../lib/base/assert.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import type { FlagKind } from './flag-table.ts';
 import { FLAGS, type Flag, type FlagValue } from './flag-values.ts';

@@ -1,7 +1,7 @@
 // Owns checking TLS settings while the configuration is read. They keep Go's names; the listeners
 // translate them.
 
-import { maybeCipher } from '../base/cipher-suites.ts';
+import { maybeCipher } from '../../lib/base/cipher-suites.ts';
 import type { TlsVersion } from './config.ts';
 import { ConfigError } from './config-error.ts';
 

@@ -1,7 +1,7 @@
 // Owns the texts of --help and --version. etcd prints the short usage to stderr for a bad flag, and
 // the list of flags to stdout only when asked for; so do we.
-import { RELEASE } from '../../process/release.ts';
-import { SERVER_VERSION } from '../base/version.ts';
+import { RELEASE } from '../../lib/base/release.ts';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { featureGateUsage } from './feature-gates.ts';
 import { FLAG_GROUPS, type FlagRow } from './flag-table.ts';
 

@@ -1,5 +1,5 @@
 // Owns which keys differ between two revisions. The index knows: no value is read.
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { Change, Comparison, Listing } from './api.ts';
 import { END, listed } from './intervals.ts';
 import { ROWS_MAX } from './limits.ts';

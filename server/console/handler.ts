@@ -1,10 +1,11 @@
 // Owns the HTTP handler of --listen-console-urls: the page, its own API, and the few calls of the
 // JSON gateway that it makes.
+
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
-import { utf8Text } from '../base/bytes.ts';
-import { type EtcdErrorCode, isEtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
 import { errorResponse, jsonResponse, NOT_FOUND } from '../http/responses.ts';
 import type { HttpHandler, HttpRequest, HttpResponse } from '../http/types.ts';
 import { FieldError } from './fields.ts';

@@ -1,15 +1,15 @@
 // Owns counting the keys that requests name. The handlers of the KV service are wrapped while
 // somebody counts and restored afterwards: at other times a request runs no code of this file.
-import { EtcdError } from '../base/errors.ts';
-import type { Scheduler } from '../node/scheduler.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
   decodeDeleteRangeRequest,
   decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
   type TxnRequest,
-} from '../proto/gen/rpc.ts';
-import { DecodeError } from '../proto/reader.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
 import type { ServiceTable } from '../rpc/grpc/types.ts';
 import { hasMoreOps } from '../rpc/txn-size.ts';
 import type { Binary, HotKeys, HotQuery, Interval, Traffic } from './api.ts';

@@ -1,5 +1,5 @@
 // Owns the leases that a viewer sees: those of the keys they may read, with those keys alone.
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { LeaseAccess } from '../node/lease-access.ts';
 import type { Binary, LeaseRow, LeaseTime, Listing } from './api.ts';

@@ -1,6 +1,6 @@
 // Owns the largest prefixes. Keys come in order, so a prefix is complete when the next begins:
 // the sums are exact, and only the largest are kept.
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import type { Binary, PrefixSize, PrefixSizes, SizeQuery } from './api.ts';
 import { folderEnd, listed } from './intervals.ts';

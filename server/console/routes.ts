@@ -1,6 +1,7 @@
 // Owns what each path below /api/ answers. All of them only read.
+
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
-import { EtcdError } from '../base/errors.ts';
 import type { Api, Cluster } from './api.ts';
 import { readChanges } from './changes.ts';
 import {

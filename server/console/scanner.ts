@@ -1,9 +1,9 @@
 // Owns walking the key index for a viewer, in slices. Scans take turns, so that many of them hold
 // the event loop no longer than one.
-import type { Clock } from '../base/clock.ts';
-import { EtcdError } from '../base/errors.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import type { Scheduler } from '../node/scheduler.ts';
 import type { Binary } from './api.ts';
 import { binaryOf, boundOf, bytesOf, withPrefix } from './intervals.ts';
 import { SCAN_SLICE_MS, SCANS_MAX } from './limits.ts';

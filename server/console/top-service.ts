@@ -1,16 +1,17 @@
 // Owns the gRPC service behind `etcdctl top`, and the scanner and counters that it shares with the
 // page.
-import type { AuthStore } from '../auth/auth-store.ts';
-import type { Clock } from '../base/clock.ts';
-import { GrpcStatus } from '../base/errors.ts';
-import type { MvccStore } from '../mvcc/store.ts';
-import type { Scheduler } from '../node/scheduler.ts';
+
+import type { Clock } from '../../lib/base/clock.ts';
+import { GrpcStatus } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
   decodeHotKeysRequest,
   decodePrefixSizesRequest,
   encodeHotKeysResponse,
   encodePrefixSizesResponse,
-} from '../proto/gen/top.ts';
+} from '../../lib/proto/gen/top.ts';
+import type { AuthStore } from '../auth/auth-store.ts';
+import type { MvccStore } from '../mvcc/store.ts';
 import type { CallAccess } from '../rpc/access.ts';
 import type { ServiceTable, UnaryCall } from '../rpc/grpc/types.ts';
 import { FieldError, hotQueryOf, sizeQueryOf } from './fields.ts';

@@ -1,9 +1,10 @@
 // Owns who asks and which keys they may see. Every response of this folder is made inside
 // `asViewer`, of those keys alone.
+
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import { KeyRanges } from '../auth/key-ranges.ts';
 import { type Identity, PermissionType } from '../auth/types.ts';
-import { EtcdError } from '../base/errors.ts';
 import type { Permissions } from './api.ts';
 import { ALL_KEYS, intervalsOf } from './intervals.ts';
 

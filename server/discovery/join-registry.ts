@@ -5,11 +5,11 @@
 import { EtcdClient } from '../../client/client.ts';
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
 import type { Credentials } from '../../client/token.ts';
-import { messageOf } from '../../process/message-of.ts';
-import { sleep } from '../../process/real-timers.ts';
-import type { LogFields, Logger } from '../base/logger.ts';
+import type { LogFields, Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
+import type { KeyValue } from '../../lib/proto/gen/kv.ts';
 import type { DiscoveryConfig } from '../config/config.ts';
-import type { KeyValue } from '../proto/gen/kv.ts';
 import { DiscoveryError } from './discovery-error.ts';
 import { PING_MS_MIN, RETRY_POWER_MAX } from './limits.ts';
 import {

@@ -1,8 +1,9 @@
 // Owns finding the initial members of a cluster in the SRV records of a domain. Members know
 // themselves by their address; the names of the others differ from member to member, which does no
 // harm: ids come from the URLs. etcd: client/pkg/srv GetCluster.
-import { messageOf } from '../../process/message-of.ts';
-import type { Logger } from '../base/logger.ts';
+
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { EndpointUrl } from '../config/config.ts';
 import { DiscoveryError } from './discovery-error.ts';
 import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';

@@ -1,14 +1,14 @@
 // Owns one life of a member inside another program. Where the etcd command would exit, this member
 // releases its ports, timers and storage, and tells why.
-import { EtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { ServerConfig } from '../config/config.ts';
-import type { MemberHost } from '../member/member-host.ts';
-import type { MemberParts } from '../member/member-parts.ts';
-import type { MemberStorage } from '../member/member-storage.ts';
-import type { StorageOptions } from '../member/open-storage.ts';
+import type { StorageOptions } from '../member/boot/open-storage.ts';
+import type { MemberHost } from '../member/parts/member-host.ts';
+import type { MemberParts } from '../member/parts/member-parts.ts';
+import type { MemberStorage } from '../member/parts/member-storage.ts';
 import { RunningServer } from '../member/serve.ts';
-import type { Scheduler } from '../node/scheduler.ts';
 import { ScopedScheduler } from './scoped-scheduler.ts';
 
 export interface EmbeddedOptions

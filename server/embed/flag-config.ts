@@ -1,7 +1,7 @@
 // Owns the configuration of an embedded member: etcd's flags as an object, judged as the command
 // judges them. The environment and configuration files are not read.
 
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { ServerConfig } from '../config/config.ts';
 import { buildConfig } from '../config/config-build.ts';
 import { ConfigError, type LogNote } from '../config/config-error.ts';

@@ -1,6 +1,6 @@
 // Owns what programs get that embed a member: `import { startServer } from 'etcd-ts/server'`.
 
-export type { LogFields, Logger } from '../base/logger.ts';
+export type { LogFields, Logger } from '../../lib/base/logger.ts';
 export { ConfigError } from '../config/config-error.ts';
 export type { ServerFlags } from './flag-config.ts';
 export { type EtcdServer, type ServerOptions, startServer } from './start-server.ts';

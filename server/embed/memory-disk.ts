@@ -1,10 +1,11 @@
 // Owns what stands for the data directory of a member in memory. It outlives the member: another
 // one that opens it finds what a restart finds on a disk.
-import type { FoundCluster } from '../member/found-cluster.ts';
-import type { MemberStorage } from '../member/member-storage.ts';
-import type { StorageOptions } from '../member/open-storage.ts';
+
+import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { FoundCluster } from '../member/boot/bootstrap.ts';
+import type { StorageOptions } from '../member/boot/open-storage.ts';
+import type { MemberStorage } from '../member/parts/member-storage.ts';
 import { readPosition } from '../node/entry-applier.ts';
-import type { Scheduler } from '../node/scheduler.ts';
 import { MemoryLog } from '../raft/memory-log.ts';
 import { EMPTY_HARD_STATE } from '../raft/restart.ts';
 import { MemoryDatabases } from '../storage/memory/memory-databases.ts';

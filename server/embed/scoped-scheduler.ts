@@ -1,6 +1,6 @@
 // Owns the timers of a member that shares its process: they all end with the member, and what a
 // task throws ends the member instead of the process.
-import { type Cancel, PROCESS_SCHEDULER, type Scheduler } from '../node/scheduler.ts';
+import { type Cancel, PROCESS_SCHEDULER, type Scheduler } from '../../lib/process/scheduler.ts';
 
 export class ScopedScheduler implements Scheduler {
   readonly #onError: (error: unknown) => void;

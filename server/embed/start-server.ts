@@ -1,10 +1,10 @@
 // Owns starting a member from another program. etcd: server/embed/etcd.go StartEtcd.
-import { type Logger, SILENT_LOGGER } from '../base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { ConfigError } from '../config/config-error.ts';
-import { withSelfSigned } from '../member/auto-tls.ts';
-import { checkListeners } from '../member/check-listeners.ts';
-import { withStoreAddon } from '../member/store-addon.ts';
-import { SYSTEM_CLOCK } from '../node/system-clock.ts';
+import { withSelfSigned } from '../host/auto-tls.ts';
+import { withStoreAddon } from '../member/boot/store-addon.ts';
+import { checkListeners } from '../member/sockets/check-listeners.ts';
 import { EmbeddedMember, type EmbeddedOptions } from './embedded-member.ts';
 import { configOf, type ServerFlags } from './flag-config.ts';
 import { MemoryDisk } from './memory-disk.ts';
@@ -83,6 +83,6 @@ export async function startServer(options: ServerOptions = {}): Promise<EtcdServ
 async function diskOf(storage: string): Promise<EmbeddedOptions['disk']> {
   if (storage === 'memory') return new MemoryDisk();
   if (storage !== 'disk') throw new ConfigError(`storage is "disk" or "memory", not "${storage}"`);
-  const { openStorage } = await withStoreAddon(() => import('../member/open-storage.ts'));
+  const { openStorage } = await withStoreAddon(() => import('../member/boot/open-storage.ts'));
   return { open: openStorage };
 }

@@ -1,6 +1,6 @@
 // Owns the routes of the HTTP side. One handler for the client port, a smaller one for metrics
 // URLs. The answers themselves live in the files of their routes.
-import { SERVER_VERSION } from '../base/version.ts';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { AccessControl } from './access.ts';
 import { debugVarsResponse } from './debug-vars.ts';
 import { respondCompressed } from './gzip.ts';

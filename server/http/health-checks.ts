@@ -1,6 +1,6 @@
 // Owns /livez and /readyz: named checks that Kubernetes asks for one by one or together. A check is
 // run anew for every request, one after the other. etcd: server/etcdserver/api/etcdhttp/health.go.
-import type { Counter, Gauge } from '../base/metrics.ts';
+import type { Counter, Gauge } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import { errorResponse, METHOD_NOT_ALLOWED, type Respond } from './responses.ts';
 import type { HttpRequest } from './types.ts';

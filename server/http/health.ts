@@ -1,6 +1,6 @@
 // Owns GET /health: one JSON answer for the whole member. Bodies and reasons are read by probes and
 // tools. etcd: server/etcdserver/api/etcdhttp/health.go.
-import type { Counter } from '../base/metrics.ts';
+import type { Counter } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import { errorResponse, METHOD_NOT_ALLOWED, type Respond, textResponse } from './responses.ts';
 import type { HttpRequest } from './types.ts';

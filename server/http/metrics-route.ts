@@ -1,6 +1,6 @@
 // Owns GET /metrics: the registry as text, and the counters of the route itself that Prometheus's
 // Go handler has.
-import type { Counter, Gauge } from '../base/metrics.ts';
+import type { Counter, Gauge } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import type { HttpResponse } from './types.ts';
 

@@ -1,7 +1,7 @@
 // Owns what the HTTP side asks of the rest of the server: plain functions that the composition root
 // supplies. Types only.
-import type { Logger } from '../base/logger.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { HttpHandler } from './types.ts';
 
 /** How the member is doing at this moment. */

@@ -12,9 +12,9 @@
 import { availableParallelism } from 'node:os';
 import { cpuUsage, getActiveResourcesInfo, memoryUsage, versions } from 'node:process';
 import { getHeapStatistics } from 'node:v8';
-import { RELEASE } from '../../process/release.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
-import { SERVER_VERSION } from '../base/version.ts';
+import type { MetricRegistry } from '../../lib/base/metrics.ts';
+import { RELEASE } from '../../lib/base/release.ts';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { GcSummary } from './gc-summary.ts';
 import {
   fileDescriptorLimit,

@@ -2,7 +2,7 @@
 // developer tools of a browser or "node --prof" viewers, not for go tool pprof; what V8 has not is
 // refused with 501 and a reason.
 import { Session } from 'node:inspector/promises';
-import { setTimeout } from '../../process/real-timers.ts';
+import { setTimeout } from '../../lib/process/real-timers.ts';
 import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';
 import {
   errorResponse,

@@ -3,10 +3,10 @@
 // otherwise the body waits in its stream's queue and the stream in the ready list, where streams
 // take turns frame by frame.
 
-import { AnswerRoom, type ConnectionRoom } from '../base/answer-room.ts';
-import { broken } from '../base/assert.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import { copyToSlab } from '../base/slab.ts';
+import { AnswerRoom, type ConnectionRoom } from '../../lib/base/answer-room.ts';
+import { broken } from '../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { copyToSlab } from '../../lib/base/slab.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
   copyBytes,

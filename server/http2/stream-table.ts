@@ -2,7 +2,7 @@
 // resets and stream windows, and what frames on streams that are not open any more mean. RFC 9113;
 // the section numbers at the handlers are its.
 
-import { NumberMap } from '../base/number-map.ts';
+import { NumberMap } from '../../lib/base/number-map.ts';
 import { ReceiveWindow } from './flow-control.ts';
 import { Flag, readUint32, STREAM_ID_MAX } from './frames.ts';
 import { HeaderBlock } from './header-block.ts';

@@ -1,7 +1,7 @@
 // Owns the boundary of the HTTP/2 engine: what the socket side feeds in and drains, and what the
 // gRPC side is told. The engine is synchronous and does no I/O: bytes in, events and bytes out.
 
-import type { ConnectionRoom } from '../base/answer-room.ts';
+import type { ConnectionRoom } from '../../lib/base/answer-room.ts';
 
 /**
  * Decoded request headers; one object may serve many requests with an identical block, so nobody

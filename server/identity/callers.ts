@@ -2,9 +2,9 @@
 // server/auth/store.go AuthInfoFromCtx and AuthInfoFromTLS.
 
 import { createHash } from 'node:crypto';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
-import { EtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
 import type { Tokens } from './tokens.ts';
 
 /** What is looked at of a call. */

@@ -3,11 +3,11 @@
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { readNamedFile } from '../../process/files.ts';
-import { messageOf } from '../../process/message-of.ts';
-import { decodeText } from '../../process/text-file.ts';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { readNamedFile } from '../../lib/process/files.ts';
+import { decodeText } from '../../lib/process/text-file.ts';
 import type { JwtKey } from './jwt.ts';
 import { fitsAlgorithm, type JwtAlgorithm } from './jwt-algorithm.ts';
 import { readKeySet } from './jwt-key-set.ts';

@@ -2,9 +2,9 @@
 // server/auth/options.go. Ours: `jwks`, a file with a set of keys (RFC 7517), and more than one key
 // in the file of `pub-key`.
 
-import { messageOf } from '../../process/message-of.ts';
-import { parseDurationNs } from '../base/duration.ts';
-import type { Logger } from '../base/logger.ts';
+import { parseDurationNs } from '../../lib/base/duration.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { type JwtAlgorithm, jwtAlgorithm } from './jwt-algorithm.ts';
 import { JWT_TTL_MS_DEFAULT } from './limits.ts';
 import { TokenOptionsError } from './token-options-error.ts';

@@ -1,9 +1,9 @@
 // Owns signed tokens: who holds one is what it says, if its signature and its time are good. Only
 // which ones were good already is remembered. etcd: server/auth/jwt.go.
 
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { Identity } from '../auth/types.ts';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
 import { readJwt, signJwt } from './jwt.ts';
 import { JwtKeys } from './jwt-keys.ts';
 import type { JwtOptions } from './jwt-options.ts';

@@ -1,7 +1,7 @@
 // Owns --auth-token "": nobody can log in, and no token is good. Clients are known by their
 // certificates alone. etcd: server/auth/nop.go.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { IssuedLogin, Tokens } from './tokens.ts';
 
 export const NO_TOKENS: Tokens = {

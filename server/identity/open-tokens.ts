@@ -1,8 +1,8 @@
 // Owns which kind of tokens --auth-token chose. etcd: server/auth/store.go NewTokenProvider.
 
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
-import type { Scheduler } from '../node/scheduler.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import { readJwtOptions } from './jwt-options.ts';
 import { JwtTokens } from './jwt-tokens.ts';
 import { TOKEN_SWEEP_MS } from './limits.ts';

@@ -2,7 +2,7 @@
 // they run on other threads, few at a time, and clients take turns: a flood of logins from one of
 // them makes only that one wait. etcd hashes as many at once as are asked for.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
 import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 

@@ -3,8 +3,8 @@
 // server/auth/simple_token.go.
 
 import { randomInt } from 'node:crypto';
+import type { Clock } from '../../lib/base/clock.ts';
 import type { Identity, Login } from '../auth/types.ts';
-import type { Clock } from '../base/clock.ts';
 import { SIMPLE_TOKEN_LETTERS, TOKEN_TTL_SECONDS_DEFAULT } from './limits.ts';
 import type { IssuedLogin, Tokens } from './tokens.ts';
 

@@ -2,7 +2,7 @@
 // and goes on with another, which is some milliseconds behind. etcd: simple_token.go
 // isValidSimpleToken, where they wait without bounds.
 
-import type { Cancel, Scheduler } from '../node/scheduler.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import {
   WAITING_BYTES_MAX,
   WAITING_CALLS_MAX,

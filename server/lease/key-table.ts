@@ -14,8 +14,8 @@
 //
 // Everything that takes time in proportion to the size (growing, squeezing out dead bytes) concerns
 // one shard.
-import { assert, must } from '../base/assert.ts';
-import { compareBytes, EMPTY_BYTES } from '../base/bytes.ts';
+import { assert, must } from '../../lib/base/assert.ts';
+import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Lease } from './lease.ts';
 import { KEY_SHARDS, KEYS_PER_SHARD_MAX } from './limits.ts';
 

@@ -1,5 +1,5 @@
 // Owns what one lease is, and the table of all leases by id.
-import type { DueItem } from '../base/due-heap.ts';
+import type { DueItem } from '../../lib/base/due-heap.ts';
 import { LEASE_SHARDS } from './limits.ts';
 
 /** A follower's leases never expire: only the leader counts down. */

@@ -6,10 +6,10 @@
 // leader therefore waits in `#fresh` and starts its countdown at the next call that brings the time
 // (at most one expiry pass later): it may live up to half a second longer than asked, never
 // shorter. etcd: server/lease/lessor.go.
-import type { Backend } from '../base/backend.ts';
-import { DueHeap, type DueItem } from '../base/due-heap.ts';
-import { EtcdError } from '../base/errors.ts';
-import { compareMinorVersions } from '../base/version.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { DueHeap, type DueItem } from '../../lib/base/due-heap.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { compareMinorVersions } from '../../lib/base/version.ts';
 import { type KeyList, KeyTable } from './key-table.ts';
 import { createLease, FOREVER, type Lease, LeaseTable, lifeMs, NOT_STARTED } from './lease.ts';
 import { decodeLeaseRecord, encodeLeaseRecord, leaseKey } from './lease-record.ts';

@@ -4,7 +4,7 @@ import {
   exponentialBounds,
   type Histogram,
   type MetricRegistry,
-} from '../base/metrics.ts';
+} from '../../lib/base/metrics.ts';
 
 export class LeaseMetrics {
   readonly granted: Counter;

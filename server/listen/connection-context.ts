@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { GrpcPeer } from '../rpc/grpc/types.ts';
 import { printAddress } from './listen-url.ts';
 import type { SocketPump } from './socket-pump.ts';

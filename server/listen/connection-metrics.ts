@@ -2,8 +2,8 @@
 // has to know that nobody needs it any more.
 
 import type { Socket } from 'node:net';
-import type { Clock } from '../base/clock.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { MetricRegistry } from '../../lib/base/metrics.ts';
 
 const NAME = 'etcd_server_last_connection_timestamp_seconds';
 const HELP = 'When there was a connection last, with TLS or without; now while there is one.';

@@ -4,8 +4,8 @@
 
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
-import { SPREAD } from '../base/number-map.ts';
+import { SPREAD } from '../../lib/base/number-map.ts';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { ServerConnection } from '../http2/connection.ts';
 import { OUTPUT_HIGH_BYTES } from '../http2/limits.ts';
 import {

@@ -1,7 +1,7 @@
 // Owns one HTTP request that arrived over HTTP/2 without being gRPC (/health, /version, the JSON
 // gateway): gathers the body up to the limit, asks the handler once, sends its answer.
 
-import { ByteQueue } from '../base/byte-queue.ts';
+import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import type { HttpExchange, HttpResponse, HttpSink, HttpStreamBody } from '../http/types.ts';
 import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../http2/types.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';

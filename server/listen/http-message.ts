@@ -2,9 +2,9 @@
 // parts, the headers as a record, the response's length.
 
 import type { IncomingMessage } from 'node:http';
-import { messageOf } from '../../process/message-of.ts';
-import { AssertionError } from '../base/assert.ts';
-import type { Logger } from '../base/logger.ts';
+import { AssertionError } from '../../lib/base/assert.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type {
   HttpExchange,
   HttpHandler,

@@ -7,7 +7,7 @@
 //     +--other bytes, also those that came early--> node:http
 
 import type { Socket } from 'node:net';
-import { setImmediate } from '../../process/real-timers.ts';
+import { setImmediate } from '../../lib/process/real-timers.ts';
 import type {
   HttpExchange,
   HttpHandler,

@@ -2,7 +2,7 @@
 // connections the sniffer found to be HTTP/1.1, and its bridge to the one HTTP handler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { ByteQueue } from '../base/byte-queue.ts';
+import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import type {
   HttpExchange,
   HttpHandler,

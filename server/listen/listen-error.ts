@@ -1,7 +1,7 @@
 // Owns the error of a listener that cannot start, in the words Go uses, which operators know and
 // grep for.
 
-import { messageOf, systemReason } from '../../process/message-of.ts';
+import { messageOf, systemReason } from '../../lib/base/message-of.ts';
 
 export class ListenError extends Error {
   override readonly name: string = 'ListenError';

@@ -5,7 +5,12 @@ import { lookup } from 'node:dns/promises';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
-import { clearInterval, clearTimeout, setInterval, setTimeout } from '../../process/real-timers.ts';
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+} from '../../lib/process/real-timers.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionMetrics } from './connection-metrics.ts';

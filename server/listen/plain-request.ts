@@ -2,7 +2,7 @@
 // one piece, each field once, the length said. Whatever has another form is for node:http to read
 // and to judge, so that this reader has nothing to decide on (RFC 9112).
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { PLAIN_HEAD_BYTES_MAX } from './limits.ts';
 
 export interface PlainHead {

@@ -2,7 +2,7 @@
 // are written at the end of the event-loop turn, so that the answers of one turn share one write
 // per connection.
 
-import { setImmediate } from '../../process/real-timers.ts';
+import { setImmediate } from '../../lib/process/real-timers.ts';
 import { RESUMED_WRITES_MAX } from './limits.ts';
 
 /** A connection that can write what its engine has waiting. */

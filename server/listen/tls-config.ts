@@ -2,7 +2,7 @@
 // must present.
 
 import type { SecureContextOptions, SecureVersion } from 'node:tls';
-import { maybeCipher } from '../base/cipher-suites.ts';
+import { maybeCipher } from '../../lib/base/cipher-suites.ts';
 import { ListenError } from './listen-error.ts';
 import type { TlsOptions } from './types.ts';
 

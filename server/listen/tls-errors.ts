@@ -1,7 +1,7 @@
 // Owns the words for failed handshakes: OpenSSL's findings as Go would put them, because that is
 // what operators have seen in etcd's logs and what its tests look for.
 
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 
 /** The chain check's verdicts, node's authorizationError. */
 const VERDICTS: Readonly<Record<string, string>> = {

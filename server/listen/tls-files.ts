@@ -5,11 +5,11 @@
 
 import { statSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { messageOf } from '../../process/message-of.ts';
-import { readPemFile } from '../../process/text-file.ts';
-import { checkAuthorities, checkKeyPair } from '../../process/tls-problems.ts';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { readPemFile } from '../../lib/process/text-file.ts';
+import { checkAuthorities, checkKeyPair } from '../../lib/process/tls-problems.ts';
 import { parseRevokedSerials } from './crl.ts';
 import { TLS_FILES_CHECK_MS } from './limits.ts';
 import { ListenError } from './listen-error.ts';

@@ -4,8 +4,8 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import type { Clock } from '../base/clock.ts';
-import type { Counter, Gauge, MetricRegistry } from '../base/metrics.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX } from './limits.ts';
 
 const LOADED = {

@@ -3,7 +3,7 @@
 
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import { certificateNames, refuseCertificate, refuseSan } from './client-certificate.ts';
 import { SERVER_OPTIONS, TLS_HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';

@@ -2,9 +2,9 @@
 
 import type { Server as NodeHttpServer } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Clock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { HttpHandler } from '../http/types.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 

@@ -7,8 +7,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
-import { ByteQueue } from '../base/byte-queue.ts';
+import { ByteQueue } from '../../lib/base/byte-queue.ts';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import type {
   HttpBodyParts,
   HttpExchange,

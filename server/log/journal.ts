@@ -3,7 +3,7 @@
 // client/pkg/logutil/zap_journal.go; systemd: JOURNAL_NATIVE_PROTOCOL.
 
 import { basename, dirname } from 'node:path';
-import { UnixDatagrams } from '../../process/unix-datagram.ts';
+import { UnixDatagrams } from '../../lib/process/unix-datagram.ts';
 import { JOURNAL_MESSAGE_BYTES_MAX } from './limits.ts';
 
 export const JOURNAL_SOCKET = '/run/systemd/journal/socket';

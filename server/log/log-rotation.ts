@@ -1,7 +1,7 @@
 // Owns which files a rotated log leaves behind: their names, and which of them go or are
 // compressed. Names are those of lumberjack, so that files of an etcd before this one count too.
 // Pure.
-import type { LogRotation } from '../base/logger.ts';
+import type { LogRotation } from '../../lib/base/logger.ts';
 
 const COMPRESSED = '.gz';
 const DAY_MS = 86_400_000;

@@ -4,9 +4,9 @@
 
 import { openSync } from 'node:fs';
 import { type DestinationStream, type Logger as PinoLogger, pino } from 'pino';
-import { LogOutput } from '../../process/log-output.ts';
-import { messageOf } from '../../process/message-of.ts';
-import type { LogConfig, LogFields, Logger, LogLevel, LogRotation } from '../base/logger.ts';
+import type { LogConfig, LogFields, Logger, LogLevel, LogRotation } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { LogOutput } from '../../lib/process/log-output.ts';
 import { JOURNAL_SOCKET, JournalOutput } from './journal.ts';
 import { logTimestamp } from './log-clock.ts';
 import { LogSampler } from './log-sampler.ts';

@@ -16,8 +16,8 @@ import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { makeDirectoriesSync } from '../../process/files.ts';
-import type { LogRotation } from '../base/logger.ts';
+import type { LogRotation } from '../../lib/base/logger.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import { backupName, compressedName, planBackups } from './log-rotation.ts';
 
 export class RotatingFile {

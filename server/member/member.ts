@@ -3,15 +3,17 @@
 
 import { randomInt } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { MetricRegistry } from '../../lib/base/metrics.ts';
+import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import type { RecentLog } from '../archive/recent-log.ts';
 import { AuthStore } from '../auth/auth-store.ts';
-import type { Logger } from '../base/logger.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
-import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../base/version.ts';
 import { MembershipBook } from '../cluster/membership-book.ts';
 import { MembershipMetrics } from '../cluster/membership-metrics.ts';
 import type { AutoCompaction, ServerConfig } from '../config/config.ts';
+import { StartError } from '../host/start-error.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../lease/lessor.ts';
 import { LeaseMetrics } from '../lease/metrics.ts';
 import type { Logging } from '../log/logging.ts';
@@ -22,25 +24,23 @@ import { ClusterDuties } from '../node/cluster-duties.ts';
 import { countFailedPromotion, createNodeMetrics, type NodeMetrics } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
-import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { VersionMonitorDeps } from '../node/version-monitor.ts';
 import { WatchPump } from '../node/watch-pump.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { Message, SoftState } from '../raft/types.ts';
 import { V2Traffic } from '../v2/traffic.ts';
-import { adoptMembership } from './adopt-membership.ts';
-import { createCallAccess, openMemberTokens } from './call-access.ts';
-import { ClusterChanges, type ClusterPortDeps } from './cluster-changes.ts';
-import { foundCluster } from './found-cluster.ts';
-import { IndexKeeper } from './index-keeper.ts';
-import { WATCH_HEAP_RATIO } from './limits.ts';
-import { type MemberHost, timeOf } from './member-host.ts';
-import type { MemberParts } from './member-parts.ts';
-import type { MemberStorage } from './member-storage.ts';
-import { createRaftMembership, type MembershipListener } from './raft-membership.ts';
-import { createSnapshotInstaller } from './snapshot-installer.ts';
-import { StartError } from './start-error.ts';
-import { countSent, openV2Store, v2SnapshotData, wallNs } from './v2-content.ts';
+import { adoptMembership } from './boot/adopt-membership.ts';
+import { foundCluster } from './boot/bootstrap.ts';
+import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
+import { createCallAccess, openMemberTokens } from './parts/call-access.ts';
+import { ClusterChanges, type ClusterPortDeps } from './parts/cluster-changes.ts';
+import { IndexKeeper } from './parts/index-keeper.ts';
+import { WATCH_HEAP_RATIO } from './parts/limits.ts';
+import { type MemberHost, timeOf } from './parts/member-host.ts';
+import type { MemberParts } from './parts/member-parts.ts';
+import type { MemberStorage } from './parts/member-storage.ts';
+import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
+import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
 /** What the peer network is told and asked; it is made after the member. */
 export interface NetworkHooks {
@@ -74,7 +74,7 @@ async function maybeRecentLog(
   storage: MemberStorage,
 ): Promise<RecentLog | undefined> {
   if (config.archive === undefined) return undefined;
-  const { openRecentLog } = await import('./log-archive.ts');
+  const { openRecentLog } = await import('./duties/log-archive.ts');
   return openRecentLog(config, storage, leaseTtlSecondsMin(config));
 }
 
@@ -109,7 +109,7 @@ export async function createMember(
     metrics: new MembershipMetrics(registry, metadata.nodeId),
   });
   const v2 = openV2Store(storage, config);
-  await adoptMembership(book, storage, logging.logger('member/adopt-membership.ts'));
+  await adoptMembership(book, storage, logging.logger('member/boot/adopt-membership.ts'));
   refuseNewerCluster(book.clusterVersion);
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
@@ -136,7 +136,7 @@ export async function createMember(
       raft,
       book,
       clock: SYSTEM_CLOCK,
-      logger: logging.logger('member/cluster-changes.ts'),
+      logger: logging.logger('member/parts/cluster-changes.ts'),
       strictReconfigCheck: config.strictReconfigCheck,
       onPromoted: (error) => {
         if (error === undefined) metrics.learnersPromoted.inc();
@@ -202,7 +202,7 @@ function createIndexKeeper(
       store,
       backend: storage.backend,
       leaseOf: (key) => (lessor.attachedCount > 0 ? lessor.leaseOf(key) : 0n),
-      logger: logging.logger('member/index-keeper.ts'),
+      logger: logging.logger('member/parts/index-keeper.ts'),
       onFatal: hooks.onFatal,
     },
     restored,
@@ -222,7 +222,7 @@ function openMemberStorage(
   return hooks.host.openStorage({
     dataDir: config.dataDir,
     walDir: config.walDir,
-    logger: logging.logger('member/open-storage.ts'),
+    logger: logging.logger('member/boot/open-storage.ts'),
     forceNewCluster: config.forceNewCluster
       ? {
           name: config.name,
@@ -230,7 +230,7 @@ function openMemberStorage(
           clusterToken: config.initialClusterToken,
         }
       : undefined,
-    foundCluster: () => foundCluster(config, logging.logger('member/found-cluster.ts')),
+    foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
     snapMetrics: {
       encodeSeconds: (seconds) => metrics.snapEncodeSeconds.observe(seconds),
@@ -296,7 +296,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       membership: createRaftMembership(
         base.book,
         base.v2,
-        logging.logger('member/raft-membership.ts'),
+        logging.logger('member/parts/raft-membership.ts'),
         {
           onChanged: hooks.network.onChanged,
           onLowered: () => base.snapshots.forgetHistory(),
@@ -304,7 +304,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       ),
       position: storage.position,
       installer: createSnapshotInstaller(base, {
-        logger: logging.logger('member/snapshot-installer.ts'),
+        logger: logging.logger('member/peers/snapshot-installer.ts'),
         onRestored: hooks.network.onRestored,
         onFatal: hooks.onFatal,
       }),

@@ -1,39 +1,39 @@
 // Owns running a member from its configuration to its last breath: storage, node, listeners,
 // readiness, stop. What concerns the whole process is its host's. etcd: server/embed/etcd.go.
 
+import { GrpcStatus } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import type { Cancel } from '../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import type { Archiver } from '../archive/archiver.ts';
-import { GrpcStatus } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
-import { MetricRegistry } from '../base/metrics.ts';
 import { fetchHashKv } from '../cluster/transport/cluster-questions.ts';
 import type { EndpointUrl, ServerConfig } from '../config/config.ts';
 import { listen } from '../listen/listen.ts';
 import type { Listeners, ListenOptions } from '../listen/types.ts';
 import type { Logging } from '../log/logging.ts';
-import type { Cancel } from '../node/scheduler.ts';
-import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { Tracing } from '../tracing/tracing.ts';
-import { CorruptionChecks } from './corruption-checks.ts';
-import { startElectionAdvance } from './election-advance.ts';
-import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './leader-links.ts';
-import { startLearnerDuties } from './learner-duties.ts';
+import { startV2Expiry } from './boot/v2-content.ts';
+import { CorruptionChecks } from './duties/corruption-checks.ts';
+import { startElectionAdvance } from './duties/election-advance.ts';
+import { startLearnerDuties } from './duties/learner-duties.ts';
+import { createMember, electionTicks, type MemberHooks } from './member.ts';
 import {
   CALLS_GRACE_MS,
   HASH_QUESTION_MS,
   REMOVED_GRACE_MS,
   REMOVED_LEADER_MS_MAX,
-} from './limits.ts';
-import { listenerSockets } from './listener-sockets.ts';
-import { listenerTls } from './listener-tls.ts';
-import { createMember, electionTicks, type MemberHooks } from './member.ts';
-import type { MemberHost } from './member-host.ts';
-import type { MemberParts } from './member-parts.ts';
-import { openTracing } from './open-tracing.ts';
-import { peerClientTls, tellPeerCertificate } from './peer-client-tls.ts';
-import { openPeerListeners } from './peer-listeners.ts';
-import { createPeerNetwork, type PeerNetwork } from './peer-network.ts';
-import { createLeaseAccess, createServices, type Services } from './services.ts';
-import { startV2Expiry } from './v2-content.ts';
+} from './parts/limits.ts';
+import type { MemberHost } from './parts/member-host.ts';
+import type { MemberParts } from './parts/member-parts.ts';
+import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './peers/leader-links.ts';
+import { openPeerListeners } from './peers/peer-listeners.ts';
+import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
+import { openTracing } from './services/open-tracing.ts';
+import { createLeaseAccess, createServices, type Services } from './services/services.ts';
+import { listenerSockets } from './sockets/listener-sockets.ts';
+import { listenerTls } from './sockets/listener-tls.ts';
+import { peerClientTls, tellPeerCertificate } from './sockets/peer-client-tls.ts';
 
 const CALLER = 'member/serve.ts';
 
@@ -117,7 +117,7 @@ export class RunningServer {
       this.#learnerDuties = startLearnerDuties(
         member,
         this.#network.transport,
-        this.#logging.logger('member/learner-duties.ts'),
+        this.#logging.logger('member/duties/learner-duties.ts'),
       );
       this.#v2Expiry = startV2Expiry(member);
       await new Promise<void>((resolve) => member.duties.start(resolve));
@@ -126,7 +126,7 @@ export class RunningServer {
       member.indexKeeper.start();
       this.#archiver = await this.#startArchive(member);
       if (config.listenConsoleUrls.length > 0) {
-        const { openConsole } = await import('./open-console.ts');
+        const { openConsole } = await import('./services/open-console.ts');
         const parts = { member, leases, services: this.#services, network: this.#network };
         this.#consoleListeners = await openConsole(parts, options, this.#logger);
       }
@@ -143,7 +143,7 @@ export class RunningServer {
   async #startArchive(member: MemberParts): Promise<Archiver | undefined> {
     const { config, recentLog } = member;
     if (config.archive === undefined || recentLog === undefined) return undefined;
-    const { startArchive } = await import('./log-archive.ts');
+    const { startArchive } = await import('./duties/log-archive.ts');
     const logger = this.#logging.logger('archive/archiver.ts');
     return await startArchive(member, config.archive, recentLog, logger);
   }
@@ -158,7 +158,7 @@ export class RunningServer {
       hasLeader: () => node.leader !== 0n,
       advanceTicks: (ticks) => node.advanceTicks(ticks),
       scheduler: this.#host.scheduler,
-      logger: this.#logging.logger('member/election-advance.ts'),
+      logger: this.#logging.logger('member/duties/election-advance.ts'),
     });
   }
 
@@ -316,7 +316,7 @@ function createChecks(
       fetchHashKv(asker, { urls: peerUrls, timeoutMs: HASH_QUESTION_MS }, { clusterId, revision }),
     clock: SYSTEM_CLOCK,
     scheduler: member.host.scheduler,
-    logger: logging.logger('member/corruption-checks.ts'),
+    logger: logging.logger('member/duties/corruption-checks.ts'),
   });
 }
 

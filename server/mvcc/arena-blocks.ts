@@ -2,7 +2,7 @@
 // named by a 31-bit reference: chunk number (14 bits) and offset in 8-byte units (17 bits); 0 names
 // none. A freed block links to the next free one of its size class through its first four bytes.
 
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
 
 const UNIT_SHIFT = 3;

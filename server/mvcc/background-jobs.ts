@@ -4,7 +4,7 @@
 // computed, since it deletes what the hash reads. etcd: server/storage/mvcc/kvstore_compaction.go,
 // hash.go.
 
-import type { Backend, RevisionRecord } from '../base/backend.ts';
+import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import { type KeyValueHash, KeyValueHasher } from './kv-hasher.ts';

@@ -7,7 +7,7 @@
 // revisions. All of it lies together: with millions of keys every other place that is looked at is
 // a cache miss.
 
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import { INDEX_ENTRIES_MAX } from './limits.ts';
 import { NumberTable } from './number-table.ts';
 

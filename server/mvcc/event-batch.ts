@@ -1,7 +1,7 @@
 // Owns the events of one work unit of the watch hub, a transaction or a catch-up slice, made from
 // stored records only when some watcher needs them, and shared by all watchers that see them alike.
 
-import type { Backend } from '../base/backend.ts';
+import type { Backend } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
 import { WatchEvent } from './watch-types.ts';

@@ -1,9 +1,9 @@
 // Owns reading an image of the index (its form is in index-image.ts) and deciding whether it may be
 // used: it must be whole, of this store, and not be older than what was compacted.
 
-import { assert } from '../base/assert.ts';
-import type { Backend } from '../base/backend.ts';
-import { EMPTY_BYTES, equalBytes } from '../base/bytes.ts';
+import { assert } from '../../lib/base/assert.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import { END_PIECE, HEAD_PIECE, ROWS_PIECE, recordChecksum } from './index-image.ts';
 import { KeyIndex } from './key-index.ts';
 import { INDEX_IMAGE_VERSION } from './limits.ts';

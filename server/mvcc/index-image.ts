@@ -17,9 +17,9 @@
 // its very bytes, shows that the image is one of this store, and that this store did not lose what
 // the image knows (a loss of power may take it back).
 
-import type { Backend } from '../base/backend.ts';
-import { EMPTY_BYTES, equalBytes } from '../base/bytes.ts';
-import { crc32c } from '../base/crc32c.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
 import type { KeyIndex } from './key-index.ts';
 import { writeVarint } from './key-value.ts';
 import { IMAGE_PIECE_BYTES, INDEX_IMAGE_VERSION } from './limits.ts';

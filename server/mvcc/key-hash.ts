@@ -12,7 +12,7 @@
 // At its greatest depth a full segment takes no more keys, and the tree finds those that were left
 // out. So it does with the keys of an image, which are added while the member already serves.
 
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
 import type { KeyArena } from './key-arena.ts';
 import { HASH_DEPTH_MAX } from './limits.ts';

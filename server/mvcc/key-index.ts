@@ -13,7 +13,7 @@
 // etcd groups revisions into generations that a tombstone ends; here every record carries its
 // create revision and version, and a tombstone has version 0, which says the same.
 
-import { assert, broken } from '../base/assert.ts';
+import { assert, broken } from '../../lib/base/assert.ts';
 import { EntryTable } from './entry-table.ts';
 import { KeyArena } from './key-arena.ts';
 import { KeyHash } from './key-hash.ts';

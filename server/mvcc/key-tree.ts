@@ -12,8 +12,8 @@
 // count of keys < "hen" = live of the left child + live slots before "hen" = 2 + 1. A separator is
 // the shortest prefix of the right leaf's first key that sorts after the left leaf's last key.
 
-import { assert } from '../base/assert.ts';
-import { compareBytes } from '../base/bytes.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
 import type { EntryTable } from './entry-table.ts';
 import type { KeyArena } from './key-arena.ts';
 import { TREE_HEIGHT_MAX } from './limits.ts';

@@ -2,7 +2,7 @@
 // mod_revision=3, version=4, value=5, lease=6, in this order, zero and empty fields left out. These
 // bytes enter HashKV, so every member must produce the same ones. etcd: api/mvccpb/kv.proto.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX } from './limits.ts';
 
 const TAG_KEY = 0x0a;

@@ -2,9 +2,9 @@
 // with the same history must also hold, whatever each of them has deleted already. etcd:
 // server/storage/mvcc/hash.go kvHasher.
 
-import type { RevisionRecord } from '../base/backend.ts';
-import { utf8Bytes } from '../base/bytes.ts';
-import { crc32c } from '../base/crc32c.ts';
+import type { RevisionRecord } from '../../lib/base/backend.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
 import { COMPACTION_HASHES_MAX } from './limits.ts';
 import { REVISION_BYTES, writeRevision } from './stored-revision.ts';
 

@@ -1,9 +1,9 @@
 // Owns rebuilding the index from the stored records, in slices, at start and after a snapshot was
 // received. Also reads how far compaction came. etcd: server/storage/mvcc/kvstore.go restore.
 
-import { assert } from '../base/assert.ts';
-import type { Backend, RevisionRecord } from '../base/backend.ts';
-import { utf8Bytes } from '../base/bytes.ts';
+import { assert } from '../../lib/base/assert.ts';
+import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { CompactMarks, IndexImage } from './image-reader.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyValueReader } from './key-value.ts';

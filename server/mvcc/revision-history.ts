@@ -12,7 +12,7 @@
 // 100,000 retained revisions takes some 800 steps at worst. Compaction cuts the chain behind the
 // block it ends in.
 
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import { NumberTable } from './number-table.ts';
 
 const PAGE_CLASS = 7;

@@ -2,8 +2,8 @@
 // is read in slices: between two slices the store may change, so a cursor keeps its revision and
 // the key it got to, and asks the history for keys that were changed since.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { KeyIndex } from './key-index.ts';
 import type { RevisionColumns } from './revision-columns.ts';
 

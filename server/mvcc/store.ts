@@ -3,10 +3,10 @@
 // same stored bytes on every member. Long work is handed out as jobs that advance in slices. etcd:
 // server/storage/mvcc/kvstore.go.
 
-import { assert } from '../base/assert.ts';
-import type { Backend } from '../base/backend.ts';
-import { EtcdError } from '../base/errors.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
+import { assert } from '../../lib/base/assert.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { CompactionJob, HashKvJob, type JobHost } from './background-jobs.ts';
 import type { WatchSource } from './event-batch.ts';
 import { fitImage, type IndexImage } from './image-reader.ts';

@@ -1,7 +1,7 @@
 // Owns checking every rule of the tree's structure, for tests. It visits all nodes in key order and
 // counts what it sees.
 
-import { assert } from '../base/assert.ts';
+import { assert } from '../../lib/base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
 import type { KeyArena } from './key-arena.ts';
 import {

@@ -4,7 +4,7 @@
 // begins a million revisions ago delays nobody else. etcd: watchable_store.go syncWatchers reads
 // from the oldest of 512 watchers to the end in one go.
 
-import type { RevisionRecord } from '../base/backend.ts';
+import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {

@@ -1,8 +1,8 @@
 // Owns the watchers of one client stream: their ids, and the answers to the client's requests.
 // Events are the hub's. etcd: server/storage/mvcc/watcher.go, server/etcdserver/api/v3rpc/watch.go.
 
-import { compareBytes } from '../base/bytes.ts';
-import { ERROR_TABLE } from '../base/errors.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
+import { ERROR_TABLE } from '../../lib/base/errors.ts';
 import { WATCHERS_PER_STREAM_MAX } from './limits.ts';
 import type { WatchBudget } from './watch-budget.ts';
 import {

@@ -9,8 +9,8 @@
 //   [a, e) furthest e     [g, z) furthest z     left: e <= f, skipped; [c, m) matches; right: begins behind f
 // etcd: server/storage/mvcc/watcher_group.go, pkg/adt.
 
-import { assert } from '../base/assert.ts';
-import { Prng } from '../base/prng.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { compareWatched, hashBytes, hashWatched } from './watched-key.ts';
 import type { Watcher, WatcherPlace } from './watcher.ts';
 

@@ -4,9 +4,9 @@
 // the first write. A transaction that changed nothing uses up no revision. etcd:
 // server/storage/mvcc/kvstore_txn.go.
 
-import { assert } from '../base/assert.ts';
-import type { Backend } from '../base/backend.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { assert } from '../../lib/base/assert.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
 import { TXN_CHANGES_KEPT } from './limits.ts';

@@ -9,7 +9,7 @@
 // A place is the count of bytes ever used up to there, so it tells by itself whether it was
 // overwritten.
 
-import { copyToSlab } from '../base/slab.ts';
+import { copyToSlab } from '../../lib/base/slab.ts';
 
 /** The place of a value that is not here. */
 export const NO_PLACE: number = Number.NEGATIVE_INFINITY;

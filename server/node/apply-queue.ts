@@ -3,14 +3,14 @@
 // meanwhile waits in its order, and so does what is committed while the store is being replaced.
 // Raft, reads and health checks go on.
 
-import type { Clock } from '../base/clock.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { APPLY_SLICE_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import type { Scheduler } from './scheduler.ts';
 import type { SlowRequests } from './slow-requests.ts';
 
 export interface ApplyQueueDeps {

@@ -1,10 +1,11 @@
 // Owns long work in slices: compaction and hashing. A job does a little per turn, so that requests
 // never wait longer than one slice.
 
-import type { Clock } from '../base/clock.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { CompactionJob, HashKvJob } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
 import type { MvccStore } from '../mvcc/store.ts';
@@ -16,7 +17,6 @@ import {
   HOUSEWORK_SLICE_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import type { Scheduler } from './scheduler.ts';
 
 export interface BackgroundOptions {
   /**

@@ -2,16 +2,16 @@
 // and addresses, keep the cluster version right, compact by itself. etcd:
 // server/etcdserver/server.go publishV3, monitorClusterVersions, monitorDowngrade, and v3compactor.
 
-import type { Clock } from '../base/clock.ts';
-import { type EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
-import { encodeClusterMemberAttrSetRequest } from '../proto/gen/membership.ts';
-import { encodeCompactionRequest } from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
+import { encodeClusterMemberAttrSetRequest } from '../../lib/proto/gen/membership.ts';
+import { encodeCompactionRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { AutoCompactor } from './auto-compactor.ts';
 import { PUBLISH_REPEAT_MS, PUBLISH_RETRY_MS, VERSION_MONITOR_INTERVAL_MS } from './limits.ts';
 import type { Node } from './node.ts';
-import type { Cancel, Scheduler } from './scheduler.ts';
 import { VersionMonitor, type VersionMonitorDeps } from './version-monitor.ts';
 
 export interface ClusterDutiesDeps extends VersionMonitorDeps {

@@ -2,10 +2,10 @@
 // rare, so that watchers there wait for nothing, and after a moment where writes follow each other,
 // because the next one brings the news along.
 
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { COMMIT_NOTICE_HOLD_MS } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 type Raft = Pick<RawNode, 'lastIndex' | 'committed' | 'holdsNotice' | 'noticeCommit'>;
 

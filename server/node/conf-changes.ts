@@ -1,8 +1,8 @@
 // Owns changes of the membership on their way through the log: proposed as long as it takes,
 // answered when applied. etcd: server/etcdserver/server.go configure.
 
-import { EtcdError } from '../base/errors.ts';
-import { encodeConfChange } from '../proto/gen/raft.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { encodeConfChange } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ProposeResult } from '../raft/types.ts';
 import { PENDING_CONF_CHANGES_MAX } from './limits.ts';
 import type { Caller } from './proposals.ts';

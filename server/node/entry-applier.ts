@@ -1,17 +1,17 @@
 // Owns applying committed entries in order: decode, hand to the applier, answer who waits, and
 // record in the same batch how far the store has come. etcd: server/etcdserver/server.go apply.
 
-import { messageOf } from '../../process/message-of.ts';
+import { broken, must } from '../../lib/base/assert.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import type { AnswerJob } from '../apply/answer-job.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ApplyJob } from '../apply/apply-job.ts';
 import { type Command, readIdentity } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
-import { broken, must } from '../base/assert.ts';
-import type { Backend } from '../base/backend.ts';
-import { utf8Bytes } from '../base/bytes.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
-import { decodeRaftRequestEnvelope } from '../proto/hot.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';

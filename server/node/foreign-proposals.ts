@@ -6,11 +6,11 @@
 // Every write that a client gives to a follower comes by here, so what was read to judge it is kept
 // until it is applied.
 
+import type { Logger } from '../../lib/base/logger.ts';
+import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
 import type { Applier } from '../apply/applier.ts';
 import { type Command, decodeCommand } from '../apply/command.ts';
-import type { Logger } from '../base/logger.ts';
-import { decodeConfChange } from '../proto/gen/raft.ts';
-import { DecodeError } from '../proto/reader.ts';
 import { type Entry, EntryType, type Message } from '../raft/types.ts';
 import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from './limits.ts';
 import type { Membership } from './ports.ts';

@@ -2,19 +2,19 @@
 // so that a list of a hundred thousand keys never holds the event loop. A sliced read keeps its
 // revision whatever is written meanwhile.
 
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { RangeRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
+import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
 import { READ_SLICE_VALUES } from '../apply/limits.ts';
 import { executeRange } from '../apply/range.ts';
 import { RangeJob } from '../apply/range-job.ts';
 import type { RangeResult, TxnResult } from '../apply/result.ts';
 import { readTxn } from '../apply/txn.ts';
 import { TxnJob } from '../apply/txn-job.ts';
-import type { Clock } from '../base/clock.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import type { RangeRequest, RequestOp, TxnRequest } from '../proto/gen/rpc.ts';
-import { hasRevisionFilters, isIndexOrder } from '../proto/range-request.ts';
 import type { RequestDurations } from './request-durations.ts';
-import type { Scheduler } from './scheduler.ts';
 import { type ReadCaller, type ReadDone, SlicedReads } from './sliced-reads.ts';
 import type { SlowRequests } from './slow-requests.ts';
 

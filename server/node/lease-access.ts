@@ -2,18 +2,18 @@
 // Only the leader knows how long a lease has left. etcd: server/etcdserver/v3_server.go LeaseRenew,
 // LeaseTimeToLive.
 
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Steps } from '../apply/apply-job.ts';
 import { APPLY_ROWS_MAX, SORT_SLICE_ROWS } from '../apply/limits.ts';
 import { keysInSteps } from '../apply/revoke-steps.ts';
 import { RowSort } from '../apply/row-sort.ts';
-import type { Clock } from '../base/clock.ts';
-import { EtcdError, type EtcdErrorCode, isEtcdError } from '../base/errors.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { Proposer } from './api.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from './limits.ts';
 import type { RequestIdGenerator } from './request-id.ts';
-import type { Scheduler } from './scheduler.ts';
 
 export interface LeaseTimes {
   readonly ttlSeconds: number;

@@ -2,14 +2,14 @@
 // telling the others how much time long leases have left. Leases themselves live in server/lease.
 // etcd: server/lease/lessor.go runLoop.
 
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { LeaseCheckpoint, Lessor } from '../lease/lessor.ts';
 import {
   LEASE_CHECKPOINTS_PER_ENTRY,
   LEASE_EXPIRY_INTERVAL_MS,
   LEASES_REVOKED_PER_PASS,
 } from './limits.ts';
-import type { Cancel, Scheduler } from './scheduler.ts';
 
 /** What the leader proposes about leases. */
 export interface LeaseProposals {

@@ -1,12 +1,12 @@
 // Owns how a leader's decisions about leases reach the log: the end of those that have run out, and
 // checkpoints of the others. When they are due is decided in lease-keeper.ts.
 
+import { EtcdError } from '../../lib/base/errors.ts';
+import { encodeLeaseCheckpointRequest, encodeLeaseRevokeRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
-import { EtcdError } from '../base/errors.ts';
 import type { LeaseCheckpoint } from '../lease/lessor.ts';
-import { encodeLeaseCheckpointRequest, encodeLeaseRevokeRequest } from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
 import type { OwnProposer, Proposer } from './api.ts';
 import type { LeaseProposals } from './lease-keeper.ts';
 import type { NodeMetrics } from './metrics.ts';

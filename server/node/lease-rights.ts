@@ -2,15 +2,15 @@
 // of its keys, which may be very many. Ending a lease is judged when the log is applied. etcd:
 // server/etcdserver/v3_server.go checkLeaseRenew, checkLeaseTimeToLive, checkLeaseLeases.
 
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Steps } from '../apply/apply-job.ts';
 import { APPLY_ROWS_MAX } from '../apply/limits.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import type { Clock } from '../base/clock.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import { BACKGROUND_SLICE_MS } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 export interface LeaseRightsDeps {
   readonly lessor: Lessor;

@@ -8,7 +8,7 @@ import {
   type Gauge,
   type Histogram,
   type MetricRegistry,
-} from '../base/metrics.ts';
+} from '../../lib/base/metrics.ts';
 import { RequestDurations } from './request-durations.ts';
 
 /** Numbers read at the moment of printing. */

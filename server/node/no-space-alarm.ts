@@ -3,10 +3,10 @@
 // was refused finds it in /health and in the list of alarms. etcd:
 // server/etcdserver/api/v3rpc/quota.go check.
 
-import { EtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
-import { AlarmAction, AlarmType, encodeAlarmRequest } from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { OwnProposer } from './api.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
 import type { ProposalListener } from './proposals.ts';

@@ -2,21 +2,22 @@
 // Everything with an effect is done by the parts it puts together; this file is their wiring and
 // their life from start to stop.
 
+import type { Backend } from '../../lib/base/backend.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
+import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
+import { encodeRaftRequest } from '../../lib/proto/hot.ts';
+import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { AlarmStore } from '../alarm/alarm-store.ts';
 import { Applier } from '../apply/applier.ts';
 import { decodeCommand } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
-import type { Backend } from '../base/backend.ts';
-import type { Clock } from '../base/clock.ts';
-import { EtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { decodeConfChange } from '../proto/gen/raft.ts';
-import { encodeRaftRequest } from '../proto/hot.ts';
-import type { PayloadFieldNumber } from '../proto/payload-field.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { ignored, type StepResult } from '../raft/step-result.ts';
 import {
@@ -43,7 +44,6 @@ import { type Caller, Proposal, type ProposalListener, Proposals } from './propo
 import { ReadIndexQueue, type ReadListener } from './read-index.ts';
 import { type LogWriter, ReadyLoop } from './ready-loop.ts';
 import { RequestIdGenerator } from './request-id.ts';
-import type { Cancel, Scheduler } from './scheduler.ts';
 import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';

@@ -1,7 +1,8 @@
 // Owns what the node asks of the member around it. Types only.
+
+import type { EtcdError } from '../../lib/base/errors.ts';
 import type { MembershipPort as MembershipCommands } from '../apply/applier.ts';
 import type { Command } from '../apply/command.ts';
-import type { EtcdError } from '../base/errors.ts';
 import type { ConfChange, ConfState, Snapshot } from '../raft/types.ts';
 
 /** The membership, as the node needs it. */

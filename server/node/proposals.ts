@@ -1,10 +1,10 @@
 // Owns the requests that wait for their apply: queued until the end of the turn, then handed to
 // raft as one batch, found again when their entry is applied, failed when their time is up.
 
+import { EtcdError } from '../../lib/base/errors.ts';
+import { NumberMap } from '../../lib/base/number-map.ts';
 import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
-import { EtcdError } from '../base/errors.ts';
-import { NumberMap } from '../base/number-map.ts';
 import type { Entry } from '../raft/types.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
 

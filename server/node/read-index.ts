@@ -2,7 +2,7 @@
 // once the store has applied it. Raft thesis section 6.4. etcd: server/etcdserver/v3_server.go
 // linearizableReadLoop.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type { ReadState } from '../raft/types.ts';
 import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
 

@@ -7,8 +7,9 @@
 //                                                         -> committed entries applied, waiters answered
 //   fdatasync done  -> persisted(token) -> ready() again, until raft has nothing more
 
-import type { Clock } from '../base/clock.ts';
-import { FAILPOINTS, type Failpoint } from '../base/failpoint.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { FAILPOINTS, type Failpoint } from '../../lib/base/failpoint.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import {
   type Entry,
@@ -23,7 +24,6 @@ import { CommitNotices } from './commit-notices.ts';
 import { LONE_TURNS_MIN, PROPOSAL_BATCH_BYTES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';
 import type { ReadIndexQueue } from './read-index.ts';
-import type { Scheduler } from './scheduler.ts';
 
 /** The write-ahead log, as the loop uses it. */
 export interface LogWriter {

@@ -2,9 +2,9 @@
 // leave together, so one look at the clock at its end serves all of them. etcd:
 // server/etcdserver/metrics.go, server/etcdserver/txn/metrics.go.
 
+import type { Clock } from '../../lib/base/clock.ts';
+import { exponentialBounds, type Histogram, type MetricRegistry } from '../../lib/base/metrics.ts';
 import type { Command } from '../apply/command.ts';
-import type { Clock } from '../base/clock.ts';
-import { exponentialBounds, type Histogram, type MetricRegistry } from '../base/metrics.ts';
 
 /** What a request is called; reads beside the log have names of their own. */
 export type RequestKind = Command['kind'] | 'readonlyTxn';

@@ -1,11 +1,11 @@
 // Owns reads that take several turns of the event loop: all of them together get one slice of a
 // turn, in the order they are due. A read whose client is gone is dropped at its next slice.
 
-import type { Clock } from '../base/clock.ts';
-import { EtcdError } from '../base/errors.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 /** Who asked for a read; a call. */
 export interface ReadCaller {

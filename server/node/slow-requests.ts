@@ -2,11 +2,9 @@
 // came of them. All of it is made up when the time has passed already; others cost one comparison.
 // etcd: server/etcdserver/txn/util.go, api/etcdserverpb/raft_internal_stringer.go.
 
-import { type Command, decodeCommand, readCommandHeader } from '../apply/command.ts';
-import type { ApplyOutcome, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
-import { type EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
-import type { Counter } from '../base/metrics.ts';
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Counter } from '../../lib/base/metrics.ts';
 import {
   createDeleteRangeResponse,
   createPutResponse,
@@ -19,11 +17,13 @@ import {
   sizeRangeResponse,
   sizeTxnResponse,
   type TxnRequest,
-} from '../proto/gen/rpc.ts';
-import { REQUEST_TEXT_CHARS_MAX } from '../proto/limits.ts';
-import { deleteRangeText, putText, rangeText, txnText } from '../proto/request-text.ts';
-import { sizeRows } from '../proto/row-bytes.ts';
-import { sizeUint32 } from '../proto/writer.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { REQUEST_TEXT_CHARS_MAX } from '../../lib/proto/limits.ts';
+import { deleteRangeText, putText, rangeText, txnText } from '../../lib/proto/request-text.ts';
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
+import { sizeUint32 } from '../../lib/proto/writer.ts';
+import { type Command, decodeCommand, readCommandHeader } from '../apply/command.ts';
+import type { ApplyOutcome, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 
 export class SlowRequests {

@@ -3,8 +3,8 @@
 // be replayed from:
 //   store synced -> .snap file -> snapshot record in the WAL -> segments released.
 
-import { FAILPOINTS } from '../base/failpoint.ts';
-import type { Logger } from '../base/logger.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import type { ConfState, Snapshot } from '../raft/types.ts';
 import {

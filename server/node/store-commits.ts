@@ -4,12 +4,12 @@
 // cold, once per batch instead of once per put. etcd: server/storage/backend/backend.go, its batch
 // interval and limit.
 
-import type { Backend } from '../base/backend.ts';
-import type { Clock } from '../base/clock.ts';
+import type { Backend } from '../../lib/base/backend.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { EntryApplier } from './entry-applier.ts';
 import { COMMIT_BYTES_MAX, COMMIT_ENTRIES_MAX } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import type { Cancel, Scheduler } from './scheduler.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 
 export interface StoreCommitOptions {

@@ -2,13 +2,13 @@
 // falls to the version of a downgrade that was asked for. The downgrade ends by itself once all
 // members run that version. etcd: server/etcdserver/version/monitor.go.
 
-import type { Logger } from '../base/logger.ts';
-import { compareMinorVersions, minorBelow } from '../base/version.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { compareMinorVersions, minorBelow } from '../../lib/base/version.ts';
 import {
   encodeClusterVersionSetRequest,
   encodeDowngradeInfoSetRequest,
-} from '../proto/gen/membership.ts';
-import { PayloadField } from '../proto/payload-field.ts';
+} from '../../lib/proto/gen/membership.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { Node } from './node.ts';
 
 /**

@@ -1,9 +1,9 @@
 // Owns the time slices in which watchers catch up: a slice per turn while there is work.
 
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import { BACKGROUND_SLICE_MS } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 export class WatchPump {
   readonly #hub: WatchHub;

@@ -1,21 +1,21 @@
 // Owns the command lines `etcd gateway start` and `etcd grpc-proxy start`: words, flags, help, and
 // how a command that cannot start ends. etcd: server/etcdmain, with Go's cobra.
-import { messageOf } from '../../process/message-of.ts';
-import { commandHint } from '../../process/nearest-word.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { commandHint } from '../../lib/base/nearest-word.ts';
 import {
   flushOutput,
   printErrorLine,
   printLine,
   writeError,
   writeOut,
-} from '../../process/output.ts';
+} from '../../lib/process/output.ts';
+import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import type { FlagRow } from '../config/flag-table.ts';
 import { type FlagValue, FlagValues, flagsOf } from '../config/flag-values.ts';
 import { parseCommandLine } from '../config/flags.ts';
 import { rowUsage } from '../config/usage.ts';
+import { connectServiceManager } from '../host/systemd.ts';
 import { type Logging, openLogging } from '../log/logging.ts';
-import { connectServiceManager } from '../member/systemd.ts';
-import { PROCESS_SCHEDULER } from '../node/scheduler.ts';
 
 /** What a command gets to work with. */
 export interface ProxyContext {

@@ -3,9 +3,9 @@
 // server/etcdmain/util.go and client/pkg/transport/tls.go.
 import { isIP } from 'node:net';
 import { connect } from 'node:tls';
-import { messageOf } from '../../process/message-of.ts';
-import { readPemFile } from '../../process/text-file.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { readPemFile } from '../../lib/process/text-file.ts';
 import { type ClientEndpoint, findClientEndpoints } from '../discovery/client-endpoints.ts';
 import { CommandFailure } from './command.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';

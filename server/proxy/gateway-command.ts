@@ -1,7 +1,7 @@
 // Owns `etcd gateway start`: its flags, and what it refuses before it listens. etcd:
 // server/etcdmain/gateway.go.
 import dns from 'node:dns';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { splitHostPort } from '../config/endpoint-url.ts';
 import type { FlagRow } from '../config/flag-table.ts';
 import type { FlagValues } from '../config/flag-values.ts';

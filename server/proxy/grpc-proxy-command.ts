@@ -2,14 +2,14 @@
 // server/etcdmain/grpc_proxy.go.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
-import { messageOf } from '../../process/message-of.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { splitHostPort } from '../config/endpoint-url.ts';
 import type { FlagValues } from '../config/flag-values.ts';
+import { stopOnSignal } from '../host/signals.ts';
 import { listen } from '../listen/listen.ts';
 import type { Listeners, ListenHandlers, TlsOptions as ServingTls } from '../listen/types.ts';
-import { stopOnSignal } from '../member/signals.ts';
-import { SYSTEM_CLOCK } from '../node/system-clock.ts';
 import type { GrpcServerOptions } from '../rpc/grpc/grpc-server.ts';
 import { CommandFailure, type ProxyCommand, type ProxyContext } from './command.ts';
 import { discoverEndpoints } from './discovered-endpoints.ts';

@@ -3,11 +3,11 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { FlagValues } from '../config/flag-values.ts';
 import { parseTlsRange } from '../config/tls-options.ts';
+import { keepSelfSigned } from '../host/auto-tls.ts';
 import type { TlsOptions as ServingTls } from '../listen/types.ts';
-import { keepSelfSigned } from '../member/auto-tls.ts';
 import { CommandFailure } from './command.ts';
 
 /** Undefined for members without TLS. */

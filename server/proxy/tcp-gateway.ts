@@ -2,9 +2,9 @@
 // endpoint that cannot be reached is left out until it answers again. etcd:
 // server/proxy/tcpproxy/userspace.go.
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { messageOf } from '../../process/message-of.ts';
-import { formatDurationNs } from '../base/duration.ts';
-import type { Logger } from '../base/logger.ts';
+import { formatDurationNs } from '../../lib/base/duration.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { EndpointChoice, type GatewayEndpoint } from './endpoint-choice.ts';
 import { DIAL_TIMEOUT_MS } from './limits.ts';
 

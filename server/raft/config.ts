@@ -1,6 +1,6 @@
 // Owns the knobs of the consensus core, their defaults and their checks.
 
-import { type Logger, SILENT_LOGGER } from '../base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { InvalidRaftStateError } from './errors.ts';
 import {
   DEFAULT_ELECTION_TICKS,

@@ -8,8 +8,8 @@
 //      |  +--------------------------+-----------------------+                     |
 //      +---- higher term, quorum silent for an election timeout, removed ----------+
 
-import { assert, broken } from '../base/assert.ts';
-import type { Logger } from '../base/logger.ts';
+import { assert, broken } from '../../lib/base/assert.ts';
+import type { Logger } from '../../lib/base/logger.ts';
 import type { RaftConfig } from './config.ts';
 import { HeldProposals } from './held-proposals.ts';
 import type { RaftLog } from './log.ts';

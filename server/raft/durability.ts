@@ -14,7 +14,7 @@
 // (etcd-io/raft compares terms instead and drops late acknowledgements; see newStorageAppendRespMsg
 // there.)
 
-import { broken } from '../base/assert.ts';
+import { broken } from '../../lib/base/assert.ts';
 import { type Message, MessageType } from './types.ts';
 
 interface Write {

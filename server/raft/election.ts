@@ -1,7 +1,7 @@
 // Owns campaigning and voting (paper 5.2 and 5.4.1, thesis 9.6 for the pre-vote). Every role votes
 // by the same rules.
 
-import { utf8Bytes } from '../base/bytes.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
 import { GONE_RETRY_TICKS } from './limits.ts';
 import { newDraft } from './messages.ts';

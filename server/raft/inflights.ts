@@ -6,7 +6,7 @@
 //   slot        0    1    2    3
 //   lastIndex   5    7    9    -        start 1, count 2
 
-import { at, broken } from '../base/assert.ts';
+import { at, broken } from '../../lib/base/assert.ts';
 
 export class Inflights {
   readonly #capacity: number;

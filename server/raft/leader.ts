@@ -1,7 +1,7 @@
 // Owns what a leader does with messages of its term, one handler per message, and with its own
 // proposals.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
 import type { Progress } from './progress.ts';
 import { answerConfirmedReads, releaseEarlyReads, takeRead } from './reads.ts';

@@ -6,7 +6,7 @@
 //
 // Invariant: applied <= applying <= committed <= lastIndex.
 
-import { at, broken } from '../base/assert.ts';
+import { at, broken } from '../../lib/base/assert.ts';
 import { Durability } from './durability.ts';
 import { MAX_COMMITTED_PER_READY } from './limits.ts';
 import { type MemoryLog, UNKNOWN_TERM } from './memory-log.ts';

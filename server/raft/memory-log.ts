@@ -9,7 +9,7 @@
 //
 // Invariant: entries[i].index === baseIndex + 1 + i, and terms never go down.
 
-import { at, broken } from '../base/assert.ts';
+import { at, broken } from '../../lib/base/assert.ts';
 import { InvalidRaftStateError } from './errors.ts';
 import type { Entry } from './types.ts';
 

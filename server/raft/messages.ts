@@ -1,7 +1,7 @@
 // Owns making messages: one object shape for all types, filled in before sending. Also which types
 // are what.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { type Entry, type MemberId, type Message, MessageType } from './types.ts';
 
 /** A message being filled in. */

@@ -5,7 +5,7 @@
 // The cycle and its order are described at `Ready` in types.ts. Idea: etcd-io/raft, RawNode with
 // asynchronous writes.
 
-import { broken } from '../base/assert.ts';
+import { broken } from '../../lib/base/assert.ts';
 import { applyChange } from './conf-change.ts';
 import { type RaftConfig, type RaftOptions, resolveConfig } from './config.ts';
 import { RaftCore } from './core.ts';

@@ -10,7 +10,7 @@
 // The context is ours to choose, members echo it (etcd 3.7 does the same; older leaders send the
 // request's context).
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { MAX_PENDING_READS } from './limits.ts';
 import type { Entry, MemberId } from './types.ts';
 

@@ -8,7 +8,7 @@
 // The cluster goes on without the member meanwhile. Where it cannot commit without it, the member
 // takes entries again after an election timeout, and keeps what it has.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
 import type { Progress } from './progress.ts';
 import { appendOwn, maybeSendSnapshot } from './replication.ts';

@@ -13,7 +13,7 @@
 // owner of this node calls `noticeCommit` when nothing else was proposed for a moment. Heartbeats
 // carry it in any case.
 
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
 import { APPENDS_PER_READY_MAX, ENTRY_OVERHEAD_BYTES } from './limits.ts';
 import { UNKNOWN_TERM } from './memory-log.ts';

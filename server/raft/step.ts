@@ -1,7 +1,7 @@
 // Owns the way of a message into the state: checks, then the term rules that are the same for every
 // role (paper 5.1), then the role's step.
 
-import { equalBytes } from '../base/bytes.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
 import { stepCandidate } from './candidate.ts';
 import type { RaftCore } from './core.ts';
 import { answerVoteRequest, sendVoteAnswer, TRANSFER_CONTEXT } from './election.ts';

@@ -1,6 +1,6 @@
 // Owns the words of the consensus core: entries, hard state, messages, configuration and the
 // `Ready` value that tells the node what to persist, send and apply. Shapes and numbers are
-// etcd-io/raft's raftpb, so that server/proto can carry them to disk and to peers without a mapping
+// etcd-io/raft's raftpb, so that lib/proto can carry them to disk and to peers without a mapping
 // in between.
 
 /** A member's id; uses all 64 bits. 0n means "nobody". */

@@ -1,7 +1,7 @@
 // Owns the check of messages from the network before they touch any state. Everything that the
 // steps rely on is established here, so that no message can break an invariant.
 
-import { at } from '../base/assert.ts';
+import { at } from '../../lib/base/assert.ts';
 import { confStateProblem } from './conf-change.ts';
 import type { RaftCore } from './core.ts';
 import { isForwardedType, isLocalType, isResponseType } from './messages.ts';

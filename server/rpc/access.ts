@@ -2,10 +2,10 @@
 // do. Rights to keys that are written are judged when the log is applied, not here. etcd:
 // server/etcdserver/api/v3rpc/auth.go AuthAdmin, v3_server.go requireAuthInfo.
 
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { RangeRequest, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { ReadRules } from '../apply/request-access.ts';
 import type { Identity } from '../auth/types.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
-import type { RangeRequest, TxnRequest } from '../proto/gen/rpc.ts';
 import type { GrpcCall } from './grpc/types.ts';
 
 export interface CallAccess {

@@ -2,8 +2,7 @@
 // the client takes them, so that an answer of a hundred megabytes neither holds the event loop nor
 // is in memory twice. Byte by byte it is what kv-responses.ts writes in one go.
 
-import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import {
   encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
@@ -14,8 +13,9 @@ import {
   sizeLeaseTimeToLiveResponse,
   writeLeaseLeasesResponse,
   writeLeaseTimeToLiveResponse,
-} from '../proto/gen/rpc.ts';
-import { sizeRows } from '../proto/row-bytes.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
+import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 import {
   EMPTY_HEADER,

@@ -2,9 +2,7 @@
 // caller's name. Logging in is in authenticate.ts. etcd: server/etcdserver/api/v3rpc/auth.go and
 // v3_server.go.
 
-import type { AuthResult } from '../apply/result.ts';
-import type { AuthAnswer } from '../auth/types.ts';
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import {
   decodeAuthUserAddRequest,
   decodeAuthUserChangePasswordRequest,
@@ -26,8 +24,10 @@ import {
   encodeAuthUserGrantRoleResponse,
   encodeAuthUserListResponse,
   encodeAuthUserRevokeRoleResponse,
-} from '../proto/gen/rpc.ts';
-import { PayloadField, type PayloadFieldNumber } from '../proto/payload-field.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
+import type { AuthResult } from '../apply/result.ts';
+import type { AuthAnswer } from '../auth/types.ts';
 import { requireAdmin } from './access.ts';
 import { type AuthenticateDeps, authenticate, passwordClient } from './authenticate.ts';
 import type { GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';

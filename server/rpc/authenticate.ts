@@ -1,15 +1,15 @@
 // Owns logging in: the password is checked here, the token goes through the log so that every
 // member learns it. etcd: server/etcdserver/v3_server.go Authenticate.
 
-import { messageOf } from '../../process/message-of.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { encodeInternalAuthenticateRequest } from '../../lib/proto/gen/raft-internal.ts';
+import { decodeAuthenticateRequest, encodeAuthenticateResponse } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { AuthResult } from '../apply/result.ts';
 import type { PasswordBook, StoredPassword } from '../auth/types.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
 import type { Proposer } from '../node/api.ts';
-import { encodeInternalAuthenticateRequest } from '../proto/gen/raft-internal.ts';
-import { decodeAuthenticateRequest, encodeAuthenticateResponse } from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
 import type { CallAccess } from './access.ts';
 import type { UnaryCall } from './grpc/types.ts';
 import { LOGIN_TRIES_MAX } from './limits.ts';

@@ -1,7 +1,7 @@
 // Owns that calls wait for their token: a client that logged in on one member and goes on with
 // another may be faster than the log. Everything else about tokens is asked by the services.
 
-import { copyBytes } from '../base/bytes.ts';
+import { copyBytes } from '../../lib/base/bytes.ts';
 import type { GrpcCall, GrpcMethod, ServiceTable } from './grpc/types.ts';
 import { failCall } from './status.ts';
 

@@ -1,9 +1,7 @@
 // Owns the Cluster service: the list of members and its changes. etcd:
 // server/etcdserver/api/v3rpc/member.go.
 
-import { type EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Proposer } from '../node/api.ts';
-import type { Caller } from '../node/proposals.ts';
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
   decodeMemberAddRequest,
   decodeMemberListRequest,
@@ -16,7 +14,9 @@ import {
   encodeMemberRemoveResponse,
   encodeMemberUpdateResponse,
   type Member,
-} from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import type { Proposer } from '../node/api.ts';
+import type { Caller } from '../node/proposals.ts';
 import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderFields, ResponseHeaderWriter } from './response-header.ts';

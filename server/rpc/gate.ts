@@ -2,9 +2,9 @@
 // declared version, and the wish to fail rather than wait when there is no leader. etcd:
 // server/etcdserver/api/v3rpc/interceptor.go.
 
-import { EtcdError, type EtcdErrorCode } from '../base/errors.ts';
-import type { Counter, MetricRegistry } from '../base/metrics.ts';
-import { decodeRangeRequest } from '../proto/gen/rpc.ts';
+import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
+import type { Counter, MetricRegistry } from '../../lib/base/metrics.ts';
+import { decodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
 import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX } from './limits.ts';
 import { failWith } from './status.ts';

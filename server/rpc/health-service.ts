@@ -1,12 +1,12 @@
 // Owns grpc.health.v1: the service name "" is known and serves from the moment the member takes
 // clients.
 
-import { GrpcStatus } from '../base/errors.ts';
+import { GrpcStatus } from '../../lib/base/errors.ts';
 import {
   decodeHealthCheckRequest,
   encodeHealthCheckResponse,
   ServingStatus as Status,
-} from '../proto/gen/health.ts';
+} from '../../lib/proto/gen/health.ts';
 import type { SendingCall, ServerStreamCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { failCall } from './status.ts';
 

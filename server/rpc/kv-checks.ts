@@ -1,15 +1,15 @@
 // Owns what makes a key-value request acceptable before it is proposed: the cheap checks that need
 // no store. etcd: server/etcdserver/api/v3rpc/key.go.
 
-import type { EtcdErrorCode } from '../base/errors.ts';
+import type { EtcdErrorCode } from '../../lib/base/errors.ts';
 import type {
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../proto/gen/rpc.ts';
-import { SortOrder, SortTarget } from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { SortOrder, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { overlaps } from './txn-overlap.ts';
 
 /** What is wrong with the request, or undefined. */

@@ -1,6 +1,14 @@
 // Owns the answers of the KV service on the wire. Results hold stored KeyValues as they are encoded
 // in the store, so an answer is a few varints around copied bytes. Field numbers: rpc.proto.
 
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
+import {
+  copyBytes,
+  sizeInt64,
+  sizeUint32,
+  writeInt64,
+  writeUint32,
+} from '../../lib/proto/writer.ts';
 import type {
   DeleteRangeResult,
   OpResult,
@@ -8,8 +16,6 @@ import type {
   RangeResult,
   TxnResult,
 } from '../apply/result.ts';
-import { sizeRows } from '../proto/row-bytes.ts';
-import { copyBytes, sizeInt64, sizeUint32, writeInt64, writeUint32 } from '../proto/writer.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 
 /** The header of a whole answer, the short one inside a transaction, or none at all. */

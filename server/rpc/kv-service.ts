@@ -1,19 +1,19 @@
 // Owns the KV service: check, hand to the node, answer. One small object per waiting call, no
 // promises. etcd: server/etcdserver/api/v3rpc/key.go and v3_server.go.
 
+import type { RoomWaiter } from '../../lib/base/answer-room.ts';
+import { broken } from '../../lib/base/assert.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import { copyToSlab } from '../../lib/base/slab.ts';
+import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome, ApplyResult, RangeResult, TxnResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
-import type { RoomWaiter } from '../base/answer-room.ts';
-import { broken } from '../base/assert.ts';
-import { EtcdError } from '../base/errors.ts';
-import { copyToSlab } from '../base/slab.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ProposalListener } from '../node/proposals.ts';
 import type { ReadListener } from '../node/read-index.ts';
 import type { ReadCaller } from '../node/sliced-reads.ts';
-import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../proto/gen/rpc.ts';
-import { PayloadField, type PayloadFieldNumber } from '../proto/payload-field.ts';
 import {
   type CallAccess,
   callerOf,

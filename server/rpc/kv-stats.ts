@@ -2,8 +2,6 @@
 // only once a call was slow. etcd: server/etcdserver/api/v3rpc/interceptor.go logUnaryRequestStats,
 // whose odd counts are kept.
 
-import type { Command } from '../apply/command.ts';
-import type { ApplyResult, TxnResult } from '../apply/result.ts';
 import {
   type RequestOp,
   sizeDeleteRangeRequest,
@@ -11,8 +9,10 @@ import {
   sizeRangeRequest,
   sizeRequestOp,
   type TxnRequest,
-} from '../proto/gen/rpc.ts';
-import { deleteRangeText, putText, rangeText, txnText } from '../proto/request-text.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { deleteRangeText, putText, rangeText, txnText } from '../../lib/proto/request-text.ts';
+import type { Command } from '../apply/command.ts';
+import type { ApplyResult, TxnResult } from '../apply/result.ts';
 import { type CallStats, UNKNOWN_STATS } from './grpc/types.ts';
 
 /** `result` is undefined for a call that failed, and `responseBytes` zero. */

@@ -1,10 +1,7 @@
 // Owns the Lease service: grants and revocations go through the log, keep-alives and looks stay
 // with the lessor. etcd: server/etcdserver/api/v3rpc/lease.go.
 
-import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
-import type { Identity } from '../auth/types.ts';
-import { EtcdError, isEtcdError } from '../base/errors.ts';
-import type { Proposer } from '../node/api.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
   createLeaseTimeToLiveResponse,
   decodeLeaseGrantRequest,
@@ -15,8 +12,11 @@ import {
   encodeLeaseGrantResponse,
   encodeLeaseKeepAliveResponse,
   encodeLeaseRevokeResponse,
-} from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
+import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
+import type { Identity } from '../auth/types.ts';
+import type { Proposer } from '../node/api.ts';
 import { type CallAccess, requireUser } from './access.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './answer-pieces.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';

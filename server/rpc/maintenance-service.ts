@@ -1,11 +1,9 @@
 // Owns the Maintenance service: status, alarms, defragmentation, hashes and leadership moves. The
 // snapshot stream is in snapshot-stream.ts. etcd: server/etcdserver/api/v3rpc/maintenance.go.
 
-import type { AlarmResult } from '../apply/result.ts';
-import { assert } from '../base/assert.ts';
-import { EtcdError } from '../base/errors.ts';
-import type { Proposer } from '../node/api.ts';
-import type { Scheduler } from '../node/scheduler.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import {
   AlarmAction,
   type DowngradeRequest,
@@ -24,8 +22,10 @@ import {
   encodeMoveLeaderResponse,
   encodeStatusResponse,
   type StatusResponse,
-} from '../proto/gen/rpc.ts';
-import { PayloadField } from '../proto/payload-field.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
+import type { AlarmResult } from '../apply/result.ts';
+import type { Proposer } from '../node/api.ts';
 import { type CallAccess, requireAdmin, requireUser } from './access.ts';
 import type { ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';

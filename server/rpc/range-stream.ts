@@ -2,17 +2,17 @@
 // first. Concatenated, the chunks are the answer Range would give. etcd:
 // server/etcdserver/v3_server.go rangeStream.
 
+import type { RoomWaiter } from '../../lib/base/answer-room.ts';
+import { copyBytes } from '../../lib/base/bytes.ts';
+import { type EtcdError, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
+import { decodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
+import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
+import { sizeUint32, writeUint32 } from '../../lib/proto/writer.ts';
 import type { RangeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
-import type { RoomWaiter } from '../base/answer-room.ts';
-import { copyBytes } from '../base/bytes.ts';
-import { type EtcdError, GrpcStatus, isEtcdError } from '../base/errors.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ReadCaller } from '../node/sliced-reads.ts';
-import { decodeKeyValue } from '../proto/gen/kv.ts';
-import { decodeRangeRequest, type RangeRequest } from '../proto/gen/rpc.ts';
-import { hasRevisionFilters, isIndexOrder } from '../proto/range-request.ts';
-import { sizeUint32, writeUint32 } from '../proto/writer.ts';
 import { type CallAccess, rangeReaderOf, refusalAfterRead } from './access.ts';
 import type {
   MessageEncoder,

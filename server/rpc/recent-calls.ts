@@ -3,8 +3,8 @@
 // was asked or answered, nor by which user: the page is for everybody who reaches the port. etcd:
 // golang.org/x/net/trace, whose page had passwords in it once (CVE-2021-28235).
 
-import type { Clock } from '../base/clock.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../base/errors.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import { CODE_NAMES } from './grpc/grpc-metrics.ts';
 import type { AnyCall, FinishObserver, Interceptor } from './grpc/types.ts';
 import { RECENT_CALLS_KEPT } from './limits.ts';

@@ -2,7 +2,13 @@
 // change and the same revision is written many times under read load, so the encoded header is kept
 // until revision or term move.
 
-import { sizeUint32, writeId, writeInt64, writeUint32, writeUint64 } from '../proto/writer.ts';
+import {
+  sizeUint32,
+  writeId,
+  writeInt64,
+  writeUint32,
+  writeUint64,
+} from '../../lib/proto/writer.ts';
 
 /** Two ids of at most 11 bytes with their tags, revision and term the same. */
 const HEADER_BYTES_MAX = 48;

@@ -3,9 +3,9 @@
 // has: left, or taken nothing for long. etcd: server/etcdserver/api/v3rpc/maintenance.go Snapshot.
 
 import { createHash, type Hash } from 'node:crypto';
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import type { Cancel, Scheduler } from '../node/scheduler.ts';
-import { encodeSnapshotResponse } from '../proto/gen/rpc.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
+import { encodeSnapshotResponse } from '../../lib/proto/gen/rpc.ts';
 import type {
   CancelReason,
   GrpcCall,

@@ -1,8 +1,8 @@
 // Owns the one way an error becomes the status of a call.
 
-import { messageOf } from '../../process/message-of.ts';
-import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../base/errors.ts';
-import { DecodeError } from '../proto/reader.ts';
+import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
 import type { GrpcCall, GrpcMethod, UnaryCall } from './grpc/types.ts';
 
 /** Ends the call with an error of the table. */

@@ -3,7 +3,7 @@
 // comparisons however wide and deep they are nested. etcd: server/etcdserver/api/v3rpc/key.go
 // checkIntervals, which keeps interval trees.
 
-import type { DeleteRangeRequest, RequestOp } from '../proto/gen/rpc.ts';
+import type { DeleteRangeRequest, RequestOp } from '../../lib/proto/gen/rpc.ts';
 
 /**
  * True when operations that may run together put a key twice, or put one that others of them

@@ -1,7 +1,7 @@
 // Owns how many operations a transaction has, told from its bytes: one that has far too many is
 // refused for a hundredth of what it costs to decode it.
 
-import { Reader } from '../proto/reader.ts';
+import { Reader } from '../../lib/proto/reader.ts';
 
 /** Of a field of length 0. */
 const FIELD_BYTES_MIN = 2;

@@ -2,15 +2,15 @@
 // once, a list of events is measured once, and consecutive watchers with the same list and watch id
 // are sent the very same bytes.
 
-import { allocateBytes } from '../base/slab.ts';
-import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
+import { allocateBytes } from '../../lib/base/slab.ts';
 import {
   encodeEventParts,
   sizeWatchResponseParts,
   type WatchResult,
   writeWatchResult,
-} from '../proto/hot.ts';
-import { sizeBytes } from '../proto/writer.ts';
+} from '../../lib/proto/hot.ts';
+import { sizeBytes } from '../../lib/proto/writer.ts';
+import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
 import { ANSWER_ROWS_AT_ONCE, EVENTS_PER_PIECE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';

@@ -1,17 +1,17 @@
 // Owns the Watch service: client messages to the watch hub, the hub's responses to the wire; those
 // with events through watch-events.ts. etcd: server/etcdserver/api/v3rpc/watch.go.
 
-import { type EtcdError, isEtcdError } from '../base/errors.ts';
-import { FAILPOINTS } from '../base/failpoint.ts';
-import type { WatchHub } from '../mvcc/watch-hub.ts';
-import type { WatchStream } from '../mvcc/watch-stream.ts';
-import type { WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import {
   decodeWatchRequest,
   encodeWatchResponse,
   FilterType,
   type WatchCreateRequest,
-} from '../proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import type { WatchHub } from '../mvcc/watch-hub.ts';
+import type { WatchStream } from '../mvcc/watch-stream.ts';
+import type { WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
 import { WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';

@@ -3,9 +3,9 @@
 // that is there was judged. Locking is the database's (see README.md).
 import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { makeDirectoriesSync } from '../../process/files.ts';
-import { messageOf, systemReason } from '../../process/message-of.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf, systemReason } from '../../lib/base/message-of.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import { GENERATION_NAME } from './rocks/pointer.ts';
 import { refuseNewerFormat } from './rocks/store-format.ts';
 

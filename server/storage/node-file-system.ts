@@ -1,7 +1,7 @@
 // Owns the real disk behind the file-system port. Reads and writes are synchronous (they meet the
 // page cache); syncs and removals that may take long run on libuv's thread pool.
 import * as fs from 'node:fs';
-import { makeDirectoriesSync } from '../../process/files.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import type { DiskAccess, DiskDone, DiskFile, FileSystem } from './file-system.ts';
 
 const FILE_MODE = 0o600;

@@ -1,7 +1,7 @@
 // Owns who may have one of a few places: the others wait in the order in which they came, and some
 // are sent away.
 
-import { EtcdError } from '../base/errors.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 
 /** Gives the place back; once is enough. */
 export type ReleasePlace = () => void;

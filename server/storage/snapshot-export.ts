@@ -5,10 +5,10 @@
 
 import { type FileHandle, open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clearInterval, setInterval } from '../../process/real-timers.ts';
-import { EMPTY_BYTES } from '../base/bytes.ts';
-import { EtcdError } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,

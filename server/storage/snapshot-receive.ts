@@ -3,7 +3,7 @@
 
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { sleep } from '../../process/real-timers.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
 import { syncDirectory } from './file-system.ts';
 import { RECEIVE_REST_MS_MAX, RECEIVE_RESTS_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
 import { NODE_FILE_SYSTEM } from './node-file-system.ts';

@@ -14,10 +14,10 @@ import {
   type SpanExporter,
   TraceIdRatioBasedSampler,
 } from '@opentelemetry/sdk-trace-base';
-import { clearTimeout, setTimeout } from '../../process/real-timers.ts';
-import type { Clock } from '../base/clock.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import type { TracingConfig } from '../config/config.ts';
 import type { AnyCall, FinishObserver } from '../rpc/grpc/types.ts';
 import { FLUSH_MS_MAX } from './limits.ts';

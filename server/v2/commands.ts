@@ -1,7 +1,7 @@
 // Owns what a request of the log asks the store for. The requests are etcd's own, so that members
 // of 3.5 apply them alike. etcd: server/etcdserver/apply_v2.go.
 
-import type { Request } from '../proto/gen/etcdserver.ts';
+import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import { refuse, V2Code } from './errors.ts';
 import type { Comparison, Content, V2Outcome, V2Store } from './store.ts';
 

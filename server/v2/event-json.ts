@@ -1,8 +1,8 @@
 // Owns events as clients read them: the JSON of etcd's answers, to the byte. Keys lose the part of
 // their path that only the store knows. etcd: server/etcdserver/api/v2store/node_extern.go.
 
-import { formatGoTime } from '../base/go-time.ts';
-import { goJsonString } from '../base/json.ts';
+import { formatGoTime } from '../../lib/base/go-time.ts';
+import { goJsonString } from '../../lib/base/json.ts';
 import { messageOfCode, type V2Refusal } from './errors.ts';
 import type { Picture, V2Event } from './event.ts';
 import { type NodeText, treeText } from './tree-text.ts';

@@ -1,9 +1,9 @@
 // Owns reading the store's content out of a raft snapshot, of this server or of etcd 3.5 and 3.6.
 // It comes from a disk or from a peer, so that everything is looked at before it is used.
 
-import { utf8Text } from '../base/bytes.ts';
-import { parseGoTime } from '../base/go-time.ts';
-import { JsonFormatError, readObject, readString } from '../base/json.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { parseGoTime } from '../../lib/base/go-time.ts';
+import { JsonFormatError, readObject, readString } from '../../lib/base/json.ts';
 import type { NodeRecord, Picture } from './event.ts';
 import type { V2Image } from './store.ts';
 

@@ -2,8 +2,8 @@
 // membership's part is given. WatcherHub and Stats are left out: readers start from a fresh store
 // and keep theirs. etcd: server/etcdserver/api/v2store/store.go Save.
 
-import { formatGoTime, GO_TIME_ZERO } from '../base/go-time.ts';
-import { goJsonString } from '../base/json.ts';
+import { formatGoTime, GO_TIME_ZERO } from '../../lib/base/go-time.ts';
+import { goJsonString } from '../../lib/base/json.ts';
 import type { V2Image } from './store.ts';
 import { type NodeText, treeText } from './tree-text.ts';
 

@@ -2,7 +2,13 @@
 // letter may be a star. Names the JSON of etcd's records. etcd:
 // server/etcdserver/api/v2auth/auth.go.
 
-import { goJsonString, goJsonStrings, readObject, readString, readStrings } from '../base/json.ts';
+import {
+  goJsonString,
+  goJsonStrings,
+  readObject,
+  readString,
+  readStrings,
+} from '../../lib/base/json.ts';
 import { V2AuthError } from './auth-error.ts';
 
 /** Null where Go has a slice that was never made; clients see the difference. */

@@ -10,7 +10,7 @@
 // membership, is in server/cluster; here it only moves the index on.
 // etcd: server/etcdserver/api/v2store/store.go.
 
-import { cleanPath } from '../base/clean-path.ts';
+import { cleanPath } from '../../lib/base/clean-path.ts';
 import { refuse, V2Code, type V2Refusal } from './errors.ts';
 import type { NodeRecord, Picture, V2Action, V2Event } from './event.ts';
 import { EventHistory } from './history.ts';

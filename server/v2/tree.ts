@@ -2,8 +2,8 @@
 // Knows no indexes and no events. Deep trees are possible where members of 3.5 write, so that
 // nothing here calls itself.
 
-import { assert } from '../base/assert.ts';
-import { DueHeap, type DueItem } from '../base/due-heap.ts';
+import { assert } from '../../lib/base/assert.ts';
+import { DueHeap, type DueItem } from '../../lib/base/due-heap.ts';
 import type { NodeRecord, Picture } from './event.ts';
 
 /** A file, or a directory with its children by name. */

@@ -1,7 +1,7 @@
 // Owns the records of the v2 API's users, and how a request changes one. etcd:
 // server/etcdserver/api/v2auth/auth.go.
 
-import { goJsonString, readObject, readString } from '../base/json.ts';
+import { goJsonString, readObject, readString } from '../../lib/base/json.ts';
 import { V2AuthError } from './auth-error.ts';
 import { changedNames, type Names, namesJson, ROOT, readNames } from './roles.ts';
 

@@ -13,7 +13,7 @@ import { LatencyHistogram } from '../../bench/load/latency-histogram.ts';
 import { RequestBlocks } from '../../bench/load/request-blocks.ts';
 import { tableLines } from '../../bench/runner/markdown-table.ts';
 import { figureOf } from '../../bench/runner/statistics.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
 import { HpackDecoder } from '../../server/http2/hpack-decoder.ts';
 
 const servers: Http2Server[] = [];

@@ -2,13 +2,13 @@
 // for in what a running member, the peer network and the operator expose. A failure means a panel
 // that stays empty, or an alert that never comes.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
 import { OperatorMetrics } from '../../operator/cli/operator-metrics.ts';
 import { SYSTEM_CLOCK } from '../../operator/cli/system-clock.ts';
 import { WorkQueue } from '../../operator/controller/work-queue.ts';
 import { type Alert, MEMBER_ALERTS, OPERATOR_ALERTS } from '../../scripts/charts/alerts.ts';
 import { type Dashboard, dashboardJson } from '../../scripts/charts/dashboard.ts';
 import { MEMBERS_DASHBOARD, OPERATOR_DASHBOARD } from '../../scripts/charts/dashboards.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
 import { TransportMetrics } from '../../server/cluster/transport/transport-metrics.ts';
 import { ServerProcess } from '../support/server-process.ts';
 

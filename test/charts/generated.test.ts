@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { DEFAULTS } from '../../operator/api/defaults.ts';
 import { loadChart, parseObjects, renderObjects } from '../../scripts/charts/chart.ts';
 import {
@@ -12,7 +13,6 @@ import {
   OPERATOR_NAMESPACE,
 } from '../../scripts/charts/generated-files.ts';
 import { IMAGE_REPOSITORY, imageConfig } from '../../scripts/image/image-config.ts';
-import { SERVER_VERSION } from '../../server/base/version.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

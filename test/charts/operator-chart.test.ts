@@ -5,9 +5,9 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { RELEASE as VERSION } from '../../lib/base/release.ts';
 import { parseFlags } from '../../operator/cli/flags.ts';
 import type { ActionKind } from '../../operator/model/action.ts';
-import { RELEASE as VERSION } from '../../process/release.ts';
 import {
   type KubeObject,
   loadChart,

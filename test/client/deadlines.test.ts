@@ -14,7 +14,7 @@ import {
   Session,
   textCodec,
 } from '../../client/index.ts';
-import { useEtcd } from '../../testing/index.ts';
+import { useEtcd } from '../../server/testing/index.ts';
 
 const etcd = useEtcd({ beforeAll, afterEach, afterAll });
 const HOUR_MS = 3_600_000;

@@ -15,9 +15,9 @@ import {
   putOp,
   txnOp,
 } from '../../client/op.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import { EtcdError, GrpcStatus } from '../../server/base/errors.ts';
-import type { RangeResponse } from '../../server/proto/gen/rpc.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { EtcdError, GrpcStatus } from '../../lib/base/errors.ts';
+import type { RangeResponse } from '../../lib/proto/gen/rpc.ts';
 import { freePort } from '../support/free-ports.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 

@@ -7,8 +7,8 @@ import { Election } from '../../client/election.ts';
 import { Mutex } from '../../client/lock.ts';
 import { putOp } from '../../client/op.ts';
 import { Session } from '../../client/session.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import type { LeaseKeepAliveResponse, RangeResponse } from '../../server/proto/gen/rpc.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import type { LeaseKeepAliveResponse, RangeResponse } from '../../lib/proto/gen/rpc.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 
 let server: ServerProcess;

@@ -3,7 +3,7 @@
 // tenant, secrets in traces, or a call that hangs.
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { callChannel, compareValue, EtcdClient, getOp, txnOp } from '../../client/index.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 
 let server: ServerProcess;

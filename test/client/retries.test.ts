@@ -2,7 +2,7 @@
 // this process fails the calls that a test names.
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type ClientOptions, EtcdClient, GrpcStatus } from '../../client/index.ts';
-import { useEtcd } from '../../testing/index.ts';
+import { useEtcd } from '../../server/testing/index.ts';
 
 const etcd = useEtcd({ beforeAll, afterEach, afterAll });
 const ROOT = { user: 'root', password: 'secret' };

@@ -8,7 +8,7 @@ import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
 import { readTlsFiles, type TlsFiles, type TlsOptions } from '../../client/tls.ts';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { freePort } from '../support/free-ports.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool, type ToolEnd } from '../support/tool-process.ts';

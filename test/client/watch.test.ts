@@ -4,7 +4,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
 import type { Watcher } from '../../client/watch.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
 import { freePort } from '../support/free-ports.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 

@@ -2,9 +2,9 @@
 // removing, and the text of every refusal. The texts are etcd's, so the same steps run against etcd
 // too where its release has the same rules.
 
-import { messageOf } from '../../process/message-of.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { PEER_URLS_MAX } from '../../server/member/limits.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { PEER_URLS_MAX } from '../../server/member/parts/limits.ts';
 import { lastLines } from '../support/attempt.ts';
 import { withTimeout } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';

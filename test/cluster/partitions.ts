@@ -3,7 +3,7 @@
 // than a moment's worth, and neither disturbs the others. A blackhole in front of a member's own
 // port is no such partition: the connections that the member dials do not pass it.
 
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import type { Tally } from '../support/tally.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { foundBehind } from './reads.ts';

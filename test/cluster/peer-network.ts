@@ -4,7 +4,7 @@
 // over a bad network; they never lose a part of a stream. Only a blackhole does.
 
 import { createServer, type Server, Socket } from 'node:net';
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import type { TestMember } from './test-cluster.ts';
 
 const HEAD_BYTES_MAX = 16 * 1024;

@@ -7,18 +7,18 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { Election } from '../../client/election.ts';
 import { Mutex } from '../../client/lock.ts';
 import { Session } from '../../client/session.ts';
-import { must } from '../../server/base/assert.ts';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { must } from '../../lib/base/assert.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   decodeCampaignResponse,
   encodeCampaignRequest,
   encodeResignRequest,
-} from '../../server/proto/gen/election.ts';
+} from '../../lib/proto/gen/election.ts';
 import {
   decodeLockResponse,
   encodeLockRequest,
   encodeUnlockRequest,
-} from '../../server/proto/gen/lock.ts';
+} from '../../lib/proto/gen/lock.ts';
 import type { Tally } from '../support/tally.ts';
 import { debianEtcd, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
 

@@ -1,7 +1,7 @@
 // Owns linearizable reads while members are cut off from each other: at every member, all the time,
 // a read that began after a write was acknowledged sees that write or fails.
 
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import type { Tally } from '../support/tally.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';

@@ -5,9 +5,9 @@
 
 import { EtcdClient } from '../../client/client.ts';
 import type { Watcher } from '../../client/watch.ts';
-import { messageOf } from '../../process/message-of.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import { EventType } from '../../server/proto/gen/kv.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { EventType } from '../../lib/proto/gen/kv.ts';
 import { delay } from './test-cluster.ts';
 
 const PREFIX = 'steady/';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { EtcdClient } from '../../client/client.ts';
 import type { Credentials } from '../../client/token.ts';
-import type { Member, StatusResponse } from '../../server/proto/gen/rpc.ts';
+import type { Member, StatusResponse } from '../../lib/proto/gen/rpc.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { type Exit, MemberProcess } from '../support/member-process.ts';
 import { compatFile, ETCDUTL_BIN } from '../support/paths.ts';

@@ -4,15 +4,15 @@
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from '../../server/base/assert.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
+import { must } from '../../lib/base/assert.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 import {
   createPutRequest,
   decodeAuthenticateResponse,
   encodeAuthenticateRequest,
   encodeLeaseRevokeRequest,
   encodePutRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { compatFile } from '../support/paths.ts';

@@ -3,7 +3,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { Tally } from '../support/tally.ts';
 
 const SUITES = ['transcripts', 'clientv3', 'e2e'];

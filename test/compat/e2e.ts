@@ -13,7 +13,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { logKeeper } from '../support/attempt.ts';
 import { compatFile } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';

@@ -18,8 +18,8 @@ import {
   txnOp,
   txnRequest,
 } from '../../client/op.ts';
-import { PermissionType } from '../../server/proto/gen/auth.ts';
-import * as rpc from '../../server/proto/gen/rpc.ts';
+import { PermissionType } from '../../lib/proto/gen/auth.ts';
+import * as rpc from '../../lib/proto/gen/rpc.ts';
 
 export interface Row {
   readonly name: string;

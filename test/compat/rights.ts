@@ -5,12 +5,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdClient } from '../../client/client.ts';
-import { EtcdError, type EtcdErrorCode } from '../../server/base/errors.ts';
+import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
 import {
   decodeAuthenticateResponse,
   encodeAuthenticateRequest,
   encodeAuthRoleAddRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { compatFile } from '../support/paths.ts';

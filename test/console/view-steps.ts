@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import type { EtcdClient } from '../../client/client.ts';
-import { AlarmType } from '../../server/proto/gen/rpc.ts';
+import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { ETCDCTL_BIN } from '../support/paths.ts';
 import { audit, enter, open, press, type Stage, type Steps, see } from './stage.ts';
 

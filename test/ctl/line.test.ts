@@ -2,11 +2,11 @@
 // Method: flag sets and small command trees without any process. A failure means that a command
 // line that works with etcdctl is refused or misread.
 import { describe, expect, it } from 'vitest';
-import { type Command, findCommand, nameOf, suggestions } from '../../ctl/line/command.ts';
-import { setFromEnvironment, variableOf } from '../../ctl/line/environment.ts';
-import { FlagSet, type FlagSpec } from '../../ctl/line/flag-set.ts';
-import { parseBool, parseInt64, parseUint64 } from '../../ctl/line/go-number.ts';
-import { unquote, words } from '../../ctl/line/words.ts';
+import { type Command, findCommand, nameOf, suggestions } from '../../lib/command-line/command.ts';
+import { setFromEnvironment, variableOf } from '../../lib/command-line/environment.ts';
+import { FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { parseBool, parseInt64, parseUint64 } from '../../lib/command-line/go-number.ts';
+import { unquote, words } from '../../lib/command-line/words.ts';
 
 const SPECS: readonly FlagSpec[] = [
   { name: 'endpoints', kind: 'list', initial: 'a,b', usage: '' },

@@ -2,8 +2,8 @@
 // etcdctl 3.5 reads them, then the program against a real server. That its output is etcd's is
 // shown by test/compat/transcripts/v2-etcdctl.txt. A failure means that such a script breaks.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FlagSet, type FlagSpec } from '../../ctl/line/flag-set.ts';
 import { parseAnywhere, parseLeading } from '../../ctl/v2/go-flags.ts';
+import { FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
 

@@ -13,7 +13,7 @@ import { arch, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { printErrorLine, printLine } from '../../process/output.ts';
+import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import { isBinaryFor } from '../../scripts/image/addon-plan.ts';
 import { parseArchitecture } from '../../scripts/image/image-config.ts';
 import { logKeeper } from '../support/attempt.ts';

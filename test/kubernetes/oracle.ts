@@ -12,7 +12,7 @@
 //   waits      members are not missing for a minute while Progressing says that all is done
 //
 // Writes and quiet are rules too, but of the end: ledger.ts and quiet.ts.
-import { quorumOf } from '../../operator/reconcile/quorum.ts';
+import { quorumOf } from '../../operator/reconcile/view/quorum.ts';
 import type { AnswerSample, EventSample, ListedSample, Sample } from './sample.ts';
 
 /** An answer stands for so long: members are asked over a busy machine. */

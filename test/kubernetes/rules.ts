@@ -2,13 +2,14 @@
 // the examples of test/operator/api are created and changed there, dry. Where the API server is too
 // old for expressions (CEL), it is held to the shape alone, which is the operator's schema too. A
 // failure means that `kubectl apply` takes what the operator refuses, or refuses what it would run.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import { SPEC_SCHEMA } from '../../operator/api/cluster-schema.ts';
 import type { EtcdCluster } from '../../operator/api/etcd-cluster.ts';
 import { checkSchema } from '../../operator/api/schema.ts';
 import { validateCluster } from '../../operator/api/validation.ts';
 import { textAt } from '../../operator/kube/decode.ts';
 import { KubeError } from '../../operator/kube/kube-error.ts';
-import { messageOf } from '../../process/message-of.ts';
 import {
   BAD_NAMES,
   BAD_SPECS,

@@ -1,5 +1,5 @@
 // Owns what a scenario is, how one is played, and how many at a time.
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Rule } from './oracle.ts';
 import { Stage } from './stage.ts';
 import { seconds, until } from './until.ts';

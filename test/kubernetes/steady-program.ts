@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { Watcher } from '../../client/watch.ts';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { patience } from './until.ts';
 
 const PREFIX = 'steady/';

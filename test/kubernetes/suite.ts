@@ -1,7 +1,7 @@
 // Owns which scenarios a run plays in a world, and telling how they went: one line for each.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { ROOT } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
 import type { Tally } from '../support/tally.ts';

@@ -3,7 +3,7 @@
 
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { messageOf } from '../../process/message-of.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
 
 /**
  * Programs that want to run for each processor, up to which limits are kept as they are: the

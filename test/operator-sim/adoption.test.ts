@@ -3,9 +3,9 @@
 // adopted as it runs. Method: the marks are taken off a cluster in the model. A failure means
 // interrupted clients, or an empty cluster beside the restored one.
 import { expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { ANNOTATION_APPLIED_HASH, LABEL_CLUSTER_UID } from '../../operator/api/labels.ts';
 import type { StringMap } from '../../operator/api/meta.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { restoreObjects } from './restored-objects.ts';
 import { AUTH_SPEC } from './users.ts';

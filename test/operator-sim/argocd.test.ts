@@ -5,9 +5,9 @@ import { readFileSync } from 'node:fs';
 import fengari from 'fengari';
 import { load } from 'js-yaml';
 import { expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import { recordAt, textAt } from '../../operator/kube/decode.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { BAD_TAG, World } from './world.ts';
 

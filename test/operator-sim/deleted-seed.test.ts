@@ -2,10 +2,10 @@
 // history, written out; random ones meet it rarely. A failure means a cluster that never starts,
 // because it takes an empty volume for one with data.
 import { expect, it } from 'vitest';
+import { must } from '../../lib/base/assert.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { formatTime } from '../../operator/api/time.ts';
 import { plan } from '../../operator/reconcile/plan.ts';
-import { must } from '../../server/base/assert.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { execute } from './executor.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';

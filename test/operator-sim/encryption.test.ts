@@ -4,9 +4,9 @@
 // compared with the flags that each Pod was started with. A failure means members that lose each
 // other, or an operator that has locked itself out.
 import { expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import { encryptionOf, type Surface, wantedEncryption } from '../../operator/api/tls.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { memberOf, Violation } from './etcd-model.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';

@@ -3,9 +3,9 @@
 // follows from losing, mixing up or emptying volumes: a majority of voters holds every acknowledged
 // write, unless somebody lets a blank volume vote.
 
+import type { Prng } from '../../lib/base/prng.ts';
 import { memberOfPeerUrl } from '../../operator/api/names.ts';
 import type { ListedMember } from '../../operator/model/observed.ts';
-import type { Prng } from '../../server/base/prng.ts';
 
 /** What a data directory holds. */
 export interface DataDirectory {

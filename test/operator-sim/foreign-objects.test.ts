@@ -2,14 +2,14 @@
 // used, overwritten nor deleted. Method: a cluster is born in the model, and the planner is shown
 // it with one object of somebody else. A failure means rights for a stranger, or their data lost.
 import { expect, it } from 'vitest';
+import { must } from '../../lib/base/assert.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type { ObservedRequest } from '../../operator/model/cert-manager.ts';
 import type { Observed } from '../../operator/model/observed.ts';
 import type { PresentSecret } from '../../operator/model/secrets.ts';
 import { plan } from '../../operator/reconcile/plan.ts';
-import { must } from '../../server/base/assert.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { settle } from './history.ts';
 import { AUTH_SPEC } from './users.ts';
 import { World } from './world.ts';

@@ -3,8 +3,8 @@
 // while, operators die between any two acts and see old objects. The model refuses a quota that is
 // larger than its volume. A failure prints its seed.
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { parseQuantity } from '../../operator/api/quantity.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';
 

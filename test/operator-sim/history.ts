@@ -1,6 +1,8 @@
 // Owns one history: from a seed to a trace. The same seed gives the same trace, act by act. Rules
 // about plans and about the state of the world are checked at each step; those about single acts in
 // executor.ts.
+
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { resolveSpec } from '../../operator/api/defaults.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
@@ -11,7 +13,6 @@ import { type Action, MEMBERSHIP_ACTIONS } from '../../operator/model/action.ts'
 import type { Observed } from '../../operator/model/observed.ts';
 import { type Plan, plan } from '../../operator/reconcile/plan.ts';
 import { sealedCluster } from '../../operator/specs/initial-cluster.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { memberOf, Violation } from './etcd-model.ts';
 import { execute, type Interference } from './executor.ts';
 import { deleteSeed, fill, heal, strike } from './faults.ts';

@@ -2,8 +2,9 @@
 // somebody else's, a Service is edited by hand, or by a program that does it again and again,
 // labels are taken off. What is somebody else's must stay as it is, what is added stays, and what
 // is changed comes back.
+
+import type { Prng } from '../../lib/base/prng.ts';
 import type { Service } from '../../operator/api/kube-objects.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { takenOver } from '../support/managed-fields.ts';
 import type { World } from './world.ts';
 

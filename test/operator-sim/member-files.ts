@@ -2,8 +2,9 @@
 // more later, to each Pod at another time. Members read them at once, or, as etcd's own image does
 // with authorities, at their start alone. Beside them is a program that calls members, with files
 // of its own.
+
+import { Prng } from '../../lib/base/prng.ts';
 import type { LoadedCertificate, LoadedCertificates } from '../../operator/model/loaded.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import type { Secret } from './secrets.ts';
 import type { World } from './world.ts';

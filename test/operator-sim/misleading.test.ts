@@ -2,7 +2,7 @@
 // hand it over. Method: one such history, written out; random ones meet it rarely. A failure means
 // an election that nobody needed, in the middle of a change of membership.
 import { expect, it } from 'vitest';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { leadRight } from './misleading.ts';
 import { World } from './world.ts';

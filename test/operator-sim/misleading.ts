@@ -1,7 +1,7 @@
 // Owns the faults between the operator and members that are well: a Pod that the operator alone
 // cannot reach, and names under which another cluster answers. Nothing is wrong with any data; what
 // goes wrong is what the operator makes of it.
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import type { World } from './world.ts';
 
 const HEAL_CHANCE = 0.35;

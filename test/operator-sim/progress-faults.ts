@@ -1,9 +1,10 @@
 // The faults that progress.ts combines. Each begins when it is called, and returns what ends it;
 // one that returns nothing is over at once, or never.
+
+import { must } from '../../lib/base/assert.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type { ContainerStatus, Pod } from '../../operator/api/kube-objects.ts';
 import { formatTime } from '../../operator/api/time.ts';
-import { must } from '../../server/base/assert.ts';
 import { leadRight } from './misleading.ts';
 import { permit } from './refusing.ts';
 import { killForMemory } from './stale-statuses.ts';

@@ -1,9 +1,10 @@
 // The progress property. A cluster that is whole meets two or three faults at once, of which some
 // never end. Once no more begin, it has all its voters again within PROGRESS_MS_MAX, and is Ready
 // unless a condition names a cause that only a person can remove. Meanwhile no wait is silent.
+
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import { reconcile, whyUnfinished } from './history.ts';
 import { type Lasting, PROGRESS_FAULTS, type Trial } from './progress-faults.ts';

@@ -3,10 +3,10 @@
 // between any two acts and see old objects. The model refuses to force a member while another runs
 // or a quorum is there. A failure prints its seed.
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import type { Pod } from '../../operator/api/kube-objects.ts';
 import { ANNOTATION_RECOVER_QUORUM } from '../../operator/api/labels.ts';
 import { isForcedPod } from '../../operator/specs/forced-pod.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';
 

@@ -1,7 +1,7 @@
 // Owns the faults of an API server that reads and deletes, but refuses to make or change things: a
 // quota is used up, a policy forbids it, a webhook is down. They last for rounds, as the refusals
 // of single acts in executor.ts do not.
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import type { World } from './world.ts';
 
 const PERMIT_CHANCE = 0.4;

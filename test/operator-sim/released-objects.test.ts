@@ -4,8 +4,8 @@
 // upgrade of the operator would replace.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { RELEASE } from '../../process/release.ts';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { RELEASE } from '../../lib/base/release.ts';
 import { settle } from './history.ts';
 import { World } from './world.ts';
 

@@ -3,10 +3,10 @@
 // model, with operators that die between any two acts. A failure means an outage, or lost data,
 // caused by a rescue.
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { LABEL_RELEASED } from '../../operator/api/labels.ts';
 import { formatTime } from '../../operator/api/time.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, RestoringWorld } from './restoring-world.ts';
 import { AUTH_SPEC } from './users.ts';

@@ -3,9 +3,9 @@
 // by seed in the model, where the container that restores says what it did, and the member what its
 // keys hash to. A failure prints its seed.
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { ANNOTATION_RESTORE, LABEL_RELEASED } from '../../operator/api/labels.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, isRestoring, RestoringWorld } from './restoring-world.ts';
 

@@ -1,13 +1,14 @@
 // The model with backups in it: Pods that fetch them, the container that restores before a first
 // member, and the old cluster that an abort returns to. It holds the rule that no member is stopped
 // for a restore whose data is not verified.
+
+import type { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdBackup } from '../../operator/api/etcd-backup.ts';
 import { API_VERSION, type EtcdClusterStatus } from '../../operator/api/etcd-cluster.ts';
 import type { Pod, PodStatus } from '../../operator/api/kube-objects.ts';
 import { ANNOTATION_RESTORE } from '../../operator/api/labels.ts';
 import type { ListedMember, Observed, RestoreProgress } from '../../operator/model/observed.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import { reconcile } from './history.ts';
 import { World } from './world.ts';

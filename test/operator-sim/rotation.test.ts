@@ -5,8 +5,8 @@
 // pairs are tried after each round. A failure means calls that fail in the midst of a rotation, or
 // an operator that has locked itself out.
 import { expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';

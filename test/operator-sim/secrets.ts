@@ -1,11 +1,12 @@
 // Owns the model of Secrets with certificates, and what becomes of them: they are deleted, damaged,
 // expire, cannot be read. No keys and no clocks: a certificate has a number, the authority that
 // signed it, and an end.
+
+import type { Prng } from '../../lib/base/prng.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
 import { secretsOf } from '../../operator/api/tls.ts';
 import type { Action } from '../../operator/model/action.ts';
 import type { ObservedSecret } from '../../operator/model/secrets.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import type { World } from './world.ts';
 

@@ -2,7 +2,7 @@
 // nobody gets the user of another. Method: random histories of the planner of EtcdUsers against a
 // model. A failure prints the seed.
 import { expect, it } from 'vitest';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { Tenants } from './tenants.ts';
 
 const SEEDS = 300;

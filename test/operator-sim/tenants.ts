@@ -1,6 +1,7 @@
 // Owns the model of the EtcdUsers of one cluster: the objects, their Secrets, and etcd's users and
 // roles; a round of the operator over them, and what people and accidents do meanwhile.
 
+import type { Prng } from '../../lib/base/prng.ts';
 import type { EtcdCluster } from '../../operator/api/etcd-cluster.ts';
 import {
   type EtcdUser,
@@ -14,7 +15,6 @@ import type { AuthCall, Permission, SeenAccount } from '../../operator/model/aut
 import type { KnownUser, UserAct } from '../../operator/model/users.ts';
 import { idOf, permissionsOf } from '../../operator/reconcile/users/permissions.ts';
 import { judgeUser, planUser } from '../../operator/reconcile/users/plan.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 
 const NAMES: readonly string[] = ['ada', 'bob', 'eve'];

@@ -3,11 +3,11 @@
 // operators die and writes fail; the test says how backups end. A failure prints its seed.
 
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
+import { RELEASE } from '../../lib/base/release.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { API_VERSION } from '../../operator/api/etcd-cluster.ts';
 import { ANNOTATION_IMAGE } from '../../operator/api/labels.ts';
-import { RELEASE } from '../../process/release.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { reconcile, settle } from './history.ts';
 import { BAD_TAG, World } from './world.ts';
 

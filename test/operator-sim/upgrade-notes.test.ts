@@ -2,10 +2,10 @@
 // planner in the model, where a Pod is lost while an upgrade is refused. A failure means an upgrade
 // that etcd documents as unsafe.
 import { expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import { ANNOTATION_ALLOW_UPGRADE } from '../../operator/api/labels.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { settle } from './history.ts';
 import { World } from './world.ts';
 

@@ -1,6 +1,8 @@
 // Owns the model of etcd's users, as far as the operator needs them to be let in, and what people
 // do to them: passwords change, users and Secrets are deleted, authentication is switched by hand.
 // One way in is always left: who shuts out everybody needs a person.
+
+import type { Prng } from '../../lib/base/prng.ts';
 import {
   adminsOf,
   callsAsRoot,
@@ -17,7 +19,6 @@ import type {
   ObservedLogin,
   SeenAccount,
 } from '../../operator/model/auth.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { Violation } from './etcd-model.ts';
 import type { World } from './world.ts';
 

@@ -2,11 +2,11 @@
 // the window. Method: the planner in the model, with the clock moved into and out of the window. A
 // failure means a restart at peak time, or a repair that waits for the weekend.
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import { ANNOTATION_IGNORE_WINDOW, ANNOTATION_IMAGE } from '../../operator/api/labels.ts';
 import { formatTime } from '../../operator/api/time.ts';
-import { Prng } from '../../server/base/prng.ts';
 import { fill } from './faults.ts';
 import { reconcile, settle } from './history.ts';
 import { World } from './world.ts';

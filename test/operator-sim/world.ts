@@ -2,6 +2,8 @@
 // stop on them, volumes, and what an operator sees of it all. Time moves by `pass`; everything that
 // happens comes from the generator.
 
+import type { Prng } from '../../lib/base/prng.ts';
+import { RELEASE } from '../../lib/base/release.ts';
 import { DEFAULTS } from '../../operator/api/defaults.ts';
 import type { EtcdBackup, EtcdBackupSchedule } from '../../operator/api/etcd-backup.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
@@ -29,8 +31,6 @@ import type {
   StatusResult,
 } from '../../operator/model/observed.ts';
 import type { Outcomes } from '../../operator/model/outcome.ts';
-import { RELEASE } from '../../process/release.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { ApiModel, type ApiSnapshot } from './api-model.ts';
 import { EtcdModel } from './etcd-model.ts';
 import { MemberFiles } from './member-files.ts';

@@ -7,10 +7,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Command } from '../../server/apply/command.ts';
-import type { OpResult } from '../../server/apply/result.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
 import {
   type Compare,
   createCompare,
@@ -19,7 +17,9 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import type { Command } from '../../server/apply/command.ts';
+import type { OpResult } from '../../server/apply/result.ts';
 import {
   ApplyWorld,
   deleteCommand,

@@ -5,11 +5,11 @@
 // be equal. A failure means that somebody reads what others guard, or that members drift apart.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { createAuthUserAddRequest } from '../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../server/apply/command.ts';
 import type { Identity } from '../../server/auth/types.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { createAuthUserAddRequest } from '../../server/proto/gen/rpc.ts';
 import { ApplyWorld, deleteCommand, putCommand, rangeOf } from '../support/apply-harness.ts';
 import { AuthModel } from '../support/auth-model.ts';
 

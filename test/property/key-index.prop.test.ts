@@ -7,7 +7,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8Bytes } from '../../server/base/bytes.ts';
+import { compareBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { KeyIndex } from '../../server/mvcc/key-index.ts';
 
 interface Revision {

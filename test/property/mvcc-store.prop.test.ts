@@ -9,8 +9,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
+import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
 import type { ImageJob } from '../../server/mvcc/index-image.ts';
 import { RevisionColumns } from '../../server/mvcc/revision-columns.ts';
 import { MvccStore } from '../../server/mvcc/store.ts';

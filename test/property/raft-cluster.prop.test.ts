@@ -6,8 +6,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { at } from '../../server/base/assert.ts';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { at } from '../../lib/base/assert.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import type { Entry, MemberId } from '../../server/raft/types.ts';
 import { TestCluster, type TestMember } from '../server/raft/cluster.ts';
 

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EMPTY_BYTES } from '../../server/base/bytes.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { RaftLog } from '../../server/raft/log.ts';
 import { MemoryLog, UNKNOWN_TERM } from '../../server/raft/memory-log.ts';
 import type { Entry } from '../../server/raft/types.ts';

@@ -7,13 +7,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import type { RequestOp } from '../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../server/apply/command.ts';
 import { executeRange } from '../../server/apply/range.ts';
 import type { ApplyOutcome, ApplyResult, OpResult } from '../../server/apply/result.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
 import type { WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
-import type { RequestOp } from '../../server/proto/gen/rpc.ts';
 import {
   ApplyWorld,
   compareOf,

@@ -6,18 +6,18 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { executeRange } from '../../server/apply/range.ts';
-import type { OpResult, RangeResult, TxnResult } from '../../server/apply/result.ts';
-import { readTxn } from '../../server/apply/txn.ts';
-import { EtcdError, isEtcdError } from '../../server/base/errors.ts';
-import type { KvReader } from '../../server/node/kv-reader.ts';
-import { BACKGROUND_SLICE_MS } from '../../server/node/limits.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
   type Compare,
   createTxnRequest,
   type RangeRequest,
   type TxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { executeRange } from '../../server/apply/range.ts';
+import type { OpResult, RangeResult, TxnResult } from '../../server/apply/result.ts';
+import { readTxn } from '../../server/apply/txn.ts';
+import type { KvReader } from '../../server/node/kv-reader.ts';
+import { BACKGROUND_SLICE_MS } from '../../server/node/limits.ts';
 import {
   ApplyWorld,
   compareOf,

@@ -7,7 +7,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8Bytes } from '../../server/base/bytes.ts';
+import { compareBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { HELD_WATCHERS_MIN } from '../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
 import type { WatchStream } from '../../server/mvcc/watch-stream.ts';

@@ -4,7 +4,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, EMPTY_BYTES } from '../../server/base/bytes.ts';
+import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { WatcherOwner } from '../../server/mvcc/watcher.ts';
 import { Watcher } from '../../server/mvcc/watcher.ts';
 import { type RangePlace, WatcherGroup } from '../../server/mvcc/watcher-group.ts';

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
 import { expect, it, vi } from 'vitest';
-import type { Command } from '../../ctl/line/command.ts';
+import type { Command } from '../../lib/command-line/command.ts';
 import { USAGE } from '../../operator/cli/flags.ts';
 import { FLAGS } from '../../server/config/flag-values.ts';
 import { ROOT, sources } from '../support/sources.ts';
@@ -14,10 +14,10 @@ const RELEASED = join(import.meta.dirname, 'released.txt');
 
 // The programs start when they are imported: here they hand over their commands instead.
 const started = vi.hoisted(() => ({ mains: [] as unknown[], programs: [] as Command[] }));
-vi.mock('../../process/run-main.ts', () => ({
+vi.mock('../../lib/process/run-main.ts', () => ({
   runMain: (main: () => unknown) => started.mains.push(main()),
 }));
-vi.mock('../../ctl/line/program.ts', () => ({
+vi.mock('../../lib/command-line/program.ts', () => ({
   runProgram: (program: Command) => started.programs.push(program),
 }));
 
@@ -65,7 +65,7 @@ async function commands() {
     'ctl/etcdctl',
     'ctl/etcdutl',
     'ctl/etcd-ts-backup',
-    'plugin/kubectl-etcd-ts',
+    'operator/kubectl/kubectl-etcd-ts',
   ]) {
     await import(join(ROOT, `${path}.ts`));
   }

@@ -2,10 +2,10 @@
 // load the store is told why. A failure means builds that nobody can tell apart.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { RELEASE } from '../../lib/base/release.ts';
 import { parseFlags } from '../../operator/cli/flags.ts';
-import { RELEASE } from '../../process/release.ts';
 import { versionText } from '../../server/config/usage.ts';
-import { loadProblem, processorProblem } from '../../server/member/store-addon.ts';
+import { loadProblem, processorProblem } from '../../server/member/boot/store-addon.ts';
 
 it('is that of the package, beside the version of etcd', () => {
   const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));

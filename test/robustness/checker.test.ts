@@ -3,7 +3,7 @@
 // thing in it is made wrong. A failure means that a run's verdict cannot be trusted.
 
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { checkOperations } from './linearizability.ts';
 import type { Batch, Change, KeyAt, LeaseRecord, Operation, WatchRecord } from './record.ts';
 import { StoreLog } from './store-log.ts';

@@ -1,9 +1,9 @@
 // Owns the checks after a restart: what the member has against what the load knows and the watcher
 // saw.
 
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
-import type { Prng } from '../../server/base/prng.ts';
-import { createRangeRequest } from '../../server/proto/gen/rpc.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import { createRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
 import type { Change, FoundKey, History } from './history.ts';
 import { revisionOf } from './load.ts';

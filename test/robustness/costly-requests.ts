@@ -1,7 +1,7 @@
 // Owns requests that may cost a server much more than the client that sends them: those that once
 // did, by name, and random ones in the same manner, all below the limits of size and operations.
 
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import {
   type Compare,
   createCompare,
@@ -12,7 +12,7 @@ import {
   createTxnRequest,
   type RangeRequest,
   type RequestOp,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
 
 export interface CostlyRequest {

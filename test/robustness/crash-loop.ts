@@ -5,10 +5,10 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printLine } from '../../process/output.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { Prng } from '../../server/base/prng.ts';
-import { createPutRequest } from '../../server/proto/gen/rpc.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { printLine } from '../../lib/process/output.ts';
+import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';

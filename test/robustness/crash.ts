@@ -1,7 +1,7 @@
 // Owns the suite of crashes and damage: which parts run, with how many rounds. CRASH_ROUNDS (0: no
 // loop) and CRASH_SEED change it.
 
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { Tally } from '../support/tally.ts';
 import { CrashLoop, type CrashLoopOptions } from './crash-loop.ts';
 import { runDamage } from './damage.ts';

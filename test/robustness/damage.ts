@@ -16,8 +16,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { createPutRequest } from '../../server/proto/gen/rpc.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
 import { lastLines } from '../support/attempt.ts';
 import { describe as describeExit, withTimeout } from '../support/member-process.ts';
 import { run } from '../support/run.ts';

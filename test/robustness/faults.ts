@@ -3,7 +3,7 @@
 
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import type { PeerNetwork } from '../cluster/peer-network.ts';
 import { retried, type TestCluster, type TestMember } from '../cluster/test-cluster.ts';
 import { withTimeout } from '../support/member-process.ts';

@@ -4,14 +4,14 @@
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   createDeleteRangeRequest,
   createPutRequest,
   createRangeRequest,
   createRequestOp,
   createTxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
 import type { MemberProcess } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';

@@ -2,8 +2,8 @@
 // and tell the history what was acknowledged and what is in doubt. Everything random comes from a
 // seed, but not the order of writers.
 
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
-import { Prng } from '../../server/base/prng.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import {
   createDeleteRangeRequest,
   createPutRequest,
@@ -11,7 +11,7 @@ import {
   createRequestOp,
   createTxnRequest,
   type ResponseHeader,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
 import type { Change, History, Write } from './history.ts';
 

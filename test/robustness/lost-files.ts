@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import { type MemberProcess, withTimeout } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';

@@ -4,9 +4,9 @@
 // --seed N: which requests, and which faults after the first ones.
 
 import { mkdirSync } from 'node:fs';
-import { printLine } from '../../process/output.ts';
-import { scriptOptions } from '../../process/script-options.ts';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { printLine } from '../../lib/process/output.ts';
+import { scriptOptions } from '../../lib/process/script-options.ts';
 import { PeerNetwork } from '../cluster/peer-network.ts';
 import {
   type MemberChoice,

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { type MemberOptions, MemberProcess } from '../support/member-process.ts';

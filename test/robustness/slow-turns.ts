@@ -2,7 +2,7 @@
 // before the server itself, it writes a line for every turn that was too long. On a busy machine a
 // turn is also long because others run; what counts is how long this thread computed in it.
 
-import { printErrorLine } from '../../process/output.ts';
+import { printErrorLine } from '../../lib/process/output.ts';
 import { threadTimeMs } from '../support/thread-time.ts';
 
 const LOOK_MS = 2;

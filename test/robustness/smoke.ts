@@ -4,12 +4,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   createPutRequest,
   createRangeRequest,
   type WatchResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';

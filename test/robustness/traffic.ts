@@ -4,10 +4,10 @@
 
 import type { EtcdClient } from '../../client/client.ts';
 import { compareMod, getOp, putOp } from '../../client/op.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import type { Prng } from '../../server/base/prng.ts';
-import type { KeyValue } from '../../server/proto/gen/kv.ts';
-import type { ResponseHeader } from '../../server/proto/gen/rpc.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import type { KeyValue } from '../../lib/proto/gen/kv.ts';
+import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { pick } from '../support/pick.ts';
 import type { Answer, KeyAt, LeaseRecord, Operation, PutOperation, Request } from './record.ts';
 

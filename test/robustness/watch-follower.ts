@@ -1,9 +1,9 @@
 // Owns a watcher of everything that lives through crashes: it goes on after the last revision it
 // saw, and keeps what it saw.
 
-import { utf8Text } from '../../server/base/bytes.ts';
-import { EventType } from '../../server/proto/gen/kv.ts';
-import type { WatchResponse } from '../../server/proto/gen/rpc.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import { EventType } from '../../lib/proto/gen/kv.ts';
+import type { WatchResponse } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls, Watching } from '../support/etcd-calls.ts';
 import type { Value } from './history.ts';
 

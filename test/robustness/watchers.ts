@@ -4,9 +4,9 @@
 
 import { EtcdClient } from '../../client/client.ts';
 import { WatchCanceledError, type Watcher } from '../../client/watch.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import type { Prng } from '../../server/base/prng.ts';
-import { type Event, EventType } from '../../server/proto/gen/kv.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import { type Event, EventType } from '../../lib/proto/gen/kv.ts';
 import { pick } from '../support/pick.ts';
 import { type Change, positionOf, type WatchRecord } from './record.ts';
 import { delay, keyAtOf } from './traffic.ts';

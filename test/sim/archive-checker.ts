@@ -1,13 +1,14 @@
 // What must be true after every change of the bucket: the server's own restore of the end has every
 // entry that any head has ever claimed, and the HashKV that the committed log makes. It may refuse
 // only while a segment that was taken away on purpose comes after the newest base.
+
+import { must } from '../../lib/base/assert.ts';
 import { ArchiveError } from '../../server/archive/archive-error.ts';
 import { clusterOfHead, listChains } from '../../server/archive/names.ts';
 import { readArchive } from '../../server/archive/read-archive.ts';
 import { decodeHead } from '../../server/archive/records.ts';
 import { Replay } from '../../server/archive/replay.ts';
 import { replayTo } from '../../server/archive/replay-target.ts';
-import { must } from '../../server/base/assert.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
 import { type BaseShelf, backendOf } from './base-shelf.ts';
 import type { SimBucket } from './sim-bucket.ts';

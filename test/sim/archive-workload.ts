@@ -1,15 +1,16 @@
 // The archive in a simulated cluster: every life of a member has the server's own archiver, with
 // retention, on one bucket. Beside the faults of the cluster and of the bucket, wall clocks jump,
 // leadership goes away and comes back between two rounds, and now and then a segment disappears.
+
+import { must } from '../../lib/base/assert.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
 import { type ArchivedMember, Archiver } from '../../server/archive/archiver.ts';
 import type { BaseSource } from '../../server/archive/base-writer.ts';
 import { BASE_AGE_MS_MAX, BASE_RETRY_MS } from '../../server/archive/limits.ts';
 import { createArchiveMetrics } from '../../server/archive/metrics.ts';
 import { RecentLog } from '../../server/archive/recent-log.ts';
-import { must } from '../../server/base/assert.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
-import { Prng } from '../../server/base/prng.ts';
-import type { Scheduler } from '../../server/node/scheduler.ts';
 import { ArchiveChecker } from './archive-checker.ts';
 import { BaseShelf } from './base-shelf.ts';
 import { pick } from './scenario.ts';
@@ -117,7 +118,7 @@ export class ArchiveWorkload {
     if (newest.length > 0) this.checker.lose(pick(this.#prng, newest));
   }
 
-  /** As server/member/log-archive.ts does it. */
+  /** As server/member/duties/log-archive.ts does it. */
   #archive(process: SimProcess): void {
     const [world, prng, { machine }] = [this.#world, this.#prng, process];
     const parts = must(process.parts, 'a process that has booted has parts');

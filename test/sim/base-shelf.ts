@@ -1,6 +1,8 @@
 // Bases without a disk: the snapshot in the bucket is a ticket for a copy of a simulated store,
 // from which the server's own replay goes on.
-import type { Bucket } from '../../bucket/bucket.ts';
+
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { BaseError } from '../../server/archive/archive-error.ts';
 import type { BaseSource } from '../../server/archive/base-writer.ts';
 import { readBytes } from '../../server/archive/bucket-bytes.ts';
@@ -8,7 +10,6 @@ import { snapshotName } from '../../server/archive/names.ts';
 import type { Base } from '../../server/archive/records.ts';
 import { Replay } from '../../server/archive/replay.ts';
 import type { ReplaySource } from '../../server/archive/replay-run.ts';
-import { utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
 import { SimBackend, StoreDisk } from './sim-backend.ts';
 import type { StoreImage } from './store-image.ts';
 

@@ -1,11 +1,11 @@
 // Owns one client's way to a member and back, and what all clients together know: what was
 // acknowledged, so that later answers can be held against it.
 
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import { createPutRequest, encodePutRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome, ApplyResult } from '../../server/apply/result.ts';
-import { type EtcdError, isEtcdError } from '../../server/base/errors.ts';
-import type { Prng } from '../../server/base/prng.ts';
-import { createPutRequest, encodePutRequest } from '../../server/proto/gen/rpc.ts';
-import { PayloadField, type PayloadFieldNumber } from '../../server/proto/payload-field.ts';
 import type { ModelOutcome } from './model.ts';
 import { pick } from './scenario.ts';
 import type { Machine } from './sim-machine.ts';

@@ -1,7 +1,7 @@
 // Owns trouble: what goes wrong, when, and how it is made good again. Faults know nothing of what
 // clients do.
 
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import { Plots } from './plots.ts';
 import { pick } from './scenario.ts';
 import type { CrashKind } from './sim-backend.ts';

@@ -2,9 +2,8 @@
 // model: writes by the entry they became, reads by the revision they claim, and both by what was
 // acknowledged before they began.
 
-import type { RangeResult } from '../../server/apply/result.ts';
-import { type EtcdError, isEtcdError } from '../../server/base/errors.ts';
-import { decodeKeyValue } from '../../server/proto/gen/kv.ts';
+import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import {
   type CompareResult,
   CompareTarget,
@@ -20,8 +19,9 @@ import {
   encodeTxnRequest,
   type RangeRequest,
   type RequestOp,
-} from '../../server/proto/gen/rpc.ts';
-import { PayloadField } from '../../server/proto/payload-field.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
+import type { RangeResult } from '../../server/apply/result.ts';
 import type { Clients, WriteEnd } from './client.ts';
 import { type ModelKv, textOf } from './model.ts';
 import { pick } from './scenario.ts';

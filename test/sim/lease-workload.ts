@@ -2,10 +2,10 @@
 // long as a lease was promised to live it does, whoever leads meanwhile; and once nobody keeps it
 // alive it ends.
 
-import { isEtcdError } from '../../server/base/errors.ts';
-import { encodeLeaseGrantRequest, encodeLeaseRevokeRequest } from '../../server/proto/gen/rpc.ts';
-import { decodeRaftRequestEnvelope } from '../../server/proto/hot.ts';
-import { PayloadField } from '../../server/proto/payload-field.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { encodeLeaseGrantRequest, encodeLeaseRevokeRequest } from '../../lib/proto/gen/rpc.ts';
+import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { Entry } from '../../server/raft/types.ts';
 import type { Clients } from './client.ts';
 import { electionTimeoutMs } from './sim-process.ts';

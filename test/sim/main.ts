@@ -1,7 +1,7 @@
 // Owns the command `npm run sim`: one seed or many, each run twice and compared, with a readable
 // report of what failed.
-import { printLine } from '../../process/output.ts';
-import { scriptOptions } from '../../process/script-options.ts';
+import { printLine } from '../../lib/process/output.ts';
+import { scriptOptions } from '../../lib/process/script-options.ts';
 import { putIn } from './mutants.ts';
 import { report, summary } from './report.ts';
 import type { SimOptions } from './scenario.ts';

@@ -1,7 +1,7 @@
 // Owns an operator who adds learners, promotes them and removes members, and who starts a machine
 // for every member there is. After each change all members must agree on who is one.
 
-import { isEtcdError } from '../../server/base/errors.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Clients } from './client.ts';
 import type { Machine } from './sim-machine.ts';
 import type { SimProcess } from './sim-process.ts';

@@ -3,7 +3,6 @@
 // nothing with server/mvcc and server/lease, so that an error has to be made twice to go unseen.
 // Keys and values are Latin-1 texts here.
 
-import { decodeCommand } from '../../server/apply/command.ts';
 import {
   type Compare,
   CompareResult,
@@ -11,7 +10,8 @@ import {
   type DeleteRangeRequest,
   type PutRequest,
   type TxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { decodeCommand } from '../../server/apply/command.ts';
 import { type Entry, EntryType } from '../../server/raft/types.ts';
 
 export interface ModelKv {

@@ -1,4 +1,4 @@
-// Owns bringing a simulated machine's disk to life, step by step what server/member/open-storage.ts
+// Owns bringing a simulated machine's disk to life, step by step what open-storage.ts
 // does: the newest snapshot the log knows, then the log after it; a founding member gets the log of
 // a new cluster, a joining one an empty one.
 

@@ -2,7 +2,7 @@
 // replication that random trouble meets once in thousands of runs. They decide when, the cluster
 // decides what comes of it.
 
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import { pick } from './scenario.ts';
 import type { Machine } from './sim-machine.ts';
 import { electionTimeoutMs, type SimProcess } from './sim-process.ts';

@@ -1,7 +1,7 @@
 // Owns the safety of the consensus core as seen from outside: elections, logs and commits of all
 // members together, remembered across their lives. Raft paper, figure 3.
 
-import { equalBytes } from '../../server/base/bytes.ts';
+import { equalBytes } from '../../lib/base/bytes.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import { type Entry, type Message, MessageType } from '../../server/raft/types.ts';
 import type { SimProcess } from './sim-process.ts';

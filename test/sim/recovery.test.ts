@@ -6,12 +6,12 @@
 
 import { setImmediate as microtasksDone } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { must } from '../../server/base/assert.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
+import { must } from '../../lib/base/assert.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import { decodeKeyValue, encodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import type { PeerHashKv } from '../../server/cluster/transport/types.ts';
-import { CorruptionChecks } from '../../server/member/corruption-checks.ts';
-import { decodeKeyValue, encodeKeyValue } from '../../server/proto/gen/kv.ts';
+import { CorruptionChecks } from '../../server/member/duties/corruption-checks.ts';
 import { Clients } from './client.ts';
 import { KvWorkload } from './kv-workload.ts';
 import { drawScenario } from './scenario.ts';

@@ -2,7 +2,7 @@
 // is asked of it. Every number that varies between runs is drawn here, so that a seed and its
 // options are the whole story of a run.
 
-import { Prng } from '../../server/base/prng.ts';
+import { Prng } from '../../lib/base/prng.ts';
 import { CALM_NETWORK, type NetworkProfile } from './sim-network.ts';
 
 /** What the person running it may fix. */

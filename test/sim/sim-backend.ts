@@ -2,7 +2,7 @@
 // is on the platter: the end of the process loses the first, a power failure also a suffix of the
 // batches not synced yet.
 
-import type { Backend, MetaBucket, RevisionRecord } from '../../server/base/backend.ts';
+import type { Backend, MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
 import { type StoreChange, StoreImage } from './store-image.ts';
 
 /** What became of the machine. */

@@ -3,8 +3,13 @@
 // later.
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { type Bucket, BucketError, type NewFile, type StoredFile } from '../../bucket/bucket.ts';
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import {
+  type Bucket,
+  BucketError,
+  type NewFile,
+  type StoredFile,
+} from '../../lib/bucket/bucket.ts';
 import { pick } from './scenario.ts';
 import type { SimProcess } from './sim-process.ts';
 import type { SimWorld } from './sim-world.ts';

@@ -2,8 +2,8 @@
 // scheduler of the process on it. Everything a process does passes through `run`, which is where it
 // can be paused or found dead.
 
-import type { Clock } from '../../server/base/clock.ts';
-import type { Cancel, Scheduler } from '../../server/node/scheduler.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { EventQueue } from './event-queue.ts';
 
 /** Some day in 2026; request ids are made of it. */

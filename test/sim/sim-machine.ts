@@ -1,9 +1,9 @@
 // Owns one simulated machine: what survives a process (disk, clock, identity) and the process that
 // runs on it now.
 
-import type { EtcdError } from '../../server/base/errors.ts';
-import type { Logger } from '../../server/base/logger.ts';
-import type { Prng } from '../../server/base/prng.ts';
+import type { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 import type { BootstrapLog } from '../../server/cluster/bootstrap.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import type { Entry, Message, SoftState } from '../../server/raft/types.ts';

@@ -2,8 +2,8 @@
 // link may be slow, lossy, blocked in one direction or clogged (everything waits and then comes at
 // once).
 
-import type { Prng } from '../../server/base/prng.ts';
-import { decodeMessage, encodeMessage } from '../../server/proto/gen/raft.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import { decodeMessage, encodeMessage } from '../../lib/proto/gen/raft.ts';
 import { type Message, MessageType } from '../../server/raft/types.ts';
 import type { EventQueue } from './event-queue.ts';
 

@@ -1,19 +1,21 @@
 // Owns one life of a simulated member: the real parts of a server, put together over the machine's
-// simulated disk, clock and network the way server/member/open-storage.ts and
+// simulated disk, clock and network the way server/member/boot/open-storage.ts and
 // server/member/member.ts do it over the real ones. It ends at a crash point, by an error of its
 // own, or in good order; its machine then starts another.
 
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import type { Prng } from '../../lib/base/prng.ts';
+import { encodeLeaseCheckpointRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
 import { AlarmStore } from '../../server/alarm/alarm-store.ts';
 import { AuthStore } from '../../server/auth/auth-store.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
-import type { Prng } from '../../server/base/prng.ts';
 import { MembershipBook } from '../../server/cluster/membership-book.ts';
 import { v2StoreJson } from '../../server/cluster/v2-store.ts';
 import { Lessor, minLeaseTtlSeconds } from '../../server/lease/lessor.ts';
-import { ClusterChanges } from '../../server/member/cluster-changes.ts';
-import { createRaftMembership } from '../../server/member/raft-membership.ts';
+import { ClusterChanges } from '../../server/member/parts/cluster-changes.ts';
+import { createRaftMembership } from '../../server/member/parts/raft-membership.ts';
 import { MvccStore } from '../../server/mvcc/store.ts';
 import { ClusterDuties } from '../../server/node/cluster-duties.ts';
 import { KvReader } from '../../server/node/kv-reader.ts';
@@ -25,8 +27,6 @@ import type { LogWriter } from '../../server/node/ready-loop.ts';
 import { SlowRequests } from '../../server/node/slow-requests.ts';
 import { SnapshotKeeper } from '../../server/node/snapshot-keeper.ts';
 import { WatchPump } from '../../server/node/watch-pump.ts';
-import { encodeLeaseCheckpointRequest } from '../../server/proto/gen/rpc.ts';
-import { PayloadField } from '../../server/proto/payload-field.ts';
 import { RawNode } from '../../server/raft/raw-node.ts';
 import { type Entry, type Message, MessageType, type Snapshot } from '../../server/raft/types.ts';
 import { V2Store } from '../../server/v2/store.ts';
@@ -492,7 +492,7 @@ function createKeeper(process: SimProcess, base: Base): SnapshotKeeper {
   );
 }
 
-// ---- snapshots from the leader, as server/member/snapshot-installer.ts
+// ---- snapshots from the leader, as server/member/peers/snapshot-installer.ts
 
 function saveReceived(
   process: SimProcess,

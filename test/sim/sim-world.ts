@@ -1,12 +1,12 @@
 // Owns one simulated cluster: machines, network, model and checkers, and the loop that makes the
 // next thing happen.
 
-import { EtcdError } from '../../server/base/errors.ts';
-import type { Logger } from '../../server/base/logger.ts';
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
-import { Prng } from '../../server/base/prng.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import { bootstrapLog, initialCluster } from '../../server/cluster/bootstrap.ts';
-import { decodeRaftRequestEnvelope } from '../../server/proto/hot.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import { type Entry, EntryType, type Message, type SoftState } from '../../server/raft/types.ts';
 import { EventQueue } from './event-queue.ts';

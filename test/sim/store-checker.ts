@@ -1,9 +1,9 @@
 // Owns the comparison of the members' stores with the model and with each other.
 
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { decodeKeyValue, type KeyValue } from '../../lib/proto/gen/kv.ts';
+import { createRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { executeRange } from '../../server/apply/range.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { decodeKeyValue, type KeyValue } from '../../server/proto/gen/kv.ts';
-import { createRangeRequest } from '../../server/proto/gen/rpc.ts';
 import { type Model, type ModelKv, textOf } from './model.ts';
 import type { SimProcess } from './sim-process.ts';
 

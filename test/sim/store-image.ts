@@ -1,8 +1,8 @@
 // Owns one state of a simulated store: the records of the "key" bucket and the small buckets, plain
 // and easy to copy. Records and values are shared between copies; nobody changes them.
 
-import type { MetaBucket, RevisionRecord } from '../../server/base/backend.ts';
-import { compareBytes } from '../../server/base/bytes.ts';
+import type { MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
 
 /** Costs of one record that a real store also has; so that sizes move as a real store's do. */
 const RECORD_OVERHEAD_BYTES = 17;

@@ -2,10 +2,10 @@
 // watcher sees every event of its range from where it began, each once, in order, all events of a
 // revision together.
 
+import type { Cancel } from '../../lib/process/scheduler.ts';
+import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import type { WatchStream } from '../../server/mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../../server/mvcc/watch-types.ts';
-import type { Cancel } from '../../server/node/scheduler.ts';
-import { decodeKeyValue } from '../../server/proto/gen/kv.ts';
 import type { Clients } from './client.ts';
 import { keyOf } from './kv-workload.ts';
 import { isInRange, type ModelEvent, textOf } from './model.ts';

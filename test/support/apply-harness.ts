@@ -1,16 +1,8 @@
 // Owns the shortcuts that tests of applying share: a whole applier over a store in memory, and
 // commands and results written with texts for keys.
 
-import { AlarmStore } from '../../server/alarm/alarm-store.ts';
-import { Applier, type ApplierDeps } from '../../server/apply/applier.ts';
-import type { Command } from '../../server/apply/command.ts';
-import type { ApplyOutcome, ApplyResult, OpResult } from '../../server/apply/result.ts';
-import { AuthStore } from '../../server/auth/auth-store.ts';
-import type { Identity } from '../../server/auth/types.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { Lessor } from '../../server/lease/lessor.ts';
-import type { MvccStore } from '../../server/mvcc/store.ts';
+import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
 import {
   type Compare,
   createCompare,
@@ -24,7 +16,15 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import { AlarmStore } from '../../server/alarm/alarm-store.ts';
+import { Applier, type ApplierDeps } from '../../server/apply/applier.ts';
+import type { Command } from '../../server/apply/command.ts';
+import type { ApplyOutcome, ApplyResult, OpResult } from '../../server/apply/result.ts';
+import { AuthStore } from '../../server/auth/auth-store.ts';
+import type { Identity } from '../../server/auth/types.ts';
+import { Lessor } from '../../server/lease/lessor.ts';
+import type { MvccStore } from '../../server/mvcc/store.ts';
 import { ToldTokens } from './auth-harness.ts';
 import { MemoryBackend } from './memory-backend.ts';
 import { openStore, type PlainKeyValue, plain } from './mvcc-harness.ts';

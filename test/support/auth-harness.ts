@@ -1,10 +1,10 @@
 // Owns the shortcuts that tests of users and roles share: a store in memory with tokens that only
 // say what they were told.
 
+import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { Access } from '../../server/auth/access.ts';
 import { AuthStore } from '../../server/auth/auth-store.ts';
 import { type Permission, PermissionType, type TokenKeeper } from '../../server/auth/types.ts';
-import { utf8Bytes } from '../../server/base/bytes.ts';
 import { MemoryBackend } from './memory-backend.ts';
 
 export const NO_PASSWORD = { password: '', hashedPassword: '' };

@@ -1,10 +1,10 @@
 // Owns users, roles and rights as one would explain them to a colleague: plain maps, every right
 // looked up key by key, nothing remembered. What the real store is compared with.
 
+import { utf8Text } from '../../lib/base/bytes.ts';
+import type { Permission } from '../../lib/proto/gen/auth.ts';
 import type { Command } from '../../server/apply/command.ts';
 import type { Identity } from '../../server/auth/types.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
-import type { Permission } from '../../server/proto/gen/auth.ts';
 
 interface Grant {
   type: number;

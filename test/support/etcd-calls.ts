@@ -40,7 +40,7 @@ import {
   type TxnResponse,
   type WatchCreateRequest,
   type WatchResponse,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
 
 const CALL_TIMEOUT_MS = 20_000;
 const MESSAGE_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,7 +1,7 @@
 // Owns calls without a connection: what a service does to them is recorded, what a client does is
 // played by the test.
 
-import { GrpcStatus, type GrpcStatusCode } from '../../server/base/errors.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import { encodeMessage } from '../../server/rpc/grpc/server-call.ts';
 import type {
   BidiCall,

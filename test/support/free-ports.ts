@@ -1,6 +1,6 @@
 // Owns ports for programs that a test starts later, and starts again: claimed against other tests
 // until this process ends.
-import { claimPort } from '../../testing/port-claim.ts';
+import { claimPort } from '../../server/testing/port-claim.ts';
 
 export async function freePort(): Promise<number> {
   return (await claimPort()).port;

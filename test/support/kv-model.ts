@@ -2,8 +2,7 @@
 // of all keys, every answer is computed from such a copy with sort and filter. It shares no code
 // with what it judges but the requests.
 
-import type { Command } from '../../server/apply/command.ts';
-import { utf8Text } from '../../server/base/bytes.ts';
+import { utf8Text } from '../../lib/base/bytes.ts';
 import type {
   Compare,
   DeleteRangeRequest,
@@ -11,7 +10,8 @@ import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../server/proto/gen/rpc.ts';
+} from '../../lib/proto/gen/rpc.ts';
+import type { Command } from '../../server/apply/command.ts';
 import type { PlainKeyValue } from './mvcc-harness.ts';
 
 type Keys = ReadonlyMap<string, PlainKeyValue>;

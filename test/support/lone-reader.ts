@@ -1,7 +1,7 @@
 // Owns a reader of a store that stands alone: time is stepped, and nothing is slow enough to be
 // told of.
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';
 import { KvReader } from '../../server/node/kv-reader.ts';
 import { RequestDurations } from '../../server/node/request-durations.ts';

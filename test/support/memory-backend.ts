@@ -7,8 +7,8 @@ import {
   META_BUCKETS,
   type MetaBucket,
   type RevisionRecord,
-} from '../../server/base/backend.ts';
-import { compareBytes } from '../../server/base/bytes.ts';
+} from '../../lib/base/backend.ts';
+import { compareBytes } from '../../lib/base/bytes.ts';
 
 /**
  * Costs of one record that a real store also has; for size numbers that move as a real store's do.

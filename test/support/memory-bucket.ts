@@ -2,7 +2,12 @@
 // of it, when only the answer is lost.
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { type Bucket, BucketError, type NewFile, type StoredFile } from '../../bucket/bucket.ts';
+import {
+  type Bucket,
+  BucketError,
+  type NewFile,
+  type StoredFile,
+} from '../../lib/bucket/bucket.ts';
 
 export type Fault = 'none' | 'lost' | 'unanswered';
 

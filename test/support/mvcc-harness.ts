@@ -1,7 +1,7 @@
 // Owns the shortcuts that tests of the store share: text keys, a store that is ready, jobs run to
 // their end.
 
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { KeyValueReader } from '../../server/mvcc/key-value.ts';
 import type { KeyValueHash } from '../../server/mvcc/kv-hasher.ts';
 import { RevisionColumns } from '../../server/mvcc/revision-columns.ts';

@@ -1,12 +1,18 @@
 // Owns a whole node over memory for tests: a real raft, applier, store and lessor; time is stepped,
 // and the log is durable when the test says so.
 
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import {
+  createPutRequest,
+  encodeDeleteRangeRequest,
+  encodePutRequest,
+} from '../../lib/proto/gen/rpc.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import { AlarmStore } from '../../server/alarm/alarm-store.ts';
 import type { ApplyOutcome } from '../../server/apply/result.ts';
 import { AuthStore } from '../../server/auth/auth-store.ts';
-import { isEtcdError } from '../../server/base/errors.ts';
-import { type Logger, SILENT_LOGGER } from '../../server/base/logger.ts';
-import { MetricRegistry } from '../../server/base/metrics.ts';
 import { confChangeProblem } from '../../server/cluster/membership-book.ts';
 import { SimpleTokens } from '../../server/identity/simple-tokens.ts';
 import { Lessor } from '../../server/lease/lessor.ts';
@@ -16,12 +22,6 @@ import { createNodeMetrics, type NodeMetrics } from '../../server/node/metrics.t
 import { Node, type NodeDeps, type NodeOptions } from '../../server/node/node.ts';
 import type { LogWriter } from '../../server/node/ready-loop.ts';
 import { SnapshotKeeper } from '../../server/node/snapshot-keeper.ts';
-import {
-  createPutRequest,
-  encodeDeleteRangeRequest,
-  encodePutRequest,
-} from '../../server/proto/gen/rpc.ts';
-import { PayloadField, type PayloadFieldNumber } from '../../server/proto/payload-field.ts';
 import { MemoryLog } from '../../server/raft/memory-log.ts';
 import { RawNode } from '../../server/raft/raw-node.ts';
 import type { Entry, HardState, Message, SoftState } from '../../server/raft/types.ts';

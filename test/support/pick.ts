@@ -1,6 +1,6 @@
 // Owns random choices from lists, for suites with a seed.
 
-import type { Prng } from '../../server/base/prng.ts';
+import type { Prng } from '../../lib/base/prng.ts';
 
 /** One of a list, which must not be empty. */
 export function pick<T>(random: Prng, list: readonly T[]): T {

@@ -3,7 +3,7 @@
 // and nothing is tried twice.
 
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
-import { Reader } from '../../server/proto/reader.ts';
+import { Reader } from '../../lib/proto/reader.ts';
 
 const CALL_TIMEOUT_MS = 20_000;
 /** A call's payload is its whole body here. */

@@ -3,7 +3,7 @@
 // part, every part is as likely as the others, and CI_FULL=1 plays the whole list.
 
 import { createHash } from 'node:crypto';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { ROOT } from './paths.ts';
 import { run } from './run.ts';
 

@@ -1,6 +1,6 @@
 // Owns all services over a whole node in memory: what server/cli joins, without sockets and disk.
 
-import { SILENT_LOGGER } from '../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { Callers } from '../../server/identity/callers.ts';
 import { KvReader } from '../../server/node/kv-reader.ts';
 import { LeaseRights } from '../../server/node/lease-rights.ts';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { TestEtcd } from '../../testing/types.ts';
+import type { TestEtcd } from '../../server/testing/types.ts';
 import { freePort } from './free-ports.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -127,7 +127,7 @@ export class ServerProcess {
 
   async #restartInMemory(client: string, peer: string): Promise<void> {
     if (this.#inMemory !== undefined) return await this.#inMemory.restart();
-    const { startEtcd } = await import('../../testing/index.ts');
+    const { startEtcd } = await import('../../server/testing/index.ts');
     const given = [...this.#flags.join('\n').matchAll(/^--([\w-]+)(?:[=\n](?!--)(.*))?/gm)];
     const flags = Object.fromEntries(given.map(([, name, value]) => [name, value ?? true]));
     const urls = { 'listen-client-urls': client, 'listen-peer-urls': peer };

@@ -14,10 +14,7 @@ interface Source {
   readonly code: string;
 }
 
-const TOP = [
-  ...['process', 'server', 'client', 'bucket', 'ctl', 'operator', 'plugin'],
-  ...['testing', 'console', 'scripts', 'bench', 'test'],
-];
+const TOP = ['lib', 'server', 'client', 'ctl', 'operator', 'console', 'scripts', 'bench', 'test'];
 const SKIPPED: ReadonlySet<string> = new Set([
   'node_modules',
   'dist',
@@ -82,7 +79,7 @@ export function packageOf(specifier: string): string {
 export function folderOf(path: string): string {
   const [top = '', second = ''] = path.split('/');
   if (!path.includes('/')) return '.';
-  const twoLevels = top === 'server' || top === 'operator';
+  const twoLevels = ['lib', 'server', 'operator'].includes(top);
   return twoLevels && path.split('/').length > 2 ? `${top}/${second}` : top;
 }
 

@@ -1,8 +1,8 @@
 // Owns time for tests of the node: nothing happens until a test says so. One object is both ports,
 // because the tasks a scheduler runs look at the clock.
 
-import type { Clock } from '../../server/base/clock.ts';
-import type { Cancel, Scheduler } from '../../server/node/scheduler.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 
 interface Timer {
   dueMs: number;

@@ -4,7 +4,7 @@
 // as passed, is printed with the logs of both tries, and belongs on the page test/unsteady.md with
 // what it waited for.
 
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { attempt, type Check, type Try } from './attempt.ts';
 
 /**

@@ -3,7 +3,7 @@
 
 import { relative } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';
-import { printLine } from '../../process/output.ts';
+import { printLine } from '../../lib/process/output.ts';
 import { ROOT } from './paths.ts';
 
 export class UnsteadyReporter implements Reporter {

@@ -1,4 +1,4 @@
-// Made by scripts/gen-etcd3.ts from the files in server/proto. Do not edit: change the source and run
+// Made by scripts/gen-etcd3.ts from the files in lib/proto. Do not edit: change the source and run
 // `npm run gen:etcd3`.
 import type { CallOptions } from '@grpc/grpc-js';
 import { type IDuplexStream, type IResponseStream, ServiceClient } from '../calls.ts';

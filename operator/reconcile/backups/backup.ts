@@ -21,7 +21,7 @@ import { problemsText } from '../../api/validation.ts';
 import { type EventText, normal, warning } from '../../model/action.ts';
 import type { BackupAct, BackupStep, ObservedBackups } from '../../model/backups.ts';
 import { buildDeleteAgent, buildSaveAgent } from '../../specs/backup-pod.ts';
-import { BACKUP_RETRY_MS } from '../limits.ts';
+import { BACKUP_RETRY_MS } from '../view/limits.ts';
 import { agentEnd, readReport } from './report.ts';
 
 export interface Situation {

@@ -3,7 +3,7 @@
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdBackup } from '../../api/etcd-backup.ts';
 import type { BackupStep, ObservedBackups } from '../../model/backups.ts';
-import { BACKUP_LOOK_MS, REQUEUE_STEADY_MS } from '../limits.ts';
+import { BACKUP_LOOK_MS, REQUEUE_STEADY_MS } from '../view/limits.ts';
 import { isOver, isSaving, refuseAttempt, stepBackup } from './backup.ts';
 import { stepSchedule } from './schedule.ts';
 

@@ -11,8 +11,8 @@ import { normal } from '../../model/action.ts';
 import type { CertificateTemplate } from '../../model/secrets.ts';
 import type { ObservedUser, UserAct } from '../../model/users.ts';
 import { CERTIFICATE_LIFETIME_MS } from '../../specs/limits.ts';
-import { isPremature } from '../certificates.ts';
-import { RENEWED_AT_RATIO } from '../limits.ts';
+import { isPremature } from '../tls/certificates.ts';
+import { RENEWED_AT_RATIO } from '../view/limits.ts';
 
 export type Credentials =
   /** The operator signs it. */

@@ -20,7 +20,7 @@ import { problemsText } from '../../api/validation.ts';
 import { normal } from '../../model/action.ts';
 import type { AuthCall } from '../../model/auth.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/users.ts';
-import { callsForTenant, textOf, type WantedAccount } from '../accounts.ts';
+import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { credentialsOf, keepSecret } from './credentials.ts';
 import { overlap, permissionsOf } from './permissions.ts';
 

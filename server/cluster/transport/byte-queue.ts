@@ -1,9 +1,9 @@
 // Owns bytes that arrive in chunks of any size and are taken in pieces of known size. A piece
 // inside of one chunk is a view of it; only one that spans chunks is copied, once.
 
-import { at } from '../../base/assert.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { allocateBytes } from '../../base/slab.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { allocateBytes } from '../../../lib/base/slab.ts';
 import { ProtocolError } from './protocol-error.ts';
 
 const TWO_32 = 4294967296;

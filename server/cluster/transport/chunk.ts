@@ -1,8 +1,8 @@
 // Owns the frame of a chunk of an HTTP/1.1 body, as it is written (RFC 9112 7.1): its length in
 // hexadecimal digits, a line end, the bytes, a line end.
 
-import { broken } from '../../base/assert.ts';
-import { allocateBytes } from '../../base/slab.ts';
+import { broken } from '../../../lib/base/assert.ts';
+import { allocateBytes } from '../../../lib/base/slab.ts';
 
 const CR = 0x0d;
 const LF = 0x0a;

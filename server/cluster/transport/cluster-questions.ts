@@ -2,11 +2,11 @@
 // downgrade is under way, hashes and leases. Every question goes to one URL after the other until
 // one answers. etcd: etcdserver/cluster_util.go, etcdserver/corrupt.go, lease/leasehttp/http.go.
 
-import { utf8Bytes, utf8Text } from '../../base/bytes.ts';
-import { EtcdError, type EtcdErrorCode } from '../../base/errors.ts';
-import { parseJson, readObject, readString } from '../../base/json.ts';
-import type { Logger } from '../../base/logger.ts';
-import { encodeLeaseInternalRequest } from '../../proto/gen/lease.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { EtcdError, type EtcdErrorCode } from '../../../lib/base/errors.ts';
+import { parseJson, readObject, readString } from '../../../lib/base/json.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { encodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
 import { formatId, type Member, maybeParseId, parseMembers } from '../member.ts';
 import { decodeLeaseTimes } from './lease-times.ts';
 import { ANSWER_BYTES_MAX, CLUSTER_QUESTION_MS } from './limits.ts';

@@ -1,11 +1,11 @@
 // Owns the encoded form of the entries sent in this turn. A leader sends the same entries to each
 // follower; they are encoded once and copied for the rest; large data is not even copied.
 
-import { at } from '../../base/assert.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { allocateBytes } from '../../base/slab.ts';
-import { sizeEntry, writeEntry } from '../../proto/gen/raft.ts';
-import { writeUint64 } from '../../proto/writer.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { allocateBytes } from '../../../lib/base/slab.ts';
+import { sizeEntry, writeEntry } from '../../../lib/proto/gen/raft.ts';
+import { writeUint64 } from '../../../lib/proto/writer.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { FrameOutput } from './frame-output.ts';
 import { INSERTED_DATA_BYTES } from './limits.ts';

@@ -3,7 +3,7 @@
 // long log made its leader allocate twice that log outside V8's heap, for which V8 collected the
 // whole heap four times a second, 10 to 20 ms each.
 
-import { broken } from '../../base/assert.ts';
+import { broken } from '../../../lib/base/assert.ts';
 
 /** How many bytes a frame takes: of the buffer, and beside it. */
 export interface FrameSize {

@@ -2,7 +2,7 @@
 // length that the head names. For connections on which small messages of one sort follow each
 // other, thousands in a second.
 
-import { concatBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../base/bytes.ts';
+import { concatBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { HEADS_REMEMBERED_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 

@@ -2,8 +2,8 @@
 // net/http, which etcd's tools and members read.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
-import { concatBytes, utf8Bytes } from '../../base/bytes.ts';
+import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 
 /** Why there is no body: the request is to be answered with this status and text. */
 export class BodyError extends Error {

@@ -1,8 +1,8 @@
 // Owns the way of a message from the network into raft: who may not speak, what is not for this
 // member, what never travels. etcd: etcdserver/server.go Process, raft/node.go Step.
 
-import type { Logger } from '../../base/logger.ts';
-import { MessageType } from '../../proto/gen/raft.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import type { RaftPort } from './types.ts';

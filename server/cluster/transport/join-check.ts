@@ -4,10 +4,10 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { messageOf } from '../../../process/message-of.ts';
-import { sleep } from '../../../process/real-timers.ts';
-import { addressOf } from '../../base/address.ts';
-import type { Logger } from '../../base/logger.ts';
+import { addressOf } from '../../../lib/base/address.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { sleep } from '../../../lib/process/real-timers.ts';
 import { compareMembers, formatId, type Member } from '../member.ts';
 import { RESOLVE_RETRY_MS, RESOLVE_TIMEOUT_MS } from './limits.ts';
 import { compareVersions, maybeParseVersion, type Version } from './semver.ts';

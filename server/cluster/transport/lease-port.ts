@@ -4,10 +4,13 @@
 // request that is no renewal.
 
 import type { Socket } from 'node:net';
-import { concatBytes, equalBytes, utf8Bytes } from '../../base/bytes.ts';
-import { isEtcdError } from '../../base/errors.ts';
-import { decodeLeaseKeepAliveRequest, encodeLeaseKeepAliveResponse } from '../../proto/gen/rpc.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import { concatBytes, equalBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import {
+  decodeLeaseKeepAliveRequest,
+  encodeLeaseKeepAliveResponse,
+} from '../../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import { type Head, HeadedReader } from './headed-reader.ts';
 import { leaseProblem } from './lease-problem.ts';
 import { RENEWALS_ANSWERING_MAX, REQUEST_HEAD_BYTES_MAX, SERVER_KEEP_ALIVE_MS } from './limits.ts';

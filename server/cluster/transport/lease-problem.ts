@@ -1,6 +1,6 @@
 // Owns how errors about leases are told to peers. etcd: lease/leasehttp/http.go ServeHTTP.
 
-import type { EtcdError } from '../../base/errors.ts';
+import type { EtcdError } from '../../../lib/base/errors.ts';
 
 export interface LeaseProblem {
   readonly status: number;

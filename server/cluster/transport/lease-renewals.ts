@@ -2,8 +2,8 @@
 // goes over. Every client's keep-alive that arrives here becomes one, so they share connections,
 // and those of one turn share a write. etcd: lease/leasehttp/http.go RenewHTTP.
 
-import type { Clock } from '../../base/clock.ts';
-import { EtcdError } from '../../base/errors.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import { RENEWAL_CONNECTIONS_MAX, RENEWALS_WAITING_MAX } from './limits.ts';
 import { hostOf, type PeerConnector } from './peer-connector.ts';
 import { type Renewal, RenewalConnection } from './renewal-connection.ts';

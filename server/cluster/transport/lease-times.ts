@@ -1,16 +1,16 @@
 // Owns the leader's answer about a lease's time to live, written and read a slice per turn of the
 // event loop: a lease may have all keys of the store. The bytes are etcd's LeaseInternalResponse.
 
-import { nextTurn } from '../../../process/real-timers.ts';
+import { nextTurn } from '../../../lib/process/real-timers.ts';
 import {
   createLeaseTimeToLiveResponse,
   createResponseHeader,
   decodeLeaseTimeToLiveResponse,
   encodeLeaseTimeToLiveResponse,
-} from '../../proto/gen/rpc.ts';
-import { Reader } from '../../proto/reader.ts';
-import { noteRowsSize, sizeRows } from '../../proto/row-bytes.ts';
-import { sizeUint32, writeBytes, writeUint32 } from '../../proto/writer.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { Reader } from '../../../lib/proto/reader.ts';
+import { noteRowsSize, sizeRows } from '../../../lib/proto/row-bytes.ts';
+import { sizeUint32, writeBytes, writeUint32 } from '../../../lib/proto/writer.ts';
 import { LEASE_KEYS_PER_TURN } from './limits.ts';
 import type { LeaseTimes } from './types.ts';
 

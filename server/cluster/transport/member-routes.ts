@@ -3,12 +3,15 @@
 // etcdserver/server.go.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { utf8Text } from '../../base/bytes.ts';
-import { type EtcdError, isEtcdError } from '../../base/errors.ts';
-import { goJsonString, JsonFormatError, parseJson, readObject } from '../../base/json.ts';
-import { decodeLeaseInternalRequest } from '../../proto/gen/lease.ts';
-import { decodeLeaseKeepAliveRequest, encodeLeaseKeepAliveResponse } from '../../proto/gen/rpc.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { goJsonString, JsonFormatError, parseJson, readObject } from '../../../lib/base/json.ts';
+import { decodeLeaseInternalRequest } from '../../../lib/proto/gen/lease.ts';
+import {
+  decodeLeaseKeepAliveRequest,
+  encodeLeaseKeepAliveResponse,
+} from '../../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import { compareMembers, formatId, type Member, memberJson } from '../member.ts';
 import {
   allowsMethod,

@@ -2,10 +2,15 @@
 // raft message. Also the link heartbeat: a heartbeat from nobody to nobody that keeps a silent
 // stream alive. etcd: rafthttp/msg_codec.go.
 
-import { at } from '../../base/assert.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { decodeMessage, MessageType, sizeMessage, writeMessage } from '../../proto/gen/raft.ts';
-import { DecodeError, Reader } from '../../proto/reader.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import {
+  decodeMessage,
+  MessageType,
+  sizeMessage,
+  writeMessage,
+} from '../../../lib/proto/gen/raft.ts';
+import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import type { ByteQueue } from './byte-queue.ts';
 import type { FrameOutput, FrameSize } from './frame-output.ts';

@@ -1,6 +1,6 @@
 // Owns messages that wait for a connection: first in, first out, never more than a fixed number.
 
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import type { Message } from '../../raft/types.ts';
 
 /**

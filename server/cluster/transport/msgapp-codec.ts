@@ -9,8 +9,13 @@
 // Numbers are 8 bytes, big-endian. A new connection starts at (0, 0). etcd:
 // rafthttp/msgappv2_codec.go.
 
-import { at } from '../../base/assert.ts';
-import { decodeEntry, MessageType, sizeMessage, writeMessage } from '../../proto/gen/raft.ts';
+import { at } from '../../../lib/base/assert.ts';
+import {
+  decodeEntry,
+  MessageType,
+  sizeMessage,
+  writeMessage,
+} from '../../../lib/proto/gen/raft.ts';
 import type { Entry, MemberId, Message } from '../../raft/types.ts';
 import type { ByteQueue } from './byte-queue.ts';
 import { EMPTY_BLOCK, type EntryBlock, type EntryBlocks, writeBlock } from './entry-blocks.ts';

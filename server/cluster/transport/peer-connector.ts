@@ -5,7 +5,7 @@ import { type ClientRequest, Agent as HttpAgent, request as httpRequest } from '
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP, connect as netConnect, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as tlsConnect } from 'node:tls';
-import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
+import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { IDLE_CONNECTION_MS, IDLE_CONNECTIONS_MAX, PEER_PROBE_AFTER_MS } from './limits.ts';
 import type { PeerTls } from './types.ts';
 

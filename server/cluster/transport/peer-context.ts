@@ -1,7 +1,7 @@
 // Owns what the parts of one peer share. Types only.
 
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { MemberId } from '../../raft/types.ts';
 import type { EntryBlocks } from './entry-blocks.ts';
 import type { Inbox } from './inbox.ts';

@@ -2,7 +2,7 @@
 // take minutes. etcd: etcdhttp/peer.go newPeerHandler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { AssertionError } from '../../base/assert.ts';
+import { AssertionError } from '../../../lib/base/assert.ts';
 import { answerError } from './http-exchange.ts';
 import { SERVER_HEADERS_TIMEOUT_MS, SERVER_KEEP_ALIVE_MS } from './limits.ts';
 import { MemberRoutes, PROMOTE_PREFIX, STATUS_PATH } from './member-routes.ts';

@@ -3,7 +3,7 @@
 // rafthttp/http.go.
 
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { compareMinor, maybeParseVersion, VERSION_UNSAID, type Version } from './semver.ts';

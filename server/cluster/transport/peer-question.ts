@@ -1,8 +1,8 @@
 // Owns one question to a peer and its whole answer: bounded in time and size.
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
-import { concatBytes, utf8Text } from '../../base/bytes.ts';
+import { concatBytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import type { PeerConnector } from './peer-connector.ts';
 
 export interface PeerQuestion {

@@ -1,8 +1,8 @@
 // Owns whether a peer counts as connected, and since when: the answer to "may a member be removed
 // now", a gauge and two log lines that people look for. etcd: rafthttp/peer_status.go.
 
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import type { PeerMetrics } from './transport-metrics.ts';

@@ -3,8 +3,8 @@
 
 import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { isEtcdError } from '../../base/errors.ts';
-import { MessageType } from '../../proto/gen/raft.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { parsePeerUrls } from '../peer-urls.ts';

@@ -2,7 +2,7 @@
 // stream yet, and which message goes which way. etcd: rafthttp/peer.go.
 
 import type { ServerResponse } from 'node:http';
-import { MessageType } from '../../proto/gen/raft.ts';
+import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { messageName } from './message-name.ts';

@@ -1,8 +1,8 @@
 // Owns messages that go by POST: to peers whose streams do not stand yet, and to senders that are
 // no members yet. A few at once, a few more waiting, the rest dropped. etcd: rafthttp/pipeline.go.
 
-import { messageOf } from '../../../process/message-of.ts';
-import { encodeMessage } from '../../proto/gen/raft.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { encodeMessage } from '../../../lib/proto/gen/raft.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { PIPELINE_QUEUE_MAX, PIPELINE_WORKERS, POST_ANSWER_BYTES_MAX } from './limits.ts';

@@ -1,6 +1,6 @@
 // Owns what the answer to a POST of a message means. etcd: rafthttp/util.go checkPostResponse.
 
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import {

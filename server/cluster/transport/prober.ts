@@ -2,14 +2,14 @@
 // and two warnings. One probe per peer, where etcd has one for each of its two transports: here
 // they are the same. etcd: rafthttp/probing_status.go and github.com/xiang90/probing.
 
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { parseJson, readBoolean, readObject, readString } from '../../../lib/base/json.ts';
 import {
   clearInterval,
   clearTimeout,
   setInterval,
   setTimeout,
-} from '../../../process/real-timers.ts';
-import { utf8Text } from '../../base/bytes.ts';
-import { parseJson, readBoolean, readObject, readString } from '../../base/json.ts';
+} from '../../../lib/process/real-timers.ts';
 import { formatId } from '../member.ts';
 import { CLOCK_DRIFT_WARN_MS, POST_ANSWER_BYTES_MAX, ROUND_TRIP_WEIGHT } from './limits.ts';
 import type { PeerContext } from './peer-context.ts';

@@ -1,7 +1,7 @@
 // Owns answering what peers ask about raft: messages by POST, and streams. etcd: rafthttp/http.go.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { DecodeError } from '../../proto/reader.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId, maybeParseId } from '../member.ts';
 import { allowsMethod, answer, answerError, answerJsonError, readBody } from './http-exchange.ts';

@@ -6,12 +6,15 @@
 //       +--- failed, no answer in time, bytes that are no answer: every renewal under way is told notLeader
 
 import type { Socket } from 'node:net';
-import { clearInterval, setImmediate, setInterval } from '../../../process/real-timers.ts';
-import { concatBytes } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { EtcdError } from '../../base/errors.ts';
-import { decodeLeaseKeepAliveResponse, encodeLeaseKeepAliveRequest } from '../../proto/gen/rpc.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { clearInterval, setImmediate, setInterval } from '../../../lib/process/real-timers.ts';
+import {
+  decodeLeaseKeepAliveResponse,
+  encodeLeaseKeepAliveRequest,
+} from '../../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import { HeadedReader } from './headed-reader.ts';
 import {
   IDLE_CONNECTION_MS,

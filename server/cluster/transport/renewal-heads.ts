@@ -2,8 +2,8 @@
 // write them. Pure. etcd: lease/leasehttp/http.go.
 
 import { STATUS_CODES } from 'node:http';
-import { at } from '../../base/assert.ts';
-import { concatBytes, utf8Bytes } from '../../base/bytes.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { Head } from './headed-reader.ts';
 import { QUESTION_BYTES_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';

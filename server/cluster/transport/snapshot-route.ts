@@ -2,9 +2,9 @@
 // which they are saved. etcd: rafthttp/http.go snapshotHandler.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { messageOf } from '../../../process/message-of.ts';
-import { AssertionError } from '../../base/assert.ts';
-import { MessageType } from '../../proto/gen/raft.ts';
+import { AssertionError } from '../../../lib/base/assert.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { Message, SnapshotMetadata } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { ByteQueue } from './byte-queue.ts';

@@ -3,8 +3,8 @@
 // etcd: rafthttp/snapshot_sender.go.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { messageOf } from '../../../process/message-of.ts';
-import { clearTimeout, nextTurn, setTimeout } from '../../../process/real-timers.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { clearTimeout, nextTurn, setTimeout } from '../../../lib/process/real-timers.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { POST_ANSWER_BYTES_MAX, SNAPSHOT_PAUSE_BYTES, SNAPSHOTS_IN_FLIGHT_MAX } from './limits.ts';

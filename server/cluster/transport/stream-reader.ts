@@ -10,9 +10,9 @@
 // getting all answers by POST for seconds.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { clearTimeout, setTimeout } from '../../../process/real-timers.ts';
-import { utf8Text } from '../../base/bytes.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { ByteQueue } from './byte-queue.ts';

@@ -17,7 +17,7 @@ import {
   clearTimeout,
   setInterval,
   setTimeout,
-} from '../../../process/real-timers.ts';
+} from '../../../lib/process/real-timers.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { allocateChunk, LINE_END_BYTES } from './chunk.ts';

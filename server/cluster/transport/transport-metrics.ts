@@ -6,7 +6,7 @@ import {
   type Gauge,
   type Histogram,
   type MetricRegistry,
-} from '../../base/metrics.ts';
+} from '../../../lib/base/metrics.ts';
 import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 

@@ -2,10 +2,10 @@
 // raft, of the snapshot store and of the node, and what it is built from. Types only.
 
 import type { ConnectionOptions } from 'node:tls';
-import type { Clock } from '../../base/clock.ts';
-import type { EtcdError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { MetricRegistry } from '../../base/metrics.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { EtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import type { Member } from '../member.ts';
 

@@ -1,7 +1,7 @@
 // Owns which of a peer's URLs is used: one until it fails, then the next. etcd:
 // rafthttp/urlpick.go.
 
-import { assert, at } from '../../base/assert.ts';
+import { assert, at } from '../../../lib/base/assert.ts';
 
 export class UrlPicker {
   #urls: readonly string[];

@@ -2,8 +2,8 @@
 // body. Go: grpc-gateway's runtime/errors.go.
 
 import { STATUS_CODES } from 'node:http';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
-import { printString } from '../../proto/json/json-printer.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { printString } from '../../../lib/proto/json/json-printer.ts';
 import type { HttpResponse } from '../types.ts';
 
 const HTTP_STATUS: Readonly<Record<GrpcStatusCode, number>> = {

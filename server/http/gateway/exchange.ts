@@ -4,9 +4,9 @@
 //   waiting --turn--> begun --answer, error, or the client is gone--> over
 //      +------the client is gone------------------------------------->+
 
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
-import { JsonError } from '../../proto/json/json-error.ts';
-import type { JsonReader } from '../../proto/json/json-reader.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { JsonError } from '../../../lib/proto/json/json-error.ts';
+import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { CallGate, WaitingCall } from './call-gate.ts';
 import { metadataOf, peerOf, timeoutMsOf } from './call-request.ts';

@@ -3,8 +3,8 @@
 //   POST /v3/kv/put {"key":...} -> route -> gate -> JSON to bytes -> call on the table of services
 //        200 {"header":...}     <-------- bytes to JSON <--------------+
 
-import { GrpcStatus } from '../../base/errors.ts';
-import { JsonReader } from '../../proto/json/json-reader.ts';
+import { GrpcStatus } from '../../../lib/base/errors.ts';
+import { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import { CallGate } from './call-gate.ts';
 import { type GatewayError, gatewayErrorResponse } from './errors.ts';

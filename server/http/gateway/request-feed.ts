@@ -1,11 +1,11 @@
 // Owns the requests of a streaming call: JSON values one behind the other in a body, handed on as
 // fast as the handler reads them, some hundred in each turn.
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import type { JsonMessage } from '../../proto/json/descriptor.ts';
-import { JsonError } from '../../proto/json/json-error.ts';
-import type { JsonReader } from '../../proto/json/json-reader.ts';
-import { skipBlanks } from '../../proto/json/syntax.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
+import type { JsonMessage } from '../../../lib/proto/json/descriptor.ts';
+import { JsonError } from '../../../lib/proto/json/json-error.ts';
+import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
+import { skipBlanks } from '../../../lib/proto/json/syntax.ts';
 import type { HttpBodyParts, HttpPartListener } from '../types.ts';
 import { MESSAGES_PER_TURN } from './limits.ts';
 import { withPrefix } from './message-prefix.ts';

@@ -1,7 +1,7 @@
 // Owns which path means which method: as the .proto files say, for every method with a path.
 
-import { METHODS } from '../../proto/gen/json-table.ts';
-import { type JsonMessage, jsonMessage } from '../../proto/json/descriptor.ts';
+import { METHODS } from '../../../lib/proto/gen/json-table.ts';
+import { type JsonMessage, jsonMessage } from '../../../lib/proto/json/descriptor.ts';
 
 export interface GatewayRoute {
   /** "/etcdserverpb.KV/Put". */

@@ -4,10 +4,10 @@
 //   messages --queue--> printer --parts, one in each turn--> sink --full: wait for its drain
 //                                                              +--all sent: the handler goes on
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
-import type { JsonError } from '../../proto/json/json-error.ts';
-import { JsonPrinter } from '../../proto/json/json-printer.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
+import type { JsonError } from '../../../lib/proto/json/json-error.ts';
+import { JsonPrinter } from '../../../lib/proto/json/json-printer.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';
 import { type GatewayError, httpStatusOf, JSON_HEADERS, printErrorLine } from './errors.ts';
 import { ANSWER_HEADERS, GatewayExchange } from './exchange.ts';

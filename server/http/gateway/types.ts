@@ -1,6 +1,6 @@
 // Owns what the gateway asks of the rest of the server. Types only.
 
-import type { GrpcStatusCode } from '../../base/errors.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { ErrorForm } from './errors.ts';
 
 /** Who calls, as services see it. */

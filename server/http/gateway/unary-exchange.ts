@@ -1,9 +1,9 @@
 // Owns one request with one answer: JSON in, a call, JSON out. An answer that is too long for one
 // turn of the event loop is printed while it is sent.
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import type { GrpcStatusCode } from '../../base/errors.ts';
-import { JsonPrinter } from '../../proto/json/json-printer.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
+import { JsonPrinter } from '../../../lib/proto/json/json-printer.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';
 import { gatewayErrorResponse } from './errors.ts';
 import { ANSWER_HEADERS, GatewayExchange } from './exchange.ts';

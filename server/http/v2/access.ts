@@ -2,8 +2,8 @@
 // Basic authentication or by its client certificate; without a name it has the role guest. etcd:
 // server/etcdserver/api/v2http/client_auth.go.
 
-import { messageOf } from '../../../process/message-of.ts';
-import { utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { allows, GUEST, type KeyAccess, ROOT, type V2Role } from '../../v2/roles.ts';
 import type { V2User } from '../../v2/users.ts';
 import type { HttpRequest } from '../types.ts';

@@ -2,8 +2,8 @@
 // /v2/keys. They have nothing to do with those of the v3 API. etcd:
 // server/etcdserver/api/v2auth/auth.go.
 
-import { JsonFormatError } from '../../base/json.ts';
-import { createRequest, type Request } from '../../proto/gen/etcdserver.ts';
+import { JsonFormatError } from '../../../lib/base/json.ts';
+import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { V2AuthError } from '../../v2/auth-error.ts';
 import { V2Code, type V2Refusal } from '../../v2/errors.ts';
 import type { V2Event } from '../../v2/event.ts';

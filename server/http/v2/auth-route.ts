@@ -1,8 +1,8 @@
 // Owns /v2/auth: users, roles and the switch of the v2 API. etcd:
 // server/etcdserver/api/v2http/client_auth.go.
 
-import { utf8Text } from '../../base/bytes.ts';
-import { goJsonString } from '../../base/json.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { goJsonString } from '../../../lib/base/json.ts';
 import { V2AuthError } from '../../v2/auth-error.ts';
 import { V2Code } from '../../v2/errors.ts';
 import { allowsNothing, readRole, roleJson } from '../../v2/roles.ts';

@@ -1,7 +1,7 @@
 // Owns reading the fields of a request as Go's net/http does: those of the body first, then those
 // of the URL, the first of a name counting.
 
-import { utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { HttpRequest } from '../types.ts';
 
 /** A field that is not what it should be. */

@@ -1,8 +1,8 @@
 // Owns what a request of /v2/keys asks for, with every refusal of a field. etcd:
 // server/etcdserver/api/v2http/client.go parseKeyRequest.
 
-import { cleanPath } from '../../base/clean-path.ts';
-import { createRequest, type Request } from '../../proto/gen/etcdserver.ts';
+import { cleanPath } from '../../../lib/base/clean-path.ts';
+import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { refuse, V2Code, type V2CodeNumber, type V2Refusal } from '../../v2/errors.ts';
 import { KEYS_PREFIX } from '../../v2/event-json.ts';
 import { KEY_BYTES_MAX, KEY_DEPTH_MAX } from '../../v2/limits.ts';

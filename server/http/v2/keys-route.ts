@@ -1,8 +1,8 @@
 // Owns /v2/keys: reads of this member's store, writes through the log, and waiting for changes.
 // etcd: server/etcdserver/api/v2http/client.go.
 
+import type { Request } from '../../../lib/proto/gen/etcdserver.ts';
 import type { Caller } from '../../node/proposals.ts';
-import type { Request } from '../../proto/gen/etcdserver.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { isCreation, type V2Event } from '../../v2/event.ts';
 import { eventJson } from '../../v2/event-json.ts';

@@ -1,10 +1,10 @@
 // Owns /v2/members and /v2/machines: who the members are, for clients that look for others, and
 // changing them. etcd: server/etcdserver/api/v2http/client.go membersHandler.
 
-import { messageOf } from '../../../process/message-of.ts';
-import { utf8Text } from '../../base/bytes.ts';
-import { type EtcdError, isEtcdError } from '../../base/errors.ts';
-import { goJsonString, goJsonStrings, readObject, readStrings } from '../../base/json.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { goJsonString, goJsonStrings, readObject, readStrings } from '../../../lib/base/json.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Respond, textResponse } from '../responses.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { V2Access } from './access.ts';

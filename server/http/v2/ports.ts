@@ -1,9 +1,9 @@
 // Owns what the v2 API asks of the rest of the server. Types only.
 
-import type { EtcdError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { EtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { Proposer, RaftView } from '../../node/api.ts';
-import type { Scheduler } from '../../node/scheduler.ts';
 import type { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
 

@@ -1,10 +1,10 @@
 // Owns putting requests of the v2 API into the log, and reading what the whole cluster agreed on.
 
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { encodeRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../../apply/result.ts';
-import { isEtcdError } from '../../base/errors.ts';
 import type { Caller } from '../../node/proposals.ts';
-import { encodeRequest, type Request } from '../../proto/gen/etcdserver.ts';
-import { PayloadField } from '../../proto/payload-field.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { IMAGE_BYTES_MAX } from '../../v2/limits.ts';
 import type { V2Outcome } from '../../v2/store.ts';

@@ -1,6 +1,6 @@
 // Owns the responses that several routes of the v2 API share, byte for byte as etcd writes them.
 
-import { goJsonString } from '../../base/json.ts';
+import { goJsonString } from '../../../lib/base/json.ts';
 import { statusOfCode, type V2Refusal } from '../../v2/errors.ts';
 import { refusalJson } from '../../v2/event-json.ts';
 import { errorResponse } from '../responses.ts';

@@ -1,7 +1,7 @@
 // Owns answers that take longer to print than a turn may take: what is left is printed in slices,
 // as fast as the client reads.
 
-import type { Scheduler } from '../../node/scheduler.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { HttpResponse, HttpSink, HttpStreamBody } from '../types.ts';
 import { SLICE_MS } from './limits.ts';
 

@@ -2,9 +2,9 @@
 // needs more of them than /metrics has; programs that show them still ask. etcd:
 // server/etcdserver/api/v2stats.
 
-import { formatDurationNs } from '../../base/duration.ts';
-import { formatGoTime } from '../../base/go-time.ts';
-import { goJsonString } from '../../base/json.ts';
+import { formatDurationNs } from '../../../lib/base/duration.ts';
+import { formatGoTime } from '../../../lib/base/go-time.ts';
+import { goJsonString } from '../../../lib/base/json.ts';
 import type { FollowerTraffic } from '../../v2/traffic.ts';
 import { NOT_FOUND } from '../responses.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';

@@ -3,12 +3,12 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import { KeySpace } from '../../../client/key-space.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
-import { utf8Bytes } from '../../base/bytes.ts';
-import { MetricRegistry } from '../../base/metrics.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { ProcessMetrics } from '../../http/process-metrics.ts';
 import type { HttpHandler } from '../../http/types.ts';
 import type { Logging } from '../../log/logging.ts';
-import { SYSTEM_CLOCK } from '../../node/system-clock.ts';
 import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.ts';
 import { createHealthService, HealthState } from '../../rpc/health-service.ts';
 import { CACHE_AGE_MS_MAX, CACHE_BYTES_MAX, CACHE_ENTRIES_MAX } from '../limits.ts';

@@ -3,9 +3,9 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
-import { isEtcdError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { MetricRegistry } from '../../base/metrics.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { respondCompressed } from '../../http/gzip.ts';
 import { Profiles } from '../../http/profiles.ts';
 import {

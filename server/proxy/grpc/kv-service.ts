@@ -3,8 +3,8 @@
 // server/proxy/grpcproxy/kv.go.
 
 import type { KeySpace } from '../../../client/key-space.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
 import {
   createRequestOp,
   createTxnResponse,
@@ -31,7 +31,7 @@ import {
   type RequestOp,
   type TxnRequest,
   type TxnResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable, UnaryCall } from '../../rpc/grpc/types.ts';
 import type { KeyRange } from './leased-keys.ts';
 import type { Leasing } from './leasing.ts';

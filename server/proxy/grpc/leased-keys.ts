@@ -1,7 +1,7 @@
 // Owns which keys this proxy may answer for, and what it answers. An answer is kept only when no
 // write began or ended, and nobody asked for the key, since it was asked for. Pure: the time is
 // passed in.
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '../../../lib/base/bytes.ts';
 import {
   LEASED_ANSWER_BYTES_MAX,
   LEASED_KEYS_MAX,

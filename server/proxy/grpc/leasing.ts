@@ -14,12 +14,12 @@ import {
   type TxnOptions,
   txnRequest,
 } from '../../../client/op.ts';
-import { messageOf } from '../../../process/message-of.ts';
-import { concatBytes, equalBytes, prefixRangeEnd, utf8Text } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { EtcdError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import { type Event, EventType, type KeyValue } from '../../proto/gen/kv.ts';
+import { concatBytes, equalBytes, prefixRangeEnd, utf8Text } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { type Event, EventType, type KeyValue } from '../../../lib/proto/gen/kv.ts';
 import {
   type Compare,
   createRequestOp,
@@ -29,7 +29,7 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import { CALLS_GRACE_MS, LEASING_TTL_SECONDS, REGISTER_RETRY_MS } from '../limits.ts';
 import { type KeyRange, type LeasedAnswer, LeasedKeys } from './leased-keys.ts';

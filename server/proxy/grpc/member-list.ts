@@ -6,7 +6,7 @@ import {
   createMember,
   createMemberListResponse,
   encodeMemberListResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
 import type { ProxyEntry } from './registration.ts';
 import { answering, type Upstream } from './upstream.ts';

@@ -1,5 +1,5 @@
 // Owns the metrics of the gRPC proxy, with etcd's names. etcd: server/proxy/grpcproxy/metrics.go.
-import type { Counter, Gauge, MetricRegistry } from '../../base/metrics.ts';
+import type { Counter, Gauge, MetricRegistry } from '../../../lib/base/metrics.ts';
 
 export interface ProxyMetrics {
   /** Watchers that share the watch of another one. */

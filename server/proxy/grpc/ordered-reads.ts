@@ -1,7 +1,11 @@
 // Owns --experimental-serializable-ordering: what clients read from one member after another never
 // goes back in time. etcd: client/v3/ordering, which tries other members until one is far enough;
 // here the same range is read linearizably, which is.
-import { decodeRangeResponse, encodeRangeRequest, type RangeRequest } from '../../proto/gen/rpc.ts';
+import {
+  decodeRangeResponse,
+  encodeRangeRequest,
+  type RangeRequest,
+} from '../../../lib/proto/gen/rpc.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import type { Upstream } from './upstream.ts';
 

@@ -5,7 +5,7 @@ import type { KeySpace } from '../../../client/key-space.ts';
 import {
   decodeLeaseTimeToLiveResponse,
   encodeLeaseTimeToLiveResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
 import { conversing, streaming } from './relay.ts';
 import { answering, type Upstream } from './upstream.ts';

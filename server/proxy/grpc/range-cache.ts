@@ -3,9 +3,9 @@
 // keys, and after a moment in any case: writes on other ways are not seen here. Pure: the time is
 // passed in. etcd: server/proxy/grpcproxy/cache, which keeps answers until a write, for all
 // callers.
-import { compareBytes } from '../../base/bytes.ts';
-import type { RangeRequest } from '../../proto/gen/rpc.ts';
-import { encodeRangeRequest } from '../../proto/gen/rpc.ts';
+import { compareBytes } from '../../../lib/base/bytes.ts';
+import type { RangeRequest } from '../../../lib/proto/gen/rpc.ts';
+import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 
 export interface CacheLimits {
   readonly entriesMax: number;

@@ -1,7 +1,7 @@
 // Owns how many ranges of keys are on their way through the proxy at once: their answers are in
 // memory as a whole, and may be large. The others wait, also while clients do not read what they
 // have asked for.
-import { EtcdError } from '../../base/errors.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import { RANGES_AT_ONCE_MAX } from '../limits.ts';
 

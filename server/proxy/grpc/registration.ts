@@ -5,10 +5,10 @@ import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { EtcdClient } from '../../../client/client.ts';
 import { Session } from '../../../client/session.ts';
-import { messageOf } from '../../../process/message-of.ts';
-import { utf8Text } from '../../base/bytes.ts';
-import type { Logger } from '../../base/logger.ts';
-import { EventType, type KeyValue } from '../../proto/gen/kv.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { EventType, type KeyValue } from '../../../lib/proto/gen/kv.ts';
 import { REGISTER_RETRY_MS } from '../limits.ts';
 
 export interface RegistrationOptions {

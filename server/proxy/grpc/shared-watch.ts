@@ -3,13 +3,13 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { Watcher } from '../../../client/watch.ts';
-import type { Event } from '../../proto/gen/kv.ts';
+import type { Event } from '../../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
   encodeWatchResponse,
   type ResponseHeader,
   type WatchResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 
 /** What a shared watch tells; the events are those that clients may see, with their keys. */
 export class SharedBatch {

@@ -3,8 +3,8 @@
 import type { Caller, StreamOptions } from '../../../client/caller.ts';
 import { toCallFailure } from '../../../client/client-error.ts';
 import type { Method } from '../../../client/method.ts';
-import type { Clock } from '../../base/clock.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { GrpcCall, GrpcMethod, ServerStreamCall, UnaryCall } from '../../rpc/grpc/types.ts';
 import { failCall } from '../../rpc/status.ts';
 

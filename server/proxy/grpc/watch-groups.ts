@@ -4,8 +4,8 @@
 import type { EtcdClient } from '../../../client/client.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
-import type { Event } from '../../proto/gen/kv.ts';
-import { createRangeRequest, type ResponseHeader } from '../../proto/gen/rpc.ts';
+import type { Event } from '../../../lib/proto/gen/kv.ts';
+import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/rpc.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { type Receiver, SharedWatch } from './shared-watch.ts';
 

@@ -3,8 +3,8 @@
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import { WatchCanceledError } from '../../../client/watch.ts';
-import { concatBytes, EMPTY_BYTES } from '../../base/bytes.ts';
-import { type Event, EventType } from '../../proto/gen/kv.ts';
+import { concatBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { type Event, EventType } from '../../../lib/proto/gen/kv.ts';
 import {
   createWatchResponse,
   decodeWatchRequest,
@@ -13,7 +13,7 @@ import {
   type ResponseHeader,
   type WatchCreateRequest,
   type WatchResponse,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import type { BidiCall, BidiListener, ServiceTable } from '../../rpc/grpc/types.ts';
 import { WATCH_QUEUE_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from '../limits.ts';
 import { encodeEvents, type SharedBatch } from './shared-watch.ts';

@@ -1,9 +1,9 @@
 // Owns bidirectional calls: messages to the listener as they arrive, held back while the handler
 // has paused.
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import { ByteQueue } from '../../base/byte-queue.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
+import { ByteQueue } from '../../../lib/base/byte-queue.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { MESSAGE_BYTES_PER_TURN, MESSAGES_PER_TURN } from './limits.ts';
 import { ServerCall } from './server-call.ts';
 import type { BidiCall, BidiListener, BidiMethod, CancelListener } from './types.ts';

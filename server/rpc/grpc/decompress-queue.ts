@@ -1,7 +1,7 @@
 // Owns when compressed requests are opened. A kilobyte may become two megabytes, so one read of a
 // socket can hold seconds of work: a turn has its share, and the other requests wait in order.
 
-import { setImmediate } from '../../../process/real-timers.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
 
 /** Opens a request and runs it; answers the plain bytes that this took. */

@@ -3,8 +3,8 @@
 // bomb stops at the limit.
 
 import { gunzipSync } from 'node:zlib';
-import { messageOf } from '../../../process/message-of.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 
 /** Encodings a client may send, as announced in grpc-accept-encoding. */
 export const ACCEPTED_ENCODINGS: string = 'identity,gzip';

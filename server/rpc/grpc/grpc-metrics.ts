@@ -2,7 +2,7 @@
 // when a method is registered; a call then only adds to fields. etcd initialises every code of
 // every method, so that rates start at zero; so do we.
 
-import type { Counter, Histogram, MetricRegistry } from '../../base/metrics.ts';
+import type { Counter, Histogram, MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { GrpcMethod } from './types.ts';
 
 /** Names of the status codes in the grpc_code label, by number; Go's codes.Code.String. */

@@ -2,12 +2,12 @@
 // the stop. It knows neither sockets nor services; server/listen opens a session per connection and
 // calls `tick`.
 
-import { AnswerRoom, type ConnectionRoom } from '../../base/answer-room.ts';
-import { assert } from '../../base/assert.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { GrpcStatusCode } from '../../base/errors.ts';
-import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
-import { MetricRegistry } from '../../base/metrics.ts';
+import { AnswerRoom, type ConnectionRoom } from '../../../lib/base/answer-room.ts';
+import { assert } from '../../../lib/base/assert.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
 import { DeadlineWheel } from './deadline-wheel.ts';
 import { DecompressQueue } from './decompress-queue.ts';

@@ -2,9 +2,9 @@
 // keepalive rules and knows the calls in flight. The connection itself is the socket side's, which
 // hands its requests on.
 
-import type { ConnectionRoom } from '../../base/answer-room.ts';
-import type { GrpcStatusCode } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { ConnectionRoom } from '../../../lib/base/answer-room.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import {
   ErrorCode,
   type HeaderField,

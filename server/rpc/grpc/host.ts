@@ -1,10 +1,10 @@
 // Owns the ports inside this folder: what a call asks of its session, a session of its server and
 // of its connection.
 
-import type { AnswerRoom, ConnectionRoom } from '../../base/answer-room.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { GrpcStatusCode } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { AnswerRoom, ConnectionRoom } from '../../../lib/base/answer-room.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { ServerConnection } from '../../http2/connection.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';

@@ -5,12 +5,12 @@
 //   caller --send, end, cancel--> LocalCall --onData, onEnd, onAborted--> ServerCall --> handler
 //   caller <--onMessage, onEnd--- LocalCall <-----as a ServerStream------ ServerCall <-----+
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import type { ConnectionRoom } from '../../base/answer-room.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import { copyToSlab } from '../../base/slab.ts';
+import type { ConnectionRoom } from '../../../lib/base/answer-room.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { copyToSlab } from '../../../lib/base/slab.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';

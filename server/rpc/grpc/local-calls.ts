@@ -1,7 +1,7 @@
 // Owns the calls that begin inside of the process: starting them on the method table that
 // connections use, and ending them for a stop.
 
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { BidiServerCall } from './bidi-server-call.ts';
 import type { SessionServer } from './host.ts';
 import { LocalCall, type LocalCallKeeper } from './local-call.ts';

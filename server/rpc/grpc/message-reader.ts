@@ -4,7 +4,7 @@
 //
 //   body:  | flag 1 | length 4, big-endian | message | flag | length | message ...
 
-import { EMPTY_BYTES } from '../../base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { ASSEMBLY_START_BYTES, MESSAGE_PREFIX_BYTES } from './limits.ts';
 
 /** What one call of `next` came to. */

@@ -1,8 +1,8 @@
 // Owns calls whose request is exactly one message, unary and server-streaming: gather it, run the
 // handler once. The common case, one DATA frame in and one answer out, copies no request byte.
 
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';

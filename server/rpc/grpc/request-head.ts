@@ -2,7 +2,7 @@
 // refusal. The texts and their order are grpc-go's (server.go handleStream,
 // internal/transport/http2_server.go operateHeaders).
 
-import { GrpcStatus, type GrpcStatusCode } from '../../base/errors.ts';
+import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { RequestHead } from '../../http2/types.ts';
 import { ACCEPTED_ENCODINGS, isKnownEncoding } from './decompress.ts';
 import type { MethodMetrics } from './grpc-metrics.ts';

@@ -4,12 +4,12 @@
 //   open --(status sent)--> finished
 //   open --(RST_STREAM, deadline, connection lost)--> finished + cancelled, the listener is told once
 
-import { messageOf } from '../../../process/message-of.ts';
-import { setImmediate } from '../../../process/real-timers.ts';
-import type { RoomWaiter } from '../../base/answer-room.ts';
-import { AssertionError } from '../../base/assert.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../base/errors.ts';
+import type { RoomWaiter } from '../../../lib/base/answer-room.ts';
+import { AssertionError } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../../lib/base/errors.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../../http2/types.ts';

@@ -1,6 +1,6 @@
 // Owns the grpc-message header: text as percent-encoded UTF-8, printable ASCII left as it is.
 
-import { utf8Bytes } from '../../base/bytes.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 
 const SPACE = 0x20;
 const TILDE = 0x7e;

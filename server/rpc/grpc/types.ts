@@ -2,8 +2,8 @@
 // transport in here. A call is one object and tells its handler things through methods of a
 // listener the handler owns, so that neither side makes a closure or a promise per call.
 
-import type { RoomWaiter } from '../../base/answer-room.ts';
-import type { GrpcStatusCode } from '../../base/errors.ts';
+import type { RoomWaiter } from '../../../lib/base/answer-room.ts';
+import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 
 /** Who is at the other end of the connection. One object per connection. */
 export interface GrpcPeer {

@@ -1,9 +1,8 @@
 // Owns the Election service: a queue of candidates, each with a value, whose first is the leader.
 // etcd: server/etcdserver/api/v3election/election.go.
 
-import type { RangeResult } from '../../apply/result.ts';
-import { copyBytes } from '../../base/bytes.ts';
-import { isEtcdError } from '../../base/errors.ts';
+import { copyBytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import {
   decodeCampaignRequest,
   decodeLeaderRequest,
@@ -14,8 +13,9 @@ import {
   encodeProclaimResponse,
   encodeResignResponse,
   type LeaderKey,
-} from '../../proto/gen/election.ts';
-import { decodeKeyValue } from '../../proto/gen/kv.ts';
+} from '../../../lib/proto/gen/election.ts';
+import { decodeKeyValue } from '../../../lib/proto/gen/kv.ts';
+import type { RangeResult } from '../../apply/result.ts';
 import type { ServerStreamCall, ServiceTable, UnaryCall } from '../grpc/types.ts';
 import { SESSION_TTL_SECONDS } from '../limits.ts';
 import { failAsClient } from '../status.ts';

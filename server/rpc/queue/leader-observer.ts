@@ -2,12 +2,12 @@
 // A value that was replaced before the client could take it may be missing, the newest never is.
 // etcd: client/v3/concurrency/election.go observe.
 
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { encodeLeaderResponse } from '../../../lib/proto/gen/election.ts';
+import { decodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import type { RangeResult } from '../../apply/result.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { EtcdError, isEtcdError } from '../../base/errors.ts';
 import type { WatchResponse } from '../../mvcc/watch-types.ts';
-import { encodeLeaderResponse } from '../../proto/gen/election.ts';
-import { decodeKeyValue } from '../../proto/gen/kv.ts';
 import type { ServerStreamCall, ServerStreamListener } from '../grpc/types.ts';
 import { failAsClient, failCall } from '../status.ts';
 import type { KeyWatch, LocalWatch, WatchListener } from './local-store.ts';

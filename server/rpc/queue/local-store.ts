@@ -2,6 +2,17 @@
 // client makes for them, made inside of this member, with the rights of who called. etcd:
 // server/etcdserver/api/v3client.
 
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
+import {
+  encodeLeaseGrantRequest,
+  encodeLeaseRevokeRequest,
+  encodeTxnRequest,
+  type RangeRequest,
+  type TxnRequest,
+} from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../../lib/proto/payload-field.ts';
 import type { Command } from '../../apply/command.ts';
 import type {
   ApplyOutcome,
@@ -11,21 +22,10 @@ import type {
   TxnResult,
 } from '../../apply/result.ts';
 import type { Identity } from '../../auth/types.ts';
-import { EMPTY_BYTES } from '../../base/bytes.ts';
-import { EtcdError, isEtcdError } from '../../base/errors.ts';
 import type { WatchHub } from '../../mvcc/watch-hub.ts';
 import type { WatchStream } from '../../mvcc/watch-stream.ts';
 import type { WatchResponse, WatchSink } from '../../mvcc/watch-types.ts';
 import type { Proposer } from '../../node/api.ts';
-import type { Cancel, Scheduler } from '../../node/scheduler.ts';
-import {
-  encodeLeaseGrantRequest,
-  encodeLeaseRevokeRequest,
-  encodeTxnRequest,
-  type RangeRequest,
-  type TxnRequest,
-} from '../../proto/gen/rpc.ts';
-import { PayloadField, type PayloadFieldNumber } from '../../proto/payload-field.ts';
 import type { CallAccess } from '../access.ts';
 import type { GrpcCall } from '../grpc/types.ts';
 import { checkDeleteRange, checkTxn, type Refusal } from '../kv-checks.ts';

@@ -1,15 +1,15 @@
 // Owns the Lock service: a mutex whose owner is the first key of a queue. etcd:
 // server/etcdserver/api/v3lock/lock.go.
 
-import { copyBytes, EMPTY_BYTES } from '../../base/bytes.ts';
-import { isEtcdError } from '../../base/errors.ts';
+import { copyBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import {
   decodeLockRequest,
   decodeUnlockRequest,
   encodeLockResponse,
   encodeUnlockResponse,
-} from '../../proto/gen/lock.ts';
-import { createDeleteRangeRequest, encodeDeleteRangeRequest } from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/lock.ts';
+import { createDeleteRangeRequest, encodeDeleteRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import type { GrpcCall, ServiceTable, UnaryCall } from '../grpc/types.ts';
 import type { ResponseHeaderWriter } from '../response-header.ts';
 import { failAsClient } from '../status.ts';

@@ -7,12 +7,12 @@
 //                    |            ^
 //                    +-> wait for the key before mine, look again
 
+import { equalBytes } from '../../../lib/base/bytes.ts';
+import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import type { Cancel } from '../../../lib/process/scheduler.ts';
+import { decodeKeyValue, type KeyValue } from '../../../lib/proto/gen/kv.ts';
+import { createRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import type { TxnResult } from '../../apply/result.ts';
-import { equalBytes } from '../../base/bytes.ts';
-import { EtcdError, isEtcdError } from '../../base/errors.ts';
-import type { Cancel } from '../../node/scheduler.ts';
-import { decodeKeyValue, type KeyValue } from '../../proto/gen/kv.ts';
-import { createRangeRequest } from '../../proto/gen/rpc.ts';
 import type { CancelListener, UnaryCall } from '../grpc/types.ts';
 import { SESSION_TTL_SECONDS } from '../limits.ts';
 import { failAsClient, failCall } from '../status.ts';

@@ -2,7 +2,7 @@
 // clientv3/concurrency, so that its users and ours stand in one queue. etcd:
 // client/v3/concurrency/key.go, mutex.go, election.go.
 
-import { concatBytes, utf8Bytes } from '../../base/bytes.ts';
+import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   type Compare,
   CompareResult,
@@ -16,7 +16,7 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from '../../proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 
 const SLASH = utf8Bytes('/');
 /** The byte after the slash ends the range of everything below a name. */

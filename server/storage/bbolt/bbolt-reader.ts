@@ -4,7 +4,7 @@
 //
 // The file comes from outside: every offset, count and page id is checked. Keys must ascend over
 // the whole walk, which also ends a walk through pages that point at each other.
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '../../../lib/base/bytes.ts';
 import type { DiskFile } from '../file-system.ts';
 import { DEPTH_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN, READ_AHEAD_BYTES } from './limits.ts';
 import {

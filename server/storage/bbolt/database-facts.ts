@@ -1,5 +1,5 @@
 // Reads from an etcd database where it stands: its position in the log, its members, its version.
-import { equalBytes, utf8Bytes, utf8Text } from '../../base/bytes.ts';
+import { equalBytes, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { BboltReader } from './bbolt-reader.ts';
 import { BboltError } from './page.ts';

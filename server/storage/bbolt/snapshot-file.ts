@@ -1,7 +1,7 @@
 // Owns the file that `etcdctl snapshot save` leaves: a database followed by the SHA-256 of it.
 // Databases are whole pages, so 32 bytes beyond a multiple of 512 tell that the hash is there.
 import { createHash } from 'node:crypto';
-import { equalBytes } from '../../base/bytes.ts';
+import { equalBytes } from '../../../lib/base/bytes.ts';
 import type { DiskFile } from '../file-system.ts';
 import { BLOCK_BYTES } from './limits.ts';
 import { BboltError } from './page.ts';

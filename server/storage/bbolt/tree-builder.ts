@@ -4,8 +4,8 @@
 //
 // bbolt wants at least two children in a branch. So a full branch is held back until the one after
 // it is full too; at the end the last two share their children if the last got only one.
-import { must } from '../../base/assert.ts';
-import { compareBytes } from '../../base/bytes.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { compareBytes } from '../../../lib/base/bytes.ts';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { BboltError, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './page.ts';
 import { inlineLeaf, type PageBuffer } from './page-buffer.ts';

@@ -1,7 +1,7 @@
 // Owns the way between a store in memory and bbolt databases: snapshots for clients and peers, and
 // those that a leader sends. The bytes are those of a member with a disk.
-import { must } from '../../base/assert.ts';
-import { utf8Bytes } from '../../base/bytes.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { EXPORT_PIECE_BYTES } from '../limits.ts';

@@ -1,5 +1,5 @@
 // Owns a file that is only bytes in memory, for the reader and the writer of bbolt databases.
-import { EMPTY_BYTES } from '../../base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { DiskDone, DiskFile } from '../file-system.ts';
 
 export class MemoryFile implements DiskFile {

@@ -5,8 +5,8 @@ import {
   META_BUCKETS,
   type MetaBucket,
   type RevisionRecord,
-} from '../../base/backend.ts';
-import { copyBytes, utf8Bytes } from '../../base/bytes.ts';
+} from '../../../lib/base/backend.ts';
+import { copyBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
 import { BboltError } from '../bbolt/page.ts';
 import { Accounting } from '../rocks/accounting.ts';

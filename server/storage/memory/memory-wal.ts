@@ -1,6 +1,6 @@
 // Owns the write-ahead log of a member without a disk: the newest snapshot, the entries after it
 // and the hard state. What is appended is durable at once.
-import { EMPTY_BYTES } from '../../base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { Entry, HardState, Snapshot } from '../../raft/types.ts';
 import type { LogStart } from '../wal/read-log.ts';
 

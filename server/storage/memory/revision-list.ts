@@ -1,7 +1,7 @@
 // Owns the "key" bucket in memory: records in the order of their revisions. A deleted record keeps
 // its place until half of all are deleted, so that a compaction does not move the list each time.
-import { at } from '../../base/assert.ts';
-import type { RevisionRecord } from '../../base/backend.ts';
+import { at } from '../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
 
 export class RevisionList {
   #records: RevisionRecord[] = [];

@@ -8,7 +8,7 @@
 // staged writes.
 
 import { statfsSync } from 'node:fs';
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import { GenerationBuildError } from './errors.ts';
 import { COPY_FREE_BYTES_MIN, SLICE_BYTES, SLICE_ROWS } from './limits.ts';
 import { type MetaBuckets, MetaKeyScratch } from './meta-buckets.ts';

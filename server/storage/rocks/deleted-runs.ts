@@ -8,7 +8,7 @@
 //
 //   scan gave 5 6 7 8 9, then 6 7 8 were deleted: nothing lives in [5_1, 9_0)
 
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import { DELETED_RUN_RECORDS_MIN, DELETED_RUNS_MAX } from './limits.ts';
 
 /** No record is live at or after `from` and before `to`; about `count` were deleted. */

@@ -1,8 +1,8 @@
 // Owns filling an empty generation from etcd's buckets: an installed snapshot, or the data of
 // another etcd.
 
-import { META_BUCKETS, type MetaBucket } from '../../base/backend.ts';
-import { utf8Text } from '../../base/bytes.ts';
+import { META_BUCKETS, type MetaBucket } from '../../../lib/base/backend.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { Pair } from '../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../bbolt/bbolt-writer.ts';
 import { Accounting } from './accounting.ts';

@@ -11,9 +11,9 @@
 
 import { copyFile, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
-import { makeDirectories } from '../../../process/files.ts';
-import { messageOf } from '../../../process/message-of.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { makeDirectories } from '../../../lib/process/files.ts';
 import { codeOf, lockedError, StoreOpenError } from './errors.ts';
 import { syncDirectory, syncFile } from './files.ts';
 import { Generation } from './generation.ts';

@@ -24,8 +24,8 @@ import type {
   Rows,
 } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
-import { messageOf } from '../../../process/message-of.ts';
-import { assert, must } from '../../base/assert.ts';
+import { assert, must } from '../../../lib/base/assert.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
 import {

@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { messageOf } from '../../../process/message-of.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { FormatError } from './fields.ts';
 import { judgeLogs, type LogSummary, type LogsVerdict } from './judge-logs.ts';
 import { LastWrites } from './last-writes.ts';

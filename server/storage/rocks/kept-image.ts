@@ -14,7 +14,7 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'no
 import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { utf8Bytes } from '../../base/bytes.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { syncDirectory } from './files.ts';
 import { IMAGE_FILE, IMAGE_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from './limits.ts';
 

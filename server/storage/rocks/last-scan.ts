@@ -2,7 +2,7 @@
 // the sizes of the records, which the accounting needs, and which of them were deleted since, which
 // tells the runs of deleted ones.
 
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import type { DeletedRuns } from './deleted-runs.ts';
 
 export class LastScan {

@@ -5,8 +5,8 @@
 // RocksDB: db/write_batch.cc.
 
 import path from 'node:path';
-import type { MetaBucket } from '../../base/backend.ts';
-import { copyBytes, equalBytes } from '../../base/bytes.ts';
+import type { MetaBucket } from '../../../lib/base/backend.ts';
+import { copyBytes, equalBytes } from '../../../lib/base/bytes.ts';
 import { Fields } from './fields.ts';
 import type { LogSummary } from './judge-logs.ts';
 import { MetaKeyScratch } from './meta-buckets.ts';

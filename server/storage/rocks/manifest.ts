@@ -4,7 +4,7 @@
 //
 // RocksDB: db/version_edit.h and version_edit.cc.
 
-import { utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { Fields, FormatError } from './fields.ts';
 import { MANIFEST_EDIT_BYTES_MAX } from './limits.ts';
 import { RecordLog } from './record-log.ts';

@@ -4,8 +4,8 @@
 // are small: the largest is "lease" with some 100 bytes per lease, which the lessor keeps in memory
 // anyway.
 
-import { at, must } from '../../base/assert.ts';
-import { META_BUCKETS, type MetaBucket } from '../../base/backend.ts';
+import { at, must } from '../../../lib/base/assert.ts';
+import { META_BUCKETS, type MetaBucket } from '../../../lib/base/backend.ts';
 import type { Accounting } from './accounting.ts';
 import { META_KEY_SCRATCH_BYTES } from './limits.ts';
 

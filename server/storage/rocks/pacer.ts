@@ -1,7 +1,7 @@
 // Owns giving the event loop back during a long job: the job works in slices and calls `pause`
 // between them.
 
-import { nextTurn, sleep } from '../../../process/real-timers.ts';
+import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { Generation } from './generation.ts';
 import { FLUSH_POLL_MS, SLICE_MS } from './limits.ts';
 

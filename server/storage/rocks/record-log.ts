@@ -8,7 +8,7 @@
 // RocksDB: db/log_format.h, db/log_reader.cc.
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { crc32c } from '../../base/crc32c.ts';
+import { crc32c } from '../../../lib/base/crc32c.ts';
 import { BOOK_READ_BYTES } from './limits.ts';
 
 const BLOCK_BYTES = 32 * 1024;

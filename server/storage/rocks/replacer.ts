@@ -3,9 +3,9 @@
 // the old one goes when nobody reads it any more. While a defragmentation runs every write goes to
 // both, and what the successor does not have yet is copied in slices (defragment.ts).
 
-import { messageOf } from '../../../process/message-of.ts';
-import { AssertionError, assert } from '../../base/assert.ts';
-import type { Logger } from '../../base/logger.ts';
+import { AssertionError, assert } from '../../../lib/base/assert.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { copyLiveRecords, roomCheck } from './defragment.ts';
 import { GenerationBuildError, StoreFatalError } from './errors.ts';
 import { type BucketSources, fillGeneration } from './fill-generation.ts';

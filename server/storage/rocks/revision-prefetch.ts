@@ -7,8 +7,8 @@
 //   read by       lane 0      lane 1      lane 0      lane 1            taken in this order
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { at } from '../../base/assert.ts';
-import type { RevisionRecord } from '../../base/backend.ts';
+import { at } from '../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import type { Borrower, Generation } from './generation.ts';
 import { PREFETCH_LANES, PREFETCH_SEGMENT_RECORDS, PREFETCH_WAIT_MS } from './limits.ts';
 import { isRevisionKey, isTombstoneKey, mainOf, subOf } from './revision-key.ts';

@@ -1,8 +1,8 @@
 // Owns reading revisions: what is staged first, then the store. Keeps the key buffers for large
 // requests, and what scans have taught about the store.
 
-import { at, must } from '../../base/assert.ts';
-import type { RevisionRecord } from '../../base/backend.ts';
+import { at, must } from '../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import { DeletedRuns, isBefore } from './deleted-runs.ts';
 import { StoreFatalError } from './errors.ts';
 import type { Generation } from './generation.ts';

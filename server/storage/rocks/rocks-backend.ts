@@ -5,10 +5,10 @@
 // Replacing the whole database is replacer.ts's work; while it defragments there is a `successor`,
 // and every write goes to both.
 
-import { nextTurn, sleep } from '../../../process/real-timers.ts';
-import { assert, broken } from '../../base/assert.ts';
-import type { Backend, MetaBucket, RevisionRecord } from '../../base/backend.ts';
-import type { Logger } from '../../base/logger.ts';
+import { assert, broken } from '../../../lib/base/assert.ts';
+import type { Backend, MetaBucket, RevisionRecord } from '../../../lib/base/backend.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BucketSources } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';

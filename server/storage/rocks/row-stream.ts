@@ -3,8 +3,8 @@
 
 import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
-import { messageOf } from '../../../process/message-of.ts';
-import { assert } from '../../base/assert.ts';
+import { assert } from '../../../lib/base/assert.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { StoreFatalError } from './errors.ts';
 import { VIEW_BYTES } from './limits.ts';
 

@@ -5,7 +5,7 @@
 //   chunk: rows of  key length (1 byte) | value length (4 bytes, little-endian) | key | value
 
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import { PREFETCH_CHUNKS_MAX } from './limits.ts';
 
 const PRODUCED = 0;

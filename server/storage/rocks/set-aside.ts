@@ -4,7 +4,7 @@
 
 import { readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makeDirectories } from '../../../process/files.ts';
+import { makeDirectories } from '../../../lib/process/files.ts';
 import { syncDirectory } from './files.ts';
 import { ASIDE_COUNT_MAX } from './limits.ts';
 

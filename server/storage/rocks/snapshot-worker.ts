@@ -3,8 +3,8 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { messageOf } from '../../../process/message-of.ts';
-import { must } from '../../base/assert.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { Generation } from './generation.ts';
 import { SNAPSHOT_THREAD_PRIORITY } from './limits.ts';

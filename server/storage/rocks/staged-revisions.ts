@@ -2,8 +2,8 @@
 // Revisions arrive in ascending order, so the puts are parallel lists searched by halving, with
 // nothing to hash or to allocate per record. Deletions come only from compaction: a set.
 
-import { at } from '../../base/assert.ts';
-import type { RevisionRecord } from '../../base/backend.ts';
+import { at } from '../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import { RevisionSet } from './revision-set.ts';
 
 export class StagedRevisions {

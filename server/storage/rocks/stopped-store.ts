@@ -10,7 +10,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { lockedError, StoreOpenError } from './errors.ts';
 import { Generation } from './generation.ts';
 import { findGeneration, namedGeneration, refuseIfReplaced } from './generation-directory.ts';

@@ -3,7 +3,7 @@
 // Formats 1 and 2 may lack the file; only 2 has a checksum in CURRENT (pointer.ts).
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { replaceFile } from './files.ts';
 
 /** Raise it when a release writes what the one before would misread. */

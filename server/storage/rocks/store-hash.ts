@@ -1,8 +1,8 @@
 // Owns the digest of the whole store: Maintenance.Hash. etcd: server/storage/backend/backend.go
 // Hash, which leaves out what differs between members of one cluster.
 
-import { utf8Bytes, utf8Text } from '../../base/bytes.ts';
-import { crc32c } from '../../base/crc32c.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { crc32c } from '../../../lib/base/crc32c.ts';
 import { type BackendView, BUCKET_NAMES } from './view.ts';
 
 /** A store that can be read as a whole; see RocksBackend. */

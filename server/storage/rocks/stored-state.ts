@@ -1,8 +1,8 @@
 // Owns what the backend keeps in memory about a generation: the small buckets, the sizes and the
 // last revision, read when a generation is opened or counted while one is filled.
 
-import { assert, at } from '../../base/assert.ts';
-import { equalBytes } from '../../base/bytes.ts';
+import { assert, at } from '../../../lib/base/assert.ts';
+import { equalBytes } from '../../../lib/base/bytes.ts';
 import { Accounting } from './accounting.ts';
 import { StoreOpenError } from './errors.ts';
 import type { Generation } from './generation.ts';

@@ -3,7 +3,7 @@
 
 import { mkdtemp, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { codeOf } from './errors.ts';
 import { IMAGE_FILE } from './limits.ts';
 import { GENERATION_NAME } from './pointer.ts';

@@ -7,7 +7,7 @@
 
 import { closeSync, fdatasync, fstatSync, openSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout } from '../../../process/real-timers.ts';
+import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { newestFile } from './files.ts';
 import { WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from './limits.ts';
 

@@ -3,7 +3,7 @@
 // ends them. A start that finds the mark takes all records from that revision on back: the log has
 // the transaction, and it is applied again from the beginning.
 
-import { at } from '../../base/assert.ts';
+import { at } from '../../../lib/base/assert.ts';
 import type { Generation } from './generation.ts';
 import { SLICE_ROWS } from './limits.ts';
 import { UNFINISHED_KEY } from './meta-buckets.ts';

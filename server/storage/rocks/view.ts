@@ -1,9 +1,9 @@
 // Owns the consistent read view of the whole store: every bucket as it was at one moment, read over
 // time while writes go on. For snapshots and for the hash of the whole store.
 
-import { at } from '../../base/assert.ts';
-import { META_BUCKETS, type MetaBucket } from '../../base/backend.ts';
-import { utf8Bytes } from '../../base/bytes.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { META_BUCKETS, type MetaBucket } from '../../../lib/base/backend.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { Pair } from '../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../bbolt/bbolt-writer.ts';
 import { StoreFatalError } from './errors.ts';

@@ -1,7 +1,7 @@
 // Owns the directory of raft snapshots: saving one, finding the newest that the log knows, setting
 // unreadable ones aside, deleting old ones. A snapshot counts only once the WAL has a record of it:
 // a file may be saved and the member stop before that.
-import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Snapshot } from '../../raft/types.ts';
 import { type DiskDone, type DiskFile, type FileSystem, syncDirectory } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';

@@ -1,12 +1,12 @@
 // Owns one `.snap` file: its name and its bytes, snappb.Snapshot{crc, data} around a
 // raftpb.Snapshot. etcd: server/etcdserver/api/snap/snapshotter.go.
-import { crc32c } from '../../base/crc32c.ts';
-import { decodeSnapshot, encodeSnapshot } from '../../proto/gen/raft.ts';
+import { crc32c } from '../../../lib/base/crc32c.ts';
+import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/raft.ts';
 import {
   decodeSnapshot as decodeEnvelope,
   encodeSnapshot as encodeEnvelope,
-} from '../../proto/gen/snap.ts';
-import { DecodeError } from '../../proto/reader.ts';
+} from '../../../lib/proto/gen/snap.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Snapshot } from '../../raft/types.ts';
 
 /** A `.snap` file that cannot be used. */

@@ -1,9 +1,9 @@
 // Owns reading the entries that a snapshot has made needless for raft, as far as the log still has
 // them. Changes nothing on disk.
 
-import { SILENT_LOGGER } from '../../base/logger.ts';
-import { copyToSlab } from '../../base/slab.ts';
-import { decodeEntry } from '../../proto/gen/raft.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { copyToSlab } from '../../../lib/base/slab.ts';
+import { decodeEntry } from '../../../lib/proto/gen/raft.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { FileSystem } from '../file-system.ts';
 import { asWalError, checkedEntry, type LogStart } from './read-log.ts';

@@ -2,11 +2,11 @@
 // later records override earlier ones. Changes nothing on disk. etcd: server/storage/wal/wal.go
 // ReadAll.
 
-import { equalBytes } from '../../base/bytes.ts';
-import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
-import { copyToSlab } from '../../base/slab.ts';
-import { decodeEntry, decodeHardState } from '../../proto/gen/raft.ts';
-import { DecodeError } from '../../proto/reader.ts';
+import { equalBytes } from '../../../lib/base/bytes.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { copyToSlab } from '../../../lib/base/slab.ts';
+import { decodeEntry, decodeHardState } from '../../../lib/proto/gen/raft.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { FileSystem } from '../file-system.ts';
 import { RecordType } from './record-encoder.ts';

@@ -1,8 +1,8 @@
 // Owns the bytes of WAL records on their way out: frame, walpb.Record, padding and the running CRC,
 // one pass into one reused buffer. Records start at multiples of 8 and are never split here; the
 // caller writes `bytes[0, length)`.
-import { crc32c } from '../../base/crc32c.ts';
-import { sizeId, sizeUint64, writeId, writeUint64 } from '../../proto/writer.ts';
+import { crc32c } from '../../../lib/base/crc32c.ts';
+import { sizeId, sizeUint64, writeId, writeUint64 } from '../../../lib/proto/writer.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
 import { ENCODE_BUFFER_BYTES, ENCODE_BUFFER_KEEP_BYTES } from './limits.ts';
 

@@ -1,7 +1,7 @@
 // Owns taking one segment apart into records: frames, padding, the running CRC, and telling a write
 // that was torn by a crash from bytes that went bad. etcd: server/storage/wal/decoder.go.
-import { crc32c } from '../../base/crc32c.ts';
-import { DecodeError, Reader } from '../../proto/reader.ts';
+import { crc32c } from '../../../lib/base/crc32c.ts';
+import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { DiskFile } from '../file-system.ts';
 import { READ_BLOCK_BYTES, RECORD_BYTES_MAX, SECTOR_BYTES } from './limits.ts';
 import { RecordType } from './record-encoder.ts';

@@ -1,6 +1,6 @@
 // Owns cutting off a write that a crash tore: the only damage a log is repaired from, because
 // nothing after its last good record was ever acknowledged.
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { type FileSystem, syncDirectory } from '../file-system.ts';
 import { READ_BLOCK_BYTES } from './limits.ts';
 import type { LogEnd } from './read-log.ts';

@@ -1,6 +1,6 @@
 // Owns the names of segment files: `%016x-%016x.wal`, sequence number and index of the first entry
 // the segment may hold, and the choice of segments to read from.
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import type { FileSystem } from '../file-system.ts';
 import { WalError } from './wal-error.ts';
 

@@ -3,8 +3,8 @@
 import {
   decodeMetadata as decodeMetadataMessage,
   encodeMetadata as encodeMetadataMessage,
-} from '../../proto/gen/etcdserver.ts';
-import { decodeSnapshot, encodeSnapshot } from '../../proto/gen/wal.ts';
+} from '../../../lib/proto/gen/etcdserver.ts';
+import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import type { ConfState } from '../../raft/types.ts';
 
 /** Whose log this is. */

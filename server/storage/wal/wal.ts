@@ -6,9 +6,9 @@
 // and a later one would report success for it. Nothing is acknowledged after that, `onFatal` is
 // called once and the process stops.
 
-import { setImmediate } from '../../../process/real-timers.ts';
-import { assert, must } from '../../base/assert.ts';
-import { type Logger, SILENT_LOGGER } from '../../base/logger.ts';
+import { assert, must } from '../../../lib/base/assert.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';

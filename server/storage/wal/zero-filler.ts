@@ -4,7 +4,7 @@
 //
 // The zeros are written by small synchronous writes between turns of the event loop, not on the
 // thread pool: a write in flight on another thread could land on records appended meanwhile.
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { FILL_ROUND_BYTES, FILL_SLICE_BYTES } from './limits.ts';
 import type { Segment } from './segment.ts';
 

@@ -9,7 +9,7 @@ import {
   putOp,
   Session,
 } from '../../../client/index.ts';
-import { utf8Text } from '../../../server/base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { delay } from '../../cluster/test-cluster.ts';
 import type { Change, History } from './history.ts';
 

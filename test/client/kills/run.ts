@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import { EtcdClient } from '../../../client/index.ts';
 import { within } from '../../../client/within.ts';
-import { printLine } from '../../../process/output.ts';
+import { printLine } from '../../../lib/process/output.ts';
 import { delay, expect, TestCluster } from '../../cluster/test-cluster.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';

@@ -2,11 +2,11 @@
 // there, members are reached through the API server, and nothing is done that a user of the cluster
 // could not do.
 
+import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import { IMAGE_REPOSITORY } from '../../../scripts/image/image-config.ts';
-import { SERVER_VERSION } from '../../../server/base/version.ts';
 import { Kube } from '../kube.ts';
 import { PodDirectory } from '../pod-directory.ts';
 import { until } from '../until.ts';

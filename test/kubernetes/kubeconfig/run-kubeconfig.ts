@@ -1,7 +1,8 @@
 // Owns the part of the suite that is played on a cluster of somebody's: KUBECONFIG says which.
+
+import { printLine } from '../../../lib/process/output.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
-import { printLine } from '../../../process/output.ts';
 import type { Tally } from '../../support/tally.ts';
 import { installDefinitions } from '../install.ts';
 import { Kube } from '../kube.ts';

@@ -3,9 +3,9 @@
 
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { IMAGE_REPOSITORY } from '../../../scripts/image/image-config.ts';
-import { SERVER_VERSION } from '../../../server/base/version.ts';
 import { letOperate } from '../install.ts';
 import type { Kube } from '../kube.ts';
 import { PodDirectory } from '../pod-directory.ts';

@@ -1,6 +1,6 @@
 // Owns nodes for people: they are put up, the operator is not, and everything stays until Ctrl-C.
 import { once } from 'node:events';
-import { printLine } from '../../../process/output.ts';
+import { printLine } from '../../../lib/process/output.ts';
 import { kubernetesAssets } from '../assets.ts';
 import { installation } from './kubectl.ts';
 import { NodesCluster } from './nodes-cluster.ts';

@@ -1,9 +1,9 @@
 // Owns the scenarios in which somebody asks the operator to mend what it does not touch by itself:
 // a quorum that is lost for good (S9b), a database that is full of history (S15).
 
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import { DEFAULTS } from '../../../operator/api/defaults.ts';
 import { ANNOTATION_RECOVER_QUORUM } from '../../../operator/api/labels.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 

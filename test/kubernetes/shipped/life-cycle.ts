@@ -4,8 +4,8 @@
 import { deepStrictEqual, match, notStrictEqual, rejects, strictEqual } from 'node:assert';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
-import { messageOf } from '../../../process/message-of.ts';
 import { until } from '../until.ts';
 import { awaitArchived } from './apply-example.ts';
 import type { Combination } from './combinations.ts';

@@ -1,6 +1,6 @@
 // Runs what we ship on the nodes, as a user would: the examples, and the life cycle with features
 // on together. Which of them, the words of the command line or the commit choose.
-import { printLine } from '../../../process/output.ts';
+import { printLine } from '../../../lib/process/output.ts';
 import { chooseToday } from '../../support/rotation.ts';
 import type { Tally } from '../../support/tally.ts';
 import { applyExample } from './apply-example.ts';

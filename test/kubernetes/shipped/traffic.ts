@@ -5,8 +5,8 @@ import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import type { Credentials } from '../../../client/token.ts';
 import type { Watcher } from '../../../client/watch.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
-import { messageOf } from '../../../process/message-of.ts';
 import { until } from '../until.ts';
 import type { Workspace } from './workspace.ts';
 

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
-import { messageOf } from '../../../process/message-of.ts';
 import { ROOT } from '../../support/paths.ts';
 import { type RunResult, run } from '../../support/run.ts';
 import type { Kube } from '../kube.ts';

@@ -5,10 +5,10 @@
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { printLine } from '../../../lib/process/output.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
-import { printLine } from '../../../process/output.ts';
 import { debianEtcd } from '../../cluster/test-cluster.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
 import type { Tally } from '../../support/tally.ts';

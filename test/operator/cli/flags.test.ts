@@ -2,8 +2,8 @@
 // Method: one table.
 
 import { describe, expect, it } from 'vitest';
+import { RELEASE } from '../../../lib/base/release.ts';
 import { type OperatorConfig, parseFlags } from '../../../operator/cli/flags.ts';
-import { RELEASE } from '../../../process/release.ts';
 
 function parsed(
   args: readonly string[],

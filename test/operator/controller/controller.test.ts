@@ -3,13 +3,13 @@
 // that go on after a failed one, a status that is not told, calls without an end, or a cluster that
 // is never quiet.
 import { expect, it } from 'vitest';
+import { must } from '../../../lib/base/assert.ts';
+import { Prng } from '../../../lib/base/prng.ts';
 import { findCondition } from '../../../operator/api/conditions.ts';
 import { Controller } from '../../../operator/controller/controller.ts';
 import type { KubePort, MemberPort } from '../../../operator/controller/ports.ts';
 import { endpointsOf, type RoundResult } from '../../../operator/controller/round.ts';
 import type { Action } from '../../../operator/model/action.ts';
-import { must } from '../../../server/base/assert.ts';
-import { Prng } from '../../../server/base/prng.ts';
 import { perform } from '../../operator-sim/executor.ts';
 import { settle } from '../../operator-sim/history.ts';
 import { World } from '../../operator-sim/world.ts';

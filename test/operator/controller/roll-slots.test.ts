@@ -3,11 +3,11 @@
 // version, planned through one RollSlots. A failure means that one bad release of the operator can
 // take a member from every cluster, or that a cluster waits for others when it need not.
 import { expect, it } from 'vitest';
+import { Prng } from '../../../lib/base/prng.ts';
 import { findCondition } from '../../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { ANNOTATION_CONFIG_HASH } from '../../../operator/api/labels.ts';
 import { RollSlots } from '../../../operator/controller/roll-slots.ts';
-import { Prng } from '../../../server/base/prng.ts';
 import { execute } from '../../operator-sim/executor.ts';
 import { settle } from '../../operator-sim/history.ts';
 import { World } from '../../operator-sim/world.ts';

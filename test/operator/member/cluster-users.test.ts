@@ -6,7 +6,7 @@ import { EtcdClient } from '../../../client/client.ts';
 import { EtcdMembers } from '../../../operator/member/etcd-members.ts';
 import type { Account, AuthCall, ObservedAuth } from '../../../operator/model/auth.ts';
 import type { MemberEndpoint } from '../../../operator/model/observed.ts';
-import { callsFor } from '../../../operator/reconcile/accounts.ts';
+import { callsFor } from '../../../operator/reconcile/users/accounts.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 
 const OPERATOR = { user: 'etcd-ts-operator', secret: 'db/own', role: 'root' } as const;

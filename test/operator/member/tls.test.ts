@@ -273,7 +273,7 @@ async function promoteByPlugin(
   };
   writeFileSync(join(folder, 'config'), JSON.stringify(config));
   const env = { KUBECONFIG: join(folder, 'config'), KUBERNETES_SERVICE_HOST: '127.0.0.1' };
-  const plugin = resolve(import.meta.dirname, '../../../plugin/kubectl-etcd-ts.ts');
+  const plugin = resolve(import.meta.dirname, '../../../operator/kubectl/kubectl-etcd-ts.ts');
   try {
     const args = [...TS_LOADER_ARGS, plugin, 'promote', name];
     return (await promisify(execFile)(process.execPath, args, { env })).stdout;

@@ -2,15 +2,15 @@
 // cluster of the simulator at rest, whose leader tells one thing after the other. A failure means
 // an archive that has ended unnoticed, or alerts about one that is well.
 import { expect, it } from 'vitest';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { Prng } from '../../../lib/base/prng.ts';
 import { findCondition } from '../../../operator/api/conditions.ts';
 import { formatTime } from '../../../operator/api/time.ts';
+import { drawCluster } from '../../../operator/kubectl/tree.ts';
 import { parseArchiveFigures } from '../../../operator/member/archive-figures.ts';
 import type { Observed, ObservedArchive } from '../../../operator/model/observed.ts';
 import { plan } from '../../../operator/reconcile/plan.ts';
-import { drawCluster } from '../../../plugin/tree.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
-import { Prng } from '../../../server/base/prng.ts';
 import { settle } from '../../operator-sim/history.ts';
 import { World } from '../../operator-sim/world.ts';
 

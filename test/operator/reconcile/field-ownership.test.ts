@@ -3,7 +3,7 @@
 // them. A failure is a fight without end, or a Service that leads clients elsewhere.
 import { expect, it } from 'vitest';
 import type { ManagedFields } from '../../../operator/api/meta.ts';
-import { type LostField, lostFields } from '../../../operator/reconcile/field-ownership.ts';
+import { type LostField, lostFields } from '../../../operator/reconcile/objects/field-ownership.ts';
 import { withoutField } from '../../support/managed-fields.ts';
 
 const PORT = 'k:{"port":2379,"protocol":"TCP"}';

@@ -5,7 +5,12 @@ import { expect, it } from 'vitest';
 import type { Service } from '../../../operator/api/kube-objects.ts';
 import { type Action, normal } from '../../../operator/model/action.ts';
 import type { Outcomes, Refusal } from '../../../operator/model/outcome.ts';
-import { dueAtMs, outcomeOf, pace, withOutcome } from '../../../operator/reconcile/outcomes.ts';
+import {
+  dueAtMs,
+  outcomeOf,
+  pace,
+  withOutcome,
+} from '../../../operator/reconcile/view/outcomes.ts';
 
 const FORBIDDEN: Refusal = { message: 'forbidden', isForeign: false, isFinal: true };
 const MINUTE_MS = 60_000;

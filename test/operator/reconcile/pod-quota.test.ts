@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import type { Pod } from '../../../operator/api/kube-objects.ts';
-import { fitsInstead } from '../../../operator/reconcile/pod-quota.ts';
+import { fitsInstead } from '../../../operator/reconcile/view/pod-quota.ts';
 import { clusterContext } from '../../../operator/specs/context.ts';
 import { buildPod } from '../../../operator/specs/pod.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';

@@ -2,7 +2,7 @@
 // against counting that is spelled out member by member. A failure would let the operator take a
 // quorum away.
 import { describe, expect, it } from 'vitest';
-import { canRemoveVoter, canStopVoter, quorumOf } from '../../../operator/reconcile/quorum.ts';
+import { canRemoveVoter, canStopVoter, quorumOf } from '../../../operator/reconcile/view/quorum.ts';
 
 /** More than half, counted. */
 function isMajority(some: number, all: number): boolean {

@@ -2,10 +2,10 @@
 // a cluster of the model, changed by hand. A failure deletes the volume of a member that was only
 // started again.
 import { expect, it } from 'vitest';
+import { Prng } from '../../../lib/base/prng.ts';
 import { formatTime } from '../../../operator/api/time.ts';
 import type { Observed } from '../../../operator/model/observed.ts';
 import { plan } from '../../../operator/reconcile/plan.ts';
-import { Prng } from '../../../server/base/prng.ts';
 import { settle } from '../../operator-sim/history.ts';
 import { FOREIGN_CLUSTER_ID, World } from '../../operator-sim/world.ts';
 

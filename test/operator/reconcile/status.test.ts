@@ -2,7 +2,7 @@
 // changed, with properties. A failure would write to the API server for ever.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { steady } from '../../../operator/reconcile/status.ts';
+import { steady } from '../../../operator/reconcile/status/status.ts';
 
 it('publishes a figure in steps, and keeps it while it hovers', () => {
   fc.assert(

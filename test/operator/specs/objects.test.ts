@@ -3,6 +3,7 @@
 // is refused, restarted or joined in a wrong way.
 
 import { describe, expect, it } from 'vitest';
+import { RELEASE } from '../../../lib/base/release.ts';
 import { resolveSpec } from '../../../operator/api/defaults.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import { fingerprint } from '../../../operator/api/hash.ts';
@@ -23,7 +24,6 @@ import { buildMemberService } from '../../../operator/specs/member-service.ts';
 import { buildBudget } from '../../../operator/specs/pdb.ts';
 import { buildPod, configHash } from '../../../operator/specs/pod.ts';
 import { buildClaim } from '../../../operator/specs/pvc.ts';
-import { RELEASE } from '../../../process/release.ts';
 import { environmentName, FLAGS } from '../../../server/config/flag-values.ts';
 import { exampleCluster } from '../../support/cluster-examples.ts';
 

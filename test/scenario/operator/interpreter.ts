@@ -34,12 +34,13 @@
 //    fill [PART]                 history uses up the quota, or a part of it (0.8)
 //    recover M|auto              asks for a recovery from a lost quorum
 //    delete-cluster, delete-member M, drop-member M
+
+import { Prng } from '../../../lib/base/prng.ts';
 import { findCondition } from '../../../operator/api/conditions.ts';
 import type { EtcdClusterSpec } from '../../../operator/api/etcd-cluster.ts';
 import type { Pod } from '../../../operator/api/kube-objects.ts';
 import { ANNOTATION_RECOVER_QUORUM, ANNOTATION_VOUCHED } from '../../../operator/api/labels.ts';
 import { formatTime } from '../../../operator/api/time.ts';
-import { Prng } from '../../../server/base/prng.ts';
 import { Violation } from '../../operator-sim/etcd-model.ts';
 import { reconcile } from '../../operator-sim/history.ts';
 import { editService, leaveAlone } from '../../operator-sim/meddling.ts';

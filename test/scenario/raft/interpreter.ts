@@ -16,8 +16,8 @@
 //   $ crash 1 2                 member 1 stops; of its writes under way the oldest two reach the disk
 //   $ restart 1 / partition 1 | 2 3 / heal / status / status 1 / log 1
 
-import { must } from '../../../server/base/assert.ts';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import type { RaftOptions } from '../../../server/raft/config.ts';
 import type { RawNode } from '../../../server/raft/raw-node.ts';
 import { type Entry, type Message, MessageType, type Ready } from '../../../server/raft/types.ts';

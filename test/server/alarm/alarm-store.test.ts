@@ -3,13 +3,13 @@
 // member that takes writes, or one that never takes them again.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { AlarmType, encodeAlarmMember } from '../../../lib/proto/gen/rpc.ts';
 import {
   AlarmRecordError,
   AlarmStore,
   decodeAlarm,
   encodeAlarm,
 } from '../../../server/alarm/alarm-store.ts';
-import { AlarmType, encodeAlarmMember } from '../../../server/proto/gen/rpc.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 
 const MEMBER = 0x8e9e05c52164694dn;

@@ -2,12 +2,12 @@
 // and what cannot be applied stops the member. Method: one applier over a store in memory, commands
 // in a row. A failure means members that differ, or clients that get wrong answers.
 import { describe, expect, it } from 'vitest';
+import { AssertionError } from '../../../lib/base/assert.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { createRequest } from '../../../lib/proto/gen/etcdserver.ts';
+import { createInternalRaftRequest } from '../../../lib/proto/gen/raft-internal.ts';
+import { AlarmAction, AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../../server/apply/command.ts';
-import { AssertionError } from '../../../server/base/assert.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { createRequest } from '../../../server/proto/gen/etcdserver.ts';
-import { createInternalRaftRequest } from '../../../server/proto/gen/raft-internal.ts';
-import { AlarmAction, AlarmType } from '../../../server/proto/gen/rpc.ts';
 import {
   ApplyWorld,
   deleteCommand,

@@ -2,15 +2,15 @@
 // comes of it, what is answered. Method: encoded entries, as a log has them, applied one after the
 // other. A failure means members that disagree about who may do what.
 import { describe, expect, it } from 'vitest';
-import { decodeCommand, readIdentity } from '../../../server/apply/command.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import {
   createInternalRaftRequest,
   encodeInternalRaftRequest,
   type InternalRaftRequest,
-} from '../../../server/proto/gen/raft-internal.ts';
-import { createAuthUserAddRequest } from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/raft-internal.ts';
+import { createAuthUserAddRequest } from '../../../lib/proto/gen/rpc.ts';
+import { decodeCommand, readIdentity } from '../../../server/apply/command.ts';
 import { ApplyWorld } from '../../support/apply-harness.ts';
 import { permissionOf } from '../../support/auth-harness.ts';
 

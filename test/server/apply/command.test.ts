@@ -3,20 +3,20 @@
 // bytes made by hand. A failure means a member that stops or differs on an entry that etcd applies.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeCommand, readCommandHeader } from '../../../server/apply/command.ts';
-import { concatBytes, utf8Bytes } from '../../../server/base/bytes.ts';
-import { createRequest, encodeRequest } from '../../../server/proto/gen/etcdserver.ts';
+import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
 import {
   createInternalRaftRequest,
   encodeInternalRaftRequest,
   type InternalRaftRequest,
-} from '../../../server/proto/gen/raft-internal.ts';
+} from '../../../lib/proto/gen/raft-internal.ts';
 import {
   createPutRequest,
   createRangeRequest,
   createTxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
-import { DecodeError } from '../../../server/proto/reader.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../../lib/proto/reader.ts';
+import { decodeCommand, readCommandHeader } from '../../../server/apply/command.ts';
 import { putOf } from '../../support/apply-harness.ts';
 
 const HEADER = { id: 77n, username: 'u', authRevision: 3 };

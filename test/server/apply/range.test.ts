@@ -2,9 +2,9 @@
 // counts, revisions. Method: a small store with known keys, one request per row. A failure means
 // that lists of clients differ from etcd's.
 import { beforeEach, describe, expect, it } from 'vitest';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { type RangeRequest, SortOrder, SortTarget } from '../../../lib/proto/gen/rpc.ts';
 import type { RangeResult } from '../../../server/apply/result.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
-import { type RangeRequest, SortOrder, SortTarget } from '../../../server/proto/gen/rpc.ts';
 import { ApplyWorld, deleteCommand, rangeOf } from '../../support/apply-harness.ts';
 import { plain } from '../../support/mvcc-harness.ts';
 

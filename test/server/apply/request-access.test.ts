@@ -3,11 +3,11 @@
 // mended there. Method: a user with few rights; each command is applied in one go and in steps, and
 // the store is compared. A failure means that somebody reads or writes what others guard.
 import { describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { createRequestOp } from '../../../lib/proto/gen/rpc.ts';
 import type { Command } from '../../../server/apply/command.ts';
 import type { Identity } from '../../../server/auth/types.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
-import { createRequestOp } from '../../../server/proto/gen/rpc.ts';
 import {
   ApplyWorld,
   compareOf,

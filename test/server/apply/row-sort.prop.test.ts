@@ -4,9 +4,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { compareBytes } from '../../../lib/base/bytes.ts';
 import { prefixNumber, RowSort } from '../../../server/apply/row-sort.ts';
 import { TopRows } from '../../../server/apply/top-rows.ts';
-import { compareBytes } from '../../../server/base/bytes.ts';
 
 const sign = fc.constantFrom(1, -1);
 const budget = fc.integer({ min: 1, max: 200 });

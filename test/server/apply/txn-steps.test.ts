@@ -2,6 +2,15 @@
 // keys that each step reads and deletes. A failure means a transaction that stalls every member.
 
 import { expect, it } from 'vitest';
+import { must } from '../../../lib/base/assert.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import {
+  createDeleteRangeRequest,
+  createPutRequest,
+  createRangeRequest,
+  createRequestOp,
+  createTxnRequest,
+} from '../../../lib/proto/gen/rpc.ts';
 import { ApplyJob } from '../../../server/apply/apply-job.ts';
 import { commandRows, isPlainTxn } from '../../../server/apply/command-rows.ts';
 import { KeyWriter } from '../../../server/apply/key-writer.ts';
@@ -11,16 +20,7 @@ import {
   READ_SLICE_VALUES,
 } from '../../../server/apply/limits.ts';
 import { applyTxnInSteps } from '../../../server/apply/txn-steps.ts';
-import { must } from '../../../server/base/assert.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
-import {
-  createDeleteRangeRequest,
-  createPutRequest,
-  createRangeRequest,
-  createRequestOp,
-  createTxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { openStore, put } from '../../support/mvcc-harness.ts';
 

@@ -3,16 +3,16 @@
 // store. A failure means broken atomicity, or a client whose compare-and-swap decides differently
 // than with etcd.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { readTxn } from '../../../server/apply/txn.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import {
   CompareResult,
   CompareTarget,
   createTxnRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { readTxn } from '../../../server/apply/txn.ts';
 import {
   ApplyWorld,
   compareOf,

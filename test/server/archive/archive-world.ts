@@ -1,5 +1,16 @@
 // Three archivers over one committed log and a real store in memory, with a bucket that tests
 // break.
+
+import { at } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import {
+  createInternalRaftRequest,
+  encodeInternalRaftRequest,
+  type InternalRaftRequest,
+} from '../../../lib/proto/gen/raft-internal.ts';
+import { createPutRequest } from '../../../lib/proto/gen/rpc.ts';
 import { Archiver } from '../../../server/archive/archiver.ts';
 import type { ReplayTarget } from '../../../server/archive/find-replay.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
@@ -8,16 +19,6 @@ import { RecentLog } from '../../../server/archive/recent-log.ts';
 import { Replay } from '../../../server/archive/replay.ts';
 import { replayTo } from '../../../server/archive/replay-target.ts';
 import { verifyFromBase } from '../../../server/archive/verify-archive.ts';
-import { at } from '../../../server/base/assert.ts';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
-import {
-  createInternalRaftRequest,
-  encodeInternalRaftRequest,
-  type InternalRaftRequest,
-} from '../../../server/proto/gen/raft-internal.ts';
-import { createPutRequest } from '../../../server/proto/gen/rpc.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 import { BaseShelf, backendOf } from '../../sim/base-shelf.ts';
 import type { SimBackend } from '../../sim/sim-backend.ts';

@@ -2,15 +2,15 @@
 // of leaders, forks, clocks and buckets, each ended by a restore that is compared with the store.
 // A failure means writes that a restore loses in silence, or an archive that stops growing.
 import { describe, expect, it } from 'vitest';
-import { BucketError } from '../../../bucket/bucket.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { BucketError } from '../../../lib/bucket/bucket.ts';
 import {
   BASE_AGE_MS_MAX,
   BASE_RETRY_MS,
   RETENTION_CHECK_MS,
   VERIFY_INTERVAL_MS,
 } from '../../../server/archive/limits.ts';
-import { at } from '../../../server/base/assert.ts';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
 import { ArchiveWorld, settle } from './archive-world.ts';
 
 const DAY_MS = BASE_AGE_MS_MAX;

@@ -2,12 +2,12 @@
 // is kept. Method: stepped time, a bucket in memory, verdicts from a list. A failure means a good
 // base that is deleted, or a bad one that stays.
 import { expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { BaseKeeper, type ChainBases } from '../../../server/archive/base-keeper.ts';
 import { BASE_RETRY_MS, VERIFY_RETRY_MS } from '../../../server/archive/limits.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
 import type { Verdict } from '../../../server/archive/verify-base.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 

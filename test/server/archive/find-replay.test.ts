@@ -2,6 +2,7 @@
 // without a gap, and says what is missing and up to where it could go. Method: listings written by
 // hand. A failure means a restore of another moment, or a refusal that helps nobody.
 import { describe, expect, it } from 'vitest';
+import { at } from '../../../lib/base/assert.ts';
 import {
   checkReaches,
   chooseBase,
@@ -16,7 +17,6 @@ import {
   snapshotName,
 } from '../../../server/archive/names.ts';
 import { expiredNames } from '../../../server/archive/plan-retention.ts';
-import { at } from '../../../server/base/assert.ts';
 
 const WRITER = { clusterId: 0xabcn, memberId: 1n };
 const FIRST = '2026-12-24T10-00-00.000Z';

@@ -5,12 +5,12 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { FolderBucket } from '../../../bucket/folder-bucket.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { FolderBucket } from '../../../lib/bucket/folder-bucket.ts';
 import type { ReplayTarget } from '../../../server/archive/find-replay.ts';
 import { expiredNames } from '../../../server/archive/plan-retention.ts';
 import { readArchive, readBases } from '../../../server/archive/read-archive.ts';
 import { restoreArchive } from '../../../server/archive/restore.ts';
-import { at } from '../../../server/base/assert.ts';
 import { unpackFixture } from '../../support/format-fixtures.ts';
 
 interface Moment {

@@ -2,11 +2,11 @@
 // Method: entries of every kind that carries a secret, as we and Go members write them. A failure
 // means that reading a backup is enough to log in, or that a restore has other users.
 import { expect, it } from 'vitest';
+import { crc32c } from '../../../lib/base/crc32c.ts';
+import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
 import { isMarked } from '../../../server/archive/entry-mark.ts';
 import { redact } from '../../../server/archive/redact.ts';
 import { Replay } from '../../../server/archive/replay.ts';
-import { crc32c } from '../../../server/base/crc32c.ts';
-import { createRequest, encodeRequest } from '../../../server/proto/gen/etcdserver.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 import { backendOf } from '../../sim/base-shelf.ts';
 import { StoreImage } from '../../sim/store-image.ts';

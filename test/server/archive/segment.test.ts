@@ -3,12 +3,12 @@
 // changed in every byte and cut at every length. A failure means that a restore could apply a log
 // that never was.
 import { describe, expect, it } from 'vitest';
+import { at } from '../../../lib/base/assert.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { ArchiveError } from '../../../server/archive/archive-error.ts';
 import type { SegmentName } from '../../../server/archive/names.ts';
 import { RecentLog } from '../../../server/archive/recent-log.ts';
 import { readSegment, type Segment } from '../../../server/archive/segment.ts';
-import { at } from '../../../server/base/assert.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
 import type { Entry } from '../../../server/raft/types.ts';
 
 const LEASES = { minTtlSeconds: 2, keepsCheckpoints: true };

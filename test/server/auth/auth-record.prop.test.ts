@@ -3,6 +3,8 @@
 // differ, or users that are gone after a takeover.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import * as generated from '../../../lib/proto/gen/auth.ts';
 import {
   AuthRecordError,
   decodeRole,
@@ -12,8 +14,6 @@ import {
   type Role,
   type User,
 } from '../../../server/auth/auth-record.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import * as generated from '../../../server/proto/gen/auth.ts';
 
 const name = fc.string({ unit: 'grapheme', maxLength: 200 });
 const bytes = fc.uint8Array({ maxLength: 300 });

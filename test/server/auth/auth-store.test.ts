@@ -2,9 +2,9 @@
 // and its stored bytes. Method: a store over a backend in memory. A failure means a member whose
 // users differ from the others', or somebody locked out.
 import { describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { type EtcdErrorCode, isEtcdError } from '../../../lib/base/errors.ts';
 import { AuthStore } from '../../../server/auth/auth-store.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { type EtcdErrorCode, isEtcdError } from '../../../server/base/errors.ts';
 import { AuthWorld, NO_PASSWORD, permissionOf, ToldTokens } from '../../support/auth-harness.ts';
 
 function codeOf(run: () => unknown): EtcdErrorCode | undefined {

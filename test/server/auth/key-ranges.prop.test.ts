@@ -4,8 +4,8 @@
 // what they must not, or is kept from what they may.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { type KeyRange, KeyRanges } from '../../../server/auth/key-ranges.ts';
-import { compareBytes, utf8Bytes } from '../../../server/base/bytes.ts';
 
 /** Keys of up to three of these letters; the smallest byte is one, because it ends open ranges. */
 const LETTERS = ['\0', 'a', 'b', 'c'];

@@ -12,7 +12,7 @@ import { describe, expect, it } from 'vitest';
 const ROOT = resolve(import.meta.dirname, '../../..');
 const LOADER = pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href;
 const MAIN = resolve(ROOT, 'server/cli/main.ts');
-const SIGNALS = pathToFileURL(resolve(ROOT, 'server/member/signals.ts')).href;
+const SIGNALS = pathToFileURL(resolve(ROOT, 'server/host/signals.ts')).href;
 
 interface Ended {
   readonly status: number | null;

@@ -1,8 +1,8 @@
 // Goal: members of a new cluster write equal logs, and equal to Go's. Method: the worked bytes of a
 // cluster of one, order and refusals. A failure means logs that disagree from the first entry on.
 import { describe, expect, it } from 'vitest';
+import { decodeConfChange, encodeEntry } from '../../../lib/proto/gen/raft.ts';
 import { BootstrapError, bootstrapLog, initialCluster } from '../../../server/cluster/bootstrap.ts';
-import { decodeConfChange, encodeEntry } from '../../../server/proto/gen/raft.ts';
 
 const CONTEXT = '{"id":10276657743932975437,"peerURLs":["http://localhost:2380"],"name":"default"}';
 

@@ -3,8 +3,8 @@
 // another id after a restart.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { goJsonString, JsonFormatError, parseJson } from '../../../server/base/json.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { goJsonString, JsonFormatError, parseJson } from '../../../lib/base/json.ts';
 import { confStateJson, parseConfState } from '../../../server/cluster/conf-state.ts';
 import {
   attributesJson,

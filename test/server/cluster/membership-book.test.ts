@@ -2,10 +2,10 @@
 // changes into a book over a backend in memory; every state is compared with a book read anew. A
 // failure means members that disagree about who is one.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { JsonFormatError } from '../../../server/base/json.ts';
-import { type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { JsonFormatError } from '../../../lib/base/json.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import {
   type Member,
   memberContext,

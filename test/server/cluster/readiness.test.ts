@@ -2,7 +2,7 @@
 // A failure means a cluster that loses its quorum through one admin command, or one that cannot be
 // repaired.
 import { describe, expect, it } from 'vitest';
-import { EtcdError } from '../../../server/base/errors.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import { type Member, newMember } from '../../../server/cluster/member.ts';
 import { parsePeerUrls } from '../../../server/cluster/peer-urls.ts';
 import {

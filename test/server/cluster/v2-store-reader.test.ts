@@ -2,9 +2,9 @@
 // a store as 3.5.16 has written it, shortened; what we write ourselves; damage. A failure means a
 // voter that believes to be a learner.
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { JsonFormatError } from '../../../server/base/json.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { JsonFormatError } from '../../../lib/base/json.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { memberContext, newMember } from '../../../server/cluster/member.ts';
 import { MembershipBook } from '../../../server/cluster/membership-book.ts';
 import { type V2View, v2StoreJson } from '../../../server/cluster/v2-store.ts';

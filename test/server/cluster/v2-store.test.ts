@@ -1,7 +1,7 @@
 // Goal: members of 3.5 and 3.6 can restore our snapshots. Method: the tree is compared with the
 // worked example, keys, order and all. A failure stops such a member at its next snapshot.
 import { describe, expect, it } from 'vitest';
-import { utf8Text } from '../../../server/base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { newMember } from '../../../server/cluster/member.ts';
 import { parseV2Put, v2StoreJson } from '../../../server/cluster/v2-store.ts';
 

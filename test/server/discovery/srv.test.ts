@@ -3,7 +3,7 @@
 // tools use. A failure means that clusters of such a domain do not form, or form without a member.
 import { getServers, setServers } from 'node:dns';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { parseEndpointUrls } from '../../../server/config/endpoint-url.ts';
 import { findClientEndpoints } from '../../../server/discovery/client-endpoints.ts';
 import { findSrvMembers } from '../../../server/discovery/srv-members.ts';

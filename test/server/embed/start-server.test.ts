@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { ConfigError, type ServerFlags, startServer } from '../../../server/embed/index.ts';
 import { EntryType } from '../../../server/raft/types.ts';
 import { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';

@@ -5,11 +5,11 @@
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { GrpcStatus } from '../../../server/base/errors.ts';
+import { GrpcStatus } from '../../../lib/base/errors.ts';
+import * as rpc from '../../../lib/proto/gen/rpc.ts';
+import { PRINTED_CHARS_AT_ONCE } from '../../../lib/proto/json/limits.ts';
 import type { ErrorForm } from '../../../server/http/gateway/errors.ts';
 import { Gateway } from '../../../server/http/gateway/gateway.ts';
-import * as rpc from '../../../server/proto/gen/rpc.ts';
-import { PRINTED_CHARS_AT_ONCE } from '../../../server/proto/json/limits.ts';
 import type {
   AnyCall,
   BidiCall,

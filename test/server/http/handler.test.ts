@@ -3,8 +3,8 @@
 // scrape or curl sees another answer.
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { createHttpHandler, createMetricsHandler } from '../../../server/http/handler.ts';
 import type { HttpOptions, HttpPorts, HttpStatus } from '../../../server/http/ports.ts';
 import type { HttpRequest, HttpResponse } from '../../../server/http/types.ts';

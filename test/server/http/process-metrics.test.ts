@@ -2,7 +2,7 @@
 // Method: the metrics are collected in this process. A failure means a panel stays empty or shows
 // nonsense.
 import { afterEach, describe, expect, it } from 'vitest';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { ProcessMetrics } from '../../../server/http/process-metrics.ts';
 
 const NAMES = [

@@ -3,7 +3,7 @@
 // broken.
 
 import { describe, expect, it } from 'vitest';
-import { concatBytes } from '../../../server/base/bytes.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
 import { CLIENT_PREFACE, Flag, FrameType, readUint32 } from '../../../server/http2/frames.ts';
 import { constantFields } from '../../../server/http2/hpack-field.ts';
 import { CONCURRENT_STREAMS_MAX } from '../../../server/http2/limits.ts';

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { concatBytes } from '../../../server/base/bytes.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
 import { Flag, FrameType } from '../../../server/http2/frames.ts';
 import { STREAM_QUEUE_HIGH_BYTES } from '../../../server/http2/limits.ts';
 import { Stream } from '../../../server/http2/stream.ts';

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { concatBytes } from '../../../server/base/bytes.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
 import { CLIENT_PREFACE, FrameType } from '../../../server/http2/frames.ts';
 import {
   frame,

@@ -6,7 +6,7 @@ import http2 from 'node:http2';
 import net, { type AddressInfo } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { afterEach, expect, it } from 'vitest';
-import { concatBytes } from '../../../server/base/bytes.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
 import { ServerConnection } from '../../../server/http2/connection.ts';
 import type { HeaderField, RequestHead, ServerStream } from '../../../server/http2/types.ts';
 import { RESPONSE_HEADERS, TRAILERS_OK } from './peer.ts';

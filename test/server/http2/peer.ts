@@ -1,7 +1,7 @@
 // Owns the client that the engine's tests talk through: it writes frames, records what the engine
 // tells its owner, and reads back every frame the engine sends.
 
-import { concatBytes } from '../../../server/base/bytes.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
 import { ServerConnection } from '../../../server/http2/connection.ts';
 import { FrameReader } from '../../../server/http2/frame-reader.ts';
 import { CLIENT_PREFACE, Flag, FrameType, writeFrameHeader } from '../../../server/http2/frames.ts';

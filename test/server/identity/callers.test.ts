@@ -1,7 +1,7 @@
 // Goal: who calls is found as in etcd, and nobody is taken for somebody else. Method: calls as
 // plain objects against a table of simple tokens. A failure is a wrong identity.
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { Callers, type IdentifiedCall } from '../../../server/identity/callers.ts';
 import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';

@@ -6,7 +6,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { readJwtOptions } from '../../../server/identity/jwt-options.ts';
 import { JwtTokens } from '../../../server/identity/jwt-tokens.ts';
 import type { Tokens } from '../../../server/identity/tokens.ts';

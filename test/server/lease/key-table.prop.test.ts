@@ -4,7 +4,7 @@
 // vanish with a foreign one.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { compareBytes, utf8Bytes } from '../../../server/base/bytes.ts';
+import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { KeyTable } from '../../../server/lease/key-table.ts';
 import { createLease, type Lease } from '../../../server/lease/lease.ts';
 

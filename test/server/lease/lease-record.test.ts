@@ -1,15 +1,15 @@
 // Goal: stored leases are what Go's tools and members store. Method: the worked bytes, the
-// generated codec of server/proto as a second opinion, damaged records. A failure means leases lost
+// generated codec of lib/proto as a second opinion, damaged records. A failure means leases lost
 // or mistaken on restart.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { encodeLease } from '../../../lib/proto/gen/lease.ts';
 import {
   decodeLeaseRecord,
   encodeLeaseRecord,
   LeaseRecordError,
   leaseKey,
 } from '../../../server/lease/lease-record.ts';
-import { encodeLease } from '../../../server/proto/gen/lease.ts';
 
 describe('lease records', () => {
   it('have the bytes of the example', () => {

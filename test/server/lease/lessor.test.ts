@@ -2,9 +2,9 @@
 // Method: a lessor over a backend in memory, with times passed in. A failure means keys that vanish
 // early or never.
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { EtcdError } from '../../../server/base/errors.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { Lessor, minLeaseTtlSeconds } from '../../../server/lease/lessor.ts';
 import { LeaseMetrics } from '../../../server/lease/metrics.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';

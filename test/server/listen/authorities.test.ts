@@ -10,7 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import {
   FIXTURES,

@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { expect, test } from 'vitest';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { FIXTURES, memoryLogger, TELLING_HANDLER } from './listen-harness.ts';

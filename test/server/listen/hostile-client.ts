@@ -5,8 +5,8 @@
 
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { concatBytes } from '../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { CLIENT_PREFACE, Flag, FrameType } from '../../../server/http2/frames.ts';
 import { HpackEncoder } from '../../../server/http2/hpack-encoder.ts';
 import type { HeaderField } from '../../../server/http2/types.ts';

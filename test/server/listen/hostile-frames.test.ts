@@ -5,7 +5,7 @@
 // any time. A failure means that one client can freeze a member.
 
 import { expect, test } from 'vitest';
-import { SPREAD } from '../../../server/base/number-map.ts';
+import { SPREAD } from '../../../lib/base/number-map.ts';
 import { FrameType } from '../../../server/http2/frames.ts';
 import { CONCURRENT_STREAMS_MAX } from '../../../server/http2/limits.ts';
 import { frame, setting, uint32 } from '../http2/peer.ts';

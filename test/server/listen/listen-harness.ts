@@ -6,7 +6,7 @@ import { request as request1 } from 'node:http';
 import { connect as connect2, type SecureClientSessionOptions } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogFields, Logger } from '../../../server/base/logger.ts';
+import type { LogFields, Logger } from '../../../lib/base/logger.ts';
 import type { HttpHandler } from '../../../server/http/types.ts';
 
 export const FIXTURES: string = new URL('../../fixtures/tls/', import.meta.url).pathname;

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Clock } from '../../../server/base/clock.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import type { Listeners, TlsOptions } from '../../../server/listen/types.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { LogRotation } from '../../../server/base/logger.ts';
+import type { LogRotation } from '../../../lib/base/logger.ts';
 import { backupName, planBackups } from '../../../server/log/log-rotation.ts';
 import { openLogging } from '../../../server/log/logging.ts';
 

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { LogConfig } from '../../../server/base/logger.ts';
+import type { LogConfig } from '../../../lib/base/logger.ts';
 import { logTimestamp } from '../../../server/log/log-clock.ts';
 import { LogSampler } from '../../../server/log/log-sampler.ts';
 import { openLogging } from '../../../server/log/logging.ts';

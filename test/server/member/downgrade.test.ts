@@ -2,10 +2,10 @@
 // whole node in memory with a membership book. A failure means a cluster that goes to a version its
 // members cannot run, or refuses one that they can.
 import { beforeEach, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { DowngradeAction } from '../../../lib/proto/gen/rpc.ts';
 import { MembershipBook } from '../../../server/cluster/membership-book.ts';
-import { requestDowngrade } from '../../../server/member/downgrade.ts';
-import { DowngradeAction } from '../../../server/proto/gen/rpc.ts';
+import { requestDowngrade } from '../../../server/member/services/downgrade.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 

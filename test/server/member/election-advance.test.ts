@@ -2,8 +2,8 @@
 // never disturbs a leader. Method: stepped time and peers that connect when the test says so. A
 // failure means slow starts, or needless elections.
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { startElectionAdvance } from '../../../server/member/election-advance.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { startElectionAdvance } from '../../../server/member/duties/election-advance.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 function start(isEnabled = true) {

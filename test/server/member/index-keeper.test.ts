@@ -2,13 +2,13 @@
 // pauses, and given up when it cannot be used. Method: a store in memory, a disk that is a list,
 // and time that is stepped. A failure means slow restarts, or a member busy with images.
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { IndexKeeper } from '../../../server/member/index-keeper.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { IndexKeeper } from '../../../server/member/parts/index-keeper.ts';
 import {
   HASHED_KEYS_PER_TURN,
   IMAGE_AT_STOP_WITHIN_MS,
   IMAGE_RECORDS_MIN,
-} from '../../../server/member/limits.ts';
+} from '../../../server/member/parts/limits.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { StoreFatalError } from '../../../server/storage/rocks/errors.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';

@@ -3,10 +3,10 @@
 // peers see calls from an address their rules refuse.
 import { createServer } from 'node:http';
 import { afterEach, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { PeerConnector } from '../../../server/cluster/transport/peer-connector.ts';
 import { loadConfig } from '../../../server/config/config-load.ts';
-import { findLocalAddress } from '../../../server/member/local-address.ts';
+import { findLocalAddress } from '../../../server/member/sockets/local-address.ts';
 
 const server = createServer((request, response) => {
   response.end(request.socket.remoteAddress);

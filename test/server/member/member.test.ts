@@ -16,7 +16,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Text } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Text } from '../../../lib/base/bytes.ts';
 import {
   createLeaseGrantRequest,
   createTxnRequest,
@@ -37,7 +37,7 @@ import {
   encodeRangeRequest,
   encodeTxnRequest,
   type RangeResponse,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { CLIENT_EXPORTS_MAX } from '../../../server/storage/limits.ts';
 import { deleteOf, putOf, putOp, rangeOf } from '../../support/apply-harness.ts';
 import { freePorts } from '../../support/free-ports.ts';

@@ -17,13 +17,13 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { EntryType } from '../../../lib/proto/gen/raft.ts';
 import { bootstrapLog, initialCluster } from '../../../server/cluster/bootstrap.ts';
 import { formatId, memberJson } from '../../../server/cluster/member.ts';
-import type { LoneMember } from '../../../server/member/lone-store.ts';
-import { type OpenStorage, openStorage } from '../../../server/member/open-storage.ts';
-import { EntryType } from '../../../server/proto/gen/raft.ts';
+import type { LoneMember } from '../../../server/member/boot/force-new-cluster.ts';
+import { type OpenStorage, openStorage } from '../../../server/member/boot/open-storage.ts';
 
 const NAMES = ['a', 'b', 'c'];
 const CLUSTER = initialCluster(

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { newMember } from '../../../server/cluster/member.ts';
 import {
   fetchDowngradeEnabled,
@@ -18,8 +18,8 @@ import {
 } from '../../../server/cluster/transport/cluster-questions.ts';
 import type { ServerConfig } from '../../../server/config/config.ts';
 import { loadConfig } from '../../../server/config/config-load.ts';
-import { peerClientTls } from '../../../server/member/peer-client-tls.ts';
-import { openPeerListeners } from '../../../server/member/peer-listeners.ts';
+import { openPeerListeners } from '../../../server/member/peers/peer-listeners.ts';
+import { peerClientTls } from '../../../server/member/sockets/peer-client-tls.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { message, stopAll, TestMember, until } from '../cluster/transport/harness.ts';
 import { FIXTURES, temporaryFolder } from '../listen/listen-harness.ts';

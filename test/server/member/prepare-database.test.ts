@@ -5,13 +5,13 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import type { Logger } from '../../../server/base/logger.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import {
   adoptDatabase,
   finishTakeover,
   maybeDefragment,
-} from '../../../server/member/prepare-database.ts';
+} from '../../../server/member/boot/prepare-database.ts';
 import { exportSnapshot } from '../../../server/storage/rocks/snapshot-file.ts';
 import { openStore, temporaryDirectory } from '../storage/rocks/temporary-store.ts';
 

@@ -5,11 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type LogFields, type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { type LogFields, type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import { connectServiceManager } from '../../../server/host/systemd.ts';
 import { JournalOutput } from '../../../server/log/journal.ts';
 import { JOURNAL_MESSAGE_BYTES_MAX } from '../../../server/log/limits.ts';
-import { connectServiceManager } from '../../../server/member/systemd.ts';
-import type { Scheduler } from '../../../server/node/scheduler.ts';
 import { DatagramReceiver } from '../../support/datagram-receiver.ts';
 
 let folder: string;

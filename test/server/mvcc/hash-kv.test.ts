@@ -4,7 +4,7 @@
 // raise a corruption alarm over equal data.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { SCHEDULED_COMPACT_KEY } from '../../../server/mvcc/restore-job.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
 import { encodeMainRevision } from '../../../server/mvcc/stored-revision.ts';

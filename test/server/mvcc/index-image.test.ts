@@ -7,8 +7,8 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { must } from '../../../server/base/assert.ts';
-import { utf8Text } from '../../../server/base/bytes.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { RestoreJob } from '../../../server/mvcc/restore-job.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';

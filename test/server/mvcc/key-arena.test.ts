@@ -5,8 +5,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { at } from '../../../server/base/assert.ts';
-import { compareBytes, concatBytes, equalBytes } from '../../../server/base/bytes.ts';
+import { at } from '../../../lib/base/assert.ts';
+import { compareBytes, concatBytes, equalBytes } from '../../../lib/base/bytes.ts';
 import { KeyArena } from '../../../server/mvcc/key-arena.ts';
 import { ARENA_CHUNK_BYTES, ARENA_OWN_CHUNK_BYTES } from '../../../server/mvcc/limits.ts';
 

@@ -4,7 +4,7 @@
 // failure means: a client could hide keys or stall the server by choosing names.
 
 import { describe, expect, it } from 'vitest';
-import { compareBytes } from '../../../server/base/bytes.ts';
+import { compareBytes } from '../../../lib/base/bytes.ts';
 import { KeyIndex } from '../../../server/mvcc/key-index.ts';
 
 const A = 0x85ebca6b;

@@ -4,7 +4,7 @@
 // some structure holds an object per key again, or nodes are left half empty.
 
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { KeyIndex } from '../../../server/mvcc/key-index.ts';
 import { memoryBytes } from '../../support/memory-bytes.ts';
 

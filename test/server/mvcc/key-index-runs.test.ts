@@ -4,8 +4,8 @@
 // wrong leaf.
 
 import { expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { Prng } from '../../../server/base/prng.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { Prng } from '../../../lib/base/prng.ts';
 import { KeyIndex } from '../../../server/mvcc/key-index.ts';
 
 const ROUNDS = 300;

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { concatBytes, EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
+import { concatBytes, EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   CorruptRecordError,
   KeyValueReader,

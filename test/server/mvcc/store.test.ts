@@ -3,7 +3,7 @@
 // members would notice a difference, or a slice would mix two states.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { CorruptRecordError } from '../../../server/mvcc/key-value.ts';
 import { RevisionColumns } from '../../../server/mvcc/revision-columns.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';

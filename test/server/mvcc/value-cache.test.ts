@@ -3,7 +3,7 @@
 // that collide. A failure means: a read would get another key's value, or memory would grow.
 
 import { describe, expect, it } from 'vitest';
-import { equalBytes } from '../../../server/base/bytes.ts';
+import { equalBytes } from '../../../lib/base/bytes.ts';
 import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from '../../../server/mvcc/limits.ts';
 import { ValueCache } from '../../../server/mvcc/value-cache.ts';
 

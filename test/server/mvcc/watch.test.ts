@@ -4,7 +4,7 @@
 // events.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { KeyValueReader, storedKey } from '../../../server/mvcc/key-value.ts';
 import {
   HELD_EVENTS_BYTES_MAX,

@@ -4,15 +4,15 @@
 // or a store that a crash leaves with a part of one.
 
 import { describe, expect, it } from 'vitest';
-import { isEtcdError } from '../../../server/base/errors.ts';
-import { APPLY_SLICE_MS } from '../../../server/node/limits.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import {
   encodeDeleteRangeRequest,
   encodeLeaseGrantRequest,
   encodeLeaseRevokeRequest,
   encodeTxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
-import { PayloadField } from '../../../server/proto/payload-field.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { APPLY_SLICE_MS } from '../../../server/node/limits.ts';
 import {
   compareOf,
   deleteOf,

@@ -2,11 +2,11 @@
 // Method: a store in memory and stepped time. A failure means a loop that is held, or work that
 // never ends.
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { must } from '../../../server/base/assert.ts';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { isEtcdError } from '../../../server/base/errors.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
+import { must } from '../../../lib/base/assert.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { WatchResponse } from '../../../server/mvcc/watch-types.ts';
 import { Background } from '../../../server/node/background.ts';
 import {

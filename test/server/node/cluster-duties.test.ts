@@ -2,10 +2,10 @@
 // as all members go, and compacts by itself. Method: a whole node over memory, stepped time. A
 // failure means a member that never becomes ready or a cluster that stays at an old version.
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { createMessage } from '../../../lib/proto/gen/raft.ts';
 import { createAutoCompactor } from '../../../server/node/auto-compactor.ts';
 import { ClusterDuties, type ClusterDutiesDeps } from '../../../server/node/cluster-duties.ts';
-import { createMessage } from '../../../server/proto/gen/raft.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 

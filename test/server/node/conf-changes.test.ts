@@ -2,10 +2,10 @@
 // own. Method: a raft that takes or drops as told. A failure means changes that get lost, or an
 // operator that waits for nothing.
 import { beforeEach, expect, it } from 'vitest';
-import { EtcdError } from '../../../server/base/errors.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { decodeConfChange } from '../../../lib/proto/gen/raft.ts';
 import { ConfChanges } from '../../../server/node/conf-changes.ts';
 import { PENDING_CONF_CHANGES_MAX } from '../../../server/node/limits.ts';
-import { decodeConfChange } from '../../../server/proto/gen/raft.ts';
 import { ConfChangeType } from '../../../server/raft/types.ts';
 
 let isTaken: boolean;

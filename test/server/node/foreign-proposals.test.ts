@@ -2,19 +2,19 @@
 // whatever bytes it is. Method: a leader is handed proposals as the peer port hands them over. A
 // failure means that one request ends every member, and ends it again at each start.
 import { expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { memberContext, newMember } from '../../../server/cluster/member.ts';
-import { MembershipBook } from '../../../server/cluster/membership-book.ts';
-import { createRaftMembership } from '../../../server/member/raft-membership.ts';
-import { ForeignProposals } from '../../../server/node/foreign-proposals.ts';
-import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
-import { createMessage, encodeConfChange } from '../../../server/proto/gen/raft.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { createMessage, encodeConfChange } from '../../../lib/proto/gen/raft.ts';
 import {
   createInternalRaftRequest,
   encodeInternalRaftRequest,
   type InternalRaftRequest,
-} from '../../../server/proto/gen/raft-internal.ts';
+} from '../../../lib/proto/gen/raft-internal.ts';
+import { memberContext, newMember } from '../../../server/cluster/member.ts';
+import { MembershipBook } from '../../../server/cluster/membership-book.ts';
+import { createRaftMembership } from '../../../server/member/parts/raft-membership.ts';
+import { ForeignProposals } from '../../../server/node/foreign-proposals.ts';
+import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
 import { EntryType, MessageType } from '../../../server/raft/types.ts';
 import { V2Store } from '../../../server/v2/store.ts';
 import { putOf } from '../../support/apply-harness.ts';

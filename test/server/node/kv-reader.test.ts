@@ -3,13 +3,7 @@
 // kind of range is read sliced, with writes and compactions between slices, and compared with the
 // same range in one go. A failure means torn or unsorted lists.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { READ_SLICE_VALUES, SORT_SLICE_ROWS } from '../../../server/apply/limits.ts';
-import { executeRange } from '../../../server/apply/range.ts';
-import type { RangeResult, TxnResult } from '../../../server/apply/result.ts';
-import { readTxn } from '../../../server/apply/txn.ts';
-import { type EtcdError, isEtcdError } from '../../../server/base/errors.ts';
-import type { KvReader } from '../../../server/node/kv-reader.ts';
-import { BACKGROUND_SLICE_MS } from '../../../server/node/limits.ts';
+import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import {
   CompareResult,
   CompareTarget,
@@ -18,7 +12,13 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { READ_SLICE_VALUES, SORT_SLICE_ROWS } from '../../../server/apply/limits.ts';
+import { executeRange } from '../../../server/apply/range.ts';
+import type { RangeResult, TxnResult } from '../../../server/apply/result.ts';
+import { readTxn } from '../../../server/apply/txn.ts';
+import type { KvReader } from '../../../server/node/kv-reader.ts';
+import { BACKGROUND_SLICE_MS } from '../../../server/node/limits.ts';
 import {
   ApplyWorld,
   compareOf,

@@ -2,8 +2,8 @@
 // end, looks are right. Method: a real lessor and stepped time. A failure means keys that vanish
 // while their client is alive, or never.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../../server/base/errors.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../../lib/base/errors.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
 import { LeaseAccess, type LeaseTimes } from '../../../server/node/lease-access.ts';
 import { LeaseKeeper } from '../../../server/node/lease-keeper.ts';

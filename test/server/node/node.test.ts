@@ -2,9 +2,9 @@
 // and ends every wait. Method: a whole node over memory with stepped time and a log whose syncs the
 // test holds back. A failure means lost acknowledged writes, or clients that wait for ever.
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isEtcdError } from '../../../server/base/errors.ts';
-import { FAILPOINTS, type Failpoint } from '../../../server/base/failpoint.ts';
-import { ConfChangeType, createMessage } from '../../../server/proto/gen/raft.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import { FAILPOINTS, type Failpoint } from '../../../lib/base/failpoint.ts';
+import { ConfChangeType, createMessage } from '../../../lib/proto/gen/raft.ts';
 import {
   createPutRequest,
   encodeAlarmRequest,
@@ -13,8 +13,8 @@ import {
   encodeLeaseGrantRequest,
   encodeLeaseRevokeRequest,
   encodePutRequest,
-} from '../../../server/proto/gen/rpc.ts';
-import { PayloadField } from '../../../server/proto/payload-field.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { MessageType } from '../../../server/raft/types.ts';
 import { putOf } from '../../support/apply-harness.ts';
 import { range } from '../../support/mvcc-harness.ts';

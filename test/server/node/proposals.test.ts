@@ -3,8 +3,8 @@
 // waits for ever, gets another one's answer, or is told that a write failed that is proposed
 // afterwards.
 import { describe, expect, it } from 'vitest';
+import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Command } from '../../../server/apply/command.ts';
-import { EtcdError, isEtcdError } from '../../../server/base/errors.ts';
 import { PENDING_PROPOSALS_MAX } from '../../../server/node/limits.ts';
 import { Proposal, Proposals } from '../../../server/node/proposals.ts';
 import type { Entry } from '../../../server/raft/types.ts';

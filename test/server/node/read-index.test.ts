@@ -2,7 +2,7 @@
 // its turn, and never waits for ever. Method: the queue alone over a fake raft. A failure means
 // stale reads, or reads that hang.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EtcdError } from '../../../server/base/errors.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import { READ_INDEX_RETRY_MS } from '../../../server/node/limits.ts';
 import { ReadIndexQueue } from '../../../server/node/read-index.ts';
 

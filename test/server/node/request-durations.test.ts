@@ -9,7 +9,7 @@ import {
   encodeRangeRequest,
   encodeTxnRequest,
   type RangeRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { putOf, rangeOf } from '../../support/apply-harness.ts';
 import { callUnary } from '../../support/fake-call.ts';
 import { KV, RpcWorld, type RpcWorldOptions } from '../../support/rpc-harness.ts';

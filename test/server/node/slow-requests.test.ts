@@ -3,11 +3,9 @@
 // and the warnings alone, for requests of every kind. A failure means slow requests nobody can
 // name, or secrets in a log file.
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { ApplyOutcome } from '../../../server/apply/result.ts';
-import { EtcdError } from '../../../server/base/errors.ts';
-import { type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
-import { SlowRequests } from '../../../server/node/slow-requests.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import {
   createTxnRequest,
   encodeAlarmRequest,
@@ -19,9 +17,11 @@ import {
   encodeRangeRequest,
   encodeTxnRequest,
   sizePutResponse,
-} from '../../../server/proto/gen/rpc.ts';
-import { encodeRaftRequest } from '../../../server/proto/hot.ts';
-import { PayloadField, type PayloadFieldNumber } from '../../../server/proto/payload-field.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { encodeRaftRequest } from '../../../lib/proto/hot.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../../lib/proto/payload-field.ts';
+import type { ApplyOutcome } from '../../../server/apply/result.ts';
+import { SlowRequests } from '../../../server/node/slow-requests.ts';
 import { type Entry, EntryType } from '../../../server/raft/types.ts';
 import { deleteOf, putOf, putOp, rangeOf, rangeOp } from '../../support/apply-harness.ts';
 import { KV, RpcWorld } from '../../support/rpc-harness.ts';

@@ -3,7 +3,7 @@
 // failure means a log that cannot be replayed.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,

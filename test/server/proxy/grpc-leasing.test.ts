@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import { putOp } from '../../../client/op.ts';
-import { utf8Text } from '../../../server/base/bytes.ts';
+import { utf8Text } from '../../../lib/base/bytes.ts';
 import { Proxies, type ProxyProcess } from '../../support/grpc-proxy.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 

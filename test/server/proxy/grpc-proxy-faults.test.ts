@@ -11,7 +11,7 @@ import {
   createWatchRequest,
   encodeWatchRequest,
   type WatchResponse,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { Proxies, type ProxyProcess, proxyMetric } from '../../support/grpc-proxy.ts';
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 

@@ -5,8 +5,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AssertionError } from '../../../server/base/assert.ts';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
+import { AssertionError } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { resolveConfig } from '../../../server/raft/config.ts';
 import { InvalidRaftStateError } from '../../../server/raft/errors.ts';
 import { MAX_PENDING_READS } from '../../../server/raft/limits.ts';

@@ -2,8 +2,8 @@
 // machine, and a network that holds every message until a test delivers it. Nothing happens by
 // itself: tests order every write and delivery.
 
-import { assert, at, must } from '../../../server/base/assert.ts';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
+import { assert, at, must } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import type { RaftOptions } from '../../../server/raft/config.ts';
 import { MemoryLog } from '../../../server/raft/memory-log.ts';
 import { RawNode } from '../../../server/raft/raw-node.ts';

@@ -3,7 +3,7 @@
 // disagree on who votes.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { applyChange, confStateProblem } from '../../../server/raft/conf-change.ts';
 import { MAX_MEMBERS } from '../../../server/raft/limits.ts';
 import { Members } from '../../../server/raft/members.ts';

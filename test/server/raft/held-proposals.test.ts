@@ -3,7 +3,7 @@
 // means that clients wait for a time-out whenever a leader is stopped in good order, or that old
 // proposals turn up long after their clients were told that they failed.
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { HeldProposals } from '../../../server/raft/held-proposals.ts';
 import { HELD_PROPOSAL_BYTES_MAX } from '../../../server/raft/limits.ts';
 import { newDraft, unplacedEntry } from '../../../server/raft/messages.ts';

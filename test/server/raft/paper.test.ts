@@ -4,7 +4,7 @@
 // tests say.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { TRANSFER_CONTEXT } from '../../../server/raft/election.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { type Entry, type Message, MessageType, type Ready } from '../../../server/raft/types.ts';

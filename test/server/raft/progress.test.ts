@@ -3,7 +3,7 @@
 // many) or members that are never caught up.
 
 import { describe, expect, it } from 'vitest';
-import { AssertionError } from '../../../server/base/assert.ts';
+import { AssertionError } from '../../../lib/base/assert.ts';
 import { Inflights } from '../../../server/raft/inflights.ts';
 import { Progress } from '../../../server/raft/progress.ts';
 

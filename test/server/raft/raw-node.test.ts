@@ -3,8 +3,8 @@
 // means that a node built on the documented contract would lose data, stall or answer too early.
 
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MAX_COMMITTED_PER_READY } from '../../../server/raft/limits.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { MessageType } from '../../../server/raft/types.ts';

@@ -4,7 +4,7 @@
 // dead.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { newDraft } from '../../../server/raft/messages.ts';
 import { type Entry, type Message, MessageType } from '../../../server/raft/types.ts';
 import { TestCluster } from './cluster.ts';

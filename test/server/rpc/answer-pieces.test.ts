@@ -3,14 +3,14 @@
 // large.
 
 import { describe, expect, it } from 'vitest';
+import { concatBytes } from '../../../lib/base/bytes.ts';
+import { encodeLeaseLeasesResponse } from '../../../lib/proto/gen/rpc.ts';
 import type {
   DeleteRangeResult,
   OpResult,
   RangeResult,
   TxnResult,
 } from '../../../server/apply/result.ts';
-import { concatBytes } from '../../../server/base/bytes.ts';
-import { encodeLeaseLeasesResponse } from '../../../server/proto/gen/rpc.ts';
 import {
   deleteRangePieces,
   LEASES_ENCODER,

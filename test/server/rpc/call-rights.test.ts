@@ -3,14 +3,14 @@
 // another one, watches beyond a single key) are closed here. Method: each call by nobody, by a
 // forged token, by a user with few rights and by root. A failure lets somebody in.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   encodeCampaignRequest,
   encodeLeaderRequest,
   encodeProclaimRequest,
   encodeResignRequest,
-} from '../../../server/proto/gen/election.ts';
-import { encodeLockRequest, encodeUnlockRequest } from '../../../server/proto/gen/lock.ts';
+} from '../../../lib/proto/gen/election.ts';
+import { encodeLockRequest, encodeUnlockRequest } from '../../../lib/proto/gen/lock.ts';
 import {
   type AlarmRequest,
   createCompare,
@@ -36,7 +36,7 @@ import {
   encodeWatchRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { createClusterService } from '../../../server/rpc/cluster-service.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createLeaseService } from '../../../server/rpc/lease-service.ts';

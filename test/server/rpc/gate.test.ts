@@ -3,9 +3,9 @@
 // failure means clients that hang on a member without a leader, or reads from a member that is
 // behind.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES } from '../../../server/base/bytes.ts';
-import { MetricRegistry } from '../../../server/base/metrics.ts';
-import { encodeRangeRequest } from '../../../server/proto/gen/rpc.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { createGate, type Gate, type GateDeps } from '../../../server/rpc/gate.ts';
 import type { BidiListener } from '../../../server/rpc/grpc/types.ts';
 import { rangeOf } from '../../support/apply-harness.ts';

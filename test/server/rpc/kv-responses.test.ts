@@ -3,8 +3,7 @@
 // or read another one.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { OpResult, TxnResult } from '../../../server/apply/result.ts';
-import { createKeyValue, encodeKeyValue } from '../../../server/proto/gen/kv.ts';
+import { createKeyValue, encodeKeyValue } from '../../../lib/proto/gen/kv.ts';
 import {
   createResponseHeader,
   encodeDeleteRangeResponse,
@@ -14,7 +13,8 @@ import {
   type ResponseHeader,
   type ResponseOp,
   type TxnResponse,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import type { OpResult, TxnResult } from '../../../server/apply/result.ts';
 import { encodeMessage } from '../../../server/rpc/grpc/server-call.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';

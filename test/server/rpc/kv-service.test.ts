@@ -2,7 +2,7 @@
 // and refuses with etcd's codes and texts. Method: fake calls on the service over a whole node in
 // memory. A failure means clients that misunderstand an answer, or an error they do not recognise.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import {
   type Compare,
   CompareTarget,
@@ -24,7 +24,7 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import {
   compareOf,
   deleteOf,

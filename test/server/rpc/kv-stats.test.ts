@@ -11,7 +11,7 @@ import {
   encodeRangeRequest,
   encodeTxnRequest,
   sizeRequestOp,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import {
   compareOf,
   deleteOf,

@@ -2,9 +2,8 @@
 // told by a time of zero, looks at unknown leases by minus one. Method: fake calls over a whole
 // node in memory. A failure means clients that think their lease lives or died when it did not.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes } from '../../../server/base/bytes.ts';
-import { EtcdError } from '../../../server/base/errors.ts';
-import { LeaseAccess } from '../../../server/node/lease-access.ts';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import {
   decodeLeaseGrantResponse,
   decodeLeaseKeepAliveResponse,
@@ -16,7 +15,8 @@ import {
   encodeLeaseRevokeRequest,
   encodeLeaseTimeToLiveRequest,
   encodePutRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { LeaseAccess } from '../../../server/node/lease-access.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createLeaseService, type LeaseKeeping } from '../../../server/rpc/lease-service.ts';
 import { putOf } from '../../support/apply-harness.ts';

@@ -3,13 +3,13 @@
 // backups that do not verify.
 import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { concatBytes, EMPTY_BYTES } from '../../../server/base/bytes.ts';
-import { EtcdError } from '../../../server/base/errors.ts';
+import { concatBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import {
   decodeHealthCheckResponse,
   encodeHealthCheckRequest,
   ServingStatus,
-} from '../../../server/proto/gen/health.ts';
+} from '../../../lib/proto/gen/health.ts';
 import {
   createMember,
   createStatusResponse,
@@ -34,7 +34,7 @@ import {
   encodeMemberRemoveRequest,
   encodeMemberUpdateRequest,
   encodeMoveLeaderRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { type ClusterPort, createClusterService } from '../../../server/rpc/cluster-service.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { createHealthService, HealthState } from '../../../server/rpc/health-service.ts';

@@ -6,14 +6,14 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { afterEach, expect, it } from 'vitest';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { createRangeRequest, encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import type { ReadRules } from '../../../server/apply/request-access.ts';
 import type { RangeResult } from '../../../server/apply/result.ts';
-import type { Clock } from '../../../server/base/clock.ts';
 import { listen } from '../../../server/listen/listen.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
-import { PROCESS_SCHEDULER } from '../../../server/node/scheduler.ts';
 import { type ReadJob, SlicedReads } from '../../../server/node/sliced-reads.ts';
-import { createRangeRequest, encodeRangeRequest } from '../../../server/proto/gen/rpc.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';
 import type { BidiCall } from '../../../server/rpc/grpc/types.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';

@@ -2,8 +2,7 @@
 // as fast as the client takes them and no faster. Method: fake calls with little room, writes
 // between chunks. A failure means torn lists.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { CHUNK_BYTES_MAX, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
-import { concatBytes, utf8Text } from '../../../server/base/bytes.ts';
+import { concatBytes, utf8Text } from '../../../lib/base/bytes.ts';
 import {
   createRangeRequest,
   decodeRangeResponse,
@@ -12,7 +11,8 @@ import {
   encodeRangeResponse,
   type RangeRequest,
   type RangeResponse,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { CHUNK_BYTES_MAX, READ_SLICE_VALUES } from '../../../server/apply/limits.ts';
 import { rangeOf } from '../../support/apply-harness.ts';
 import { callStream, endOf, type FakeServerStream } from '../../support/fake-call.ts';
 import { compact, put } from '../../support/mvcc-harness.ts';

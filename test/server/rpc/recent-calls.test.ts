@@ -2,7 +2,7 @@
 // since. Method: calls of the test's own on a clock that the test sets. A failure means an operator
 // who looks in vain, or a page that grows without end.
 import { expect, it } from 'vitest';
-import { GrpcStatus } from '../../../server/base/errors.ts';
+import { GrpcStatus } from '../../../lib/base/errors.ts';
 import { RecentCalls } from '../../../server/rpc/recent-calls.ts';
 import { FakeUnary } from '../../support/fake-call.ts';
 

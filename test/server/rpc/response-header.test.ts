@@ -3,7 +3,7 @@
 // revision or term.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodePutResponse, encodePutResponse } from '../../../server/proto/gen/rpc.ts';
+import { decodePutResponse, encodePutResponse } from '../../../lib/proto/gen/rpc.ts';
 import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
 
 const id = fc.oneof(fc.constant(0n), fc.bigInt(0n, 2n ** 64n - 1n));

@@ -5,7 +5,7 @@
 // request that stops the member for seconds.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8Bytes } from '../../../server/base/bytes.ts';
+import { compareBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   createDeleteRangeRequest,
   createPutRequest,
@@ -15,7 +15,7 @@ import {
   type DeleteRangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { OverlapCheck, overlaps } from '../../../server/rpc/txn-overlap.ts';
 
 function putOp(key: string): RequestOp {

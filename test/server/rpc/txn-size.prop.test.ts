@@ -3,7 +3,7 @@
 // refused, or hold up a member.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   createCompare,
   createPutRequest,
@@ -12,7 +12,7 @@ import {
   encodeTxnRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
 import { hasMoreOps } from '../../../server/rpc/txn-size.ts';
 
 const put: RequestOp = createRequestOp({

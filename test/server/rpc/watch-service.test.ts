@@ -3,9 +3,8 @@
 // store in memory, answers decoded by the generated code. A failure means informers that miss or
 // repeat events.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../server/base/bytes.ts';
-import { FAILPOINTS } from '../../../server/base/failpoint.ts';
-import { WatchPump } from '../../../server/node/watch-pump.ts';
+import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import {
   createWatchCreateRequest,
   createWatchRequest,
@@ -14,7 +13,8 @@ import {
   FilterType,
   type WatchCreateRequest,
   type WatchResponse,
-} from '../../../server/proto/gen/rpc.ts';
+} from '../../../lib/proto/gen/rpc.ts';
+import { WatchPump } from '../../../server/node/watch-pump.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
 import { WATCH_ANSWERS_UNREAD_MAX } from '../../../server/rpc/limits.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type LogFields, type Logger, SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { type LogFields, type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import {
   type DataPaths,
   dataPaths,

@@ -4,8 +4,8 @@
 // disk, or threads that never end.
 import { readdirSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { concatBytes } from '../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../server/base/logger.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import {
   CLIENT_EXPORTS_MAX,
   CLIENT_EXPORTS_WAITING_MAX,

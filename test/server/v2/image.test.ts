@@ -3,9 +3,9 @@
 // means lost keys after a restart, or a member that a damaged snapshot stops in the wrong way.
 
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../server/base/bytes.ts';
-import { JsonFormatError } from '../../../server/base/json.ts';
-import { createRequest, type Request } from '../../../server/proto/gen/etcdserver.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { JsonFormatError } from '../../../lib/base/json.ts';
+import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { applyV2Request } from '../../../server/v2/commands.ts';
 import { parseImage } from '../../../server/v2/image-reader.ts';
 import { imageText } from '../../../server/v2/image-text.ts';

@@ -3,7 +3,7 @@
 // members of one cluster differ, or that a client of the v2 API is answered something else.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createRequest, type Request } from '../../../server/proto/gen/etcdserver.ts';
+import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
 import { applyV2Request } from '../../../server/v2/commands.ts';
 import type { V2Event } from '../../../server/v2/event.ts';
 import { eventJson, refusalJson } from '../../../server/v2/event-json.ts';

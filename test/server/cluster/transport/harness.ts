@@ -5,9 +5,10 @@
 import type { Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { expect } from 'vitest';
-import type { Clock } from '../../../../server/base/clock.ts';
-import { type Logger, SILENT_LOGGER } from '../../../../server/base/logger.ts';
-import { MetricRegistry } from '../../../../server/base/metrics.ts';
+import type { Clock } from '../../../../lib/base/clock.ts';
+import { type Logger, SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { MetricRegistry } from '../../../../lib/base/metrics.ts';
+import { createMessage } from '../../../../lib/proto/gen/raft.ts';
 import { FrameOutput, type FrameSize } from '../../../../server/cluster/transport/frame-output.ts';
 import type { StreamEncoder } from '../../../../server/cluster/transport/message-codec.ts';
 import { createPeerServer } from '../../../../server/cluster/transport/peer-handler.ts';
@@ -21,7 +22,6 @@ import type {
   SnapshotPort,
   StepOutcome,
 } from '../../../../server/cluster/transport/types.ts';
-import { createMessage } from '../../../../server/proto/gen/raft.ts';
 import type { Entry, Message } from '../../../../server/raft/types.ts';
 
 export const CLUSTER_ID = 0xcdf8_1819_4e3a_8c32n;

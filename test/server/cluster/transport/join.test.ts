@@ -2,8 +2,8 @@
 // questions against a server whose node is played, the checks on lists. A failure means a member
 // with a foreign id or version in a cluster.
 import { afterEach, describe, expect, it } from 'vitest';
-import { EtcdError } from '../../../../server/base/errors.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { EtcdError } from '../../../../lib/base/errors.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { type Member, newMember } from '../../../../server/cluster/member.ts';
 import {
   fetchDowngradeEnabled,

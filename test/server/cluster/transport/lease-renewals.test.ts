@@ -7,15 +7,15 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, connect as dial, type Server, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { EtcdError, isEtcdError } from '../../../../server/base/errors.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { EtcdError, isEtcdError } from '../../../../lib/base/errors.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { encodeLeaseKeepAliveRequest } from '../../../../lib/proto/gen/rpc.ts';
 import { maybeServeRenewals } from '../../../../server/cluster/transport/lease-port.ts';
 import { LeaseRenewals } from '../../../../server/cluster/transport/lease-renewals.ts';
 import { PeerConnector } from '../../../../server/cluster/transport/peer-connector.ts';
 import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
 import { listen } from '../../../../server/listen/listen.ts';
 import type { Listeners, TlsOptions } from '../../../../server/listen/types.ts';
-import { encodeLeaseKeepAliveRequest } from '../../../../server/proto/gen/rpc.ts';
 import { clock, stopAll, TestMember } from './harness.ts';
 
 const FIXTURES = new URL('../../../fixtures/tls/', import.meta.url).pathname;

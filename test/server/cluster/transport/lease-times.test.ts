@@ -3,14 +3,14 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { encodeLeaseInternalResponse } from '../../../../lib/proto/gen/lease.ts';
+import { createResponseHeader } from '../../../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../../../lib/proto/reader.ts';
 import {
   decodeLeaseTimes,
   encodeLeaseTimes,
 } from '../../../../server/cluster/transport/lease-times.ts';
 import { LEASE_KEYS_PER_TURN } from '../../../../server/cluster/transport/limits.ts';
-import { encodeLeaseInternalResponse } from '../../../../server/proto/gen/lease.ts';
-import { createResponseHeader } from '../../../../server/proto/gen/rpc.ts';
-import { DecodeError } from '../../../../server/proto/reader.ts';
 
 async function turnsOf(work: Promise<unknown>): Promise<number> {
   let turns = 0;

@@ -4,18 +4,18 @@
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { createConnection } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { EtcdError } from '../../../../server/base/errors.ts';
-import { encodeFrame } from '../../../../server/cluster/transport/message-codec.ts';
-import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
+import { EtcdError } from '../../../../lib/base/errors.ts';
 import {
   decodeLeaseInternalResponse,
   encodeLeaseInternalRequest,
-} from '../../../../server/proto/gen/lease.ts';
-import { encodeMessage } from '../../../../server/proto/gen/raft.ts';
+} from '../../../../lib/proto/gen/lease.ts';
+import { encodeMessage } from '../../../../lib/proto/gen/raft.ts';
 import {
   decodeLeaseKeepAliveResponse,
   encodeLeaseKeepAliveRequest,
-} from '../../../../server/proto/gen/rpc.ts';
+} from '../../../../lib/proto/gen/rpc.ts';
+import { encodeFrame } from '../../../../server/cluster/transport/message-codec.ts';
+import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
 import { type Message, MessageType } from '../../../../server/raft/types.ts';
 import { CLUSTER_ID, message, stopAll, TestMember, textOf, until } from './harness.ts';
 

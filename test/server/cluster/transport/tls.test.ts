@@ -7,7 +7,7 @@ import type { Server } from 'node:http';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import type { PeerTls } from '../../../../server/cluster/transport/types.ts';
 import { listen } from '../../../../server/listen/listen.ts';
 import type { Listeners } from '../../../../server/listen/types.ts';

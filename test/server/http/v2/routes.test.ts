@@ -4,15 +4,15 @@
 // client can slow a member down, or fill its memory.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../../server/base/bytes.ts';
-import { EtcdError } from '../../../../server/base/errors.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
+import { EtcdError } from '../../../../lib/base/errors.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { createRequest, decodeRequest } from '../../../../lib/proto/gen/etcdserver.ts';
 import type { HttpRequest, HttpResponse, HttpStreamBody } from '../../../../server/http/types.ts';
 import { WAITING_EVENTS_MAX } from '../../../../server/http/v2/limits.ts';
 import type { V2Ports } from '../../../../server/http/v2/ports.ts';
 import { createV2Handler } from '../../../../server/http/v2/routes.ts';
 import { Proposal } from '../../../../server/node/proposals.ts';
-import { createRequest, decodeRequest } from '../../../../server/proto/gen/etcdserver.ts';
 import { applyV2Request } from '../../../../server/v2/commands.ts';
 import { KEY_BYTES_MAX, KEY_DEPTH_MAX, WATCHERS_MAX } from '../../../../server/v2/limits.ts';
 import { V2Store } from '../../../../server/v2/store.ts';

@@ -4,8 +4,8 @@
 // everybody.
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { AssertionError } from '../../../../server/base/assert.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { AssertionError } from '../../../../lib/base/assert.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import type {
   BidiCall,
   CancelReason,

@@ -2,8 +2,8 @@
 // and a grpc-js client that sends and receives raw bytes.
 
 import { Client, type ClientOptions, credentials } from '@grpc/grpc-js';
-import type { Clock } from '../../../../server/base/clock.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import type { Clock } from '../../../../lib/base/clock.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import type { HttpHandler } from '../../../../server/http/types.ts';
 import { listen } from '../../../../server/listen/listen.ts';
 import type { Listeners } from '../../../../server/listen/types.ts';

@@ -5,7 +5,7 @@
 
 import { type ClientDuplexStream, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
-import { EtcdError } from '../../../../server/base/errors.ts';
+import { EtcdError } from '../../../../lib/base/errors.ts';
 import type {
   BidiCall,
   CancelReason,

@@ -4,7 +4,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { concatBytes, EMPTY_BYTES } from '../../../../server/base/bytes.ts';
+import { concatBytes, EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { MessageReader } from '../../../../server/rpc/grpc/message-reader.ts';
 
 interface Message {

@@ -2,8 +2,7 @@
 // leaves nothing behind. Method: fake calls over a whole node in memory; what is left is read from
 // the store. A failure means two owners of one lock, or a lock that nobody can get any more.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../../server/base/bytes.ts';
-import { WatchPump } from '../../../../server/node/watch-pump.ts';
+import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import {
   createLeaderKey,
   decodeCampaignResponse,
@@ -15,18 +14,19 @@ import {
   encodeProclaimRequest,
   encodeResignRequest,
   type LeaderKey,
-} from '../../../../server/proto/gen/election.ts';
+} from '../../../../lib/proto/gen/election.ts';
 import {
   decodeLockResponse,
   decodeUnlockResponse,
   encodeLockRequest,
   encodeUnlockRequest,
-} from '../../../../server/proto/gen/lock.ts';
+} from '../../../../lib/proto/gen/lock.ts';
 import {
   encodeLeaseGrantRequest,
   encodeLeaseRevokeRequest,
-} from '../../../../server/proto/gen/rpc.ts';
-import { PayloadField } from '../../../../server/proto/payload-field.ts';
+} from '../../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../../lib/proto/payload-field.ts';
+import { WatchPump } from '../../../../server/node/watch-pump.ts';
 import type { ServiceTable } from '../../../../server/rpc/grpc/types.ts';
 import { createElectionService } from '../../../../server/rpc/queue/election-service.ts';
 import { LocalStore } from '../../../../server/rpc/queue/local-store.ts';

@@ -3,7 +3,7 @@
 // shapes, damaged files. A failure means that etcdutl or a Go peer refuses our snapshot, or that a
 // restore loses data.
 import { describe, expect, it } from 'vitest';
-import { concatBytes, utf8Bytes } from '../../../../server/base/bytes.ts';
+import { concatBytes, utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { BboltReader, type Pair } from '../../../../server/storage/bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../../../../server/storage/bbolt/bbolt-writer.ts';
 import { appendHash, checkSnapshotFile } from '../../../../server/storage/bbolt/snapshot-file.ts';

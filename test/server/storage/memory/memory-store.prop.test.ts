@@ -2,7 +2,7 @@
 // Method: random writes, commits and crashes on both. A failure means wrong data after a kill.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Backend } from '../../../../server/base/backend.ts';
+import type { Backend } from '../../../../lib/base/backend.ts';
 import { MemoryStore } from '../../../../server/storage/memory/memory-store.ts';
 import { MemoryBackend } from '../../../support/memory-backend.ts';
 

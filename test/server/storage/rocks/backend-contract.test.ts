@@ -3,8 +3,8 @@
 // one breaks the port's contract.
 
 import { describe, expect, it } from 'vitest';
-import type { Backend } from '../../../../server/base/backend.ts';
-import { utf8Bytes } from '../../../../server/base/bytes.ts';
+import type { Backend } from '../../../../lib/base/backend.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { MemoryBackend } from '../../../support/memory-backend.ts';
 import { hex } from './store-content.ts';
 import { openStore } from './temporary-store.ts';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { writePointer } from '../../../../server/storage/rocks/pointer.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { contentOf } from './store-content.ts';

@@ -10,8 +10,8 @@ import { link, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/pro
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
-import { Prng } from '../../../../server/base/prng.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { Prng } from '../../../../lib/base/prng.ts';
 import { StoreFatalError, StoreOpenError } from '../../../../server/storage/rocks/errors.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { checkCommits } from './long-run.ts';

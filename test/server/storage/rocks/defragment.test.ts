@@ -6,8 +6,8 @@
 import { readdir } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { Backend, RevisionRecord } from '../../../../server/base/backend.ts';
-import { utf8Bytes } from '../../../../server/base/bytes.ts';
+import type { Backend, RevisionRecord } from '../../../../lib/base/backend.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { GenerationBuildError } from '../../../../server/storage/rocks/errors.ts';
 import { MemoryBackend } from '../../../support/memory-backend.ts';
 import { contentOf, pairsOf } from './store-content.ts';

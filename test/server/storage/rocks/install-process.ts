@@ -3,7 +3,7 @@
 
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { importSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
 import { receiveDatabase } from '../../../../server/storage/snapshot-receive.ts';

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { KeptImage } from '../../../../server/storage/rocks/kept-image.ts';
 import { type PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

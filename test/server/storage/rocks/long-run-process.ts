@@ -2,7 +2,7 @@
 // commits, SIGKILL. Prints how many commits were synced and how many there are.
 
 import { writeSync } from 'node:fs';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { commit } from './long-run.ts';
 

@@ -2,7 +2,7 @@
 // them. Each puts three revisions and a counter, and deletes a revision of an earlier one, as a
 // compaction does.
 
-import { utf8Bytes, utf8Text } from '../../../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
 const FIRST_MAIN = 2;

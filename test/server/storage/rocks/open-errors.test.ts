@@ -5,7 +5,7 @@
 import { readdir, rm, truncate, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 

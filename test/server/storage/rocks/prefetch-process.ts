@@ -1,8 +1,8 @@
 // Owns the process of revision-prefetch.test.ts, where threads can load the sources: it reads a
 // store through a prefetch and by scanning, and prints what it found as JSON.
 
-import { writeOut } from '../../../../process/output.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { writeOut } from '../../../../lib/process/output.ts';
 import { RevisionPrefetch } from '../../../../server/storage/rocks/revision-prefetch.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 

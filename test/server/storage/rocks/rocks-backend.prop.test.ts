@@ -6,7 +6,7 @@
 import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Backend, META_BUCKETS, type MetaBucket } from '../../../../server/base/backend.ts';
+import { type Backend, META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
 import { RECORD_OVERHEAD_BYTES } from '../../../../server/storage/rocks/limits.ts';
 import { BUCKET_NAMES } from '../../../../server/storage/rocks/view.ts';
 import { MemoryBackend } from '../../../support/memory-backend.ts';

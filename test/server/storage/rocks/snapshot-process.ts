@@ -3,8 +3,8 @@
 
 import { readdirSync, readlinkSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { writeOut } from '../../../../process/output.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { writeOut } from '../../../../lib/process/output.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
 import { exportInThread } from '../../../../server/storage/rocks/snapshot-thread.ts';

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes, utf8Text } from '../../../../server/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { importSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 

@@ -9,8 +9,8 @@ import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../../server/base/bytes.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStoppedStore } from '../../../../server/storage/rocks/stopped-store.ts';
 import { SYNCED_FILE } from '../../../../server/storage/rocks/synced-logs.ts';

@@ -1,6 +1,6 @@
 // Owns reading everything a backend holds in a form tests can compare.
 
-import { type Backend, META_BUCKETS } from '../../../../server/base/backend.ts';
+import { type Backend, META_BUCKETS } from '../../../../lib/base/backend.ts';
 import type { BackendView, BucketName } from '../../../../server/storage/rocks/view.ts';
 
 /** Every record and pair as text, in order. */

@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { StoreFatalError } from '../../../../server/storage/rocks/errors.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

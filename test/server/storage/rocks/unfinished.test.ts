@@ -4,7 +4,7 @@
 // the replay.
 
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../../../../server/base/bytes.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { hex } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -3,8 +3,8 @@
 // it also defragments all the time.
 
 import { setImmediate } from 'node:timers/promises';
-import { writeOut } from '../../../../process/output.ts';
-import { SILENT_LOGGER } from '../../../../server/base/logger.ts';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { writeOut } from '../../../../lib/process/output.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
 const [, , directory = '', mode = ''] = process.argv;

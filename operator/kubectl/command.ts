@@ -1,0 +1,25 @@
+// Owns what all commands of the plugin share: they work at a place, which is left in the end.
+import type { Command, Invocation } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { Workplace } from './workplace.ts';
+
+type Work = (workplace: Workplace, invocation: Invocation) => Promise<void>;
+
+export function command(
+  about: Omit<Command, 'run'> & { readonly argsMax: number },
+  work: Work,
+): Command {
+  const { argsMax, ...rest } = about;
+  return {
+    ...rest,
+    run: async (invocation) => {
+      if (invocation.args.length > argsMax) throw badArgs(`usage: kubectl etcd-ts ${about.use}`);
+      const workplace = new Workplace(invocation.flags);
+      try {
+        await work(workplace, invocation);
+      } finally {
+        workplace.close();
+      }
+    },
+  };
+}

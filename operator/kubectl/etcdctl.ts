@@ -1,0 +1,200 @@
+// Owns running etcdctl against a cluster, as its root: with the endpoints, the certificates and the
+// password that it needs, in the environment of that process alone. Files with keys lie in a
+// directory that only this user reads, and go when the process has ended.
+import { execFile, spawn } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, delimiter, extname, join } from 'node:path';
+import type { Command } from '../../lib/command-line/command.ts';
+import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
+import { adminsOf, callsAsRoot } from '../api/auth.ts';
+import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import { callerSecretOf, encryptionOf } from '../api/tls.ts';
+import { listAt, recordAt, textAt } from '../kube/decode.ts';
+import { findCluster } from './clusters.ts';
+import { command } from './command.ts';
+import { forwardPorts } from './port-forwards.ts';
+import type { Workplace } from './workplace.ts';
+
+type Environment = Readonly<Record<string, string>>;
+
+/** The one that came with this program. */
+const ETCDCTL: string = join(
+  import.meta.dirname,
+  // The package has this file in dist/bundle, one level above where the sources have it.
+  basename(import.meta.dirname) === 'bundle' ? '..' : '../..',
+  `ctl/etcdctl${extname(import.meta.filename)}`,
+);
+
+/** Where people have etcdctl by this name, and else get ours. */
+const LAUNCHER = `#!/bin/sh
+exec '${process.execPath}' ${process.execArgv.map((each) => `'${each}'`).join(' ')} '${ETCDCTL}' "$@"
+`;
+
+export const runCommand: Command = command(
+  {
+    use: 'run <cluster> -- <arguments of etcdctl>',
+    short: 'Runs etcdctl on a cluster',
+    long: 'For example: kubectl etcd-ts run main -- get / --prefix --keys-only',
+    argsMax: Number.POSITIVE_INFINITY,
+  },
+  async (workplace, { args: [name, ...rest] }) => {
+    await runEtcdctl(workplace, await findCluster(workplace, name), rest);
+  },
+);
+
+export const shellCommand: Command = command(
+  {
+    use: 'shell [cluster]',
+    short: 'Starts a shell in which etcdctl is set up for a cluster',
+    argsMax: 1,
+  },
+  async (workplace, { args: [name] }) => {
+    const cluster = await findCluster(workplace, name);
+    const shell = process.env['SHELL'] ?? '/bin/sh';
+    await within(workplace, cluster, async (environment, directory) => {
+      writeFileSync(join(directory, 'etcdctl'), LAUNCHER, { mode: 0o700 });
+      const path = `${process.env['PATH'] ?? ''}${delimiter}${directory}`;
+      return await exitCodeOf(shell, [], { ...environment, PATH: path });
+    });
+  },
+);
+
+/** Ends the program with etcdctl's exit code if that is not 0. */
+export async function runEtcdctl(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  args: readonly string[],
+): Promise<void> {
+  await within(workplace, cluster, (environment) =>
+    exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], environment),
+  );
+}
+
+/**
+ * For calls that only the leader can answer. A follower would forward them without the identity in
+ * the client certificate. The members are asked who leads, since the status may be seconds old.
+ */
+export async function runEtcdctlAtLeader(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  args: readonly string[],
+): Promise<void> {
+  await within(workplace, cluster, async (environment) => {
+    const leader = await leaderEndpoint(environment);
+    const there =
+      leader === undefined ? environment : { ...environment, ETCDCTL_ENDPOINTS: leader };
+    return await exitCodeOf(process.execPath, [...process.execArgv, ETCDCTL, ...args], there);
+  });
+}
+
+/** Undefined when no endpoint leads. etcdctl prints those that answer even if others fail. */
+async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
+  const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status', '--write-out=json'];
+  const env = { ...process.env, ...environment };
+  const printed = await new Promise<string>((resolve) => {
+    execFile(process.execPath, args, { env }, (_error, stdout) => resolve(stdout));
+  });
+  if (!printed.startsWith('[')) return undefined;
+  // IDs have 64 bits, more than a number holds.
+  const answers: unknown = JSON.parse(printed.replace(/("(?:member_id|leader)":)(\d+)/g, '$1"$2"'));
+  const leader = listAt({ answers }, 'answers').find((answer) => {
+    const id = textAt(recordAt(answer, 'Status', 'header'), 'member_id');
+    return id !== undefined && id === textAt(recordAt(answer, 'Status'), 'leader');
+  });
+  return leader === undefined ? undefined : textAt(leader, 'Endpoint');
+}
+
+async function within(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  use: (environment: Environment, directory: string) => Promise<number>,
+): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
+  // Node's own end by a signal would leave the directory; the child ends by the same signal.
+  const stay = (): void => {};
+  process.on('SIGINT', stay);
+  process.on('SIGTERM', stay);
+  let exitCode: number;
+  try {
+    const credentials = await credentialsFor(workplace, cluster, directory);
+    const { addresses, close } = await waysTo(workplace, cluster);
+    const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
+    const endpoints = addresses.map((address) => `${scheme}://${address}`).join(',');
+    try {
+      exitCode = await use({ ...credentials, ETCDCTL_ENDPOINTS: endpoints }, directory);
+    } finally {
+      close();
+    }
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+  if (exitCode !== 0) throw new SilentExit(exitCode);
+}
+
+/** In a Pod the members' own addresses do; from elsewhere ports are forwarded. */
+async function waysTo(
+  { kubectlFlags }: Workplace,
+  { metadata, status = {} }: EtcdCluster,
+): Promise<{ readonly addresses: readonly string[]; readonly close: () => void }> {
+  const { endpoints = [], members = [] } = status;
+  const voters = members.filter(({ role, healthy }) => healthy && role !== 'Learner');
+  if (voters.length === 0) {
+    throw new ExitError(Exit.badConnection, `no member of ${metadata.name} is healthy`);
+  }
+  if (process.env['KUBERNETES_SERVICE_HOST'] !== undefined) {
+    return { addresses: endpoints.map((url) => new URL(url).host), close: () => undefined };
+  }
+  return await forwardPorts(
+    kubectlFlags,
+    voters.map(({ name }) => name),
+  );
+}
+
+async function credentialsFor(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  directory: string,
+): Promise<Environment> {
+  const environment: Record<string, string> = {};
+  const certificate = callerSecretOf(cluster);
+  if (certificate !== undefined) {
+    const files = await secretAt(workplace, certificate);
+    for (const [name, file] of [
+      ['ETCDCTL_CACERT', 'ca.crt'],
+      ['ETCDCTL_CERT', 'tls.crt'],
+      ['ETCDCTL_KEY', 'tls.key'],
+    ] as const) {
+      const path = join(directory, file);
+      writeFileSync(path, files(file), { mode: 0o600 });
+      environment[name] = path;
+    }
+  }
+  const admin = adminsOf(cluster).findLast(({ secret }) => secret !== undefined);
+  if (admin?.secret !== undefined && !callsAsRoot(cluster)) {
+    environment['ETCDCTL_USER'] = admin.user;
+    environment['ETCDCTL_PASSWORD'] = (await secretAt(workplace, admin.secret))('password');
+  }
+  return environment;
+}
+
+export async function secretAt(
+  workplace: Workplace,
+  name: string,
+): Promise<(key: string) => string> {
+  const data = recordAt(await workplace.get(workplace.core(`secrets/${name}`)), 'data');
+  return (key) => Buffer.from(textAt(data, key) ?? '', 'base64').toString();
+}
+
+function exitCodeOf(
+  program: string,
+  args: readonly string[],
+  environment: Environment,
+): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const env = { ...process.env, ...environment };
+    const child = spawn(program, args, { stdio: 'inherit', env });
+    child.once('error', reject);
+    child.once('close', (code) => resolve(code ?? Exit.interrupted));
+  });
+}

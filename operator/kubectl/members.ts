@@ -1,0 +1,94 @@
+// Owns the commands about single members: another leader, a vote for a learner, another member in
+// the place of one, one member fewer. The operator and etcd do the work, and refuse what is risky.
+import type { Command } from '../../lib/command-line/command.ts';
+import { badArgs } from '../../lib/command-line/exit-error.ts';
+import { writeOut } from '../../lib/process/output.ts';
+import type { EtcdCluster, MemberStatusEntry } from '../api/etcd-cluster.ts';
+import type { EtcdMember } from '../api/etcd-member.ts';
+import { findCluster, findMember } from './clusters.ts';
+import { command } from './command.ts';
+import { runEtcdctl, runEtcdctlAtLeader } from './etcdctl.ts';
+import type { Workplace } from './workplace.ts';
+
+export const moveLeaderCommand: Command = command(
+  {
+    use: 'move-leader [cluster] [member]',
+    short: 'Transfers leadership to another member',
+    long: 'Defaults to the healthy voter with the least lag.',
+    argsMax: 2,
+  },
+  async (workplace, { args: [name, target] }) => {
+    const cluster = await findCluster(workplace, name);
+    const { id = '' } = successorIn(cluster, target);
+    await runEtcdctl(workplace, cluster, ['move-leader', id]);
+  },
+);
+
+export const promoteCommand: Command = command(
+  {
+    use: 'promote <member>',
+    short: 'Promotes a learner to voter',
+    long: 'The operator does this by itself as soon as the learner has caught up.',
+    argsMax: 1,
+  },
+  async (workplace, { args: [name] }) => {
+    const { spec, status } = await findMember(workplace, name);
+    const cluster = await findCluster(workplace, spec.clusterName);
+    await runEtcdctlAtLeader(workplace, cluster, ['member', 'promote', status?.memberID ?? '']);
+  },
+);
+
+export const replaceCommand: Command = command(
+  {
+    use: 'replace <member>',
+    short: 'Replaces a member with a new one',
+    long: 'The member leaves, and another joins with an empty volume. The old volume is kept.',
+    argsMax: 1,
+  },
+  async (workplace, { args: [name] }) => {
+    const member = await findMember(workplace, name);
+    await deleteMember(workplace, member);
+    writeOut(`${member.metadata.name} is being replaced\n`);
+  },
+);
+
+export const removeCommand: Command = command(
+  {
+    use: 'remove <member>',
+    short: 'Removes a member, and lowers spec.replicas by one',
+    argsMax: 1,
+  },
+  async (workplace, { args: [name] }) => {
+    const member = await findMember(workplace, name);
+    const cluster = await findCluster(workplace, member.spec.clusterName);
+    const { replicas = 3, paused = false } = cluster.spec;
+    if (replicas < 2)
+      throw badArgs('cannot remove the last member: hibernate or delete the cluster');
+    const path = workplace.own(`etcdclusters/${cluster.metadata.name}`);
+    // Without the pause the operator might choose another member before it is told which.
+    await workplace.patch(path, { spec: { paused: true, replicas: replicas - 1 } });
+    try {
+      await deleteMember(workplace, member);
+    } catch (error) {
+      await workplace.patch(path, { spec: { paused, replicas } });
+      throw error;
+    }
+    await workplace.patch(path, { spec: { paused } });
+    writeOut(`${member.metadata.name} is being removed; spec.replicas is ${replicas - 1}\n`);
+  },
+);
+
+async function deleteMember(workplace: Workplace, { metadata }: EtcdMember): Promise<void> {
+  await workplace.delete(workplace.own(`etcdmembers/${metadata.name}`), metadata.uid ?? '');
+}
+
+function successorIn({ status = {} }: EtcdCluster, name: string | undefined): MemberStatusEntry {
+  const { members = [] } = status;
+  const followers = members.filter(({ role, healthy }) => role === 'Voter' && healthy);
+  const [best] = [...followers].sort((a, b) => (a.raftIndexLag ?? 0) - (b.raftIndexLag ?? 0));
+  const found = name === undefined ? best : followers.find((member) => member.name === name);
+  if (found !== undefined) return found;
+  throw badArgs(
+    name === undefined ? 'no other member can lead' : `${name} is not a healthy follower`,
+  );
+}

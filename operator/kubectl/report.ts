@@ -1,0 +1,111 @@
+// Owns `kubectl etcd-ts report`: what somebody else needs to see what is wrong, as files that can
+// be read before they are sent. Secrets are never asked for; values of environment variables and
+// what other tools note in annotations are left out.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../lib/base/message-of.ts';
+import type { Command } from '../../lib/command-line/command.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { writeOut } from '../../lib/process/output.ts';
+import { LABEL_CLUSTER } from '../api/labels.ts';
+import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
+import { findCluster } from './clusters.ts';
+import { command } from './command.ts';
+import { REPORT_LINES } from './limits.ts';
+import { logOf, podNames } from './logs.ts';
+import type { Workplace } from './workplace.ts';
+
+const LEFT_OUT = '(left out)';
+/** Has the whole object once more, values included. */
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+export const reportCommand: Command = command(
+  {
+    use: 'report [cluster]',
+    short: 'Writes objects, events and logs of a cluster into a directory',
+    long: 'Without Secrets, keys, values and passwords. Review the files before sharing them.',
+    flags: [
+      {
+        name: 'output',
+        short: 'o',
+        kind: 'text',
+        initial: '',
+        usage: 'directory (default: the name of the cluster and "-report")',
+      },
+    ],
+    argsMax: 1,
+  },
+  async (workplace, { args: [name], flags }) => {
+    const cluster = await findCluster(workplace, name);
+    const given = flags.text('output');
+    const directory = given === '' ? `${cluster.metadata.name}-report` : given;
+    makeDirectoriesSync(directory);
+    const write = (file: string, text: string): void => writeFileSync(join(directory, file), text);
+    for (const [file, read] of Object.entries(partsOf(workplace, cluster.metadata.name))) {
+      // One that may not be read is no reason to go without the others.
+      const found = await read().catch((error: unknown) => ({ error: messageOf(error) }));
+      write(`${file}.json`, `${JSON.stringify(withoutValues(found), undefined, 2)}\n`);
+    }
+    for (const member of await podNames(workplace, cluster)) {
+      write(`${member}.log`, await logText(workplace, member));
+    }
+    writeOut(`${directory}\n`);
+  },
+);
+
+function partsOf(
+  workplace: Workplace,
+  name: string,
+): Readonly<Record<string, () => Promise<unknown>>> {
+  const labelled = (resource: string) => (): Promise<unknown> =>
+    workplace.list(workplace.core(resource), `${LABEL_CLUSTER}=${name}`);
+  const ofCluster = async (): Promise<unknown> => {
+    const events = await workplace.list(workplace.core('events'));
+    return events.filter((event) => {
+      const subject = textAt(recordAt(event, 'involvedObject'), 'name') ?? '';
+      return (
+        subject === name || subject.startsWith(`${name}-`) || subject.startsWith(`data-${name}-`)
+      );
+    });
+  };
+  return {
+    cluster: () => workplace.get(workplace.own(`etcdclusters/${name}`)),
+    members: () => workplace.list(workplace.own('etcdmembers'), `${LABEL_CLUSTER}=${name}`),
+    pods: labelled('pods'),
+    services: labelled('services'),
+    volumes: labelled('persistentvolumeclaims'),
+    events: ofCluster,
+    kubernetes: () => workplace.get('/version'),
+  };
+}
+
+async function logText(workplace: Workplace, member: string): Promise<string> {
+  const lines: string[] = [];
+  try {
+    const options = { tail: REPORT_LINES, follow: false };
+    for await (const line of logOf(workplace, member, options)) lines.push(line);
+  } catch (error) {
+    lines.push(messageOf(error));
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** Environment variables are where people put passwords. */
+export function withoutValues(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutValues);
+  if (!isJson(value)) return value;
+  const kept = Object.entries(value).filter(
+    ([key]) => !['managedFields', LAST_APPLIED].includes(key),
+  );
+  return Object.fromEntries(
+    kept.map(([key, field]): [string, unknown] => [
+      key,
+      key === 'env' && Array.isArray(field) ? field.map(withoutValue) : withoutValues(field),
+    ]),
+  );
+}
+
+function withoutValue(variable: unknown): unknown {
+  const given: Json = isJson(variable) ? variable : {};
+  return 'value' in given ? { ...given, value: LEFT_OUT } : given;
+}

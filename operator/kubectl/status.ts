@@ -1,0 +1,31 @@
+// Owns `kubectl etcd-ts status`.
+import type { Command } from '../../lib/command-line/command.ts';
+import { writeOut } from '../../lib/process/output.ts';
+import { decodeBackup, recordAt, textAt } from '../kube/decode.ts';
+import { findCluster, findClusters } from './clusters.ts';
+import { command } from './command.ts';
+import { podsOf } from './pods.ts';
+import { drawCluster } from './tree.ts';
+
+export const statusCommand: Command = command(
+  {
+    use: 'status [cluster]',
+    short: 'Shows clusters, their members, backups and conditions',
+    long: 'Shows all clusters of the namespace, or one. A line with an exclamation mark marks a problem.',
+    argsMax: 1,
+  },
+  async (workplace, { args: [name] }) => {
+    const clusters =
+      name === undefined ? await findClusters(workplace) : [await findCluster(workplace, name)];
+    if (clusters.length === 0) writeOut(`no EtcdCluster in ${workplace.namespace}\n`);
+    const backups = (await workplace.list(workplace.own('etcdbackups'))).map(decodeBackup);
+    for (const cluster of clusters) {
+      const pods = await workplace.list(workplace.core('pods'), podsOf(cluster));
+      const nodes = pods.map((pod): [string, string] => [
+        textAt(recordAt(pod, 'metadata'), 'name') ?? '',
+        textAt(recordAt(pod, 'spec'), 'nodeName') ?? '',
+      ]);
+      writeOut(drawCluster(cluster, new Map(nodes), backups));
+    }
+  },
+);

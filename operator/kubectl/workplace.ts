@@ -1,0 +1,98 @@
+// Owns where a command works: the flags that say so, as kubectl has them, and the API server there.
+import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { type Connection, openConnection } from '../kube/connection.ts';
+import { isJson, type Json, listAt } from '../kube/decode.ts';
+import { type QueryValue, Rest } from '../kube/rest.ts';
+import { FOLLOW_MS, QUESTION_MS } from './limits.ts';
+
+export const WORKPLACE_FLAGS: readonly FlagSpec[] = [
+  text('namespace', 'namespace of the cluster (default: that of the context)', 'n'),
+  text('context', 'context of the kubeconfig (default: the current one)'),
+  text('kubeconfig', 'kubeconfig (default: as kubectl)'),
+];
+
+/** Named in managedFields for what the plugin changes. */
+const FIELD_MANAGER = 'kubectl-etcd-ts';
+
+export class Workplace {
+  readonly namespace: string;
+  /** For a kubectl that is to work at the same place. */
+  readonly kubectlFlags: readonly string[];
+  readonly #connection: Connection;
+  readonly #rest: Rest;
+
+  constructor(flags: FlagSet) {
+    const [kubeconfig, context] = [flags.text('kubeconfig'), flags.text('context')];
+    this.#connection = openConnection(orNothing(kubeconfig), orNothing(context));
+    this.#rest = new Rest(this.#connection);
+    this.namespace = orNothing(flags.text('namespace')) ?? this.#connection.namespace ?? 'default';
+    this.kubectlFlags = [
+      ...(kubeconfig === '' ? [] : [`--kubeconfig=${kubeconfig}`]),
+      ...(context === '' ? [] : [`--context=${context}`]),
+      `--namespace=${this.namespace}`,
+    ];
+  }
+
+  /** "/api/v1/namespaces/db/pods" */
+  core(resource: string): string {
+    return `/api/v1/namespaces/${this.namespace}/${resource}`;
+  }
+
+  /** "/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdclusters" */
+  own(resource: string): string {
+    return `/apis/etcd-ts.io/v1alpha1/namespaces/${this.namespace}/${resource}`;
+  }
+
+  async get(path: string, query: Readonly<Record<string, QueryValue>> = {}): Promise<Json> {
+    const found = await this.#rest.request({ method: 'GET', path, query, timeoutMs: QUESTION_MS });
+    return isJson(found) ? found : {};
+  }
+
+  async list(path: string, labelSelector?: string): Promise<readonly Json[]> {
+    return listAt(await this.get(path, { labelSelector }), 'items');
+  }
+
+  async create(path: string, body: Json): Promise<Json> {
+    const query = { fieldManager: FIELD_MANAGER };
+    const request = { method: 'POST', path, query, body, timeoutMs: QUESTION_MS } as const;
+    const created = await this.#rest.request(request);
+    return isJson(created) ? created : {};
+  }
+
+  async patch(path: string, body: Json): Promise<void> {
+    await this.#rest.request({
+      method: 'PATCH',
+      path,
+      query: { fieldManager: FIELD_MANAGER },
+      contentType: 'application/merge-patch+json',
+      body,
+      timeoutMs: QUESTION_MS,
+    });
+  }
+
+  async delete(path: string, uid: string): Promise<void> {
+    const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid } };
+    await this.#rest.request({ method: 'DELETE', path, body, timeoutMs: QUESTION_MS });
+  }
+
+  /** Of an answer that is text, and may go on for long. */
+  lines(
+    path: string,
+    query: Readonly<Record<string, QueryValue>>,
+  ): AsyncGenerator<string, void, undefined> {
+    const never = new AbortController().signal;
+    return this.#rest.lines({ method: 'GET', path, query, timeoutMs: FOLLOW_MS }, never);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+}
+
+function text(name: string, usage: string, short?: string): FlagSpec {
+  return { name, kind: 'text', initial: '', usage, ...(short === undefined ? {} : { short }) };
+}
+
+function orNothing(value: string): string | undefined {
+  return value === '' ? undefined : value;
+}

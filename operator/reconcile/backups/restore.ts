@@ -1,0 +1,136 @@
+// Owns the birth of a cluster from a backup (spec.bootstrap.restore). Its first member is made from
+// the backup by a container in its Pod, and started alone. Only when it has the keys that the
+// backup had, by their hash, is the cluster ID latched; what comes after, learners first, is as in
+// any cluster. Once the ID is latched the field is not read again.
+
+import { DEFAULTS } from '../../api/defaults.ts';
+import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import type { Pod } from '../../api/kube-objects.ts';
+import { LABEL_ROLE } from '../../api/labels.ts';
+import { formatTime, parseTime } from '../../api/time.ts';
+import { normal } from '../../model/action.ts';
+import { type RestoreSource, withRestore } from '../../specs/restoring-pod.ts';
+import { fetchPod, sourceOfRestoring } from '../lifecycle/restore-fetch.ts';
+import { ownLogin } from '../users/auth.ts';
+import { RESTORE_PROGRESS_MS } from '../view/limits.ts';
+import { withSymptom } from '../view/pod-problems.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { parseRecord } from './report.ts';
+
+type Restore = NonNullable<NonNullable<EtcdClusterSpec['bootstrap']>['restore']>;
+
+type Source =
+  | { readonly kind: 'found'; readonly source: RestoreSource }
+  | { readonly kind: 'missing'; readonly message: string };
+
+/** Undefined for a cluster that starts empty. */
+export function sourceOf({ cluster, observed }: ClusterView): Source | undefined {
+  const again = cluster.status?.restoring;
+  if (again?.source !== undefined)
+    return { kind: 'found', source: sourceOfRestoring(again.source) };
+  const restore =
+    again === undefined
+      ? cluster.spec.bootstrap?.restore
+      : { backupName: again.backupName ?? '', bumpRevision: DEFAULTS.bumpRevision };
+  if (restore === undefined) return undefined;
+  const { backupName, s3, volume, file, toTime, bumpRevision = 0 }: Restore = restore;
+  if (backupName === undefined) {
+    const bucket = {
+      ...(s3 === undefined ? {} : { s3 }),
+      ...(volume === undefined ? {} : { volume }),
+    };
+    const what = toTime === undefined ? { file: file ?? '' } : { toTime };
+    return { kind: 'found', source: { bucket, ...what, bumpRevision } };
+  }
+  const { status, spec } = observed.restoring?.backup ?? {};
+  if (spec === undefined)
+    return { kind: 'missing', message: `there is no EtcdBackup ${backupName}` };
+  if (status?.phase !== 'Succeeded' || status.file === undefined) {
+    const phase = status?.phase ?? 'Pending';
+    return { kind: 'missing', message: `the EtcdBackup ${backupName} is ${phase}` };
+  }
+  const { sha256 } = status;
+  const known = { bucket: spec.bucket, file: status.file, bumpRevision };
+  return { kind: 'found', source: { ...known, ...(sha256 === undefined ? {} : { sha256 }) } };
+}
+
+/** Before there is a first member: a backup that is not there yet is waited for. */
+export function awaitBackup(view: ClusterView): Step | undefined {
+  const found = sourceOf(view);
+  if (found?.kind !== 'missing' || view.members.length > 0) return undefined;
+  return { actions: [], reason: 'BackupMissing', message: found.message, isMoving: false };
+}
+
+/**
+ * The only member of a cluster that has no ID, and never had clients. One whose status was lost has
+ * no ID either, and must not be taken for one that is to be born.
+ */
+function unborn({ clusterId, members }: ClusterView): MemberView | undefined {
+  const [seed, ...others] = members;
+  if (clusterId !== undefined || others.length > 0 || seed?.object.spec.seed !== true)
+    return undefined;
+  return seed.pod?.metadata.labels?.[LABEL_ROLE] === 'voter' ? undefined : seed;
+}
+
+/** The Pod of a first member, until it has been seen to have what the backup has. */
+export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod {
+  const found = sourceOf(view);
+  if (found?.kind !== 'found' || unborn(view) !== member) return pod;
+  const image = view.observed.restoring?.agentImage ?? '';
+  const request = { place: member.place, source: found.source, image, login: ownLogin(view) };
+  return withRestore(pod, request, view.context);
+}
+
+/** Before the cluster ID is latched: the member has what was restored, and nothing else. */
+export function awaitRestored(view: ClusterView): Step | undefined {
+  const seed = unborn(view);
+  if (sourceOf(view) === undefined || seed === undefined) return undefined;
+  const wait = (message: string): Step => ({ actions: [], reason: 'Restoring', message });
+  const restored = seed.pod === undefined ? undefined : restoredBy(seed.pod);
+  if (restored === undefined) return wait(`restoring into ${withSymptom(view, seed)}`);
+  // The data was there before.
+  if (restored.file === '') return undefined;
+  const { hash } = view.observed.restoring ?? {};
+  if (hash === undefined) return wait(`waiting for ${withSymptom(view, seed)} to start`);
+  if (hash === restored.hash) return undefined;
+  const message = `${seed.name} does not have the keys of the backup: hash ${hash}, not ${restored.hash}`;
+  return { actions: [], reason: 'RestoreFailed', message, isMoving: false };
+}
+
+/** Until the data is there. The last report stays while the container is too busy to answer. */
+export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'restoreProgress'> {
+  const { cluster, observed, nowMs } = view;
+  const pod = fetchPod(view) ?? unborn(view)?.pod;
+  if (pod === undefined || restoredBy(pod) !== undefined) return {};
+  const before = cluster.status?.restoreProgress;
+  const progress = observed.restoring?.progress;
+  const isRecent = nowMs - (parseTime(before?.time) ?? 0) < RESTORE_PROGRESS_MS;
+  if (progress === undefined || (isRecent && progress.phase === before?.phase)) {
+    return before === undefined ? {} : { restoreProgress: before };
+  }
+  return { restoreProgress: { ...progress, time: formatTime(nowMs) } };
+}
+
+export interface Restored {
+  readonly file: string;
+  readonly revision: number;
+  readonly hash: number;
+}
+
+/** What the container in front of the member said; undefined until it has ended well. */
+export function restoredBy({ status }: Pod): Restored | undefined {
+  const said = parseRecord(status?.report ?? '');
+  const [file, revision, hash] = ['name', 'revision', 'hash'].map((key) => said.get(key));
+  if (typeof file !== 'string' || typeof revision !== 'number') return undefined;
+  return typeof hash === 'number' ? { file, revision, hash } : undefined;
+}
+
+/** What is told, and kept in the status, when the cluster is born. */
+export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches'> {
+  const { pod } = unborn(view) ?? {};
+  const { file = '', revision = 0 } = (pod === undefined ? undefined : restoredBy(pod)) ?? {};
+  if (sourceOf(view) === undefined || file === '') return { actions: [] };
+  const event = normal('Restored', `the cluster starts from ${file} at revision ${revision}`);
+  return { actions: [{ kind: 'recordEvent', event }], latches: { restored: { file, revision } } };
+}

@@ -1,0 +1,136 @@
+// Owns the birth of a cluster: one seed, started once as a new cluster, its ID latched. Until then
+// no Pod is labelled a voter, so no client can have written anything, and a seed that loses its
+// volume, or is deleted, can be thrown away and made again.
+import { fingerprint } from '../../api/hash.ts';
+import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
+import { memberName } from '../../api/names.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import { normal, warning } from '../../model/action.ts';
+import { buildMember } from '../../specs/member.ts';
+import { buildClaim } from '../../specs/pvc.ts';
+import { awaitBackup, awaitRestored, noteRestored } from '../backups/restore.ts';
+import { membersOfClaims } from '../objects/adopt.ts';
+import { awaitCertificates } from '../tls/certificates.ts';
+import { awaitLogin, awaitRoot } from '../users/auth.ts';
+import { withSymptom } from '../view/pod-problems.ts';
+import { changePhase, type Step } from '../view/step.ts';
+import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
+import { adoptVolumes, noteKept } from './kept-volumes.ts';
+
+export function bootstrapCluster(view: ClusterView): Step | undefined {
+  if (view.clusterId !== undefined) return undefined;
+  return (
+    latchClusterId(view) ??
+    awaitCertificates(view) ??
+    awaitRoot(view) ??
+    awaitBackup(view) ??
+    adoptVolumes(view) ??
+    makeSeed(view) ??
+    dropLostSeed(view) ??
+    awaitLogin(view) ??
+    awaitRestored(view) ??
+    waitForSeed(view)
+  );
+}
+
+function latchClusterId(view: ClusterView): Step | undefined {
+  const { list = [], listClusterId } = view;
+  if (listClusterId === undefined || list.length === 0) return undefined;
+  // The record comes first: a member that is known to have booted is never started as new again,
+  // whatever becomes of the status.
+  if (!view.members.some((member) => member.listed !== undefined && member.isBooted))
+    return undefined;
+  // Anything but members of this cluster in the list means that somebody else's cluster answered.
+  if (view.strangers.length > 0) return undefined;
+  const unproven = awaitRestored(view);
+  if (unproven !== undefined) return unproven;
+  const { actions, latches } = noteRestored(view);
+  return {
+    actions,
+    reason: 'Creating',
+    message: `the cluster ID is ${listClusterId}`,
+    latches: { ...latches, clusterID: listClusterId },
+  };
+}
+
+function makeSeed(view: ClusterView): Step | undefined {
+  const { members, context, spec, cluster } = view;
+  if (members.length > 0) return undefined;
+  if (spec.replicas === 0) {
+    return { actions: [], reason: 'Converged', message: 'spec.replicas is 0', isMoving: false };
+  }
+  // Volumes of this cluster without a cluster ID: the status was lost. adopt.ts records their
+  // members again, and those that a member list shows.
+  if (membersOfClaims(view).length > 0 || view.list !== undefined) {
+    return { actions: [], reason: 'Creating', message: 'discovering existing members' };
+  }
+  const seedsLost = cluster.status?.seedsLost ?? 0;
+  const name = memberName(context.name, `${context.uid}/seed/${seedsLost}`);
+  const member = buildMember(context, name, { seed: true });
+  const event = normal('MemberCreated', `${name} is the first member`);
+  return {
+    actions: [{ kind: 'createMember', member, event }, ...noteKept(view)],
+    reason: 'Creating',
+    message: `creating the first member, ${name}`,
+  };
+}
+
+function dropLostSeed(view: ClusterView): Step | undefined {
+  const lost = view.members.find(
+    (member) =>
+      member.object.spec.seed &&
+      member.object.status?.removed !== true &&
+      (member.isVolumeLost || isGivenUp(member) || hasOldStorage(view, member)),
+  );
+  if (lost === undefined) return undefined;
+  const isCorrected = !lost.isVolumeLost && !isGivenUp(lost);
+  const why = isCorrected
+    ? 'is replaced for the corrected storage settings'
+    : lost.isVolumeLost
+      ? 'lost its volume'
+      : 'was deleted';
+  const event = warning('PhaseChanged', `${lost.name} ${why} during bootstrap`);
+  // A volume that may hold data is kept: its member may have booted out of our sight.
+  const isBlank = lost.isVolumeLost || (isCorrected && lost.claim?.status?.phase !== 'Bound');
+  const leaveReason = isBlank ? 'JoinFailed' : 'Removed';
+  const change = { phase: 'Leaving', leaveReason, removed: true } as const;
+  return {
+    actions: [changePhase(view, lost, change, event)],
+    reason: 'Creating',
+    message: `starting over: ${lost.name} ${why}`,
+    latches: { seedsLost: (view.cluster.status?.seedsLost ?? 0) + 1 },
+  };
+}
+
+/**
+ * Somebody deleted its EtcdMember. One that has booted, or that a member list shows, is a cluster
+ * already: its ID is latched, and then it is a member like others. One that has not is given up;
+ * its Pod is gone before there is another seed.
+ */
+function isGivenUp(member: MemberView): boolean {
+  return isLeaving(member) && !member.isBooted && member.listed === undefined;
+}
+
+function waitForSeed(view: ClusterView): Step {
+  const [seed] = view.members;
+  const name = seed === undefined ? 'a member' : withSymptom(view, seed);
+  return { actions: [], reason: 'Creating', message: `waiting for ${name}` };
+}
+
+/**
+ * Its volume was created from storage settings that have been corrected since. One that is bound
+ * and is to be larger only grows.
+ */
+function hasOldStorage(view: ClusterView, { claim, name, isBooted }: MemberView): boolean {
+  const built = claim?.metadata.annotations?.[ANNOTATION_APPLIED_HASH];
+  if (claim === undefined || built === undefined || isBooted) return false;
+  const wanted = buildClaim(view.context, name).spec;
+  if (built === fingerprint(wanted)) return false;
+  const isSameClass =
+    wanted.storageClassName === undefined ||
+    wanted.storageClassName === claim.spec.storageClassName;
+  const sizeOf = ({ resources }: typeof wanted): number =>
+    parseQuantity(resources.requests.storage) ?? 0;
+  const grows = claim.status?.phase === 'Bound' && sizeOf(wanted) >= sizeOf(claim.spec);
+  return !(grows && isSameClass);
+}

@@ -1,0 +1,55 @@
+// Owns the volumes that an earlier cluster of the same name has left. A new cluster starts empty
+// beside them, and says so; with bootstrap.adoptVolumes it takes them over before its first member,
+// and adopt.ts finds the members by them.
+import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
+import { LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../api/labels.ts';
+import { memberOfClaim } from '../../api/names.ts';
+import { type Action, normal, warning } from '../../model/action.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+
+/** Not those of members that had left that cluster: their data is old. */
+export function keptVolumes({ observed, context }: ClusterView): readonly PersistentVolumeClaim[] {
+  return observed.claims.filter(({ metadata }) => {
+    const { labels, deletionTimestamp } = metadata;
+    const uid = labels?.[LABEL_CLUSTER_UID];
+    const isKept =
+      uid !== undefined && uid !== context.uid && labels?.[LABEL_RELEASED] === undefined;
+    return isKept && deletionTimestamp === undefined && memberOfClaim(metadata) !== undefined;
+  });
+}
+
+/** Put behind what Ready says; empty when there are none. */
+export function keptText(view: ClusterView): string {
+  const names = keptVolumes(view).map(({ metadata }) => metadata.name);
+  if (names.length === 0) return '';
+  return `; volumes of an earlier cluster of this name are kept and not used: ${names.join(', ')}`;
+}
+
+/** To be told when a cluster starts empty although there is data of its name. */
+export function noteKept(view: ClusterView): readonly Action[] {
+  const names = keptVolumes(view).map(({ metadata }) => metadata.name);
+  if (names.length === 0) return [];
+  const how = 'to use them, delete this EtcdCluster and create it with bootstrap.adoptVolumes';
+  const event = warning('VolumesKept', `starting empty, without using ${names.join(', ')}; ${how}`);
+  return [{ kind: 'recordEvent', event }];
+}
+
+export function adoptVolumes(view: ClusterView): Step | undefined {
+  const kept = view.spec.adoptVolumes ? keptVolumes(view) : [];
+  if (kept.length === 0) return undefined;
+  const clusters = new Set(kept.map(({ metadata }) => metadata.labels?.[LABEL_CLUSTER_UID]));
+  if (clusters.size > 1) {
+    const names = kept.map(
+      ({ metadata: { name, labels } }) => `${name} of ${labels?.[LABEL_CLUSTER_UID]}`,
+    );
+    const message = `volumes of several earlier clusters exist; delete the unwanted ones: ${names.join(', ')}`;
+    return { actions: [], reason: 'VolumesAmbiguous', message, isMoving: false };
+  }
+  const actions = kept.map(({ metadata: { name, uid = '' } }): Action => {
+    const labels = { [LABEL_CLUSTER_UID]: view.context.uid };
+    const event = normal('VolumeAdopted', `took over ${name} of an earlier cluster`);
+    return { kind: 'labelClaim', name, uid, labels, event };
+  });
+  return { actions, reason: 'Creating', message: `taking over ${kept.length} volumes` };
+}

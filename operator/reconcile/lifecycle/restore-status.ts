@@ -1,0 +1,44 @@
+// What the status keeps of restores in place from one round to the next.
+import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { ANNOTATION_RESTORE } from '../../api/labels.ts';
+import { EARLIER_CLUSTERS_MAX } from '../../api/limits.ts';
+import { formatTime } from '../../api/time.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+import { fetchState } from './restore-fetch.ts';
+import { clipped, outcomeOfRestore } from './restore-state.ts';
+
+type Kept = Pick<
+  EtcdClusterStatus,
+  'restoring' | 'restoreRequest' | 'lastRestore' | 'earlierClusters'
+>;
+
+export function keptRestoring(view: ClusterView, step: Step): Kept {
+  const { status = {}, metadata } = view.cluster;
+  const { restoreRequest, lastRestore, earlierClusters } = status;
+  const { pending: _, ...answered } = restoreRequest ?? { value: '' };
+  const isAnnotated = metadata.annotations?.[ANNOTATION_RESTORE] !== undefined;
+  return {
+    ...(restoreRequest && { restoreRequest: isAnnotated ? restoreRequest : answered }),
+    ...(lastRestore && { lastRestore }),
+    ...(earlierClusters && { earlierClusters }),
+    ...inProgress(view, step),
+  };
+}
+
+function inProgress(view: ClusterView, { latches, message }: Step): Kept {
+  const { restoring, earlierClusters = [] } = view.cluster.status ?? {};
+  if (restoring === undefined || latches?.lastRestore !== undefined) return {};
+  if (restoring.phase !== 'Starting' || latches?.clusterID === undefined) {
+    const now = restoring.phase === 'Fetching' ? fetchState(view, restoring).message : message;
+    return { restoring: { ...restoring, message: clipped(now) } };
+  }
+  const { file = 'its volume', revision } = latches.restored ?? {};
+  const at = revision === undefined ? '' : ` at revision ${revision}`;
+  const { clusterID } = restoring.previous ?? {};
+  const ended = clusterID === undefined ? [] : [{ clusterID, until: formatTime(view.nowMs) }];
+  return {
+    lastRestore: outcomeOfRestore(view, 'Restored', `restored from ${file}${at}`),
+    earlierClusters: [...earlierClusters, ...ended].slice(-EARLIER_CLUSTERS_MAX),
+  };
+}

@@ -1,0 +1,96 @@
+// The volumes of a restore in place. A released volume is never adopted or started, so the new one
+// counts as released until its member has booted, and the old ones stop being released on an abort.
+import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
+import { LABEL_RELEASED, RELEASED_FOR_RESTORE } from '../../api/labels.ts';
+import { claimName, memberOfClaim } from '../../api/names.ts';
+import { type Action, normal } from '../../model/action.ts';
+import { buildClaim } from '../../specs/pvc.ts';
+import { isOfCluster } from '../view/identity.ts';
+import { type ClusterView, isJoining, isLeaving } from '../view/view.ts';
+import type { Restoring } from './restore-state.ts';
+
+export function buildStagedClaim({ context }: ClusterView, member: string): PersistentVolumeClaim {
+  const claim = buildClaim(context, member);
+  const labels = { ...claim.metadata.labels, [LABEL_RELEASED]: RELEASED_FOR_RESTORE };
+  return { ...claim, metadata: { ...claim.metadata, labels } };
+}
+
+export function stagedClaim(
+  view: ClusterView,
+  { member = '' }: Restoring,
+): PersistentVolumeClaim | undefined {
+  return stagedClaims(view).find(({ metadata }) => metadata.name === claimName(member));
+}
+
+function stagedClaims({ observed, context }: ClusterView): readonly PersistentVolumeClaim[] {
+  return observed.claims.filter(
+    (claim) =>
+      isOfCluster(claim, context) &&
+      claim.metadata.labels?.[LABEL_RELEASED] === RELEASED_FOR_RESTORE,
+  );
+}
+
+/** One whose member has booted is an ordinary volume; one that no restore needs is deleted. */
+export function tendStagedClaims(view: ClusterView): readonly Action[] {
+  const { cluster, members, observed, listedNames } = view;
+  const { member: wanted, aborted } = cluster.status?.restoring ?? {};
+  return stagedClaims(view).flatMap((claim): readonly Action[] => {
+    const { name, uid = '', deletionTimestamp } = claim.metadata;
+    const owner = memberOfClaim(claim.metadata);
+    if (owner === undefined || deletionTimestamp !== undefined) return [];
+    const member = members.find((each) => each.name === owner);
+    if (member !== undefined) return member.isBooted && !isLeaving(member) ? [reclaim(claim)] : [];
+    const isUsed =
+      listedNames.has(owner) || observed.pods.some(({ metadata }) => metadata.name === owner);
+    if (isUsed || (owner === wanted && aborted !== true)) return [];
+    const event = normal('VolumeDeleted', `deleted ${name}: its restore has ended`);
+    return [{ kind: 'deleteClaim', name, uid, chain: name, event }];
+  });
+}
+
+/** Those of the cluster that the restore replaces, as far as they still exist. */
+export function previousClaims(
+  { observed, context }: ClusterView,
+  { previous }: Restoring,
+): readonly PersistentVolumeClaim[] {
+  const names = new Set(previous?.members.map(claimName));
+  return observed.claims.filter(
+    (claim) =>
+      names.has(claim.metadata.name) &&
+      isOfCluster(claim, context) &&
+      claim.metadata.deletionTimestamp === undefined,
+  );
+}
+
+export function reclaimPrevious(view: ClusterView): readonly Action[] {
+  return previousClaims(view, view.cluster.status?.restoring ?? {})
+    .filter(({ metadata }) => metadata.labels?.[LABEL_RELEASED] !== undefined)
+    .map(reclaim);
+}
+
+/**
+ * Before a deleted cluster forgets its members, its volumes are labelled so that a later
+ * bootstrap.adoptVolumes takes those with its data: none that is blank, and the old ones of a
+ * restore that did not finish.
+ */
+export function markForAdoption(view: ClusterView): readonly Action[] {
+  const isUnborn = view.clusterId === undefined && view.cluster.status?.restoring !== undefined;
+  const blank = view.members.flatMap((member) => {
+    const isBlank =
+      (isJoining(member) && !member.isBooted) || (isUnborn && member.object.spec.seed);
+    const isMarked = member.claim?.metadata.labels?.[LABEL_RELEASED] !== undefined;
+    return isBlank && !isMarked ? (member.claim ?? []) : [];
+  });
+  return [
+    ...blank.map(({ metadata: { name, uid = '' } }): Action => {
+      const event = normal('VolumeReleased', `kept ${name}, which has no data of the cluster`);
+      return { kind: 'labelClaim', name, uid, labels: { [LABEL_RELEASED]: 'true' }, event };
+    }),
+    ...reclaimPrevious(view),
+  ];
+}
+
+function reclaim({ metadata: { name, uid = '' } }: PersistentVolumeClaim): Action {
+  const event = normal('VolumeAdopted', `${name} has the data of the cluster`);
+  return { kind: 'labelClaim', name, uid, labels: { [LABEL_RELEASED]: null }, chain: name, event };
+}

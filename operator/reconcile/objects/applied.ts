@@ -1,0 +1,71 @@
+// Owns the condition Applied: which objects are not as the operator wrote them, or not there at
+// all, and who is in the way. Judged by the writes that a plan still asks for: what is wanted no
+// more is nobody's trouble.
+import type { ConditionDraft } from '../../api/conditions.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import type { Action, ActionKind } from '../../model/action.ts';
+import { isContested, outcomeOf } from '../view/outcomes.ts';
+import { refusedPod } from '../view/pod-dry-run.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+
+/**
+ * Writes without which the cluster is not what was asked for. Removing what is left of others may
+ * take its time.
+ */
+const NEEDED: ReadonlySet<ActionKind> = new Set([
+  'createMember',
+  'createClaim',
+  'createPod',
+  'patchPod',
+  'applyService',
+  'applyBudget',
+  'issueCertificate',
+  'createLogin',
+  'applyCertificate',
+]);
+
+interface Obstacle {
+  readonly reason: ConditionReason;
+  readonly text: string;
+}
+
+/** `wanted`: all acts of the plan, also those that are put off. */
+export function judgeApplied(view: ClusterView, wanted: readonly Action[]): ConditionDraft {
+  const obstacles = wanted.flatMap((action) => obstacleTo(view, action) ?? []);
+  const refused = refusedPod(view);
+  if (refused !== undefined) obstacles.push({ reason: 'PodRefused', text: refused });
+  const [first] = obstacles;
+  if (first === undefined) {
+    return { type: 'Applied', status: 'True', reason: 'AllApplied', message: '' };
+  }
+  const message = [...new Set(obstacles.map(({ text }) => text))].join('; ');
+  return { type: 'Applied', status: 'False', reason: first.reason, message };
+}
+
+function obstacleTo({ observed }: ClusterView, action: Action): Obstacle | undefined {
+  // growth.ts tells of volumes that do not grow, roll.ts of upgrades that are halted.
+  if (['growClaim', 'checkPod', 'maintain'].includes(action.kind)) return undefined;
+  const outcome = outcomeOf(observed.outcomes, action);
+  if (outcome === undefined) return undefined;
+  const { object, refusal } = outcome;
+  if (refusal?.isForeign === true) return { reason: 'NameTaken', text: refusal.message };
+  if (refusal !== undefined) {
+    return { reason: 'WriteRefused', text: `${object}: ${refusal.message}` };
+  }
+  // A Pod that is needed again has failed: that is told of its member.
+  if (action.kind === 'createPod' || !isContested(outcome)) return undefined;
+  const text = action.event.message.replace(/^restored /, '');
+  return { reason: 'Contested', text: `changed repeatedly: ${text}` };
+}
+
+/** A cluster with nothing left to decide is not done while an object that it needs is not there. */
+export function untilApplied(step: Step, wanted: readonly Action[], applied: ConditionDraft): Step {
+  if (step.reason !== 'Converged') return step;
+  if (applied.status === 'False') {
+    return { ...step, reason: applied.reason, message: applied.message, isMoving: false };
+  }
+  const needed = wanted.find(({ kind, isRoutine }) => NEEDED.has(kind) && isRoutine !== true);
+  if (needed === undefined) return step;
+  return { ...step, reason: 'Repairing', message: needed.event.message, isMoving: true };
+}

@@ -1,0 +1,184 @@
+// Owns keeping the EtcdMember objects true: what was learned about a member is written down,
+// without deciding anything.
+//
+// Two of the records guard data. volumeUID is written before the Pod that will fill the volume is
+// made, so that another volume in its place is recognised. booted is written at the first answer,
+// and from then on the Pod is sealed.
+import { type EtcdMemberStatus, isLeavingPhase } from '../../api/etcd-member.ts';
+import { canonicalJson } from '../../api/hash.ts';
+import { formatTime, parseTime } from '../../api/time.ts';
+import { type Action, type EventText, normal, warning } from '../../model/action.ts';
+import { imageToRecord } from '../backups/upgrade-backup.ts';
+import { failingWith } from '../rollout/failed-roll.ts';
+import { withoutFutureTimes } from '../view/future-times.ts';
+import { isVouched } from '../view/identity.ts';
+import { REPLAY_LOOK_MS } from '../view/limits.ts';
+import { containerKey, isWaiting } from '../view/pod-problems.ts';
+import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
+
+export type MemberRecord = Action & { readonly kind: 'patchMember' };
+
+export function recordMembers(view: ClusterView): readonly MemberRecord[] {
+  const actions: MemberRecord[] = [];
+  for (const member of view.members) {
+    const status = withoutFutureTimes(recordedStatus(view, member), view.nowMs);
+    if (canonicalJson(status) === canonicalJson(member.object.status ?? {})) continue;
+    const { name, uid = '', resourceVersion = '' } = member.object.metadata;
+    const event = recordEvent(member, status);
+    actions.push({ kind: 'patchMember', name, uid, resourceVersion, status, event });
+  }
+  return actions;
+}
+
+function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus {
+  const before = member.object.status ?? {};
+  const { unhealthySince: _, appliedIndex: __, image: ___, failingWith: ____, ...rest } = before;
+  const { listed } = member;
+  const next = nextPhase(view, member);
+  const image = imageToRecord(view, member);
+  const sick = sickSince(view, member);
+  return {
+    ...rest,
+    ...next,
+    ...(listed === undefined ? {} : { memberID: listed.id }),
+    ...volumeRecord(view, member),
+    ...(hasBooted(view, member) ? { booted: true } : {}),
+    ...startRecord(member),
+    ...(image === undefined ? {} : { image }),
+    ...sick,
+    ...(sick.unhealthySince === undefined ? {} : { failingWith: failingWith(view, member) }),
+  };
+}
+
+/**
+ * Phases that follow from what is seen; the ones that follow from a decision are written by the
+ * concerns.
+ */
+function nextPhase(view: ClusterView, member: MemberView): EtcdMemberStatus {
+  const { phase, listed, object } = member;
+  const phaseSince = formatTime(view.nowMs);
+  if (object.status?.phase === undefined && object.spec.adopted === true) {
+    return { phase: 'Voter', phaseSince };
+  }
+  if (isLeaving(member)) {
+    const isGone = view.list !== undefined && listed === undefined;
+    const wasListed = object.status?.memberID !== undefined;
+    return {
+      ...(isLeavingPhase(phase) || phase === 'Dormant'
+        ? {}
+        : { phase: 'Leaving', phaseSince, leaveReason: 'Removed' }),
+      ...(isGone && wasListed ? { removed: true } : {}),
+    };
+  }
+  if (view.list === undefined || phase === 'Dormant') return {};
+  if (listed === undefined) {
+    // Somebody removed it, or it was removed before it could vote. A voter's volume is kept: nobody
+    // asked for its end.
+    const wasListed =
+      object.spec.adopted === true ||
+      (object.status?.memberID !== undefined && phase !== 'Pending');
+    if (!wasListed || view.clusterId === undefined) return {};
+    const leaveReason = phase === 'Voter' ? 'Removed' : 'JoinFailed';
+    return { phase: 'Leaving', phaseSince, leaveReason, removed: true };
+  }
+  // Recorded again by its volume alone, and no voter after all.
+  if (listed.isLearner && phase === 'Voter') return { phase: 'Syncing', phaseSince };
+  if (!listed.isLearner && isJoining(member) && member.answer !== undefined) {
+    return { phase: 'Voter', phaseSince };
+  }
+  if (listed.isLearner && phase === 'Joining' && hasBooted(view, member)) {
+    return { phase: 'Syncing', phaseSince };
+  }
+  return {};
+}
+
+/** Written once; a volume that replaces the recorded one is a lost volume, not a new record. */
+function volumeRecord(view: ClusterView, member: MemberView): EtcdMemberStatus {
+  const { status } = member.object;
+  const isReturned = isVouched(status, member.claim);
+  if (status?.volumeUID !== undefined && !isReturned) return {};
+  if (view.spec.storage.medium !== 'Disk') {
+    // Whatever a Pod in memory held before its first answer was never a vote.
+    const uid = member.answer === undefined ? undefined : member.pod?.metadata.uid;
+    return uid === undefined ? {} : { volumeUID: uid };
+  }
+  const uid = member.claim?.metadata.uid;
+  return uid === undefined ? {} : { volumeUID: uid };
+}
+
+function hasBooted(view: ClusterView, { answer, listed, isForeign }: MemberView): boolean {
+  if (answer === undefined || isForeign || view.list === undefined) return false;
+  return answer.memberId === listed?.id;
+}
+
+/** The end of a start that the node has yet to report, and never will if it is lost just then. */
+function startRecord(member: MemberView): EtcdMemberStatus {
+  const { pod, answer } = member;
+  if (pod === undefined || answer === undefined) return {};
+  const isUnreported = isWaiting(member) || pod.status?.container?.startingSince !== undefined;
+  return isUnreported ? { answeredContainer: containerKey(pod) } : {};
+}
+
+type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;
+
+/**
+ * Since when a member that has booted neither answers nor is ready. A member that Kubernetes finds
+ * ready is not sick for being out of the operator's reach, nor one that answers for another
+ * cluster: it is left alone, and keeps its full time when it is started again. The clock runs only
+ * while the others have a quorum: after an outage of all, each gets its full time.
+ */
+function sickSince(view: ClusterView, member: MemberView): Sickness {
+  const { listed, isHealthy, isPodReady, isForeign, object } = member;
+  const { unhealthySince, appliedIndex } = object.status ?? {};
+  const before: Sickness = {
+    ...(unhealthySince === undefined ? {} : { unhealthySince }),
+    ...(appliedIndex === undefined ? {} : { appliedIndex }),
+  };
+  if (isLeaving(member) || member.phase === 'Dormant') return before;
+  const isSick = !(isHealthy || isPodReady || isForeign);
+  if (!isSick || view.isQuorumLost || view.clusterId === undefined) return {};
+  // One look without a list must not stop the clock.
+  if (view.list === undefined) return before;
+  if (listed === undefined || member.phase === 'Joining') return {};
+  const sinceMs = parseTime(unhealthySince);
+  return sinceMs === undefined || hasGoneOn(view, member, sinceMs)
+    ? sickFromNow(view, member)
+    : before;
+}
+
+/** Replaying a long log takes as long as it takes: what counts is that it goes on. */
+function hasGoneOn(view: ClusterView, { name, object }: MemberView, sinceMs: number): boolean {
+  if (view.nowMs - sinceMs < REPLAY_LOOK_MS) return false;
+  const index = replayedIndex(view, name);
+  return index !== undefined && index > (object.status?.appliedIndex ?? index);
+}
+
+function sickFromNow(view: ClusterView, { name }: MemberView): Sickness {
+  const appliedIndex = replayedIndex(view, name);
+  const unhealthySince = formatTime(view.nowMs);
+  return { unhealthySince, ...(appliedIndex === undefined ? {} : { appliedIndex }) };
+}
+
+function replayedIndex({ observed }: ClusterView, name: string): number | undefined {
+  const status = observed.statuses.get(name);
+  return status?.kind === 'failed' ? status.appliedIndex : undefined;
+}
+
+function recordEvent(member: MemberView, status: EtcdMemberStatus): EventText {
+  const { name, object, phase } = member;
+  if (phase === 'Syncing' && status.phase === 'Voter') {
+    // Said when it is seen: the answer to what was asked for may have been lost.
+    return normal('MemberPromoted', `promoted ${name} (${status.memberID}) to voter`);
+  }
+  if (status.phase !== undefined && status.phase !== phase) {
+    return normal('PhaseChanged', `${name}: ${phase} -> ${status.phase}`);
+  }
+  if (status.unhealthySince !== undefined && object.status?.unhealthySince === undefined) {
+    return warning('MemberUnhealthy', `${name} does not answer and is not Ready`);
+  }
+  const { appliedIndex } = status;
+  if (appliedIndex !== undefined && appliedIndex !== object.status?.appliedIndex) {
+    return normal('PhaseChanged', `${name} is replaying its log, at entry ${appliedIndex}`);
+  }
+  return normal('PhaseChanged', `${name}: updated its EtcdMember`);
+}

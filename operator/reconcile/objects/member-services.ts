@@ -1,0 +1,30 @@
+// Owns that each member has its own Service while the specification wants that
+// (spec.memberServices), and that those of members that are gone, or that nobody wants any more,
+// are deleted.
+import type { Service } from '../../api/kube-objects.ts';
+import { type Action, inChain, normal } from '../../model/action.ts';
+import { buildMemberService } from '../../specs/member-service.ts';
+import type { ClusterView } from '../view/view.ts';
+
+/** What there is to do for a Service to be as it is wanted. */
+type Keep = (wanted: Service, seen: Service | undefined) => readonly Action[];
+
+export function keepMemberServices(view: ClusterView, keep: Keep): readonly Action[] {
+  const seen = new Map(
+    view.observed.memberServices.map((service) => [service.metadata.name, service]),
+  );
+  const kept = view.members.flatMap(({ name }) => {
+    const wanted = buildMemberService(view.context, name);
+    if (wanted === undefined) return [];
+    const service = seen.get(name);
+    seen.delete(name);
+    return inChain(`service of ${name}`, keep(wanted, service));
+  });
+  return [...kept, ...[...seen.values()].flatMap(drop)];
+}
+
+function drop({ metadata: { name, uid = '', deletionTimestamp } }: Service): readonly Action[] {
+  if (deletionTimestamp !== undefined) return [];
+  const event = normal('ServiceDeleted', `deleted the Service ${name}`);
+  return inChain(`service of ${name}`, [{ kind: 'deleteService', name, uid, event }]);
+}

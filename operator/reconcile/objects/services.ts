@@ -1,0 +1,116 @@
+// Owns that Services and the disruption budget are there and as they should be. Who has set which
+// field tells what others have changed (field-ownership.ts); what they add is left alone. What was
+// wanted before and is not any more is told by the hash of what was applied
+// (specs/applied-hash.ts).
+import { canonicalJson } from '../../api/hash.ts';
+import type { PodDisruptionBudget, Service } from '../../api/kube-objects.ts';
+import { ANNOTATION_APPLIED_HASH, LABEL_CLUSTER_UID } from '../../api/labels.ts';
+import type { ObjectMeta, StringMap } from '../../api/meta.ts';
+import { type Action, type EventText, inChain, normal, warning } from '../../model/action.ts';
+import { withAppliedHash } from '../../specs/applied-hash.ts';
+import { buildClientService } from '../../specs/client-service.ts';
+import { buildHeadlessService } from '../../specs/headless-service.ts';
+import { buildBudget } from '../../specs/pdb.ts';
+import type { ClusterView } from '../view/view.ts';
+import { lostFields } from './field-ownership.ts';
+import { keepMemberServices } from './member-services.ts';
+
+export function keepServices(view: ClusterView): readonly Action[] {
+  const { context, observed } = view;
+  const keep = (built: Service, seen: Service | undefined): readonly Action[] => {
+    const selector = narrowed(view, built.spec.selector, seen?.spec.selector);
+    if (selector === undefined) return keepService(built, seen);
+    return keepService(withAppliedHash({ ...built, spec: { ...built.spec, selector } }), seen);
+  };
+  return [
+    ...inChain('peers', keep(buildHeadlessService(context), observed.headlessService)),
+    ...inChain('client', keep(buildClientService(context), observed.clientService)),
+    ...keepMemberServices(view, keepService),
+    ...inChain('budget', keepBudget(view)),
+  ];
+}
+
+/**
+ * The selector with the UID of the cluster, so that it never matches Pods of another cluster of
+ * this name. Undefined while it would lose Pods that an older operator created without that label;
+ * pods.ts adds it to them as they run.
+ */
+function narrowed(
+  { context, observed }: ClusterView,
+  selector: StringMap,
+  seen: StringMap | undefined,
+): StringMap | undefined {
+  const isLabelled = observed.pods.every(
+    ({ metadata }) =>
+      metadata.labels?.[LABEL_CLUSTER_UID] === context.uid ||
+      metadata.deletionTimestamp !== undefined,
+  );
+  const isNarrow = isLabelled || seen?.[LABEL_CLUSTER_UID] === context.uid;
+  return isNarrow ? { ...selector, [LABEL_CLUSTER_UID]: context.uid } : undefined;
+}
+
+function keepService(wanted: Service, seen: Service | undefined): readonly Action[] {
+  const { name } = wanted.metadata;
+  const event = eventOf(`Service ${name}`, wanted, seen);
+  if (event === undefined) return [];
+  const refusal = warning('WriteRefused', `the Service ${name} was not written`);
+  return [{ kind: 'applyService', service: wanted, event, refusal }];
+}
+
+function keepBudget(view: ClusterView): readonly Action[] {
+  const { observed, spec, context, list } = view;
+  const seen = observed.budget;
+  if (!spec.budgetEnabled) return seen === undefined ? [] : [dropBudget(seen)];
+  // The floor comes from the live list; without one the last floor stands.
+  if (!observed.hasPolicyApi || list === undefined || view.clusterId === undefined) return [];
+  const built = buildBudget(context, view.counts.voters);
+  const matchLabels = narrowed(
+    view,
+    built.spec.selector.matchLabels,
+    seen?.spec.selector?.matchLabels,
+  );
+  const wanted =
+    matchLabels === undefined
+      ? built
+      : withAppliedHash({ ...built, spec: { ...built.spec, selector: { matchLabels } } });
+  // An API server before 1.27 drops unhealthyPodEvictionPolicy, and would be asked for ever.
+  const { unhealthyPodEvictionPolicy: _, ...known } = wanted.spec;
+  const event = eventOf(
+    `PodDisruptionBudget ${wanted.metadata.name}`,
+    { ...wanted, spec: known },
+    seen,
+  );
+  if (event === undefined) return [];
+  const refusal = warning('WriteRefused', 'the PodDisruptionBudget was not written');
+  const told =
+    event.reason === 'ObjectRestored'
+      ? event
+      : normal('BudgetApplied', `drains leave at least ${wanted.spec.minAvailable} voters`);
+  return [{ kind: 'applyBudget', budget: wanted, event: told, refusal }];
+}
+
+interface Applied {
+  readonly metadata: ObjectMeta;
+  readonly spec: { readonly selector: object };
+}
+
+/** What there is to tell when `wanted` is applied; undefined when `seen` is as it should be. */
+function eventOf(what: string, wanted: Applied, seen: Applied | undefined): EventText | undefined {
+  const hashOf = ({ metadata }: Applied): string | undefined =>
+    metadata.annotations?.[ANNOTATION_APPLIED_HASH];
+  if (seen === undefined) return normal('ServiceApplied', `created ${what}`);
+  if (hashOf(wanted) !== hashOf(seen)) return normal('ServiceApplied', `changed ${what}`);
+  const lost = lostFields(wanted, seen);
+  // A key that is added to a selector takes nothing from the others, and changes what it selects.
+  const isSelecting = canonicalJson(wanted.spec.selector) === canonicalJson(seen.spec.selector);
+  if (lost.length === 0 && !isSelecting) lost.push({ field: 'spec.selector' });
+  if (lost.length === 0) return undefined;
+  const told = lost.map(({ field, manager }) =>
+    manager === undefined ? field : `${field} (set by ${manager})`,
+  );
+  return warning('ObjectRestored', `restored ${what}, which was changed: ${told.join(', ')}`);
+}
+
+function dropBudget({ metadata: { name, uid = '' } }: PodDisruptionBudget): Action {
+  return { kind: 'deleteBudget', name, uid, event: normal('BudgetDeleted', `deleted ${name}`) };
+}

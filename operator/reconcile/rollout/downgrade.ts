@@ -1,0 +1,53 @@
+// Owns the way to the minor version before. etcd's members refuse to start below the version of
+// their cluster, so the cluster is told first; it lowers its version and that of its data, and from
+// then on members are started with the older one (target-version.ts), by the usual roll. When
+// spec.version is raised again meanwhile, the cluster is told that too.
+import { compareVersions, parseVersion } from '../../api/versions.ts';
+import { normal, warning } from '../../model/action.ts';
+import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
+import type { Step } from '../view/step.ts';
+import { isSameMinor, targetVersion } from '../view/target-version.ts';
+import type { ClusterView } from '../view/view.ts';
+import { whyWindowClosed } from '../view/window.ts';
+
+export function lowerVersion(view: ClusterView): Step | undefined {
+  const { list, clusterId, counts, members, observed, cluster, spec } = view;
+  if (list === undefined || clusterId === undefined) return undefined;
+  const told = members.flatMap(({ answer }) => answer?.downgradeTarget ?? [])[0];
+  const { lowerTo } = targetVersion(cluster, observed);
+  if (lowerTo === undefined) {
+    const isCanceled = told !== undefined && isOlderMinor(told, spec.version);
+    return isCanceled ? cancel(spec.version) : undefined;
+  }
+  if (counts.healthy < counts.voters) {
+    return step(`a downgrade begins when all voters are healthy`, false);
+  }
+  if (isSameMinor(told, lowerTo)) return step(`waiting for the data to be ready for ${lowerTo}`);
+  if (whyWindowClosed(view) !== undefined) return undefined;
+  const saving = awaitUpgradeBackup(view);
+  if (saving !== undefined) return saving;
+  const version = parseVersion(lowerTo);
+  const target = `${version?.major}.${version?.minor}.0`;
+  const event = normal('DowngradeEnabled', `enabled the downgrade to version ${target}`);
+  const refusal = warning('DowngradeRefused', `no downgrade to ${target}`);
+  return {
+    ...step(`preparing the downgrade to ${lowerTo}`),
+    actions: [{ kind: 'maintain', work: { kind: 'downgrade', version: target }, event, refusal }],
+  };
+}
+
+function cancel(version: string): Step {
+  const event = normal('DowngradeCanceled', `the downgrade is canceled: ${version} is wanted`);
+  return {
+    ...step('canceling the downgrade'),
+    actions: [{ kind: 'maintain', work: { kind: 'downgrade' }, event }],
+  };
+}
+
+function isOlderMinor(a: string, b: string): boolean {
+  return !isSameMinor(a, b) && compareVersions(a, b) < 0;
+}
+
+function step(message: string, isMoving: boolean = true): Step {
+  return { actions: [], reason: 'Downgrading', message, isMoving };
+}

@@ -1,0 +1,100 @@
+// Owns the replacing of Pods that run but are built from an older specification, one at a time:
+// first for configuration, later, after scaling, for another image. A Pod is stopped only when
+// every voter is healthy, caught up and ready, so the first one that does not come back ends the
+// roll. The leader is last, and hands over before.
+import type { ConditionReason } from '../../api/reasons.ts';
+import { type Action, normal, warning } from '../../model/action.ts';
+import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
+import { canRemove, moveLeader } from '../members/removal.ts';
+import { needsNewMember } from '../members/surge.ts';
+import { deletePod } from '../objects/pods.ts';
+import { outcomeOf } from '../view/outcomes.ts';
+import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
+import { canStopVoter } from '../view/quorum.ts';
+import type { Step } from '../view/step.ts';
+import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+
+/** The smallest cluster that keeps its quorum while one voter is stopped. */
+const VOTERS_TO_HIDE_A_STOP = 3;
+
+export function rollConfiguration(view: ClusterView): Step | undefined {
+  return roll(view, hasOldConfig, 'RollingConfiguration');
+}
+
+export function upgrade(view: ClusterView): Step | undefined {
+  return roll(view, hasOldImage, 'Upgrading');
+}
+
+export function roll(
+  view: ClusterView,
+  isOld: (view: ClusterView, member: MemberView) => boolean,
+  reason: ConditionReason,
+): Step | undefined {
+  if (view.clusterId === undefined || view.spec.storage.medium !== 'Disk') return undefined;
+  const voters = stayingVoters(view);
+  // Who is to be replaced gets the new specification with its successor (surge.ts).
+  const old = voters.filter((member) => isOld(view, member) && !needsNewMember(view, member));
+  if (old.length === 0 || growsFirst(view, voters)) return undefined;
+  const held = whyHeld(view, voters);
+  if (held !== undefined) {
+    return { actions: [], reason: 'WaitingForHealth', message: held, isMoving: false };
+  }
+  const victim = old.find((member) => !member.isLeader) ?? old[0];
+  if (victim?.pod === undefined) return undefined;
+  if (isVolumeGoing(victim) && !canRemove(view, victim)) {
+    const message = `the volume of ${victim.name} is being deleted, and will be lost with its Pod`;
+    return { actions: [], reason: 'VolumeTerminating', message, isMoving: false };
+  }
+  const saving = hasOldImage(view, victim) ? awaitUpgradeBackup(view) : undefined;
+  if (saving !== undefined) return saving;
+  const refused = awaitSuccessor(view, victim, reason);
+  if (refused !== undefined) return refused;
+  const left = `${old.length} of ${voters.length} left`;
+  if (victim.isLeader && voters.length > 1) {
+    const handOver = moveLeader(view, victim, reason);
+    if (handOver !== undefined) return handOver;
+  }
+  const stop = deletePod(victim.pod, `spec has changed, ${left}`);
+  const message = `replacing the Pod of ${victim.name}, ${left}`;
+  if (reason !== 'Upgrading' || voters.length === 1) return { actions: [stop], reason, message };
+  // In one chain: the Pod stays when the comparison fails.
+  const actions = [COMPARISON, stop];
+  const difference = outcomeOf(view.observed.outcomes, COMPARISON)?.refusal?.message;
+  return difference === undefined
+    ? { actions, reason, message }
+    : { actions, reason: 'UpgradeHalted', message: difference, isMoving: false };
+}
+
+/** Another version that writes other data is found at the first member, not at the last. */
+const COMPARISON: Action = {
+  kind: 'maintain',
+  work: { kind: 'compare' },
+  event: normal('DataCompared', 'compared the data of the members'),
+  refusal: warning('UpgradeHalted', 'no further Pod is replaced'),
+};
+
+/**
+ * One or two voters cannot hide a stop, the third that is wanted will: scaling, later in the order
+ * of work, goes first. Not so where no third is wanted.
+ */
+function growsFirst({ spec }: ClusterView, voters: readonly MemberView[]): boolean {
+  return voters.length < VOTERS_TO_HIDE_A_STOP && spec.replicas >= VOTERS_TO_HIDE_A_STOP;
+}
+
+/** A roll that would take the quorum, or add a second member to one that is away already, waits. */
+function whyHeld({ counts, list }: ClusterView, voters: readonly MemberView[]): string | undefined {
+  if (list === undefined) return 'the member list cannot be read';
+  const away = voters.filter(
+    (member) =>
+      !member.isHealthy ||
+      !member.isPodReady ||
+      !member.isCaughtUp ||
+      member.pod?.metadata.deletionTimestamp !== undefined,
+  );
+  if (away.length > 0) return `waiting for ${away.map(({ name }) => name).join(', ')}`;
+  if (!canStopVoter(counts) || counts.healthy < counts.voters) {
+    return `${counts.healthy} of ${counts.voters} voters are healthy`;
+  }
+  return undefined;
+}

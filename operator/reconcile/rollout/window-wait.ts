@@ -1,0 +1,52 @@
+// What a cluster does while a change waits for its maintenance window: everything except restarting
+// or replacing healthy members. Repairs come earlier in the order of work and never get here.
+import { etcdArgs } from '../../specs/etcd-flags.ts';
+import { scale } from '../members/scale.ts';
+import { needsNewMember } from '../members/surge.ts';
+import { defragment } from '../storage/defragment.ts';
+import { completeResize } from '../storage/resize.ts';
+import { hasOldAuthorities } from '../tls/ca-rotation.ts';
+import { awaitAuth } from '../users/auth.ts';
+import { hasOldConfig, hasOldPod, isVolumeGoing } from '../view/pod-problems.ts';
+import type { Step } from '../view/step.ts';
+import { targetVersion } from '../view/target-version.ts';
+import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
+import { whyWindowClosed } from '../view/window.ts';
+
+export function awaitWindow(view: ClusterView): Step | undefined {
+  const { cluster, observed, spec } = view;
+  const voters = stayingVoters(view);
+  if (cluster.spec.maintenance?.window === undefined || voters.length === 0) return undefined;
+  const resizing = completeResize(view);
+  const isPending =
+    resizing !== undefined ||
+    voters.some((member) => hasOldPod(view, member) || needsNewMember(view, member)) ||
+    targetVersion(cluster, observed).lowerTo !== undefined;
+  const message = isPending ? whyWindowClosed(view) : undefined;
+  if (message === undefined || voters.some((member) => isRemedy(view, member))) return undefined;
+  // With as many voters as wanted, adding a member is how one is replaced (surge.ts).
+  const isNeeded = voters.length !== spec.replicas || voters.some(isVolumeGoing);
+  const other =
+    (isNeeded ? scale(view) : undefined) ??
+    (isFillingUp(view) ? resizing : undefined) ??
+    defragment(view) ??
+    awaitAuth(view);
+  return other ?? { actions: [], reason: 'OutsideWindow', message, isMoving: false };
+}
+
+/** The roll of this member is part of a repair: of a database that fills up, or of an old CA. */
+function isRemedy(view: ClusterView, member: MemberView): boolean {
+  if (!hasOldConfig(view, member)) return false;
+  if (hasOldAuthorities(view, member)) return true;
+  if (!isFillingUp(view)) return false;
+  const quotaIn = (args: readonly string[] = []): string | undefined =>
+    args.find((arg) => arg.startsWith('--quota-backend-bytes='));
+  const running = member.pod?.spec.containers.find(({ name }) => name === 'etcd');
+  const args = Array.isArray(running?.args) ? running.args.map(String) : [];
+  return quotaIn(args) !== quotaIn(etcdArgs(view.context, member.place));
+}
+
+function isFillingUp({ observed, cluster }: ClusterView): boolean {
+  const isFull = (observed.alarms ?? []).some(({ type }) => type === 'NOSPACE');
+  return isFull || cluster.status?.grown !== undefined;
+}

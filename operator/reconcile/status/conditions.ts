@@ -1,0 +1,195 @@
+// Owns the conditions: what is said about the cluster, on every path, from the same picture the
+// acts were decided on.
+import type { ConditionDraft } from '../../api/conditions.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import { judgeArchive } from '../backups/archive.ts';
+import { keptText } from '../lifecycle/kept-volumes.ts';
+import { isNamelessCorruption } from '../members/corrupt.ts';
+import { isTooFullToShrink } from '../members/surge.ts';
+import { hasFailedRoll } from '../rollout/failed-roll.ts';
+import { atLimit } from '../storage/auto-grow.ts';
+import { notGrown, whyNotGrown } from '../storage/volume-expansion.ts';
+import { judgeRotation } from '../tls/ca-rotation.ts';
+import { judgeSecured } from '../tls/certificates.ts';
+import { judgeAuth } from '../users/auth.ts';
+import { judgePlacement } from '../view/placement.ts';
+import {
+  hasImageTrouble,
+  isFailing,
+  isOutOfMemory,
+  isVolumeGoing,
+  symptomOf,
+  withSymptom,
+} from '../view/pod-problems.ts';
+import type { Step } from '../view/step.ts';
+import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
+
+/** All conditions, in the order in which they are shown. */
+export function judge(
+  view: ClusterView,
+  { step, applied }: { readonly step: Step; readonly applied: ConditionDraft },
+  clusterId?: string,
+): readonly ConditionDraft[] {
+  const available = judgeAvailable(view, clusterId);
+  const progressing: ConditionDraft = {
+    type: 'Progressing',
+    status: (step.isMoving ?? step.reason !== 'Converged') ? 'True' : 'False',
+    reason: step.reason,
+    message: step.message,
+  };
+  const optional = [judgeSecured(view), judgeRotation(view), judgeAuth(view), judgeArchive(view)];
+  return [
+    judgeReady(view, available, progressing),
+    available,
+    progressing,
+    applied,
+    judgeDegraded(view),
+    judgeProtected(view),
+    ...optional.flatMap((condition) => condition ?? []),
+  ];
+}
+
+function judgeAvailable(view: ClusterView, clusterId: string | undefined): ConditionDraft {
+  const draft = (
+    status: ConditionDraft['status'],
+    reason: ConditionReason,
+    message: string,
+  ): ConditionDraft => ({ type: 'Available', status, reason, message });
+  const { members, counts, spec } = view;
+  if (view.list !== undefined && clusterId !== undefined) {
+    // A list read from the leader proves a quorum, whatever single members say.
+    return draft(
+      'True',
+      'QuorumHealthy',
+      `${counts.healthy} of ${counts.voters} voters are healthy`,
+    );
+  }
+  const isAsleep = members.every(({ phase }) => phase === 'Dormant');
+  if (isAsleep && spec.replicas === 0) return draft('False', 'ScaledToZero', 'spec.replicas is 0');
+  if (clusterId === undefined) return draft('False', 'Bootstrapping', notBorn(view));
+  if (view.observed.memberList.kind === 'known') {
+    return draft('Unknown', 'ClusterIdMismatch', view.listProblem);
+  }
+  if (view.isQuorumLost) return draft('False', 'QuorumLost', `no quorum: ${view.listProblem}`);
+  return draft('Unknown', 'NoContact', view.listProblem);
+}
+
+function notBorn(view: ClusterView): string {
+  const [seed] = view.members;
+  const symptom = seed === undefined ? '' : symptomOf(view, seed);
+  return `no member has reported yet${symptom === '' ? '' : `: ${seed?.name} (${symptom})`}`;
+}
+
+function judgeReady(
+  view: ClusterView,
+  available: ConditionDraft,
+  progressing: ConditionDraft,
+): ConditionDraft {
+  const { counts, spec, members, list = [] } = view;
+  // Deployment tools wait for Ready, and a cluster that is to run nothing is as it should be.
+  const isAsleep = available.reason === 'ScaledToZero' && view.cluster.spec.replicas === 0;
+  const isDone = progressing.reason === 'Converged' || progressing.reason === 'Paused';
+  if (isAsleep && isDone && view.observed.pods.length === 0) {
+    return { ...available, type: 'Ready', status: 'True' };
+  }
+  if (progressing.reason === 'EarlierClusterFound') {
+    return { ...progressing, type: 'Ready', status: 'False' };
+  }
+  if (available.status !== 'True') {
+    return { ...available, type: 'Ready', status: available.status };
+  }
+  const isWhole =
+    counts.healthy === spec.replicas &&
+    counts.voters === spec.replicas &&
+    list.length === counts.voters &&
+    !members.some((member) => isJoining(member) || (isLeaving(member) && member.listed));
+  const alarm = view.observed.alarms?.[0]?.type;
+  if (isWhole && alarm !== undefined) {
+    const reason = alarm === 'NOSPACE' ? 'DatabaseQuotaExceeded' : 'CorruptMembers';
+    const message = `writes are refused: the alarm ${alarm} is raised`;
+    return { type: 'Ready', status: 'False', reason, message };
+  }
+  if (isWhole && isDone) {
+    const message = `${counts.voters} members, all healthy${keptText(view)}`;
+    return { type: 'Ready', status: 'True', reason: 'AllMembersReady', message };
+  }
+  if (isWhole) return { ...progressing, type: 'Ready', status: 'False' };
+  const message = `${counts.healthy} of ${spec.replicas} members are healthy voters`;
+  return { type: 'Ready', status: 'False', reason: 'MembersNotReady', message };
+}
+
+/** The worst trouble first; one condition has room for one. */
+function judgeDegraded(view: ClusterView): ConditionDraft {
+  const { members, observed } = view;
+  const inUse = members.filter((member) => member.phase !== 'Dormant' && !isLeaving(member));
+  const voters = inUse.filter((member) => !isJoining(member));
+  const spaceless = (observed.alarms ?? []).some((alarm) => alarm.type === 'NOSPACE');
+  const corrupt = members.filter((member) => member.alarms.includes('CORRUPT'));
+  const troubles: readonly (readonly [ConditionReason, readonly MemberView[], boolean?])[] = [
+    ['CorruptMembers', corrupt, corrupt.length > 1 || isNamelessCorruption(view)],
+    ['CorruptMember', corrupt],
+    ['ClusterIdMismatch', members.filter((member) => member.isForeign)],
+    [
+      'DatabaseQuotaExceeded',
+      inUse.filter((member) => member.alarms.includes('NOSPACE')),
+      spaceless,
+    ],
+    ['VolumeLost', voters.filter((member) => member.isVolumeLost)],
+    ['VolumeTerminating', voters.filter(isVolumeGoing)],
+    ['OutOfMemory', voters.filter((member) => isOutOfMemory(member))],
+    ['ImageUnavailable', inUse.filter((member) => hasImageTrouble(view, member))],
+    ['RollHalted', voters.filter((member) => hasFailedRoll(view, member))],
+    ['MemberUnhealthy', voters.filter((member) => !member.isHealthy && !member.isPodReady)],
+    ['MemberUnreachable', voters.filter((member) => !member.isHealthy)],
+    ['VolumeNotGrown', notGrown(view)],
+    ['GrowthLimitReached', atLimit(view)],
+    ['VolumeNotShrunk', voters.filter((member) => isTooFullToShrink(view, member))],
+  ];
+  for (const [reason, affected, isTrue] of troubles) {
+    if (!(isTrue ?? affected.length > 0)) continue;
+    const names = affected
+      .map((member) =>
+        reason === 'VolumeNotGrown' ? whyNotGrown(member) : withSymptom(view, member),
+      )
+      .join(', ');
+    return { type: 'Degraded', status: 'True', reason, message: names };
+  }
+  const joins = failingJoins(view, inUse);
+  if (joins !== undefined) {
+    return { type: 'Degraded', status: 'True', reason: 'JoinFailing', message: joins };
+  }
+  if (view.strangers.length > 0) {
+    const urls = view.strangers.flatMap((entry) => entry.peerUrls).join(', ');
+    return { type: 'Degraded', status: 'True', reason: 'UnknownMember', message: urls };
+  }
+  return { type: 'Degraded', status: 'False', reason: 'AllHealthy', message: '' };
+}
+
+/** Undefined unless voters are missing and new members crash or have been dropped. */
+function failingJoins(view: ClusterView, inUse: readonly MemberView[]): string | undefined {
+  const joining = inUse.filter(isJoining);
+  const voters = inUse.length - joining.length;
+  if (view.clusterId === undefined || voters >= view.spec.replicas) return undefined;
+  const failing = joining.filter(isFailing).map((member) => withSymptom(view, member));
+  const failures = view.cluster.status?.joinFailures ?? 0;
+  if (failing.length === 0 && failures === 0) return undefined;
+  const why = failing.length > 0 ? `${failing.join(', ')} fails` : `failed joins: ${failures}`;
+  return `${voters} of ${view.spec.replicas} voters; ${why}`;
+}
+
+function judgeProtected(view: ClusterView): ConditionDraft {
+  const { spec, observed } = view;
+  const type = 'Protected';
+  if (!spec.budgetEnabled) return { type, status: 'False', reason: 'BudgetDisabled', message: '' };
+  if (!observed.hasPolicyApi) {
+    return { type, status: 'False', reason: 'PolicyApiMissing', message: 'no policy/v1' };
+  }
+  if (observed.budget === undefined) {
+    return { type, status: 'False', reason: 'Bootstrapping', message: 'not created yet' };
+  }
+  const misplaced = judgePlacement(view);
+  if (misplaced !== undefined) return misplaced;
+  const floor = observed.budget.spec.minAvailable;
+  const message = `drains leave at least ${floor} voters`;
+  return { type, status: 'True', reason: 'BudgetApplied', message };
+}

@@ -1,0 +1,110 @@
+// Owns storage.autoGrow: when the quota of the database is raised, and the volumes with it. Each
+// growth is noted in the status, and is then part of what the cluster is to be like (grown.ts):
+// growth.ts asks for the volumes, roll.ts brings the quota to one member after the other. There is
+// none while a member is away, or has not got the last one yet.
+
+import { findCondition } from '../../api/conditions.ts';
+import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { grownAbove } from '../../api/grown.ts';
+import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
+import { formatTime, parseTime } from '../../api/time.ts';
+import { type Action, normal, warning } from '../../model/action.ts';
+import { FREE_ENOUGH_RATIO, GROWTH_MS_MAX } from '../view/limits.ts';
+import { hasOldConfig, hasOldPod } from '../view/pod-problems.ts';
+import type { Latches, Step } from '../view/step.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { type GrowthStep, nextGrowth } from './growth-step.ts';
+import { quotaWanted, usageOf } from './space.ts';
+
+export function growStorage(view: ClusterView): Step | undefined {
+  if (!isSteady(view)) return undefined;
+  const next = growthDue(view);
+  if (next?.kind !== 'quota' && next?.kind !== 'volumes') return undefined;
+  const [before, after] = [quotaWanted(view.spec), formatBytes(next.bytes)];
+  const since = formatTime(view.nowMs);
+  const grown = { ...grownAbove(view.cluster), since };
+  const reason = 'GrowingStorage';
+  if (next.kind === 'volumes') {
+    // Each volume has an event of its own.
+    const latches = { grown: { ...grown, size: quantityOf(next.bytes) } };
+    return { actions: [], reason, message: `expanding volumes to ${after}`, latches };
+  }
+  const message = `raising the quota of the database from ${formatBytes(before)} to ${after}`;
+  return {
+    actions: [{ kind: 'recordEvent', event: normal('QuotaRaised', message) }],
+    reason,
+    message,
+    latches: { grown: { ...grown, quotaBackendBytes: quantityOf(next.bytes) } },
+  };
+}
+
+/** What the status says from now on, unless a step says more. */
+export function keptGrown({ cluster }: ClusterView): Latches {
+  const grown = grownAbove(cluster);
+  return grown === undefined ? {} : { grown };
+}
+
+/** Larger volumes or a larger quota are on their way, and likely to come. */
+export function isGrowing(view: ClusterView): boolean {
+  const { cluster, members, nowMs, spec } = view;
+  const sinceMs = parseTime(cluster.status?.grown?.since) ?? 0;
+  if (nowMs - sinceMs >= GROWTH_MS_MAX) return false;
+  const size = parseQuantity(spec.storage.size) ?? 0;
+  return members.some((member) => hasOldConfig(view, member) || capacityOf(member) < size);
+}
+
+/** Members that need a larger quota than the limit allows. */
+export function atLimit(view: ClusterView): readonly MemberView[] {
+  return growthDue(view)?.kind === 'limit' ? nearlyFull(view) : [];
+}
+
+/** Told once, when it is reached. */
+export function noteLimit({ cluster }: ClusterView, status: EtcdClusterStatus): readonly Action[] {
+  const [was, is] = [cluster.status, status].map((of) => findCondition(of?.conditions, 'Degraded'));
+  if (is?.reason !== 'GrowthLimitReached' || was?.reason === is.reason) return [];
+  const { limit = '' } = cluster.spec.storage?.autoGrow ?? {};
+  const message = `the database is nearly full, and volumes may not grow beyond ${limit}`;
+  return [{ kind: 'recordEvent', event: warning('GrowthLimitReached', message) }];
+}
+
+function growthDue(view: ClusterView): GrowthStep | undefined {
+  const { autoGrow, size } = view.spec.storage;
+  if (autoGrow === undefined || nearlyFull(view).length === 0) return undefined;
+  return nextGrowth({
+    quotaBytes: quotaWanted(view.spec),
+    sizeBytes: parseQuantity(size) ?? Number.MAX_SAFE_INTEGER,
+    volumeBytes: Math.min(...view.members.map(capacityOf)),
+    limitBytes: parseQuantity(autoGrow.limit) ?? 0,
+  });
+}
+
+/**
+ * By what is in use: free space in the database is used again before it grows. An alarm that nobody
+ * is to remedy is raised by its size.
+ */
+function nearlyFull(view: ClusterView): readonly MemberView[] {
+  const enough = quotaWanted(view.spec) * FREE_ENOUGH_RATIO;
+  return view.members.filter((member) => {
+    const { inUseBytes = 0, sizeBytes = 0 } = usageOf(view, member) ?? {};
+    const isStuck = member.alarms.includes('NOSPACE') && !view.spec.noSpaceRemedy;
+    return member.listed !== undefined && (isStuck ? sizeBytes : inUseBytes) >= enough;
+  });
+}
+
+function isSteady(view: ClusterView): boolean {
+  const { list, counts, members, orphans } = view;
+  if (list === undefined || orphans.length > 0 || counts.healthy < counts.voters) return false;
+  return members.every(
+    (member) =>
+      member.phase === 'Voter' &&
+      member.isPodReady &&
+      member.isCaughtUp &&
+      member.object.metadata.deletionTimestamp === undefined &&
+      !hasOldPod(view, member),
+  );
+}
+
+/** Behind what was asked for until the volume and its file system have grown. */
+function capacityOf({ claim }: MemberView): number {
+  return parseQuantity(claim?.status?.capacity?.storage ?? '0') ?? 0;
+}

@@ -1,0 +1,38 @@
+// Owns maintenance.defrag: when a well cluster with nothing else to do defragments its members.
+// Only where it frees enough, and only at the time of day that was asked for.
+import { DEFAULTS } from '../../api/defaults.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+import { defragmentNext } from './space.ts';
+
+const MINUTE_MS = 60_000;
+const DAY_MINUTES = 1_440;
+
+export function defragment(view: ClusterView): Step | undefined {
+  const { spec, list, counts, nowMs } = view;
+  if (spec.defrag === undefined || list === undefined || counts.healthy < counts.voters) {
+    return undefined;
+  }
+  const { minFree = DEFAULTS.defragMinFree, from, until } = spec.defrag;
+  if (!isWithin(nowMs, from, until)) return undefined;
+  const freedMin = parseQuantity(minFree) ?? Number.MAX_SAFE_INTEGER;
+  return defragmentNext(
+    view,
+    'Defragmenting',
+    ({ sizeBytes, inUseBytes }) => sizeBytes - inUseBytes >= freedMin,
+  );
+}
+
+/** From 22:00 until 04:00 is a night. */
+function isWithin(nowMs: number, from: string | undefined, until: string | undefined): boolean {
+  if (from === undefined || until === undefined) return true;
+  const now = Math.floor(nowMs / MINUTE_MS) % DAY_MINUTES;
+  const [start, end] = [minutesOf(from), minutesOf(until)];
+  return start <= end ? now >= start && now < end : now >= start || now < end;
+}
+
+function minutesOf(time: string): number {
+  const [hours = 0, minutes = 0] = time.split(':').map(Number);
+  return hours * 60 + minutes;
+}

@@ -1,0 +1,28 @@
+// Owns how far a database that is nearly full grows: to twice its quota, on volumes of twice that
+// size, and never beyond the limit. Volumes grow first, for a quota larger than its volume protects
+// nobody from a full disk.
+import { GROWTH_FACTOR, SHRINK_ROOM_RATIO } from '../view/limits.ts';
+
+export interface Room {
+  readonly quotaBytes: number;
+  /** What volumes are to have. */
+  readonly sizeBytes: number;
+  /** What the smallest one has. */
+  readonly volumeBytes: number;
+  readonly limitBytes: number;
+}
+
+export type GrowthStep =
+  | { readonly kind: 'quota' | 'volumes'; readonly bytes: number }
+  /** Larger volumes were asked for, and are not there yet. */
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'limit' };
+
+export function nextGrowth({ quotaBytes, sizeBytes, volumeBytes, limitBytes }: Room): GrowthStep {
+  const most = Math.floor(limitBytes * SHRINK_ROOM_RATIO);
+  const bytes = Math.min(quotaBytes * GROWTH_FACTOR, most);
+  if (bytes <= quotaBytes) return { kind: 'limit' };
+  const needed = bytes / SHRINK_ROOM_RATIO;
+  if (volumeBytes >= needed) return { kind: 'quota', bytes };
+  return sizeBytes >= needed ? { kind: 'waiting' } : { kind: 'volumes', bytes: needed };
+}

@@ -1,0 +1,81 @@
+// Owns the NOSPACE alarm: etcd refuses all writes while any member has it, and nobody takes it away
+// by itself. What fills the database is told always, and the alarm disarmed when storage.autoGrow
+// has made space; the rest costs history, and is asked for with maintenance.noSpaceRemedy:
+//
+//    just raised                 -> an event with the largest prefixes
+//    over 80 % of a quota        -> compact, and wait for it
+//    space to free               -> defragment one member after the other, the leader last
+//    under 80 % everywhere       -> disarm
+//    full of what is needed      -> left to a person, who deletes keys or raises the quota
+
+import { formatTime, parseTime } from '../../api/time.ts';
+import type { Action } from '../../model/action.ts';
+import { normal, warning } from '../../model/action.ts';
+import {
+  COMPACT_AGAIN_MS,
+  COMPACTION_MS,
+  FREE_ENOUGH_RATIO,
+  RECLAIM_RATIO_MIN,
+} from '../view/limits.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+import { isGrowing } from './auto-grow.ts';
+import { defragmentNext, type SpaceStatus, type Usage, usageOf } from './space.ts';
+
+export function remedyNoSpace(view: ClusterView): Step | undefined {
+  const { list, observed, members, spec, cluster, nowMs } = view;
+  const alarms = (observed.alarms ?? []).filter(({ type }) => type === 'NOSPACE');
+  if (list === undefined || alarms.length === 0) return undefined;
+  const space = cluster.status?.space ?? {};
+  if (space.fullSince === undefined) return tell(view, space);
+  // How full a member without a record is, is known when it has one again.
+  if (view.orphans.length > 0 || isGrowing(view)) return undefined;
+  if (!spec.noSpaceRemedy && spec.storage.autoGrow === undefined) return undefined;
+  const full = members.filter((member) => {
+    const usage = usageOf(view, member);
+    return member.listed !== undefined && usage !== undefined && isFull(usage);
+  });
+  if (full.length === 0) {
+    const actions = alarms.map((alarm): Action => {
+      const event = normal('AlarmDisarmed', `NOSPACE of ${alarm.memberId}: there is space again`);
+      return { kind: 'disarmAlarm', alarm, event };
+    });
+    return step('disarming NOSPACE', actions);
+  }
+  if (!spec.noSpaceRemedy) return undefined;
+  const compactedMs = nowMs - (parseTime(space.compacted) ?? 0);
+  if (compactedMs >= COMPACT_AGAIN_MS) return compact(view, space);
+  if (compactedMs < COMPACTION_MS) return step('waiting for the compaction');
+  return defragmentNext(view, 'FreeingSpace', isReclaimable);
+}
+
+function isFull({ sizeBytes, quotaBytes }: Usage): boolean {
+  return sizeBytes >= quotaBytes * FREE_ENOUGH_RATIO;
+}
+
+function isReclaimable(usage: Usage): boolean {
+  const { sizeBytes, inUseBytes } = usage;
+  return isFull(usage) && sizeBytes - inUseBytes >= sizeBytes * RECLAIM_RATIO_MIN;
+}
+
+function tell(view: ClusterView, space: SpaceStatus): Step {
+  const event = warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
+  return {
+    ...step('finding the largest prefixes', [
+      { kind: 'maintain', work: { kind: 'survey' }, event },
+    ]),
+    latches: { space: { ...space, fullSince: formatTime(view.nowMs) } },
+  };
+}
+
+function compact(view: ClusterView, space: SpaceStatus): Step {
+  const event = normal('Compacted', 'compacted the history of all keys');
+  return {
+    ...step('compacting', [{ kind: 'maintain', work: { kind: 'compact' }, event }]),
+    latches: { space: { ...space, compacted: formatTime(view.nowMs) } },
+  };
+}
+
+function step(message: string, actions: readonly Action[] = []): Step {
+  return { actions, reason: 'FreeingSpace', message };
+}

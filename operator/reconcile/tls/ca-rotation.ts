@@ -1,0 +1,320 @@
+// Owns the replacing of certificate authorities under a running cluster, so that no call fails. At
+// each moment whoever is shown a certificate trusts the authority that has signed it:
+//
+//    Overlap   the new authority is trusted beside the old one, by members, operator and clients
+//    Reissue   the new one signs all certificates
+//    Retire    the old one is trusted no more
+//
+// A step begins when every member is ready and tells that it has loaded what the step before wrote;
+// programs that cannot be asked have spec.tls.client.reloadWithin. etcd's own image reads
+// authorities at its start alone: its Pods are rolled, once in Overlap and once in Retire.
+//
+// What is to be is read from the Secrets each time, so that it does not matter why there is a new
+// authority: somebody asked for it, the old one is old or lost, or a user has brought another.
+import type { ConditionDraft } from '../../api/conditions.ts';
+import { fingerprint } from '../../api/hash.ts';
+import {
+  ANNOTATION_AUTHORITIES,
+  ANNOTATION_FILES,
+  ANNOTATION_ROTATE_CA,
+} from '../../api/labels.ts';
+import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
+import {
+  copiedSecrets,
+  ROTATION_ABORTED,
+  type RotationPhase,
+  SURFACES,
+  type Surface,
+  tlsSecretNames,
+} from '../../api/tls.ts';
+import { type Action, inChain, normal } from '../../model/action.ts';
+import type { LoadedAs, LoadedCertificates } from '../../model/loaded.ts';
+import type { CertificateFacts, PresentSecret } from '../../model/secrets.ts';
+import { takesTls } from '../../specs/context.ts';
+import { FILES_ARRIVE_MS } from '../view/limits.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+
+export interface Rotation {
+  readonly phase: RotationPhase;
+  readonly since: string;
+  /** What the next step waits for. */
+  readonly waitsFor: string;
+  /** Somebody has asked to go back: both authorities are trusted, and that is all. */
+  readonly isAborted: boolean;
+}
+
+const WRITTEN = 'Secrets to be written';
+
+/** A Secret that members, the operator or clients use. */
+type Leaf = PresentSecret & { readonly certificate: CertificateFacts };
+
+/** The certificates of one port. */
+interface Side {
+  readonly surface: Surface;
+  /** Whom all shall trust in the end. */
+  readonly wanted: readonly string[];
+  readonly leaves: readonly Leaf[];
+}
+
+/** Whom everybody shall trust at a port in the end; undefined while that cannot be told. */
+export function wantedAuthorities(
+  { observed, context, nowMs }: ClusterView,
+  surface: Surface,
+): readonly string[] | undefined {
+  const names = tlsSecretNames(context.name);
+  const copies = copiedSecrets(context.name, context.spec);
+  const sources = copies.filter((copy) => copy.surface === surface).map(({ source }) => source);
+  if (sources.length === 0) {
+    const seen = observed.secrets.get(surface === 'client' ? names.clientCa : names.peerCa);
+    const own = seen?.kind === 'present' ? seen.certificate : undefined;
+    return own === undefined ? undefined : [own.fingerprint];
+  }
+  const wanted = new Set<string>();
+  for (const source of sources) {
+    const seen = observed.secrets.get(source);
+    if (seen?.kind !== 'present') return undefined;
+    // What has expired is nobody's wish.
+    if ((seen.certificate?.notAfterMs ?? 0) <= nowMs) return undefined;
+    for (const print of seen.trusted) wanted.add(print);
+  }
+  return [...wanted];
+}
+
+/** Undefined when no authority is being replaced. */
+export function rotationOf(view: ClusterView): Rotation | undefined {
+  const before = view.cluster.status?.caRotation;
+  const sides = sidesOf(view);
+  const isLacking = some(sides, ({ wanted }, { trusted }) =>
+    wanted.some((print) => !trusted.includes(print)),
+  );
+  const isOld = some(sides, ({ wanted }, { certificate }) => !wanted.includes(certificate.signer));
+  const isSpare = some(sides, ({ wanted }, { trusted }) =>
+    trusted.some((print) => !wanted.includes(print)),
+  );
+  if (before === undefined && !isLacking && !isOld && !isSpare) return undefined;
+  const isAborted =
+    before !== undefined &&
+    view.cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA] === ROTATION_ABORTED;
+  const at = (phase: RotationPhase, waitsFor = WRITTEN): Rotation => {
+    const since = before?.phase === phase ? before.since : formatTime(view.nowMs);
+    return { phase, since, waitsFor, isAborted };
+  };
+  if (isAborted) {
+    const isGoingBack = before.phase === 'Retire' && some(sides, (_side, leaf) => hasLost(leaf));
+    return at(isGoingBack ? 'Retire' : 'Overlap', whyNotTrusted(view, sides) ?? '');
+  }
+  if (isLacking || (before === undefined && isOld)) return at('Overlap');
+  // All that is left of an earlier one is that somebody is trusted for nothing.
+  if (before === undefined) return at('Reissue');
+  if (before.phase === 'Overlap') {
+    const held = whyNotTrusted(view, sides) ?? whyNotReloaded(view, before.since);
+    return held === undefined ? at('Reissue') : at('Overlap', held);
+  }
+  if (isOld) return at('Reissue');
+  if (before.phase === 'Reissue') {
+    const held = whyNotShown(view, sides, before.since) ?? whyInUse(view, sides, before.since);
+    return held === undefined ? at('Retire') : at('Reissue', held);
+  }
+  const held = isSpare ? WRITTEN : whyNotTrusted(view, sides);
+  return held === undefined ? undefined : at('Retire', held);
+}
+
+/** The last step took away what an abort has to bring back. */
+export function hasLost({ former, trusted }: PresentSecret): boolean {
+  return former.some((print) => !trusted.includes(print));
+}
+
+/**
+ * Kubelet looks at a Pod's Secrets once a minute, and at once when the Pod changes. Pods have a
+ * mark of what their files should be.
+ */
+export function hurryFiles(view: ClusterView, rotation: Rotation | undefined): readonly Action[] {
+  if (rotation === undefined || rotation.waitsFor === WRITTEN) return [];
+  const mark = fingerprint(
+    sidesOf(view).map(({ leaves }) =>
+      leaves.map(({ certificate, trusted }) => [certificate.fingerprint, trusted]),
+    ),
+  );
+  return view.members.flatMap(({ name, pod }) => {
+    const { uid = '', annotations, deletionTimestamp } = pod?.metadata ?? {};
+    if (pod === undefined || deletionTimestamp !== undefined) return [];
+    if (annotations?.[ANNOTATION_FILES] === mark) return [];
+    const event = normal('PodUpdated', `${name}: its certificates have changed`);
+    const patch = { labels: {}, annotations: { [ANNOTATION_FILES]: mark }, event };
+    const action: Action = { kind: 'patchPod', name, uid, ...patch, isRoutine: true };
+    return inChain(`files of ${name}`, [action]);
+  });
+}
+
+/** What is told of it, while it goes on. */
+export function judgeRotation(view: ClusterView): ConditionDraft | undefined {
+  const rotation = rotationOf(view);
+  if (rotation === undefined) return undefined;
+  const { phase, isAborted, waitsFor } = rotation;
+  const message = waitsFor === '' ? '' : `waiting for ${waitsFor}`;
+  const reason = isAborted ? 'RotationAborted' : phase;
+  return { type: 'RotatingAuthorities', status: 'True', reason, message };
+}
+
+const TOLD: Readonly<Record<RotationPhase, string>> = {
+  Overlap: 'new certificate authorities are trusted alongside the old ones',
+  Reissue: 'the new certificate authorities sign all certificates',
+  Retire: 'the old certificate authorities are no longer trusted',
+};
+
+/** An event for each step. */
+export function noteRotation(view: ClusterView): readonly Action[] {
+  const before = view.cluster.status?.caRotation?.phase;
+  const phase = rotationOf(view)?.phase;
+  if (phase === before) return [];
+  const message = phase === undefined ? 'certificate authorities have been replaced' : TOLD[phase];
+  return [{ kind: 'recordEvent', event: normal('AuthorityRotation', message) }];
+}
+
+/** What a Pod that is made now finds in its files, for images that do not tell. */
+export function authoritiesMark(view: ClusterView): string | undefined {
+  const sides = sidesOf(view);
+  if (sides.length === 0) return undefined;
+  return fingerprint(sides.map((side) => [side.surface, memberLeaf(view, side)?.trusted]));
+}
+
+/** It trusts whom it trusted at its start, and has to be started again. */
+export function hasOldAuthorities(view: ClusterView, { name, pod }: MemberView): boolean {
+  if (view.cluster.status?.caRotation === undefined || pod === undefined) return false;
+  if (view.observed.loaded?.get(name)?.isTold !== false) return false;
+  return pod.metadata.annotations?.[ANNOTATION_AUTHORITIES] !== authoritiesMark(view);
+}
+
+function sidesOf(view: ClusterView): readonly Side[] {
+  const names = tlsSecretNames(view.context.name);
+  return SURFACES.flatMap((surface) => {
+    const wanted = wantedAuthorities(view, surface);
+    if (!takesTls(view.context, surface) || wanted === undefined) return [];
+    const used =
+      surface === 'client' ? [names.server, names.client] : [names.peer, names.peerClient];
+    const leaves = used.flatMap((name) => leafOf(view, name) ?? []);
+    return [{ surface, wanted, leaves }];
+  });
+}
+
+function leafOf({ observed }: ClusterView, name: string): Leaf | undefined {
+  const seen = observed.secrets.get(name);
+  if (seen?.kind !== 'present' || !seen.isOwn || seen.certificate === undefined) return undefined;
+  return { ...seen, certificate: seen.certificate };
+}
+
+/** The Secret that members have in their files for this port. */
+function memberLeaf(view: ClusterView, { surface }: Side): Leaf | undefined {
+  const { server, peer } = tlsSecretNames(view.context.name);
+  return leafOf(view, surface === 'client' ? server : peer);
+}
+
+function some(sides: readonly Side[], holds: (side: Side, leaf: Leaf) => boolean): boolean {
+  return sides.some((side) => side.leaves.some((leaf) => holds(side, leaf)));
+}
+
+/** Why members may not trust all authorities of their Secrets, and no other, yet. */
+function whyNotTrusted(view: ClusterView, sides: readonly Side[]): string | undefined {
+  const mark = authoritiesMark(view);
+  return whyHeld(view, ({ pod }, loaded) => {
+    if (!loaded.isTold) return pod?.metadata.annotations?.[ANNOTATION_AUTHORITIES] === mark;
+    return sides
+      .filter(({ surface }) => judgesClients(view, surface))
+      .every((side) => {
+        const trusted = new Set(memberLeaf(view, side)?.trusted);
+        const prints = printsOf(loaded, side.surface, 'authority');
+        return prints.size === trusted.size && [...trusted].every((print) => prints.has(print));
+      });
+  });
+}
+
+/** Why members may not show the certificates of their Secrets yet. */
+function whyNotShown(
+  view: ClusterView,
+  sides: readonly Side[],
+  since: string | undefined,
+): string | undefined {
+  const { peerClient } = tlsSecretNames(view.context.name);
+  const calling = leafOf(view, peerClient);
+  return whyHeld(view, (_member, loaded) => {
+    if (!loaded.isTold) return view.nowMs - (parseTime(since) ?? 0) >= FILES_ARRIVE_MS;
+    return sides.every((side) => {
+      const shown = memberLeaf(view, side)?.certificate.fingerprint ?? '';
+      if (!printsOf(loaded, side.surface, 'server').has(shown)) return false;
+      const called = side.surface === 'peer' ? (calling?.certificate.fingerprint ?? shown) : shown;
+      return side.surface === 'client' || printsOf(loaded, 'peer', 'client').has(called);
+    });
+  });
+}
+
+/** A step that one member does not go along with would cut it off from the others. */
+function whyHeld(
+  view: ClusterView,
+  isDone: (member: MemberView, loaded: LoadedCertificates) => boolean,
+): string | undefined {
+  const { members, list, observed, clusterId } = view;
+  // Those that start later find everything new, the first one and those that sleep.
+  const isRunning = members.some(({ pod }) => pod !== undefined);
+  if (clusterId === undefined || !isRunning) return undefined;
+  if (list === undefined) return 'the member list cannot be read';
+  const isReady = (member: MemberView): boolean =>
+    member.isHealthy && member.isPodReady && member.listed !== undefined;
+  const away = members.filter((member) => !isReady(member));
+  if (away.length > 0) return `${namesOf(away)} not ready`;
+  const late = members.filter((member) => {
+    const loaded = observed.loaded?.get(member.name);
+    return loaded === undefined || !isDone(member, loaded);
+  });
+  return late.length === 0 ? undefined : `${namesOf(late)} to load new files`;
+}
+
+/** Programs that call members are not known, and each reads its files again when it likes. */
+function whyNotReloaded(
+  { nowMs, spec }: ClusterView,
+  since: string | undefined,
+): string | undefined {
+  const waitMs = spec.tls.client?.reloadWithinMs ?? 0;
+  if (nowMs - (parseTime(since) ?? nowMs) >= waitMs) return undefined;
+  return `clients to read their files again, for ${formatDuration(waitMs)}`;
+}
+
+/** Why the old authorities may still be needed by programs that call members. */
+function whyInUse(
+  view: ClusterView,
+  sides: readonly Side[],
+  since: string | undefined,
+): string | undefined {
+  const held = whyNotReloaded(view, since);
+  const side = sides.find(({ surface }) => surface === 'client');
+  if (held !== undefined || side === undefined) return held;
+  const waitMs = view.spec.tls.client?.reloadWithinMs ?? 0;
+  const old = memberLeaf(view, side)?.trusted.filter((print) => !side.wanted.includes(print)) ?? [];
+  const late = view.members.filter(({ name }) =>
+    view.observed.loaded
+      ?.get(name)
+      ?.handshakes.some(
+        ({ surface, issuer, atMs }) =>
+          surface === 'client' && old.includes(issuer) && view.nowMs - atMs < waitMs,
+      ),
+  );
+  if (late.length === 0) return undefined;
+  return `clients of ${namesOf(late)}, which still present certificates from the old CA`;
+}
+
+/** Without a file of authorities etcd asks no client for a certificate. */
+function judgesClients({ spec }: ClusterView, surface: Surface): boolean {
+  return surface === 'peer' || spec.tls.client?.clientCertAuth === true;
+}
+
+function printsOf(
+  { certificates }: LoadedCertificates,
+  surface: Surface,
+  use: LoadedAs,
+): ReadonlySet<string> {
+  const found = certificates.filter((each) => each.surface === surface && each.use === use);
+  return new Set(found.map(({ fingerprint: print }) => print));
+}
+
+function namesOf(members: readonly MemberView[]): string {
+  return members.map(({ name }) => name).join(', ');
+}

@@ -1,0 +1,62 @@
+// Owns what is asked of cert-manager, where spec.tls names an issuer of it, and what is wrong while
+// the answer is not there. A cluster whose members have certificates does not need it to run.
+import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import { type Action, inChain, normal } from '../../model/action.ts';
+import { buildRequests } from '../../specs/cert-manager.ts';
+import type { ClusterView } from '../view/view.ts';
+
+export function keepRequests(view: ClusterView): readonly Action[] {
+  return buildRequests(view.context).flatMap((certificate) => {
+    const { name, annotations } = certificate.metadata;
+    const seen = view.observed.requests?.get(name);
+    if (seen === undefined || seen.kind === 'unknown' || seen.kind === 'notInstalled') return [];
+    const isThere = seen.kind === 'present';
+    // What is somebody else's is never written to.
+    if (isForeignRequest(view, name)) return [];
+    if (!isThere && view.observed.secrets.get(name)?.kind === 'unknown') return [];
+    if (isThere && seen.template === annotations?.[ANNOTATION_APPLIED_HASH]) return [];
+    const event = normal('CertificateRequested', `${name}: requested from cert-manager`);
+    const action: Action = { kind: 'applyCertificate', certificate, event };
+    return inChain(name, [isThere ? { ...action, isRoutine: true } : action]);
+  });
+}
+
+/** True when the Certificate, or the Secret that cert-manager would overwrite, is not ours. */
+export function isForeignRequest({ observed, context }: ClusterView, name: string): boolean {
+  const seen = observed.requests?.get(name);
+  if (seen?.kind === 'present') return !seen.isOwn;
+  const secret = observed.secrets.get(name);
+  return seen?.kind === 'missing' && secret?.kind === 'present' && secret.cluster !== context.name;
+}
+
+/** Why a Secret that cert-manager is to write is not there; undefined for one of a user. */
+export function troubleWithRequest(
+  view: ClusterView,
+  name: string,
+): { readonly reason: ConditionReason; readonly message: string } | undefined {
+  const seen = view.observed.requests?.get(name);
+  if (isForeignRequest(view, name)) {
+    const kind = seen?.kind === 'present' ? 'Certificate' : 'Secret';
+    return {
+      reason: 'NameTaken',
+      message: `${kind} ${name} is not this cluster's and is left alone`,
+    };
+  }
+  switch (seen?.kind) {
+    case undefined:
+      return undefined;
+    case 'notInstalled':
+      return {
+        reason: 'CertManagerNotInstalled',
+        message: 'the API server does not know Certificates of cert-manager.io/v1',
+      };
+    case 'unknown':
+      return { reason: 'SecretUnreadable', message: `Certificate ${name}: ${seen.message}` };
+    case 'missing':
+      return { reason: 'CertificatesPending', message: `Certificate ${name} is being created` };
+    case 'present':
+      if (seen.problem === '') return undefined;
+      return { reason: 'CertificatesPending', message: `Certificate ${name}: ${seen.problem}` };
+  }
+}

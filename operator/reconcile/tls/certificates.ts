@@ -1,0 +1,283 @@
+// Owns the certificates of a cluster: what is made and renewed, whether members can be started with
+// what there is, and the condition that tells of it.
+//
+// A new authority takes the place of an old one in steps: see authorities.ts.
+import type { ConditionDraft } from '../../api/conditions.ts';
+import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../api/labels.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import { formatTime } from '../../api/time.ts';
+import {
+  issuedNames,
+  ROTATION_ABORTED,
+  type Surface,
+  secretsOf,
+  tlsSecretNames,
+} from '../../api/tls.ts';
+import { type Action, inChain, normal } from '../../model/action.ts';
+import type {
+  CertificateCopy,
+  CertificateTemplate,
+  ObservedSecret,
+  PresentSecret,
+} from '../../model/secrets.ts';
+import { buildCertificates, buildCopies, memberWildcard } from '../../specs/certificates.ts';
+import { RENEWED_AT_RATIO } from '../view/limits.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+import { hasLost, type Rotation, rotationOf, wantedAuthorities } from './ca-rotation.ts';
+import { isForeignRequest, troubleWithRequest } from './cert-manager.ts';
+import { whyStillOpen } from './encryption.ts';
+
+interface Trouble {
+  readonly reason: ConditionReason;
+  readonly message: string;
+}
+
+/** Certificates to be made, or made anew; authorities first. */
+export function keepCertificates(view: ClusterView): readonly Action[] {
+  const rotation = rotationOf(view);
+  const actions = templatesOf(view).flatMap((template) => {
+    const seen = view.observed.secrets.get(template.metadata.name);
+    // What cannot be read may be fine.
+    if (seen === undefined || seen.kind === 'unknown') return [];
+    const change = changeOf(view, rotation, { template, seen });
+    if (change === undefined) return [];
+    const { why, ...rest } = change;
+    const marked = withRequest(view, template);
+    const event = normal('CertificateIssued', `${template.metadata.name}: ${why}`);
+    const named = seen.kind === 'present' ? { uid: seen.uid } : {};
+    const routine = seen.kind === 'present' && seen.certificate ? { isRoutine: true as const } : {};
+    const action = {
+      kind: 'issueCertificate',
+      template: marked,
+      event,
+      ...named,
+      ...rest,
+    } as const;
+    return [{ ...action, ...routine }];
+  });
+  return inChain('certificates', actions);
+}
+
+type Template = CertificateTemplate | CertificateCopy;
+
+function templatesOf({ context }: ClusterView): readonly Template[] {
+  return [...buildCertificates(context), ...buildCopies(context)];
+}
+
+/** What is written, and why. */
+type Change = { readonly why: string } & Pick<
+  Action & { readonly kind: 'issueCertificate' },
+  'isTrustOnly' | 'others'
+>;
+
+interface Kept {
+  readonly template: Template;
+  readonly seen: Exclude<ObservedSecret, { readonly kind: 'unknown' }>;
+}
+
+function changeOf(
+  view: ClusterView,
+  rotation: Rotation | undefined,
+  { template, seen }: Kept,
+): Change | undefined {
+  // Members keep the certificate they have until a valid one takes its place.
+  if ('source' in template && troubleWith(view, template.source) !== undefined) return undefined;
+  if (hasForeignOrigin(view, template)) return undefined;
+  if (seen.kind === 'missing') return { why: 'created' };
+  // What is somebody else's is never written to.
+  if (!seen.isOwn) return undefined;
+  const { certificate, problem } = seen;
+  if (certificate === undefined) return { why: `recreated: ${problem}` };
+  const isAuthority = !('source' in template) && template.authority === undefined;
+  const hasExpired = certificate.notAfterMs <= view.nowMs;
+  if (!('source' in template) && isPremature(seen, view.nowMs)) {
+    // An authority that clients have worked with is right, whatever this clock says.
+    const isUnused = view.clusterId === undefined || rotation !== undefined;
+    if (!isAuthority || isUnused) return { why: 'renewed: it is not valid yet' };
+  }
+  if (isAuthority && (rotation === undefined || hasExpired)) return newAuthority(view, seen);
+  const wanted = isAuthority
+    ? [certificate.fingerprint]
+    : wantedAuthorities(view, surfaceOf(view, template));
+  if (wanted === undefined) return undefined;
+  // Nobody is served by it any more: there is no step to wait for.
+  if (hasExpired) return { why: 'renewed: it has expired' };
+  if (wanted.some((print) => !seen.trusted.includes(print))) {
+    return { why: 'trusts a new CA', isTrustOnly: true };
+  }
+  if (rotation?.isAborted === true && rotation.phase === 'Retire' && hasLost(seen)) {
+    return { why: 'trusts the former CA again', isTrustOnly: true, others: 'restored' };
+  }
+  const why = isAuthority ? undefined : whyAnew(view, rotation, { template, seen });
+  if (why !== undefined) return { why };
+  const isSpare = seen.trusted.some((print) => !wanted.includes(print));
+  if (rotation?.phase !== 'Retire' || rotation.isAborted || !isSpare) return undefined;
+  return { why: 'trusts only the new CA', isTrustOnly: true, others: 'dropped' };
+}
+
+/** Nothing is copied from somebody else's Secret, nor signed with their key. */
+function hasForeignOrigin(view: ClusterView, template: Template): boolean {
+  if ('source' in template) return isForeignRequest(view, template.source);
+  const authority = view.observed.secrets.get(template.authority ?? '');
+  return authority?.kind === 'present' && !authority.isOwn;
+}
+
+/** One at a time: another begins when the last has taken the place of the one before. */
+function newAuthority({ cluster, nowMs }: ClusterView, seen: PresentSecret): Change | undefined {
+  const request = cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA];
+  if (request !== undefined && request !== ROTATION_ABORTED && request !== seen.request) {
+    return { why: `replaced, as ${ANNOTATION_ROTATE_CA} asks` };
+  }
+  return isDue(seen, nowMs)
+    ? { why: 'replaced: two thirds of its lifetime have passed' }
+    : undefined;
+}
+
+/** Why there should be another certificate, if all who are shown it trust the one who signs it. */
+function whyAnew(
+  view: ClusterView,
+  rotation: Rotation | undefined,
+  { template, seen }: { readonly template: Template; readonly seen: PresentSecret },
+): string | undefined {
+  if (rotation?.phase === 'Overlap' && !rotation.isAborted) return undefined;
+  const isOld = isDue(seen, view.nowMs);
+  // Only what cannot wait.
+  if (rotation?.isAborted === true && !isOld) return undefined;
+  if ('source' in template) {
+    const source = view.observed.secrets.get(template.source);
+    const print = source?.kind === 'present' ? source.certificate?.fingerprint : undefined;
+    return print === seen.certificate?.fingerprint ? undefined : `copied from ${template.source}`;
+  }
+  if (isOld) return 'renewed';
+  const wanted = wantedAuthorities(view, surfaceOf(view, template));
+  if (wanted?.includes(seen.certificate?.signer ?? '') !== true) {
+    return 'renewed by the new CA';
+  }
+  const isSame = seen.template === template.metadata.annotations?.[ANNOTATION_APPLIED_HASH];
+  return isSame ? undefined : 'renewed for other names';
+}
+
+function surfaceOf({ context }: ClusterView, { metadata }: Template): Surface {
+  const { server, client, clientCa } = tlsSecretNames(context.name);
+  return [server, client, clientCa].includes(metadata.name) ? 'client' : 'peer';
+}
+
+/** An authority keeps in mind what it was asked for with: the same is not asked for again. */
+function withRequest({ cluster }: ClusterView, template: Template): Template {
+  const request = cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA];
+  const isAuthority = !('source' in template) && template.authority === undefined;
+  if (!isAuthority || request === undefined || request === ROTATION_ABORTED) return template;
+  const annotations = { ...template.metadata.annotations, [ANNOTATION_ROTATE_CA]: request };
+  return { ...template, metadata: { ...template.metadata, annotations } };
+}
+
+/**
+ * Issued by a clock that was ahead. It may be this clock that is behind, so only where a
+ * certificate issued now would be good at that other time, too.
+ */
+export function isPremature({ certificate }: PresentSecret, nowMs: number): boolean {
+  const { notBeforeMs = 0, notAfterMs = 0 } = certificate ?? {};
+  const aheadMs = notBeforeMs - nowMs;
+  return aheadMs > 0 && aheadMs < (notAfterMs - notBeforeMs) * (1 - RENEWED_AT_RATIO);
+}
+
+function isDue({ certificate }: PresentSecret, nowMs: number): boolean {
+  if (certificate === undefined) return true;
+  const { notBeforeMs, notAfterMs } = certificate;
+  return nowMs >= notBeforeMs + (notAfterMs - notBeforeMs) * RENEWED_AT_RATIO;
+}
+
+/**
+ * Members that would not start, or would not be reached, are not started: everything that stops or
+ * adds one waits.
+ */
+export function awaitCertificates(view: ClusterView): Step | undefined {
+  const templates = templatesOf(view);
+  const isHeld = templates.some(({ metadata }) => troubleWithMade(view, metadata.name));
+  // What is wrong with a source explains why there is no copy of it.
+  const trouble = isHeld ? troubleOf(view) : undefined;
+  if (trouble === undefined) return undefined;
+  const isMoving = trouble.reason === 'CertificatesPending';
+  return { actions: [], ...trouble, isMoving };
+}
+
+/** Undefined for a cluster that has no certificates. */
+export function judgeSecured(view: ClusterView): ConditionDraft | undefined {
+  const secrets = secretsOf(view.cluster);
+  if (secrets.length === 0) return undefined;
+  const trouble = troubleOf(view);
+  if (trouble !== undefined) return { type: 'Secured', status: 'False', ...trouble };
+  const { encrypted, opened } = view.context;
+  if (opened.length > 0) {
+    const message =
+      whyStillOpen(view) ?? `members accept TLS and plain text for ${opened.join(' and ')} traffic`;
+    return { type: 'Secured', status: 'False', reason: 'PlainTextAccepted', message };
+  }
+  if (encrypted.length === 0) return undefined;
+  const message = `${encrypted.join(' and ')} traffic is encrypted`;
+  return { type: 'Secured', status: 'True', reason: 'CertificatesValid', message };
+}
+
+const UNREAD: ObservedSecret = { kind: 'unknown', message: 'not read yet' };
+
+/** The first thing that is wrong with what members and the operator need. */
+function troubleOf(view: ClusterView): Trouble | undefined {
+  const made = new Set(templatesOf(view).map(({ metadata }) => metadata.name));
+  for (const name of secretsOf(view.cluster)) {
+    const trouble = made.has(name)
+      ? troubleWithMade(view, name)
+      : (troubleWithRequest(view, name) ?? troubleWith(view, name));
+    if (trouble !== undefined) return trouble;
+  }
+  return undefined;
+}
+
+function troubleWithMade({ nowMs, observed }: ClusterView, name: string): Trouble | undefined {
+  const seen = observed.secrets.get(name) ?? UNREAD;
+  if (seen.kind === 'unknown') return unreadable(name, seen.message);
+  if (seen.kind === 'present' && !seen.isOwn) {
+    const message = `Secret ${name} is not this cluster's and is left alone`;
+    return { reason: 'NameTaken', message };
+  }
+  const isGood = seen.kind === 'present' && (seen.certificate?.notAfterMs ?? 0) > nowMs;
+  return isGood ? undefined : { reason: 'CertificatesPending', message: `${name} is being issued` };
+}
+
+/** A Secret that somebody else fills. */
+function troubleWith({ nowMs, context, observed }: ClusterView, name: string): Trouble | undefined {
+  const seen = observed.secrets.get(name) ?? UNREAD;
+  if (seen.kind === 'unknown') return unreadable(name, seen.message);
+  if (seen.kind === 'missing') {
+    return { reason: 'SecretMissing', message: `there is no Secret ${name}` };
+  }
+  const invalid = (problem: string): Trouble => ({
+    reason: 'SecretInvalid',
+    message: `Secret ${name}: ${problem}`,
+  });
+  const { certificate, problem } = seen;
+  if (certificate === undefined) return invalid(problem ?? 'it has no certificate');
+  if (certificate.notAfterMs <= nowMs) {
+    return invalid(`tls.crt has expired on ${formatTime(certificate.notAfterMs)}`);
+  }
+  const needed = memberWildcard(context);
+  const isOfClients = name === issuedNames(context.name).client;
+  if (!isOfClients && !certificate.names.includes(needed))
+    return invalid(`tls.crt is not for ${needed}`);
+  return undefined;
+}
+
+function unreadable(name: string, message: string): Trouble {
+  return { reason: 'SecretUnreadable', message: `Secret ${name}: ${message}` };
+}
+
+/** In the order of names; what does not change is not written. */
+export function certificatesIn(view: ClusterView): Pick<EtcdClusterStatus, 'certificates'> {
+  const found = secretsOf(view.cluster).flatMap((secret) => {
+    const seen = view.observed.secrets.get(secret);
+    if (seen?.kind !== 'present' || seen.certificate === undefined) return [];
+    return [{ secret, expires: formatTime(seen.certificate.notAfterMs) }];
+  });
+  return found.length === 0 ? {} : { certificates: found };
+}

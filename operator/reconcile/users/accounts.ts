@@ -1,0 +1,94 @@
+// Owns what is missing between a user as it should be and as it is: calls of etcd's Auth service,
+// in the order in which they have to be made. Each is done or does no harm when it is made again.
+import type { Account, AuthCall, Permission, SeenAccount } from '../../model/auth.ts';
+import { idOf } from './permissions.ts';
+
+/** A user with one role that is there for it. */
+export type WantedAccount = Account & { readonly role: string };
+
+export function callsFor(
+  { user, secret, role }: WantedAccount,
+  seen: SeenAccount,
+): readonly AuthCall[] {
+  const password = secret === undefined ? {} : { secret };
+  const isNew = seen.roles === undefined;
+  // One that cannot be tried is set: before authentication is on, whatever was there before.
+  const isUnsure = secret !== undefined && seen.isLetIn !== true;
+  return [
+    ...(isNew ? [{ call: 'userAdd', user, ...password } as const] : []),
+    ...(!isNew && isUnsure ? [{ call: 'userPassword', user, ...password } as const] : []),
+    ...(seen.permissions === undefined ? [{ call: 'roleAdd', role } as const] : []),
+    ...(seen.roles?.includes(role) === true
+      ? []
+      : [{ call: 'userGrantRole', user, role } as const]),
+  ];
+}
+
+/** A user that may do what is wanted and nothing else, by a role of its own. */
+export function callsForTenant(
+  account: WantedAccount,
+  wanted: readonly Permission[],
+  seen: SeenAccount,
+): readonly AuthCall[] {
+  const { user, role } = account;
+  const there = new Map((seen.permissions ?? []).map((each) => [idOf(each), each]));
+  const ids = new Set(wanted.map(idOf));
+  const surplus = [...there.values()].filter((each) => !ids.has(idOf(each)));
+  const missing = wanted.filter((each) => there.get(idOf(each))?.access !== each.access);
+  const others = (seen.roles ?? []).filter((each) => each !== role);
+  // What it may do is settled before it gets the role.
+  const [rights, rest] = split(callsFor(account, seen), (each) => each.call === 'roleAdd');
+  return [
+    ...rights,
+    ...surplus.map((permission) => ({ call: 'roleRevoke', role, permission }) as const),
+    ...missing.map((permission) => ({ call: 'roleGrant', role, permission }) as const),
+    ...rest,
+    ...others.map((each) => ({ call: 'userRevokeRole', user, role: each }) as const),
+  ];
+}
+
+function split<T>(all: readonly T[], isFirst: (each: T) => boolean): readonly [T[], T[]] {
+  return [all.filter(isFirst), all.filter((each) => !isFirst(each))];
+}
+
+/** "user ada: new password" */
+export function textOf(change: AuthCall): string {
+  switch (change.call) {
+    case 'enable':
+      return 'all requests now require authentication';
+    case 'disable':
+      return 'requests no longer require authentication; users and roles are kept';
+    case 'userAdd':
+      return `user ${change.user}: added`;
+    case 'userPassword':
+      return `user ${change.user}: set the password from its Secret`;
+    case 'userDelete':
+      return `user ${change.user}: deleted`;
+    case 'userGrantRole':
+      return `user ${change.user}: granted role ${change.role}`;
+    case 'userRevokeRole':
+      return `user ${change.user}: revoked role ${change.role}`;
+    case 'roleAdd':
+      return `role ${change.role}: added`;
+    case 'roleDelete':
+      return `role ${change.role}: deleted`;
+    case 'keysDelete':
+      return `deleted ${keysText(change.permission)}`;
+    case 'roleGrant':
+    case 'roleRevoke': {
+      const { permission, role } = change;
+      const verb = change.call === 'roleGrant' ? 'may' : 'may no more';
+      return `role ${role}: ${verb} ${permission.access} ${keysText(permission)}`;
+    }
+  }
+}
+
+/** `"/a/" to "/a0"` */
+function keysText({ key, end }: Permission): string {
+  if (end === '') return text(key);
+  return `${text(key)} to ${end === '00' ? 'the end' : text(end)}`;
+}
+
+function text(hex: string): string {
+  return JSON.stringify(Buffer.from(hex, 'hex').toString());
+}

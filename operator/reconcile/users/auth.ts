@@ -1,0 +1,229 @@
+// Owns authentication of a cluster: when it is switched on and off, the users that have every
+// right, and the condition that tells of it. It runs beside everything else and holds up nothing
+// but the birth: a cluster that is to have users serves nobody before root has a password.
+//
+//    off -> recorded in the status; users root and of the operator -> on -> (kept so) -> off again
+//
+// Whether it is on is what members say to a question, never what a failed call suggests.
+import { adminsOf, hasAuth, operatorSecretName, ROOT, wantsAuth } from '../../api/auth.ts';
+import type { ConditionDraft } from '../../api/conditions.ts';
+import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { clusterLabels } from '../../api/labels.ts';
+import type { ConditionReason } from '../../api/reasons.ts';
+import { type Action, inChain, normal } from '../../model/action.ts';
+import type { AuthCall, ObservedAuth, ObservedLogin } from '../../model/auth.ts';
+import { ownerOf } from '../../specs/context.ts';
+import type { Step } from '../view/step.ts';
+import type { ClusterView } from '../view/view.ts';
+import { callsFor, textOf } from './accounts.ts';
+
+interface Trouble {
+  readonly reason: ConditionReason;
+  readonly message: string;
+  /** The operator is at it. */
+  readonly isMoving: boolean;
+}
+
+export function keepAuth(view: ClusterView): readonly Action[] {
+  const { cluster, observed, clusterId } = view;
+  const { auth } = observed;
+  if (!hasAuth(cluster)) return [];
+  if (clusterId === undefined) return isRestored(view) ? keepOperatorSecret(view) : [];
+  const secrets = keepOperatorSecret(view);
+  if (secrets.length > 0) return secrets;
+  if (auth?.kind !== 'known' || auth.problem !== undefined) return [];
+  const calls = wantsAuth(cluster) ? callsToKeep(view, auth) : callsToEnd(auth);
+  return inChain('auth', calls.map(actionOf));
+}
+
+/** The Secret of the operator's own user, if it has one and the operator chose its password. */
+export function ownLogin({ cluster, context, observed }: ClusterView): string | undefined {
+  const name = operatorSecretName(context.name);
+  const isUsed = adminsOf(cluster).some(({ secret }) => secret === name);
+  return isUsed && isOwn(observed.logins.get(name)) ? name : undefined;
+}
+
+/** A restore writes the operator's user into the data, so its Secret comes before any member. */
+function isRestored({ cluster }: ClusterView): boolean {
+  return cluster.spec.bootstrap?.restore !== undefined;
+}
+
+/** Made anew when it is lost: the user gets its new password while the old token is good. */
+function keepOperatorSecret({ cluster, context, observed }: ClusterView): readonly Action[] {
+  const name = operatorSecretName(context.name);
+  const admin = adminsOf(cluster).find(({ secret }) => secret === name);
+  if (admin === undefined || observed.logins.get(name)?.kind !== 'missing') return [];
+  const metadata = {
+    name,
+    namespace: context.namespace,
+    labels: clusterLabels(context.name, 'auth'),
+    ownerReferences: ownerOf(context),
+  };
+  const event = normal('SecretCreated', `${name}: the password of the operator's user`);
+  return inChain('auth', [{ kind: 'createLogin', user: admin.user, metadata, event }]);
+}
+
+function callsToKeep(
+  { cluster, context, observed }: ClusterView,
+  { isEnabled, accounts }: ObservedAuth & { readonly kind: 'known' },
+): readonly AuthCall[] {
+  const calls: AuthCall[] = [];
+  for (const { user, secret } of adminsOf(cluster)) {
+    const login = secret === undefined ? undefined : observed.logins.get(secret);
+    const isForeign = secret === operatorSecretName(context.name) && !isOwn(login);
+    const isUsable = login?.kind === 'present' && login.problem === undefined && !isForeign;
+    if (secret !== undefined && !isUsable) {
+      // Without its password a user that is there is left as it is, and a new one is not made.
+      if (!isEnabled) return [];
+      continue;
+    }
+    const from = secret === undefined ? {} : { secret: `${context.namespace}/${secret}` };
+    // The role root is asked for once, with the user of that name.
+    const { permissions } = accounts.get(ROOT) ?? {};
+    const seen = { ...accounts.get(user), ...(permissions === undefined ? {} : { permissions }) };
+    calls.push(...callsFor({ user, role: ROOT, ...from }, seen));
+  }
+  // Recorded first: whoever takes the wish back finds out that there is something to undo.
+  const isRecorded = cluster.status?.authEnabled === true;
+  return isEnabled || !isRecorded ? calls : [...calls, { call: 'enable' }];
+}
+
+function isOwn(login: ObservedLogin | undefined): boolean {
+  return login?.kind === 'present' && login.isOwn;
+}
+
+function callsToEnd({ isEnabled }: ObservedAuth & { readonly kind: 'known' }): readonly AuthCall[] {
+  return isEnabled ? [{ call: 'disable' }] : [];
+}
+
+function actionOf(change: AuthCall): Action {
+  const reason =
+    change.call === 'enable'
+      ? 'AuthEnabled'
+      : change.call === 'disable'
+        ? 'AuthDisabled'
+        : 'UserChanged';
+  return { kind: 'changeAuth', change, event: normal(reason, textOf(change)) };
+}
+
+/** Before the first member is made: nobody writes to it while everybody may. */
+export function awaitRoot(view: ClusterView): Step | undefined {
+  const trouble = wantsAuth(view.cluster) ? troubleWithSecret(view) : undefined;
+  if (trouble !== undefined) return { actions: [], ...trouble };
+  const name = operatorSecretName(view.context.name);
+  const isNeeded = isRestored(view) && adminsOf(view.cluster).some(({ secret }) => secret === name);
+  if (!isNeeded || ownLogin(view) !== undefined) return undefined;
+  return { actions: [], reason: 'AuthPending', message: `creating the Secret ${name}` };
+}
+
+/** While the cluster starts: restored or adopted data has users, and they shut the operator out. */
+export function awaitLogin(view: ClusterView): Step | undefined {
+  const { reason, message = '' } = judgeAuth(view) ?? {};
+  const isShutOut = reason === 'AuthRequiredNotConfigured' || reason === 'LoginRefused';
+  return isShutOut ? { actions: [], reason, message, isMoving: false } : undefined;
+}
+
+/** Last of all: a cluster is not as asked while it lets in everybody. */
+export function awaitAuth(view: ClusterView): Step | undefined {
+  const isAsked = hasAuth(view.cluster) && view.list !== undefined;
+  const trouble = isAsked ? troubleOf(view) : undefined;
+  return trouble === undefined ? undefined : { actions: [], ...trouble };
+}
+
+/** Undefined for a cluster without users. */
+export function judgeAuth(view: ClusterView): ConditionDraft | undefined {
+  const { cluster, observed, list, clusterId, spec } = view;
+  const type = 'Authenticated';
+  if (!hasAuth(cluster)) {
+    const isShutOut = observed.auth?.kind === 'known' && observed.auth.isEnabled;
+    if (!isShutOut || list !== undefined) return undefined;
+    const message =
+      'the cluster requires authentication that spec.auth does not configure, and refuses the operator';
+    return { type, status: 'False', reason: 'AuthRequiredNotConfigured', message };
+  }
+  if (spec.replicas === 0 && list === undefined) {
+    return { type, status: 'Unknown', reason: 'ScaledToZero', message: 'no member is running' };
+  }
+  const trouble = troubleOf(view);
+  if (trouble === undefined && clusterId !== undefined) {
+    return {
+      type,
+      status: 'True',
+      reason: 'AuthEnabled',
+      message: 'all requests require authentication',
+    };
+  }
+  const { reason, message } = trouble ?? { reason: 'AuthPending', message: 'not started yet' };
+  const isUnknown = reason === 'NoContact';
+  return { type, status: isUnknown ? 'Unknown' : 'False', reason, message };
+}
+
+function troubleOf(view: ClusterView): Trouble | undefined {
+  const { cluster, observed, clusterId } = view;
+  const { auth } = observed;
+  const secret = wantsAuth(cluster) ? troubleWithSecret(view) : undefined;
+  if (secret !== undefined) return secret;
+  if (auth?.kind === 'known' && auth.problem !== undefined && auth.isEnabled) {
+    return { reason: 'LoginRefused', message: auth.problem, isMoving: false };
+  }
+  if (clusterId === undefined) return undefined;
+  if (auth === undefined || auth.kind === 'unknown') {
+    return { reason: 'NoContact', message: auth?.message ?? 'not asked yet', isMoving: false };
+  }
+  if (!wantsAuth(cluster)) {
+    return {
+      reason: 'AuthPending',
+      message: 'authentication is being disabled',
+      isMoving: true,
+    };
+  }
+  const [call] = callsToKeep(view, auth);
+  if (auth.isEnabled && call === undefined) return undefined;
+  const message = call === undefined ? 'about to be enabled' : textOf(call);
+  return { reason: 'AuthPending', message, isMoving: true };
+}
+
+function troubleWithSecret(view: ClusterView): Trouble | undefined {
+  return troubleWithRootSecret(view) ?? troubleWithOperatorSecret(view);
+}
+
+/** Its password gets every right: one that the operator did not choose is not used. */
+function troubleWithOperatorSecret({ context, observed }: ClusterView): Trouble | undefined {
+  const name = operatorSecretName(context.name);
+  const seen = observed.logins.get(name);
+  if (seen?.kind !== 'present') return undefined;
+  if (!seen.isOwn) {
+    const message = `Secret ${name} is not this cluster's and is left alone`;
+    return { reason: 'NameTaken', message, isMoving: false };
+  }
+  if (seen.problem === undefined) return undefined;
+  const message = `Secret ${name}: ${seen.problem}; delete it, and the operator creates a new one`;
+  return { reason: 'SecretInvalid', message, isMoving: false };
+}
+
+/** With the Secret that the user brings. */
+function troubleWithRootSecret({ cluster, observed }: ClusterView): Trouble | undefined {
+  const name = cluster.spec.auth?.rootSecretRef?.name;
+  if (name === undefined) return undefined;
+  const seen = observed.logins.get(name) ?? { kind: 'unknown', message: 'not read yet' };
+  const trouble = (reason: ConditionReason, words: string): Trouble => ({
+    reason,
+    message: `Secret ${name}: ${words}`,
+    isMoving: false,
+  });
+  if (seen.kind === 'missing') return trouble('RootSecretMissing', 'there is none');
+  if (seen.kind === 'unknown') return trouble('SecretUnreadable', seen.message);
+  return seen.problem === undefined ? undefined : trouble('RootSecretInvalid', seen.problem);
+}
+
+/** Written before authentication is switched on, and until members say that it is off again. */
+export function authIn({
+  cluster,
+  observed,
+  clusterId,
+}: ClusterView): Pick<EtcdClusterStatus, 'authEnabled'> {
+  const { auth } = observed;
+  const isOff = auth?.kind === 'known' && !auth.isEnabled;
+  const isOurs = wantsAuth(cluster) ? clusterId !== undefined : hasAuth(cluster) && !isOff;
+  return isOurs ? { authEnabled: true } : {};
+}

@@ -1,0 +1,94 @@
+// Owns who is who: which line of the member list is which member, and which volume. People change
+// peer URLs with etcdctl and take labels off objects, and both stay what they are. So the member ID
+// that was recorded counts before the URL, the URL before the name that etcd has for the member,
+// and the UID of a volume before its labels.
+import type { EtcdMember } from '../../api/etcd-member.ts';
+import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
+import { ANNOTATION_VOUCHED, LABEL_CLUSTER_UID } from '../../api/labels.ts';
+import { claimName, memberOfClaim, memberOfPeerUrl } from '../../api/names.ts';
+import type { ListedMember, ObservedObjects } from '../../model/observed.ts';
+import type { ClusterContext } from '../../specs/context.ts';
+
+/** Lines of the list by the name of the member, and those that are nobody's of this cluster. */
+export interface Identified {
+  readonly entries: ReadonlyMap<string, ListedMember>;
+  readonly strangers: readonly ListedMember[];
+}
+
+export function identify(
+  list: readonly ListedMember[],
+  objects: ObservedObjects,
+  context: ClusterContext,
+): Identified {
+  const names = knownNames(objects, context);
+  const recorded = new Map(
+    objects.members.map(({ metadata, status }) => [status?.memberID, metadata.name]),
+  );
+  const signs: readonly ((entry: ListedMember) => string | undefined)[] = [
+    ({ id }) => recorded.get(id),
+    (entry) => memberOfUrls(context, entry),
+    ({ name }) => (names.has(name) ? name : undefined),
+  ];
+  const entries = new Map<string, ListedMember>();
+  let rest = list;
+  for (const sign of signs) {
+    const unknown: ListedMember[] = [];
+    for (const entry of rest) {
+      const member = sign(entry);
+      // Two lines cannot be one member: the stronger sign has it.
+      if (member === undefined || entries.has(member)) unknown.push(entry);
+      else entries.set(member, entry);
+    }
+    rest = unknown;
+  }
+  return { entries, strangers: rest };
+}
+
+/** Names of members that have left something: a record, a Pod, a volume. */
+function knownNames(
+  { members, pods, claims }: ObservedObjects,
+  context: ClusterContext,
+): ReadonlySet<string> {
+  return new Set([
+    ...members.map(({ metadata }) => metadata.name),
+    ...pods.map(({ metadata }) => metadata.name),
+    ...claims
+      .filter((claim) => isOfCluster(claim, context))
+      .flatMap(({ metadata }) => memberOfClaim(metadata) ?? []),
+  ]);
+}
+
+export function memberOfUrls(context: ClusterContext, entry: ListedMember): string | undefined {
+  for (const url of entry.peerUrls) {
+    const member = memberOfPeerUrl(context.name, context.namespace, url);
+    if (member !== undefined) return member;
+  }
+  return undefined;
+}
+
+/** The volume of a member: the very one that was recorded, or the one that was created for it. */
+export function claimOf(
+  { metadata, status }: EtcdMember,
+  claims: readonly PersistentVolumeClaim[],
+  context: ClusterContext,
+): PersistentVolumeClaim | undefined {
+  const claim = claims.find((each) => each.metadata.name === claimName(metadata.name));
+  if (claim === undefined) return undefined;
+  const isRecorded = claim.metadata.uid === status?.volumeUID && status?.volumeUID !== undefined;
+  const isOwn = isRecorded || isVouched(status, claim) || isOfCluster(claim, context);
+  return isOwn ? claim : undefined;
+}
+
+/** Somebody has said that this volume holds what the one that was recorded held. */
+export function isVouched(
+  status: EtcdMember['status'],
+  claim: PersistentVolumeClaim | undefined,
+): boolean {
+  const vouched = claim?.metadata.annotations?.[ANNOTATION_VOUCHED];
+  return vouched !== undefined && vouched === status?.volumeUID;
+}
+
+/** By its label: volumes of an earlier cluster with this name have another UID there. */
+export function isOfCluster({ metadata }: PersistentVolumeClaim, context: ClusterContext): boolean {
+  return metadata.labels?.[LABEL_CLUSTER_UID] === context.uid;
+}

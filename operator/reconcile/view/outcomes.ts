@@ -1,0 +1,220 @@
+// Owns the pace of writes that are needed again and again: refused by the API server, or done and
+// undone by somebody else. Each waits longer than the one before, for itself alone, and the status
+// says why (applied.ts).
+//
+//    refused             tried again after 1 s, 2 s, 4 s ... 1 min
+//    done, needed again  twice at once, then after 10 s, 20 s ... 5 min
+import { fingerprint } from '../../api/hash.ts';
+import {
+  ANNOTATION_APPLIED_HASH,
+  ANNOTATION_CONFIG_HASH,
+  ANNOTATION_IMAGE,
+} from '../../api/labels.ts';
+import type { ObjectMeta } from '../../api/meta.ts';
+import type { Action, ActionKind } from '../../model/action.ts';
+import type { Outcome, Outcomes, Refusal } from '../../model/outcome.ts';
+import {
+  HELD_AFTER_MS,
+  POD_HELD_AFTER_MS,
+  REFUSED_WAIT_MS_MAX,
+  REFUSED_WAIT_MS_MIN,
+  REPEATED_WAIT_MS_MAX,
+  REPEATED_WAIT_MS_MIN,
+  REPEATS_AT_ONCE,
+} from './limits.ts';
+
+/** One for all members: their Pods differ in names alone. */
+const POD_TEMPLATE = 'Pod template';
+
+/** Writes that state how an object should be: one that is needed again was undone. */
+const STATEMENTS: ReadonlySet<ActionKind> = new Set([
+  'createClaim',
+  'createPod',
+  'patchPod',
+  'labelClaim',
+  'applyService',
+  'applyBudget',
+  'issueCertificate',
+  'createLogin',
+  'applyCertificate',
+]);
+
+/** What is known after `action` was done, or refused. */
+export function withOutcome(
+  outcomes: Outcomes,
+  action: Action,
+  { nowMs, refusal }: { readonly nowMs: number; readonly refusal?: Refusal | undefined },
+): Outcomes {
+  const subject = subjectOf(action);
+  if (subject === undefined) return outcomes;
+  const key = keyOf(action.kind, subject.object);
+  const next = new Map([...outcomes].filter(([, old]) => nowMs - dueAtMs(old) < HELD_AFTER_MS));
+  const before = next.get(key);
+  next.delete(key);
+  if (refusal === undefined && !STATEMENTS.has(action.kind) && action.kind !== 'checkPod') {
+    return next;
+  }
+  const isRepeated =
+    before?.wanted === subject.wanted &&
+    (before.refusal === undefined) === (refusal === undefined) &&
+    nowMs - dueAtMs(before) < (action.kind === 'createPod' ? POD_HELD_AFTER_MS : HELD_AFTER_MS);
+  const attempts = isRepeated ? before.attempts + 1 : 1;
+  const outcome = { ...subject, attempts, atMs: nowMs };
+  return next.set(key, refusal === undefined ? outcome : { ...outcome, refusal });
+}
+
+/** The last write of the same to the same object, if it matters still. */
+export function outcomeOf(outcomes: Outcomes, action: Action): Outcome | undefined {
+  const subject = subjectOf(action);
+  if (subject === undefined) return undefined;
+  const outcome = outcomes.get(keyOf(action.kind, subject.object));
+  return outcome?.wanted === subject.wanted ? outcome : undefined;
+}
+
+/**
+ * The last creation of a member's Pod, or the last dry run of any, if it was of this version
+ * (podVersion).
+ */
+export function podOutcome(
+  outcomes: Outcomes,
+  version: string,
+  member?: string,
+): Outcome | undefined {
+  const outcome =
+    member === undefined
+      ? outcomes.get(keyOf('checkPod', POD_TEMPLATE))
+      : outcomes.get(keyOf('createPod', `Pod ${member}`));
+  return outcome?.wanted === fingerprint(version) ? outcome : undefined;
+}
+
+/** "Service main-client"; undefined for acts on members. */
+export function objectOf(action: Action): string | undefined {
+  return subjectOf(action)?.object;
+}
+
+/** When a write that had this outcome may be tried again. */
+export function dueAtMs({ attempts, atMs, refusal }: Outcome): number {
+  // The controller's own waits are enough for a server that is away.
+  if (refusal?.isFinal === false) return atMs;
+  if (refusal !== undefined) {
+    return atMs + Math.min(REFUSED_WAIT_MS_MIN * 2 ** (attempts - 1), REFUSED_WAIT_MS_MAX);
+  }
+  const late = attempts - REPEATS_AT_ONCE;
+  if (late <= 0) return atMs;
+  return atMs + Math.min(REPEATED_WAIT_MS_MIN * 2 ** (late - 1), REPEATED_WAIT_MS_MAX);
+}
+
+/** Somebody undoes it each time. */
+export function isContested({ attempts, refusal }: Outcome): boolean {
+  return refusal === undefined && attempts > REPEATS_AT_ONCE;
+}
+
+export interface Paced {
+  readonly due: readonly Action[];
+  /** To be done later: these, and what is in a chain with them. */
+  readonly held: readonly Action[];
+}
+
+/** Acts without a chain are never held: what others rest on is tried each time. */
+export function pace(actions: readonly Action[], outcomes: Outcomes, nowMs: number): Paced {
+  const held = new Set<string>();
+  for (const action of actions) {
+    // growth.ts has a pace of its own.
+    if (action.chain === undefined || action.kind === 'growClaim') continue;
+    const outcome = outcomeOf(outcomes, action);
+    // Labels keep clients from the wrong members: as soon as they may be changed, they are.
+    const isUrgent = action.kind === 'patchPod' && outcome?.refusal !== undefined;
+    if (!isUrgent && outcome !== undefined && dueAtMs(outcome) > nowMs) held.add(action.chain);
+  }
+  const isHeld = ({ chain }: Action): boolean => chain !== undefined && held.has(chain);
+  return {
+    due: actions.filter((action) => !isHeld(action)),
+    held: actions.filter(isHeld),
+  };
+}
+
+interface Subject {
+  readonly object: string;
+  readonly wanted: string;
+}
+
+function keyOf(kind: ActionKind, object: string): string {
+  return `${kind} ${object}`;
+}
+
+/** The object that is written and what is to be so; undefined for acts on members. */
+function subjectOf(action: Action): Subject | undefined {
+  switch (action.kind) {
+    case 'createMember':
+      return subject('EtcdMember', action.member.metadata, action.member.spec);
+    case 'createClaim':
+      return subject('PersistentVolumeClaim', action.claim.metadata, action.claim.spec);
+    case 'createPod':
+      return subject('Pod', action.pod.metadata, podVersion(action.pod.metadata));
+    case 'checkPod':
+      return { object: POD_TEMPLATE, wanted: fingerprint(podVersion(action.pod.metadata)) };
+    case 'applyService':
+      return subject('Service', action.service.metadata, appliedHash(action.service.metadata));
+    case 'applyBudget':
+      return subject(
+        'PodDisruptionBudget',
+        action.budget.metadata,
+        appliedHash(action.budget.metadata),
+      );
+    case 'issueCertificate':
+      return subject('Secret', action.template.metadata, action.template);
+    case 'createLogin':
+      return subject('Secret', action.metadata, action.user);
+    case 'createBackup':
+      return subject('EtcdBackup', action.backup.metadata, action.backup.spec);
+    case 'applyCertificate':
+      return subject('Certificate', action.certificate.metadata, action.certificate.spec);
+    case 'adoptObject':
+      return subject(action.objectKind, action, action.kind);
+    case 'deleteService':
+      return subject('Service', action, action.uid);
+    case 'patchPod':
+      return subject('Pod', action, [action.uid, action.labels, action.annotations]);
+    case 'createAgent':
+      return subject('Pod', action.pod.metadata, action.pod.spec);
+    case 'deletePod':
+    case 'deleteAgent':
+      return subject('Pod', action, action.uid);
+    case 'labelClaim':
+      return subject('PersistentVolumeClaim', action, [action.uid, action.labels]);
+    case 'deleteClaim':
+      return subject('PersistentVolumeClaim', action, action.uid);
+    case 'deleteBudget':
+      return subject('PodDisruptionBudget', action, action.uid);
+    case 'patchMember':
+      return subject('EtcdMember', action, [action.uid, action.status]);
+    case 'releaseMember':
+      return subject('EtcdMember', action, action.uid);
+    case 'growClaim':
+      return subject('PersistentVolumeClaim', action, [action.uid, action.size]);
+    case 'maintain':
+      return action.work.kind === 'compare'
+        ? { object: 'Data of the members', wanted: action.work.kind }
+        : undefined;
+    case 'answerRequest':
+      return { object: `Annotation ${action.annotation}`, wanted: action.kind };
+    case 'addFinalizer':
+    case 'removeFinalizer':
+      return { object: 'EtcdCluster', wanted: action.kind };
+    default:
+      return undefined;
+  }
+}
+
+function subject(kind: string, { name }: { readonly name: string }, wanted: unknown): Subject {
+  return { object: `${kind} ${name}`, wanted: fingerprint(wanted) };
+}
+
+function appliedHash({ annotations }: ObjectMeta): string | undefined {
+  return annotations?.[ANNOTATION_APPLIED_HASH];
+}
+
+/** What a Pod is built from, whichever member it is of. */
+export function podVersion({ annotations }: ObjectMeta): string {
+  return `${annotations?.[ANNOTATION_CONFIG_HASH]} ${annotations?.[ANNOTATION_IMAGE]}`;
+}

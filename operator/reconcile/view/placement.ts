@@ -1,0 +1,52 @@
+// Knows how the voters are spread over nodes and zones: whether the loss of one would take the
+// quorum, and which member should leave so that the rest is spread evenly.
+import type { ConditionDraft } from '../../api/conditions.ts';
+import { quorumOf } from './quorum.ts';
+import { type ClusterView, isLeaving, type MemberView } from './view.ts';
+
+/** Kubernetes copies it from the Node to the Pod since 1.35. */
+const LABEL_ZONE = 'topology.kubernetes.io/zone';
+
+type DomainOf = (view: ClusterView, member: MemberView) => string | undefined;
+
+const nodeOf: DomainOf = (_, { pod }) => pod?.spec.nodeName;
+const zoneOf: DomainOf = ({ observed }, { pod }) =>
+  observed.nodes?.get(pod?.spec.nodeName ?? '')?.zone ?? pod?.metadata.labels?.[LABEL_ZONE];
+
+/** Undefined when no single node or zone is known to hold the quorum up. */
+export function judgePlacement(view: ClusterView): ConditionDraft | undefined {
+  const voters = votersOf(view);
+  // Two voters survive no loss wherever they are: only sharing a place is worse.
+  const fatal = Math.max(2, voters.length - quorumOf(voters.length) + 1);
+  const domains = [
+    ['QuorumOnOneNode', 'on node', nodeOf],
+    ['QuorumInOneZone', 'in zone', zoneOf],
+  ] as const;
+  for (const [reason, where, domainOf] of domains) {
+    const crowded = voters.find((member) => sharing(view, member, domainOf) >= fatal);
+    if (crowded === undefined) continue;
+    const count = `${sharing(view, crowded, domainOf)} of ${voters.length} voters`;
+    const message = `${count} are ${where} ${domainOf(view, crowded)}: its loss would take the quorum`;
+    return { type: 'Protected', status: 'False', reason, message };
+  }
+  return undefined;
+}
+
+/** Negative when `a` should leave before `b`: it is in a fuller zone, or on a fuller node. */
+export function compareCrowding(view: ClusterView, a: MemberView, b: MemberView): number {
+  const fuller = (domainOf: DomainOf): number =>
+    sharing(view, b, domainOf) - sharing(view, a, domainOf);
+  return fuller(zoneOf) || fuller(nodeOf);
+}
+
+/** Voters in the member's node or zone, itself included; 1 when that is unknown. */
+function sharing(view: ClusterView, member: MemberView, domainOf: DomainOf): number {
+  const domain = domainOf(view, member);
+  if (domain === undefined) return 1;
+  return votersOf(view).filter((other) => domainOf(view, other) === domain).length;
+}
+
+/** By their records, so that the answer stands while the member list cannot be read. */
+function votersOf({ members }: ClusterView): readonly MemberView[] {
+  return members.filter((member) => member.phase === 'Voter' && !isLeaving(member));
+}

@@ -1,0 +1,256 @@
+// Owns the joining of what was seen into one picture: each member with its object, Pod, claim, line
+// of the member list and own answer (identity.ts).
+import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
+import { type EtcdMember, isLeavingPhase, type MemberPhase } from '../../api/etcd-member.ts';
+import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
+import type { MemberPlace } from '../../api/names.ts';
+import type { Alarm, ListedMember, MemberAnswer, Observed } from '../../model/observed.ts';
+import { type ClusterContext, imageOf, placeOf } from '../../specs/context.ts';
+import { configHash } from '../../specs/pod.ts';
+import { claimOf, identify, isVouched } from './identity.ts';
+import { CAUGHT_UP_ENTRIES } from './limits.ts';
+import { isOnLostNode, withoutStaleStatus } from './lost-node.ts';
+import { quorumOf, type VoterCounts } from './quorum.ts';
+
+export interface MemberView {
+  readonly name: string;
+  readonly place: MemberPlace;
+  readonly object: EtcdMember;
+  readonly phase: MemberPhase;
+  readonly isBooted: boolean;
+  /** Without the statuses of its containers when its node is lost. */
+  readonly pod?: Pod;
+  readonly isNodeLost: boolean;
+  readonly claim?: PersistentVolumeClaim;
+  readonly listed?: ListedMember;
+  readonly answer?: MemberAnswer;
+  readonly alarms: readonly Alarm['type'][];
+  readonly isVolumeLost: boolean;
+  /** Answers with a cluster ID other than the latched one. */
+  readonly isForeign: boolean;
+  /** Answers, is of this cluster, knows a leader, and is not corrupt. */
+  readonly isHealthy: boolean;
+  readonly isPodReady: boolean;
+  readonly isLeader: boolean;
+  readonly isCaughtUp: boolean;
+  readonly raftIndexLag: number;
+}
+
+export interface ClusterView {
+  readonly cluster: EtcdCluster;
+  readonly spec: ResolvedSpec;
+  readonly context: ClusterContext;
+  readonly observed: Observed;
+  readonly nowMs: number;
+  /** In the order of names. */
+  readonly members: readonly MemberView[];
+  /** The live member list; undefined when it could not be read or is another cluster's. */
+  readonly list?: readonly ListedMember[];
+  readonly listClusterId?: string;
+  /** Why there is no list. */
+  readonly listProblem: string;
+  /** Names of the members of this cluster that are in the list, with an object or without. */
+  readonly listedNames: ReadonlySet<string>;
+  /** Of this cluster, but without an object. */
+  readonly orphans: readonly (ListedMember & { readonly member: string })[];
+  /** Not of this cluster. */
+  readonly strangers: readonly ListedMember[];
+  readonly clusterId?: string;
+  readonly leader?: MemberView;
+  readonly counts: VoterCounts;
+  /** Fewer Pods are ready than a quorum, and no member list can be read. */
+  readonly isQuorumLost: boolean;
+  /** What Pods are to be built from; made once, since it costs more than all comparisons. */
+  readonly wantedConfig: string;
+  readonly wantedImage: string;
+  /** Both of them, as outcomes.ts knows Pods. */
+  readonly podVersion: string;
+}
+
+export function buildView(observed: Observed, context: ClusterContext, nowMs: number): ClusterView {
+  const { cluster, memberList } = observed;
+  const clusterId = cluster.status?.clusterID;
+  const isOurs =
+    memberList.kind === 'known' && (clusterId === undefined || memberList.clusterId === clusterId);
+  const list = isOurs ? memberList.entries : undefined;
+  const leaderId = findLeader(observed, clusterId);
+  const { entries, strangers } = identify(list ?? [], observed, context);
+  const join = memberJoiner({ observed, context, clusterId, entries, leaderId, nowMs });
+  const members = [...observed.members]
+    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
+    .map(join);
+  const known = new Set(members.map((member) => member.name));
+  const counts = countVoters(members, list);
+  const [wantedConfig, wantedImage] = [configHash(context), imageOf(context)];
+  return {
+    cluster,
+    spec: context.spec,
+    context,
+    observed,
+    nowMs,
+    members,
+    ...(list === undefined ? {} : { list }),
+    ...(isOurs ? { listClusterId: memberList.clusterId } : {}),
+    listProblem: listProblemOf(observed, isOurs),
+    listedNames: new Set(entries.keys()),
+    orphans: [...entries]
+      .filter(([member]) => !known.has(member))
+      .map(([member, entry]) => ({ ...entry, member })),
+    strangers,
+    ...(clusterId === undefined ? {} : { clusterId }),
+    ...leaderOf(members),
+    counts,
+    wantedConfig,
+    wantedImage,
+    podVersion: `${wantedConfig} ${wantedImage}`,
+    isQuorumLost: isQuorumLost(members, { isLatched: clusterId !== undefined, list }),
+  };
+}
+
+interface Sources {
+  readonly observed: Observed;
+  readonly context: ClusterContext;
+  readonly clusterId: string | undefined;
+  readonly entries: ReadonlyMap<string, ListedMember>;
+  readonly leaderId: string | undefined;
+  readonly nowMs: number;
+}
+
+/** The function that makes the view of one member, with everything found by name in advance. */
+function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
+  const { observed, context, clusterId, entries, leaderId, nowMs } = sources;
+  const pods = new Map(observed.pods.map((pod) => [pod.metadata.name, pod]));
+  const newest = Math.max(0, ...answers(observed).map((answer) => answer.raftAppliedIndex));
+  return (object) => {
+    const { name } = object.metadata;
+    const seen = pods.get(name);
+    const isNodeLost = seen !== undefined && isOnLostNode(seen, observed, nowMs);
+    const pod = isNodeLost ? withoutStaleStatus(seen) : seen;
+    const claim = claimOf(object, observed.claims, context);
+    const entry = entries.get(name);
+    const result = observed.statuses.get(name);
+    const answer = result?.kind === 'answered' ? result : undefined;
+    const id = entry?.id ?? object.status?.memberID;
+    const alarms = (observed.alarms ?? [])
+      .filter(({ memberId }) => id !== undefined && memberId === id)
+      .map(({ type }) => type);
+    const isForeign =
+      answer !== undefined && clusterId !== undefined && answer.clusterId !== clusterId;
+    const raftIndexLag = answer === undefined ? 0 : newest - answer.raftAppliedIndex;
+    return {
+      name,
+      place: placeOf(context, name),
+      object,
+      phase: object.status?.phase ?? (object.spec.adopted === true ? 'Voter' : 'Pending'),
+      isBooted: object.status?.booted === true || object.spec.adopted === true,
+      ...(pod === undefined ? {} : { pod }),
+      ...(claim === undefined ? {} : { claim }),
+      ...(entry === undefined ? {} : { listed: entry }),
+      ...(answer === undefined ? {} : { answer }),
+      alarms,
+      isNodeLost,
+      isVolumeLost: isVolumeLost(object, context, { pod, claim }),
+      isForeign,
+      isHealthy:
+        answer?.leaderId !== undefined &&
+        !isForeign &&
+        !alarms.includes('CORRUPT') &&
+        (entry === undefined || entry.id === answer.memberId),
+      isPodReady: pod?.status?.ready === true && pod.metadata.deletionTimestamp === undefined,
+      isLeader: isLeader(entry?.id ?? answer?.memberId, leaderId) && !isForeign,
+      isCaughtUp: answer !== undefined && raftIndexLag <= CAUGHT_UP_ENTRIES,
+      raftIndexLag,
+    };
+  };
+}
+
+/** By what others say: a leader that the operator cannot reach leads all the same. */
+function isLeader(id: string | undefined, leaderId: string | undefined): boolean {
+  return id !== undefined && id === leaderId;
+}
+
+/**
+ * A volume is lost when it is not the one recorded: a claim made anew is an empty one. A member
+ * that has booted and has no claim has lost it even if none was recorded.
+ */
+function isVolumeLost(
+  { spec, status }: EtcdMember,
+  context: ClusterContext,
+  {
+    pod,
+    claim,
+  }: { readonly pod: Pod | undefined; readonly claim: PersistentVolumeClaim | undefined },
+): boolean {
+  const recorded = status?.volumeUID;
+  const holder = context.spec.storage.medium !== 'Disk' ? pod : claim;
+  if (recorded !== undefined) return holder?.metadata.uid !== recorded && !isVouched(status, claim);
+  return (status?.booted === true || spec.adopted === true) && holder === undefined;
+}
+
+function answers(observed: Observed): readonly MemberAnswer[] {
+  const found: MemberAnswer[] = [];
+  for (const result of observed.statuses.values())
+    if (result.kind === 'answered') found.push(result);
+  return found;
+}
+
+/** Whom the answer of the highest term names; a deposed leader may still name itself. */
+function findLeader(observed: Observed, clusterId: string | undefined): string | undefined {
+  let best: MemberAnswer | undefined;
+  for (const answer of answers(observed)) {
+    if (answer.leaderId === undefined) continue;
+    if (clusterId !== undefined && answer.clusterId !== clusterId) continue;
+    if (best === undefined || answer.raftTerm > best.raftTerm) best = answer;
+  }
+  return best?.leaderId;
+}
+
+function leaderOf(members: readonly MemberView[]): { readonly leader?: MemberView } {
+  const leader = members.find((member) => member.isLeader);
+  return leader === undefined ? {} : { leader };
+}
+
+/**
+ * Voters of the list, strangers and orphans included: etcd counts them whether we know them or not.
+ */
+function countVoters(
+  members: readonly MemberView[],
+  list: readonly ListedMember[] | undefined,
+): VoterCounts {
+  if (list === undefined) return { voters: 0, healthy: 0 };
+  const healthy = members.filter(
+    ({ listed, isHealthy }) => isHealthy && listed?.isLearner === false,
+  );
+  return { voters: list.filter((entry) => !entry.isLearner).length, healthy: healthy.length };
+}
+
+function listProblemOf({ memberList }: Observed, isOurs: boolean): string {
+  if (memberList.kind === 'unknown') return memberList.message;
+  return isOurs ? '' : `the member list is of cluster ${memberList.clusterId}`;
+}
+
+function isQuorumLost(
+  members: readonly MemberView[],
+  { isLatched, list }: { isLatched: boolean; list: readonly ListedMember[] | undefined },
+): boolean {
+  if (!isLatched || list !== undefined) return false;
+  const voters = members.filter(
+    ({ phase, object }) =>
+      object.status?.removed !== true && ['Voter', 'Leaving', 'Replacing'].includes(phase),
+  );
+  const ready = voters.filter((member) => member.isPodReady && !member.isForeign);
+  return voters.length > 0 && ready.length < quorumOf(voters.length);
+}
+
+/** Members that are to be voters: in the list as such, and not on their way out. */
+export function stayingVoters(view: ClusterView): readonly MemberView[] {
+  return view.members.filter((member) => member.listed?.isLearner === false && !isLeaving(member));
+}
+
+export function isLeaving({ phase, object }: MemberView): boolean {
+  return isLeavingPhase(phase) || object.metadata.deletionTimestamp !== undefined;
+}
+
+export function isJoining({ phase }: MemberView): boolean {
+  return phase === 'Pending' || phase === 'Joining' || phase === 'Syncing';
+}

@@ -1,8 +1,0 @@
-// Owns finding the Pods of a cluster.
-import type { EtcdCluster } from '../operator/api/etcd-cluster.ts';
-import { podSelector, selectorText } from '../operator/api/labels.ts';
-
-/** A selector of all its members. */
-export function podsOf({ metadata }: EtcdCluster): string {
-  return selectorText(podSelector(metadata.name));
-}

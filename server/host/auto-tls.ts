@@ -1,0 +1,92 @@
+// Owns --auto-tls and --peer-auto-tls: certificates made at the first start and kept in the data
+// directory. etcd: server/embed/config.go ClientSelfCert and PeerSelfCert.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Logger } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import type { EndpointUrl, ServerConfig, TlsConfig } from '../config/config.ts';
+import { createSelfSigned } from '../listen/self-signed.ts';
+import { StartError } from './start-error.ts';
+
+const DAY_MS = 24 * 60 * 60 * 1000;
+const DAYS_PER_YEAR = 365;
+const DIRECTORY_MODE = 0o700;
+const FILE_MODE = 0o600;
+
+/**
+ * The configuration with the names of the certificates that were made, or found from an earlier
+ * start.
+ */
+export function withSelfSigned(config: ServerConfig, logger: Logger): ServerConfig {
+  const make = (side: 'client' | 'peer', tls: TlsConfig, urls: readonly EndpointUrl[]): TlsConfig =>
+    selfSigned(config, { side, tls, urls, logger });
+  return {
+    ...config,
+    clientTls: make('client', config.clientTls, config.listenClientUrls),
+    peerTls: make('peer', config.peerTls, config.listenPeerUrls),
+  };
+}
+
+interface Side {
+  readonly side: 'client' | 'peer';
+  readonly tls: TlsConfig;
+  readonly urls: readonly EndpointUrl[];
+  readonly logger: Logger;
+}
+
+function selfSigned(config: ServerConfig, { side, tls, urls, logger }: Side): TlsConfig {
+  if (!tls.auto) return tls;
+  if (tls.certFile !== '') {
+    logger.warn(`ignoring ${side} auto TLS since certs given`);
+    return { ...tls, auto: false };
+  }
+  if (tls.allowedCommonNames.length + tls.allowedHostnames.length > 0) {
+    logger.warn(`ignoring allowed names: ${side} auto TLS verifies no certificates`);
+  }
+  const files = keepSelfSigned({
+    directory: join(config.dataDir, 'fixtures', side),
+    hosts: urls.map((url) => url.host),
+    validityYears: config.selfSignedCertValidityYears,
+    side,
+    logger,
+  });
+  return { ...tls, ...files };
+}
+
+export interface SelfSignedKeeping {
+  readonly directory: string;
+  /** Names and addresses the certificate is for; the first one made stays. */
+  readonly hosts: readonly string[];
+  readonly validityYears: number;
+  /** Whose certificate it is, for people. */
+  readonly side: string;
+  readonly logger: Logger;
+}
+
+/** The certificate in a folder, made now if it is not there. Throws StartError. */
+export function keepSelfSigned(options: SelfSignedKeeping): {
+  readonly certFile: string;
+  readonly keyFile: string;
+} {
+  const { directory, validityYears, side, logger } = options;
+  const certFile = join(directory, 'cert.pem');
+  const keyFile = join(directory, 'key.pem');
+  if (existsSync(certFile) && existsSync(keyFile)) return { certFile, keyFile };
+  const notBefore = new Date();
+  const notAfter = new Date(notBefore.getTime() + validityYears * DAYS_PER_YEAR * DAY_MS);
+  const hosts = [...new Set(options.hosts)].filter((host) => host !== '');
+  const made = createSelfSigned({ hosts, notBefore, notAfter });
+  try {
+    makeDirectoriesSync(directory, DIRECTORY_MODE);
+    writeFileSync(certFile, made.certPem, { mode: FILE_MODE });
+    writeFileSync(keyFile, made.keyPem, { mode: FILE_MODE });
+  } catch (cause) {
+    const reason = messageOf(cause);
+    throw new StartError(`cannot write the ${side} certificate: ${reason}`, { cause });
+  }
+  logger.info('created cert file', { path: certFile });
+  logger.info('created key file', { path: keyFile });
+  return { certFile, keyFile };
+}

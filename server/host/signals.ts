@@ -1,0 +1,48 @@
+// Owns how a member is told to stop: in order by the first SIGTERM or SIGINT, at once by a later
+// one. Ctrl-C reaches every process of a terminal, and those that started others pass it on: two
+// signals close together are one. etcd: pkg/osutil/ interrupt_unix.go, which ends by giving itself
+// the signal again, so that the parent sees what ended it.
+import type { Logger } from '../../lib/base/logger.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
+import { SIGNALS_TOGETHER_MS } from './limits.ts';
+
+/**
+ * Calls `stop` on the first SIGTERM or SIGINT, and ends the process by that signal when it is done.
+ */
+export function stopOnSignal(logger: Logger, stop: () => Promise<void>): void {
+  let firstMs: number | undefined;
+  const onSignal = (signal: NodeJS.Signals): void => {
+    const nowMs = SYSTEM_CLOCK.monotonicMs();
+    if (firstMs !== undefined) {
+      if (nowMs - firstMs < SIGNALS_TOGETHER_MS) return;
+      logger.warn('received another signal; stopping at once', { signal: nameOf(signal) });
+      process.exit(1);
+    }
+    firstMs = nowMs;
+    logger.info('received signal; shutting down', { signal: nameOf(signal) });
+    stop().then(
+      () => endBy(signal, onSignal),
+      (error: unknown) => {
+        logger.error('shutdown failed', { error });
+        endBy(signal, onSignal);
+      },
+    );
+  };
+  process.on('SIGTERM', onSignal);
+  process.on('SIGINT', onSignal);
+}
+
+/** etcd logs signals by the names Go gives them. */
+const GO_NAMES: Readonly<Record<string, string>> = { SIGTERM: 'terminated', SIGINT: 'interrupt' };
+
+function nameOf(signal: NodeJS.Signals): string {
+  return GO_NAMES[signal] ?? signal;
+}
+
+function endBy(signal: NodeJS.Signals, handler: (signal: NodeJS.Signals) => void): void {
+  // The first process of a container gets no default action for signals.
+  if (process.pid === 1) process.exit(0);
+  process.removeListener('SIGTERM', handler);
+  process.removeListener('SIGINT', handler);
+  process.kill(process.pid, signal);
+}

@@ -1,0 +1,59 @@
+// Owns bringing the membership up to date where it comes from elsewhere. Members of 3.5 write who
+// was added and removed into their database, and nothing that changed since: promotions, names and
+// addresses are in the snapshot's v2 store and in the log after it. A voter taken for a learner
+// would make this member count another quorum than the others do.
+
+import type { Logger } from '../../../lib/base/logger.ts';
+import { decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
+import { decodeCommand } from '../../apply/command.ts';
+import type { MembershipBook } from '../../cluster/membership-book.ts';
+import { parseV2Store } from '../../cluster/v2-store-reader.ts';
+import type { Membership } from '../../node/ports.ts';
+import type { Entry } from '../../raft/types.ts';
+import { V2Store } from '../../v2/store.ts';
+import type { MemberStorage } from '../parts/member-storage.ts';
+import { createRaftMembership } from '../parts/raft-membership.ts';
+
+/** Does nothing for a store that this member wrote itself. */
+export async function adoptMembership(
+  book: MembershipBook,
+  storage: MemberStorage,
+  logger: Logger,
+): Promise<void> {
+  const { snapshotIndex, position, backend, isTakenOver } = storage;
+  // The end may have come between installing a snapshot and taking over its membership.
+  const isInstalled = snapshotIndex > 0 && position.index === snapshotIndex;
+  if (!isInstalled && !isTakenOver) return;
+  const view = parseV2Store(storage.snapshotData);
+  if (view !== undefined && isInstalled) book.adopt(view);
+  else if (view !== undefined) book.amend(view);
+  const membership = createRaftMembership(book, new V2Store(() => 0n), logger, {
+    onChanged: nothing,
+    onLowered: nothing,
+  });
+  for (const entry of storage.log.slice(snapshotIndex + 1, position.index + 1)) {
+    replay(entry, membership);
+  }
+  backend.commit();
+  if (!isTakenOver) return;
+  await backend.sync();
+  storage.finishTakeover(logger);
+}
+
+const nothing = (): void => undefined;
+
+/**
+ * Again what is not in the store of keys; changes of members that it has already are refused, which
+ * changes nothing.
+ */
+export function replay(entry: Entry, membership: Membership): void {
+  if (entry.type === EntryType.confChange) {
+    membership.applyConfChange(decodeConfChange(entry.data));
+    return;
+  }
+  if (entry.data.length === 0) return;
+  const command = decodeCommand(entry.data);
+  if (command.kind === 'clusterMemberAttrSet') membership.setMemberAttributes(command.request);
+  else if (command.kind === 'clusterVersionSet') membership.setClusterVersion(command.request);
+  else if (command.kind === 'v2') membership.applyV2(command.request);
+}

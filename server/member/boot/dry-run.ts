@@ -1,0 +1,111 @@
+// Finds out what a start with this configuration would do to an existing data directory, and
+// whether it would be refused. It only reads, so the member that has the directory may be running.
+import { accessSync, constants, existsSync } from 'node:fs';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import { type DatabaseFacts, readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
+import { type DataPaths, dataPaths, inspectDataDir } from '../../storage/data-dir.ts';
+import { holdsWrites } from '../../storage/rocks/generation-directory.ts';
+import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
+import { freeBytesOf } from '../../storage/snapshot-export.ts';
+import { Wal } from '../../storage/wal/wal.ts';
+import { parseImage } from '../../v2/image-reader.ts';
+import { V2Store } from '../../v2/store.ts';
+import { checkCertificates } from '../sockets/check-certificates.ts';
+import { hasDatabase } from './prepare-database.ts';
+import { type FoundLog, findLog } from './raft-log.ts';
+
+export interface Finding {
+  readonly kind: 'refused' | 'change' | 'warning' | 'info';
+  readonly text: string;
+}
+
+export async function dryRun(config: ServerConfig): Promise<readonly Finding[]> {
+  const certificates = await orRefusal(() =>
+    checkCertificates(config).map((text) => ({ kind: 'warning', text })),
+  );
+  return [...certificates, ...(await orRefusal(() => inspectDirectory(config)))];
+}
+
+async function orRefusal(
+  look: () => readonly Finding[] | Promise<readonly Finding[]>,
+): Promise<readonly Finding[]> {
+  try {
+    return await look();
+  } catch (error) {
+    return [{ kind: 'refused', text: messageOf(error) }];
+  }
+}
+
+async function inspectDirectory(config: ServerConfig): Promise<readonly Finding[]> {
+  const paths = dataPaths(config.dataDir, config.walDir);
+  const { dataDir, member, wal, snap, rocks } = paths;
+  inspectDataDir(paths, SILENT_LOGGER);
+  if (existsSync(dataDir)) accessSync(dataDir, constants.W_OK);
+  const isOurs = await holdsWrites(rocks);
+  if (!Wal.exists(wal)) {
+    if (!isOurs && !hasDatabase(member)) {
+      return [{ kind: 'warning', text: `${dataDir} has no member: an empty one would be created` }];
+    }
+    const kind = config.forceNewCluster ? 'warning' : 'refused';
+    return [{ kind, text: `${member} has data, but the write-ahead log in ${wal} is missing` }];
+  }
+  const log = findLog(wal, new SnapDirectory(snap, { logger: SILENT_LOGGER }), SILENT_LOGGER);
+  const { nodeId, clusterId } = log.contents.metadata;
+  const who = `member ${nodeId.toString(16)} of cluster ${clusterId.toString(16)}`;
+  return [
+    { kind: 'info', text: `${dataDir} has ${who}; its write-ahead log is readable` },
+    ...inspectV2(log, config),
+    ...(hasDatabase(member) ? await inspectDatabase(paths, config, isOurs) : []),
+  ];
+}
+
+function inspectV2({ snapshotData }: FoundLog, { enableV2 }: ServerConfig): readonly Finding[] {
+  const store = new V2Store(() => 0n);
+  store.restore(parseImage(snapshotData));
+  if (enableV2 || !store.hasKeys) return [];
+  const text = 'the last snapshot has keys of the v2 API: add --enable-v2, or delete them first';
+  return [{ kind: 'refused', text }];
+}
+
+async function inspectDatabase(
+  { bbolt, member, rocks }: DataPaths,
+  config: ServerConfig,
+  hasOwnStore: boolean,
+): Promise<readonly Finding[]> {
+  const facts = readDatabaseFacts(bbolt);
+  if (facts === undefined) {
+    return [{ kind: hasOwnStore ? 'warning' : 'refused', text: `${bbolt} is not a database` }];
+  }
+  const freeBytes = await freeBytesOf(member);
+  const condition = hasOwnStore ? ', if it is newer than what is there,' : '';
+  const room = `the copy may need ${facts.sizeBytes} bytes, and ${freeBytes} are free`;
+  return [
+    {
+      kind: 'change',
+      text: `${bbolt} would be copied into ${rocks}${condition} and kept as db.imported; etcdutl swap-back reverts this`,
+    },
+    { kind: freeBytes < facts.sizeBytes ? 'warning' : 'info', text: room },
+    ...inspectVersion(facts, config),
+  ];
+}
+
+function inspectVersion(
+  { clusterVersion }: DatabaseFacts,
+  { clusterVersionMax }: ServerConfig,
+): readonly Finding[] {
+  if (clusterVersion === undefined) return [];
+  if (compareMinorVersions(clusterVersion, SERVER_VERSION) > 0) {
+    const text = `the cluster has version ${clusterVersion}, newer than ${SERVER_VERSION}`;
+    return [{ kind: 'refused', text }];
+  }
+  const next = minorVersion(clusterVersionMax === '' ? SERVER_VERSION : clusterVersionMax);
+  if (compareMinorVersions(next, clusterVersion) <= 0) return [];
+  const kept = clusterVersion.split('.', 2).join('.');
+  const text =
+    `the cluster version would rise from ${clusterVersion} to ${next} once all members are ` +
+    `swapped; --cluster-version-max=${kept} keeps the way back to etcd ${kept} open`;
+  return [{ kind: 'change', text }];
+}

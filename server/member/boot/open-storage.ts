@@ -1,0 +1,405 @@
+// Owns bringing a member's disk to life. First everything that is there is judged: the directories,
+// the log with its newest snapshot, the store. Then the store is opened and locked, what a crash
+// left is cleaned up, and the log goes on. A new member gets the log of a new cluster. Every way in
+// which a disk can be wrong ends in one StartError, which changes nothing. etcd:
+// server/etcdserver/bootstrap.go.
+
+import { existsSync } from 'node:fs';
+import { must } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { effectiveMemberIds, forceNewEntries } from '../../cluster/force-new.ts';
+import { newMember } from '../../cluster/member.ts';
+import { StartError } from '../../host/start-error.ts';
+import { type IndexImage, readImage } from '../../mvcc/image-reader.ts';
+import { readPosition } from '../../node/entry-applier.ts';
+import { MemoryLog } from '../../raft/memory-log.ts';
+import { EMPTY_HARD_STATE } from '../../raft/restart.ts';
+import type { Entry, HardState } from '../../raft/types.ts';
+import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
+import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
+import {
+  hasStore,
+  holdsWrites,
+  isStoreLocked,
+  type StoreCheck,
+} from '../../storage/rocks/generation-directory.ts';
+import { RocksBackend, type RocksBackendOptions } from '../../storage/rocks/rocks-backend.ts';
+import { importSnapshot } from '../../storage/rocks/snapshot-file.ts';
+import { recordFormat } from '../../storage/rocks/store-format.ts';
+import { SnapDirectory, type SnapMetrics } from '../../storage/snap/snap-directory.ts';
+import { releaseReserve } from '../../storage/wal/reserve-names.ts';
+import { setLogAside } from '../../storage/wal/set-log-aside.ts';
+import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
+import { WalError } from '../../storage/wal/wal-error.ts';
+import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
+import type { MemberStorage } from '../parts/member-storage.ts';
+import type { FoundCluster } from './bootstrap.ts';
+import { databaseFiles } from './database-files.ts';
+import { createLogOfStore, type LoneMember } from './force-new-cluster.ts';
+import {
+  adoptDatabase,
+  finishTakeover,
+  hasDatabase,
+  maybeDefragment,
+  ownDatabaseIndex,
+} from './prepare-database.ts';
+import { type FoundLog, findBeforeSnapshot, findLog } from './raft-log.ts';
+
+/** A member's disk, open and locked, with what it says. */
+export interface OpenStorage extends MemberStorage {
+  readonly backend: RocksBackend;
+  readonly wal: Wal;
+  readonly snapshots: SnapDirectory;
+}
+
+export interface StorageOptions {
+  readonly dataDir: string;
+  /** Empty: member/wal under dataDir. */
+  readonly walDir: string;
+  readonly logger: Logger;
+  /** Space in megabytes for which the database is defragmented first; 0: never. */
+  readonly defragThresholdMegabytes: number;
+  readonly wal: WalOptions;
+  readonly snapMetrics?: SnapMetrics;
+  /** This member, when it is to go on alone (--force-new-cluster). */
+  readonly forceNewCluster: LoneMember | undefined;
+  /**
+   * What to start from when the disk is empty; rejects with StartError when the configuration
+   * allows nothing.
+   */
+  readonly foundCluster: () => Promise<FoundCluster>;
+}
+
+/** What a log holds, whether it was just made or read. */
+export type LogOnDisk = Pick<
+  OpenStorage,
+  'wal' | 'metadata' | 'hardState' | 'log' | 'snapshotIndex' | 'snapshotData' | 'others'
+>;
+
+/**
+ * What there is to start from:
+ *   log        a log, whether or not there is a store: what the store lacks is applied again
+ *   storeOnly  a store that was written to, and no log that can be used
+ *   nothing    a new member
+ */
+type Found =
+  | { readonly kind: 'log'; readonly log: FoundLog; readonly databaseIndex: number }
+  | { readonly kind: 'storeOnly' }
+  | { readonly kind: 'nothing'; readonly cluster: FoundCluster };
+
+/** What the steps after the judgement work on. */
+interface Disk {
+  readonly paths: DataPaths;
+  readonly snapshots: SnapDirectory;
+  readonly backend: RocksBackend;
+  readonly options: StorageOptions;
+}
+
+/** Store and log are not of one history, or one of them has lost its end. */
+class PositionError extends Error {
+  override readonly name: string = 'PositionError';
+}
+
+/** For damage that a start does not mend itself; docs/operations.md explains it. */
+const REPAIR =
+  'keep a copy of the directory (etcdutl snapshot save --data-dir may still read its keys), then ' +
+  'remove the member from the cluster and add it again with an empty data directory, or restore a ' +
+  'snapshot (docs/operations.md, "A damaged data directory")';
+
+/** Opens or makes a member's disk. Throws StartError. */
+export async function openStorage(options: StorageOptions): Promise<OpenStorage> {
+  const paths = dataPaths(options.dataDir, options.walDir);
+  const snapshots = new SnapDirectory(paths.snap, {
+    logger: options.logger,
+    ...(options.snapMetrics === undefined ? {} : { metrics: options.snapMetrics }),
+  });
+  let backend: RocksBackend | undefined;
+  let image: IndexImage | undefined;
+  const takeImage = (): IndexImage | undefined => {
+    // A database that has replaced the one that was opened has none.
+    const taken = backend?.hasImage === true ? image : undefined;
+    image = undefined;
+    return taken;
+  };
+  try {
+    inspectDataDir(paths, options.logger);
+    const found = await judge(paths, snapshots, options);
+    makeDataDir(paths);
+    backend = await openStore(paths.wal, found, {
+      directory: paths.rocks,
+      logger: options.logger,
+      check: checkOf(found, snapshots, options),
+      onImage: (kept) => {
+        image = readImage(kept);
+      },
+    });
+    return { ...(await goOn(found, { paths, snapshots, backend, options })), takeImage };
+  } catch (cause) {
+    await backend?.close();
+    if (cause instanceof StartError) throw cause;
+    throw new StartError(textOf(cause, paths), { cause });
+  }
+}
+
+function textOf(cause: unknown, { member, rocks, bbolt }: DataPaths): string {
+  const message = messageOf(cause);
+  if (isFullDisk(cause)) return message;
+  const isDamage =
+    cause instanceof WalError ||
+    cause instanceof PositionError ||
+    (cause instanceof StoreOpenError && cause.failure !== 'locked');
+  if (!isDamage) return message;
+  const isOfStore = !(cause instanceof WalError) && hasDatabase(member) && existsSync(rocks);
+  const other = isOfStore ? `move ${rocks} away to start from the database ${bbolt}, or ` : '';
+  return `${message}; ${other}${REPAIR}`;
+}
+
+/** Reads log and store. Changes nothing. */
+async function judge(
+  paths: DataPaths,
+  snapshots: SnapDirectory,
+  { logger, forceNewCluster, foundCluster }: StorageOptions,
+): Promise<Found> {
+  const { dataDir, wal, rocks, member } = paths;
+  const hasData = async (): Promise<boolean> => hasDatabase(member) || (await holdsWrites(rocks));
+  try {
+    if (Wal.exists(wal)) {
+      const log = findLog(wal, snapshots, logger);
+      await checkStoreIsThere(paths, snapshots, log.start.index);
+      return { kind: 'log', log, databaseIndex: ownDatabaseIndex(member, log) };
+    }
+  } catch (error) {
+    // What another process writes just now may look like damage.
+    if (await isStoreLocked(rocks)) throw lockedError(dataDir);
+    if (forceNewCluster === undefined || !(await hasData())) throw error;
+    logger.warn('the write-ahead log is damaged and not used', { path: wal, error });
+  }
+  if (!(await hasData())) return { kind: 'nothing', cluster: await foundCluster() };
+  if (forceNewCluster !== undefined) return { kind: 'storeOnly' };
+  throw new StartError(
+    `the write-ahead log in ${wal} is missing, but ${member} has data: put the log back, start once ` +
+      `with --force-new-cluster to continue without it, or ${REPAIR}`,
+  );
+}
+
+/** An empty store would be made where one is missing, which does only for a whole log. */
+async function checkStoreIsThere(
+  { rocks, member }: DataPaths,
+  snapshots: SnapDirectory,
+  snapshotIndex: number,
+): Promise<void> {
+  if (snapshotIndex === 0 || hasDatabase(member) || (await hasStore(rocks))) return;
+  if (existsSync(snapshots.databasePath(snapshotIndex))) return;
+  throw new PositionError(
+    `the store in ${rocks} is missing, and the log starts after index ${snapshotIndex}`,
+  );
+}
+
+/**
+ * Compares log and store before the store is opened, where the store's own logs tell how far it has
+ * come. Where they do not, `openLog` finds it out.
+ */
+function checkOf(
+  found: Found,
+  snapshots: SnapDirectory,
+  { forceNewCluster }: StorageOptions,
+): StoreCheck {
+  return (lastWrites) => {
+    if (found.kind !== 'log' || forceNewCluster !== undefined) return undefined;
+    const { index } = readPosition(lastWrites);
+    const { start, contents } = found.log;
+    // The snapshot is still to be installed.
+    if (index < start.index && existsSync(snapshots.databasePath(start.index))) return undefined;
+    // An empty store is filled, and one behind the database is replaced.
+    if (index === 0 || found.databaseIndex > index) return undefined;
+    return positionFault(index, start.index, start.index + contents.entries.length);
+  };
+}
+
+/** The lock of the store is the lock of the whole directory. */
+async function openStore(
+  wal: string,
+  found: Found,
+  options: RocksBackendOptions,
+): Promise<RocksBackend> {
+  try {
+    return await RocksBackend.open(options);
+  } catch (error) {
+    if (!isFullDisk(error) || found.kind !== 'log') throw error;
+    options.logger.warn(
+      'the disk is full: releasing the space that the write-ahead log has in reserve',
+    );
+    releaseReserve(NODE_FILE_SYSTEM, wal, found.log.contents.end);
+    return await RocksBackend.open(options);
+  }
+}
+
+/** RocksDB has no code for it. */
+function isFullDisk(error: unknown): boolean {
+  return error instanceof StoreOpenError && error.message.includes('No space left on device');
+}
+
+async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
+  const { paths, snapshots, backend, options } = disk;
+  const { logger } = options;
+  const ownIndex = found.kind === 'log' ? found.databaseIndex : 0;
+  const isTakenOver =
+    found.kind !== 'nothing' && (await adoptDatabase(backend, paths.member, logger, ownIndex));
+  const onDisk = await openLog(found, disk);
+  snapshots.removeLeftovers();
+  await backend.removeLeftovers();
+  await recordFormat(paths.rocks, logger);
+  await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
+  return {
+    isTakenOver,
+    finishTakeover: (told) => finishTakeover(paths.member, told),
+    databases: databaseFiles(backend, snapshots),
+    readBeforeSnapshot: (keptBytes) =>
+      findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
+    ...{ backend, snapshots, position: readPosition(backend) },
+    ...onDisk,
+  };
+}
+
+async function openLog(found: Found, disk: Disk): Promise<LogOnDisk> {
+  const { paths, backend, options } = disk;
+  if (found.kind === 'nothing') return createLog(paths.wal, found.cluster, options.wal);
+  if (found.kind === 'storeOnly') return replaceLog(disk, options.forceNewCluster);
+  const { start, contents } = found.log;
+  await finishInstall(disk, start.index);
+  const { index } = readPosition(backend);
+  const lastIndex = start.index + contents.entries.length;
+  if (index > lastIndex && options.forceNewCluster !== undefined) {
+    return replaceLog(disk, options.forceNewCluster);
+  }
+  const fault = positionFault(index, start.index, lastIndex);
+  if (fault !== undefined) throw new PositionError(fault);
+  return continueLog(found.log, disk);
+}
+
+/** Goes on with the store alone. */
+function replaceLog(disk: Disk, lone: LoneMember | undefined): Promise<LogOnDisk> {
+  const { paths, backend, snapshots, options } = disk;
+  setLogAside(paths.wal);
+  return createLogOfStore(
+    { backend, snapshots, walDirectory: paths.wal, wal: options.wal, logger: options.logger },
+    must(lone, 'a log is replaced because of --force-new-cluster'),
+  );
+}
+
+/** Makes the log of a new member, founding or joining. */
+async function createLog(
+  directory: string,
+  found: FoundCluster,
+  options: WalOptions,
+): Promise<LogOnDisk> {
+  const metadata = { nodeId: found.memberId, clusterId: found.clusterId };
+  const wal = Wal.create(directory, metadata, options);
+  return { wal, metadata, ...(await writeBootstrap(wal, found)) };
+}
+
+type LogBegin = Omit<LogOnDisk, 'wal' | 'metadata'>;
+
+/**
+ * A new cluster's first entries add every member and are committed from the start; a joining member
+ * has none.
+ */
+async function writeBootstrap(wal: Wal, { log, others }: FoundCluster): Promise<LogBegin> {
+  const { entries, hardState } = log ?? { entries: [], hardState: EMPTY_HARD_STATE };
+  if (log !== undefined) {
+    await new Promise<void>((resolve) => wal.append(entries, hardState, true, resolve));
+  }
+  const memoryLog = new MemoryLog({ index: 0, term: 0 }, entries);
+  return { hardState, log: memoryLog, snapshotIndex: 0, snapshotData: EMPTY_BYTES, others };
+}
+
+/** Goes on with a log that was found to fit the store. */
+async function continueLog(found: FoundLog, { paths, options }: Disk): Promise<LogOnDisk> {
+  const { start, snapshotData } = found;
+  const opened = Wal.open(paths.wal, start, options.wal, found.contents);
+  const { wal, metadata, hardState, entries } = opened;
+  options.logger.info('restarting local member', {
+    'cluster-id': metadata.clusterId.toString(16),
+    'local-member-id': metadata.nodeId.toString(16),
+    'commit-index': hardState.commit,
+    'snapshot-index': start.index,
+  });
+  if (isUnstarted(start.index, entries, hardState)) {
+    return { wal, metadata, ...(await finishCreation(wal, metadata, options)) };
+  }
+  const base = { index: start.index, term: start.term };
+  const kept = { wal, metadata, snapshotIndex: start.index, snapshotData, others: [] };
+  if (options.forceNewCluster === undefined) {
+    return { ...kept, hardState, log: new MemoryLog(base, entries) };
+  }
+  // All of the log counts. The leader may have acknowledged entries that this member had not yet
+  // heard to be committed, and an election won by this member would have committed them.
+  // etcd: server/etcdserver/bootstrap.go (CommitedEntries) discards them.
+  const commit = Math.max(hardState.commit, start.index + entries.length);
+  const ids = effectiveMemberIds(found.confState, entries);
+  const self = newMember(metadata.nodeId, options.forceNewCluster.peerUrls, false);
+  const added = forceNewEntries(ids, self, { term: hardState.term, commit });
+  const forced = { ...hardState, commit: commit + added.length };
+  options.logger.warn('forcing a new cluster: all other members are removed', {
+    'uncommitted-entries': commit - hardState.commit,
+    'removed-members': ids.filter((id) => id !== self.id).map((id) => id.toString(16)),
+  });
+  await new Promise<void>((resolve) => wal.append(added, forced, true, resolve));
+  return { ...kept, hardState: forced, log: new MemoryLog(base, [...entries, ...added]) };
+}
+
+/** True when the process ended between making the log and writing its first entries. */
+function isUnstarted(snapshotIndex: number, entries: readonly Entry[], state: HardState): boolean {
+  return snapshotIndex === 0 && entries.length === 0 && state.term === 0;
+}
+
+async function finishCreation(
+  wal: Wal,
+  metadata: WalMetadata,
+  options: StorageOptions,
+): Promise<LogBegin> {
+  const found = await options.foundCluster();
+  if (found.clusterId !== metadata.clusterId) {
+    const present = metadata.clusterId.toString(16);
+    const wanted = found.clusterId.toString(16);
+    throw new StartError(
+      `the log belongs to cluster ${present}, the configuration names ${wanted}; correct the configuration, or start with another data directory`,
+    );
+  }
+  return writeBootstrap(wal, found);
+}
+
+/**
+ * A snapshot counts from its record in the log on, but its database is installed after that: a
+ * member that ended in between finds it beside the store.
+ */
+async function finishInstall(
+  { backend, snapshots, options }: Disk,
+  snapshotIndex: number,
+): Promise<void> {
+  const path = snapshots.databasePath(snapshotIndex);
+  if (readPosition(backend).index >= snapshotIndex || !existsSync(path)) return;
+  options.logger.info('Recovering from snapshot backend', { 'snapshot-index': snapshotIndex });
+  await importSnapshot(backend, path);
+}
+
+/**
+ * A store that is behind the log's beginning has lost data, and so has a log that ends before it.
+ */
+function positionFault(
+  index: number,
+  snapshotIndex: number,
+  lastIndex: number,
+): string | undefined {
+  if (index < snapshotIndex) {
+    return `the store ends at index ${index}, but the log starts after index ${snapshotIndex}`;
+  }
+  if (index <= lastIndex) return undefined;
+  return (
+    `the store is at index ${index}, but the log ends at index ${lastIndex}: ` +
+    'the write-ahead log is damaged or not the one of this store'
+  );
+}

@@ -1,0 +1,104 @@
+// Owns reading a member's raft log before anything is opened: the newest snapshot that the log
+// knows, and what comes after it. Changes nothing on the disk.
+
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import type { ConfState, Entry } from '../../raft/types.ts';
+import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
+import { readBefore } from '../../storage/wal/read-before.ts';
+import {
+  type LogContents,
+  type LogStart,
+  readLog,
+  validSnapshots,
+} from '../../storage/wal/read-log.ts';
+import { checkSequence, listSegments } from '../../storage/wal/segment-name.ts';
+import { WalError } from '../../storage/wal/wal-error.ts';
+
+/** A log as it was found. */
+export interface FoundLog {
+  /** The snapshot that it is read from; zeros without one. */
+  readonly start: LogStart;
+  /** The members as of that snapshot, where it says. */
+  readonly confState: ConfState | undefined;
+  /** What the snapshot carries beside the database; empty without one. */
+  readonly snapshotData: Uint8Array;
+  readonly contents: LogContents;
+}
+
+/** Throws WalError when the log is damaged. */
+export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
+  return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
+}
+
+/** As `readBefore`, but none when they are damaged: a member needs nothing of them to serve. */
+export function findBeforeSnapshot(
+  directory: string,
+  index: number,
+  keptBytes: number,
+  logger: Logger,
+): readonly Entry[] {
+  try {
+    return readBefore(NODE_FILE_SYSTEM, directory, index, keptBytes);
+  } catch (error) {
+    logger.warn('failed to read the write-ahead log before the newest snapshot', { error });
+    return [];
+  }
+}
+
+/**
+ * As a rule the log knows the newest file, and is read once: searching it first would read its last
+ * segment twice. Undefined where that is not so.
+ */
+function fromNewestFile(
+  directory: string,
+  snapshots: SnapDirectory,
+  logger: Logger,
+): FoundLog | undefined {
+  const snapshot = snapshots.loadNewest();
+  if (snapshot === undefined) return undefined;
+  const { metadata: start, data: snapshotData } = snapshot;
+  try {
+    checkSequence(listSegments(NODE_FILE_SYSTEM, directory, SILENT_LOGGER));
+    const contents = readLog(NODE_FILE_SYSTEM, directory, start, logger);
+    if (contents.hardState.commit < start.index) return undefined;
+    return { start, confState: start.confState, snapshotData, contents };
+  } catch (error) {
+    if (error instanceof WalError) return undefined;
+    throw error;
+  }
+}
+
+function searchLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
+  // Older segments are searched only when the newest records have no file.
+  const known = validSnapshots(NODE_FILE_SYSTEM, directory, 1);
+  const snapshot =
+    snapshots.loadNewest(known) ??
+    snapshots.loadNewest(validSnapshots(NODE_FILE_SYSTEM, directory));
+  const start = snapshot?.metadata ?? { index: 0, term: 0 };
+  const read = (from: LogStart): LogContents => readLog(NODE_FILE_SYSTEM, directory, from, logger);
+  try {
+    const contents = read(start);
+    const snapshotData = snapshot?.data ?? EMPTY_BYTES;
+    return { start, confState: snapshot?.metadata.confState, snapshotData, contents };
+  } catch (error) {
+    // The snapshot's file is lost, and what came before it is released. Its record says as much,
+    // and the database, which is asked for its position, has the rest.
+    const record = known.at(-1);
+    if (
+      !(error instanceof WalError) ||
+      record?.confState === undefined ||
+      record.index <= start.index
+    )
+      throw error;
+    logger.warn(
+      'the file of the newest snapshot is missing or damaged; continuing from its WAL record',
+      {
+        'snapshot-index': record.index,
+      },
+    );
+    const { confState } = record;
+    return { start: record, confState, snapshotData: EMPTY_BYTES, contents: read(record) };
+  }
+}

@@ -1,0 +1,76 @@
+// Loads code that needs RocksDB's native addon, and explains why a machine cannot run its binary.
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { CPU_INFO_BYTES } from '../parts/limits.ts';
+
+const PACKAGE = '@nxtedition/rocksdb';
+
+/** `load` imports the modules. Rejects with the cause and the command that builds the addon. */
+export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
+  // Before loading: an unknown instruction ends the process without a word.
+  const lacking =
+    process.arch === 'x64' && !isBuiltHere() ? processorProblem(cpuInfo()) : undefined;
+  if (lacking !== undefined) throw withRemedy(lacking);
+  try {
+    return await load();
+  } catch (cause) {
+    const problem = loadProblem(messageOf(cause), `${process.platform}-${process.arch}`);
+    throw problem === undefined ? cause : withRemedy(problem, cause);
+  }
+}
+
+/** By the text of /proc/cpuinfo; undefined also where that says nothing. */
+export function processorProblem(info: string): string | undefined {
+  const flags = /^flags\s*:(.*)\n/m.exec(info)?.[1]?.split(' ');
+  if (flags === undefined || flags.includes('avx2')) return undefined;
+  return `the binary of ${PACKAGE} needs a processor with AVX2, and this one has none (a virtual machine may hide it)`;
+}
+
+/** By the text of the loader's error; undefined for errors that are not about the addon. */
+export function loadProblem(message: string, platform: string): string | undefined {
+  if (!message.replaceAll('\\', '/').includes(PACKAGE)) return undefined;
+  const version = /\b(?:GLIBC|GLIBCXX|CXXABI)_[\d.]+/.exec(message)?.[0];
+  if (version !== undefined) {
+    return `the binary of ${PACKAGE} needs ${version}, which the libraries of this system lack`;
+  }
+  if (/Error (?:relocating|loading shared library)/.test(message)) {
+    return `the binary of ${PACKAGE} needs glibc, and this system has musl`;
+  }
+  if (/Cannot find (?:module|package)/.test(message)) {
+    return `the package ${PACKAGE} is not installed: it has no build for ${platform}, or none that loads here (it needs AVX2 and a recent glibc)`;
+  }
+  if (message.includes('No native build')) return `${PACKAGE} has no binary for ${platform}`;
+  return `the binary of ${PACKAGE} cannot be loaded: ${message.split('\n', 1)[0]}`;
+}
+
+function withRemedy(problem: string, cause?: unknown): Error {
+  const command = join(folderOf('etcd-ts') ?? '.', 'bin/build-addon');
+  return new Error(`${problem}; build it from its sources with ${command}`, { cause });
+}
+
+/** The package's loader prefers what was compiled on this machine. */
+function isBuiltHere(): boolean {
+  const folder = folderOf(PACKAGE);
+  return folder !== undefined && existsSync(join(folder, 'build/Release/leveldown.node'));
+}
+
+function folderOf(name: string): string | undefined {
+  try {
+    return join(createRequire(import.meta.url).resolve(`${name}/package.json`), '..');
+  } catch {
+    return undefined;
+  }
+}
+
+function cpuInfo(): string {
+  if (!existsSync('/proc/cpuinfo')) return '';
+  const file = openSync('/proc/cpuinfo', 'r');
+  try {
+    const bytes = Buffer.alloc(CPU_INFO_BYTES);
+    return bytes.toString('latin1', 0, readSync(file, bytes));
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,123 @@
+// Owns the v2 API's content over the life of a member. It lives in memory, and on disk as etcd 3.5
+// has it: in the last raft snapshot and the log after it, so that directories of 3.5 are taken over
+// and snapshots are exchanged with its members. Where nobody uses the API there is nothing to keep.
+
+import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { type Cancel, PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { changesOnlyKeys } from '../../apply/command.ts';
+import { type BookBackend, MembershipBook } from '../../cluster/membership-book.ts';
+import { membershipNodeJson, type V2View } from '../../cluster/v2-store.ts';
+import { parseV2Store } from '../../cluster/v2-store-reader.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import { StartError } from '../../host/start-error.ts';
+import { BACKGROUND_SLICE_MS } from '../../node/limits.ts';
+import { type Message, MessageType } from '../../raft/types.ts';
+import { parseImage } from '../../v2/image-reader.ts';
+import { imageText } from '../../v2/image-text.ts';
+import { EXPIRED_KEYS_MAX } from '../../v2/limits.ts';
+import { V2Store } from '../../v2/store.ts';
+import type { V2Traffic } from '../../v2/traffic.ts';
+import { V2_EXPIRY_INTERVAL_MS } from '../parts/limits.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import type { MemberStorage } from '../parts/member-storage.ts';
+import { createRaftMembership } from '../parts/raft-membership.ts';
+import { replay } from './adopt-membership.ts';
+
+const NS_PER_MS = 1_000_000n;
+
+/** The wall clock as the v2 API counts time. */
+export function wallNs(): bigint {
+  return BigInt(Math.round(SYSTEM_CLOCK.wallMs())) * NS_PER_MS;
+}
+
+/** Sending to peers, with what /v2/stats tells of it; as it was where nobody counts. */
+export function countSent(
+  send: (messages: readonly Message[]) => void,
+  traffic: V2Traffic | undefined,
+): (messages: readonly Message[]) => void {
+  if (traffic === undefined) return send;
+  return (messages) => {
+    const startMs = performance.now();
+    send(messages);
+    const tookMs = performance.now() - startMs;
+    for (const { type, to } of messages) if (type === MessageType.app) traffic.onSent(to, tookMs);
+  };
+}
+
+/** The store as of the applied index. Throws StartError for keys that nobody could reach. */
+export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Store {
+  const { snapshotData, snapshotIndex, position, metadata } = storage;
+  const store = new V2Store(wallNs);
+  store.restore(parseImage(snapshotData));
+  const hadKeys = store.hasKeys;
+  // Changes of the membership count, but only those that were not refused: they are judged again.
+  const book = new MembershipBook(NOTHING_STORED, {
+    clusterId: metadata.clusterId,
+    localId: metadata.nodeId,
+    logger: SILENT_LOGGER,
+    maxLearners: config.maxLearners,
+  });
+  const view = parseV2Store(snapshotData);
+  if (view !== undefined) book.adopt(view);
+  const membership = createRaftMembership(book, store, SILENT_LOGGER, {
+    onChanged: nothing,
+    onLowered: nothing,
+  });
+  for (const entry of storage.log.slice(snapshotIndex + 1, position.index + 1)) {
+    if (!changesOnlyKeys(entry.data)) replay(entry, membership);
+  }
+  // etcd: only keys of a snapshot count. Those deleted since are no reason.
+  if (hadKeys && store.hasKeys && !config.enableV2) {
+    const stage = '--v2-deprecation=write-only';
+    throw new StartError(
+      `detected disallowed custom content in v2store for stage ${stage}; ` +
+        'start with --enable-v2 to keep serving it',
+    );
+  }
+  return store;
+}
+
+const nothing = (): void => undefined;
+
+const NOTHING_STORED: BookBackend = {
+  put: nothing,
+  delete: nothing,
+  get: () => undefined,
+  entries: () => [],
+};
+
+/** What a raft snapshot carries: both as they are now, written in slices. */
+export async function v2SnapshotData(store: V2Store, view: V2View): Promise<Uint8Array> {
+  const pieces = imageText(store.image(), membershipNodeJson(view));
+  const parts: Uint8Array[] = [];
+  let endMs = performance.now() + BACKGROUND_SLICE_MS;
+  for (const piece of pieces) {
+    parts.push(utf8Bytes(piece));
+    if (performance.now() < endMs) continue;
+    await new Promise<void>((resolve) => PROCESS_SCHEDULER.soon(resolve));
+    endMs = performance.now() + BACKGROUND_SLICE_MS;
+  }
+  return concatBytes(parts);
+}
+
+/**
+ * Keys expire by the leader's clock: it puts the time into the log, on every member they go with
+ * that entry. etcd: server/etcdserver/server.go sync.
+ */
+export function startV2Expiry({ node, v2, host }: MemberParts): Cancel {
+  let isPending = false;
+  return host.scheduler.every(V2_EXPIRY_INTERVAL_MS, () => {
+    if (isPending || !v2.hasExpiringKeys || !node.isLeader) return;
+    const time = v2.expiryCutoff(wallNs(), EXPIRED_KEYS_MAX);
+    if (time === undefined) return;
+    isPending = true;
+    const request = encodeRequest(createRequest({ method: 'SYNC', time }));
+    node.proposeOwn(PayloadField.v2, request, () => {
+      isPending = false;
+    });
+  });
+}

@@ -1,0 +1,284 @@
+// Owns asking members for their hashes and acting on what they say: refuse to start with other data
+// than the peers', raise the CORRUPT alarm. etcd: server/etcdserver/corrupt.go, monitorKVHash and
+// monitorCompactHash. Beyond etcd, with --corrupt-auto-recover: the leader's data for a member
+// whose own differs from the quorum's.
+
+import type { Clock } from '../../../lib/base/clock.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import type { Counter } from '../../../lib/base/metrics.ts';
+import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import {
+  corruptMember,
+  differingPeers,
+  isEqual,
+  isOwnOfQuorum,
+  judgeCompaction,
+  type OwnHash,
+  type PeerHash,
+} from '../../cluster/corruption.ts';
+import type { Member } from '../../cluster/member.ts';
+import { MemberRecovery } from '../../cluster/member-recovery.ts';
+import type { PeerHashKv } from '../../cluster/transport/types.ts';
+import type { FeatureGates, ServerConfig } from '../../config/config.ts';
+import { StartError } from '../../host/start-error.ts';
+import { RECOVERY_LOOK_MS } from '../parts/limits.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+type CheckedMember = Pick<MemberParts, 'book' | 'node' | 'store' | 'raft' | 'registry'>;
+
+export interface CorruptionCheckDeps {
+  readonly member: CheckedMember;
+  readonly settings: Pick<
+    ServerConfig,
+    'corruptCheckTimeMs' | 'compactHashCheckTimeMs' | 'corruptAutoRecover'
+  > & { readonly features: Pick<FeatureGates, 'initialCorruptCheck' | 'compactHashCheck'> };
+  /** Rejects when the peer does not answer, or cannot. */
+  readonly askHash: (peer: Member, revision: number) => Promise<PeerHashKv>;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  readonly logger: Logger;
+}
+
+export class CorruptionChecks {
+  readonly #deps: CorruptionCheckDeps;
+  readonly #member: CheckedMember;
+  readonly #logger: Logger;
+  readonly #cancels: Cancel[] = [];
+  readonly #recovery: MemberRecovery = new MemberRecovery();
+  readonly #recovered: Counter;
+  /** Revision of the newest compaction that all members agreed on. */
+  #checkedRevision = 0;
+  #isBusy = false;
+  /** At its start the member had other data than the quorum. */
+  #isOutvoted = false;
+
+  constructor(deps: CorruptionCheckDeps) {
+    this.#deps = deps;
+    this.#member = deps.member;
+    this.#logger = deps.logger;
+    this.#recovered = deps.member.registry.counter(
+      'etcd_server_corrupt_members_recovered_total',
+      'Diverged members that this leader repaired with a snapshot.',
+    );
+  }
+
+  /**
+   * Compares this member's data with its peers' before it serves. Throws StartError when they
+   * differ.
+   */
+  async checkBeforeServing(): Promise<void> {
+    const { book } = this.#member;
+    if (!this.#deps.settings.features.initialCorruptCheck) return;
+    const localId = book.localId.toString(16);
+    this.#logger.info('starting initial corruption check', { 'local-member-id': localId });
+    const own = await this.#ownHash(0);
+    const peers = await this.#peerHashes(own.revision);
+    const different = differingPeers(own, peers);
+    if (different.length > 0) {
+      this.#logger.warn('found different hash values from remote peer', {
+        'remote-peer-ids': different.map((id) => id.toString(16)),
+      });
+      if (!this.#deps.settings.corruptAutoRecover) {
+        throw new StartError(`${localId} found data inconsistency with peers`);
+      }
+      // Those others get the data of the leader, or this member does before it serves clients.
+      this.#isOutvoted = !this.#isOfQuorum(own, peers);
+      if (this.#isOutvoted) {
+        this.#logger.warn(
+          'this member has diverged from the quorum; waiting for the leader to send its data',
+        );
+      }
+      return;
+    }
+    this.#logger.info('initial corruption checking passed; no corruption', {
+      'local-member-id': localId,
+    });
+  }
+
+  /**
+   * Starts the checks that go on while the member serves, as far as the configuration wants them.
+   */
+  start(): void {
+    const { corruptCheckTimeMs, compactHashCheckTimeMs, features } = this.#deps.settings;
+    if (corruptCheckTimeMs > 0) this.#every(corruptCheckTimeMs, () => this.#checkNow());
+    if (features.compactHashCheck) {
+      this.#every(compactHashCheckTimeMs, () => this.#checkCompactions());
+    }
+  }
+
+  /**
+   * For a member that began with other data than the quorum: resolves once it has the leader's. As
+   * long as it leads nobody can send it that, so it hands leadership over.
+   */
+  whenRecovered(): Promise<void> {
+    if (!this.#isOutvoted) return Promise.resolve();
+    return new Promise((resolve) => {
+      const look = async (): Promise<void> => {
+        const own = await this.#ownHash(0);
+        const peers = await this.#peerHashes(own.revision);
+        if (this.#isOfQuorum(own, peers)) {
+          this.#isOutvoted = false;
+          cancel();
+          this.#logger.info('this member has the data of the quorum again');
+          resolve();
+        } else if (this.#member.node.isLeader) this.#handOver(peers);
+      };
+      const cancel = this.#repeat(RECOVERY_LOOK_MS, look);
+    });
+  }
+
+  #handOver(peers: readonly PeerHash[]): void {
+    const { raft, node, book } = this.#member;
+    const isVoter = (id: bigint): boolean => book.member(id)?.isLearner === false;
+    const next = peers.find(({ id, answer }) => answer !== undefined && isVoter(id));
+    if (next !== undefined && raft.transferLeadership(next.id)) node.wake();
+  }
+
+  #isOfQuorum(own: OwnHash, peers: readonly PeerHash[]): boolean {
+    const voters = this.#member.book.voters().map(({ id }) => id);
+    return isOwnOfQuorum(own, peers, voters);
+  }
+
+  stop(): void {
+    for (const cancel of this.#cancels) cancel();
+  }
+
+  /** Only the leader checks, one check at a time; a check that fails says so and comes again. */
+  #every(intervalMs: number, check: () => Promise<void>): void {
+    this.#repeat(intervalMs, async () => {
+      if (this.#isBusy || !this.#member.node.isLeader) return;
+      this.#isBusy = true;
+      try {
+        await check();
+      } finally {
+        this.#isBusy = false;
+      }
+    });
+  }
+
+  #repeat(intervalMs: number, look: () => Promise<void>): Cancel {
+    const cancel = this.#deps.scheduler.every(intervalMs, () => {
+      look().catch((error: unknown) => {
+        this.#logger.warn('failed to check hash KV', { error });
+      });
+    });
+    this.#cancels.push(cancel);
+    return cancel;
+  }
+
+  async #checkNow(): Promise<void> {
+    const { node, store, book } = this.#member;
+    const before = await this.#ownHash(0);
+    const peers = await this.#peerHashes(before.revision);
+    await new Promise<void>((resolve, reject) => {
+      node.readIndex({
+        onReadable: (error) => (error === undefined ? resolve() : reject(error)),
+      });
+    });
+    const after = await this.#ownHash(0);
+    const revisionAfter = store.revision;
+    const corrupt = corruptMember(book.localId, { before, after, revisionAfter }, peers);
+    if (corrupt !== undefined) this.#found([corrupt], before, peers);
+    this.#noticeRecovered(before, peers);
+    this.#logger.info('finished peer corruption check', {
+      'number-of-peers-checked': peers.filter(({ answer }) => answer !== undefined).length,
+    });
+  }
+
+  async #checkCompactions(): Promise<void> {
+    const { store, book } = this.#member;
+    const unchecked = store
+      .compactionHashes()
+      .filter(({ revision }) => revision > this.#checkedRevision)
+      .toReversed();
+    let checkedCount = 0;
+    for (const own of unchecked) {
+      checkedCount++;
+      const peers = await this.#peerHashes(own.revision);
+      if (peers.length === 0) continue;
+      const verdict = judgeCompaction(book.localId, own, peers);
+      if (verdict.kind === 'incomplete') continue;
+      if (verdict.kind === 'equal') this.#checkedRevision = own.revision;
+      else this.#found(verdict.ids, own, peers);
+      this.#noticeRecovered(own, peers);
+      break;
+    }
+    this.#logger.info('finished compaction hash check', {
+      'number-of-hashes-checked': checkedCount,
+    });
+  }
+
+  #ownHash(revision: number): Promise<OwnHash> {
+    return new Promise((resolve, reject) => {
+      this.#member.node.background.hashKv(revision, (result) => {
+        if (isEtcdError(result)) reject(result);
+        else resolve(result);
+      });
+    });
+  }
+
+  /** Every other member's answer; those that do not give one are in the list without it. */
+  #peerHashes(revision: number): Promise<PeerHash[]> {
+    const { book } = this.#member;
+    const others = book.members().filter(({ id }) => id !== book.localId);
+    return Promise.all(
+      others.map(async (peer): Promise<PeerHash> => {
+        const { id } = peer;
+        try {
+          return { id, answer: await this.#deps.askHash(peer, revision) };
+        } catch (error) {
+          this.#logger.warn('failed hash kv request', {
+            'remote-peer-id': id.toString(16),
+            error,
+          });
+          return { id, answer: undefined };
+        }
+      }),
+    );
+  }
+
+  /** Members with wrong data; 0 stands for somebody. */
+  #found(ids: readonly bigint[], own: OwnHash, peers: readonly PeerHash[]): void {
+    const { book } = this.#member;
+    const mayRecover = this.#deps.settings.corruptAutoRecover && this.#isOfQuorum(own, peers);
+    for (const id of ids) {
+      if (!mayRecover || id === book.localId || id === 0n || !this.#recover(id)) this.#raise(id);
+    }
+  }
+
+  /** False when that was tried often enough. */
+  #recover(id: bigint): boolean {
+    const { raft, node } = this.#member;
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (!this.#recovery.isAllowed(id, nowMs)) return false;
+    // False while the leader's data is on its way, or the member does not follow.
+    if (!raft.renew(id)) return true;
+    node.wake();
+    this.#recovery.begun(id, nowMs);
+    this.#logger.warn('member has diverged from the quorum; sending it the data of the leader', {
+      'member-id': id.toString(16),
+    });
+    return true;
+  }
+
+  #noticeRecovered(own: OwnHash, peers: readonly PeerHash[]): void {
+    for (const peer of peers) {
+      if (!isEqual(own, peer) || !this.#recovery.isDone(peer.id)) continue;
+      this.#recovered.inc();
+      this.#logger.info('recovered a member that had diverged from the quorum', {
+        'member-id': peer.id.toString(16),
+      });
+    }
+  }
+
+  #raise(memberId: bigint): void {
+    this.#logger.error('found data corruption; raising alarm', {
+      'member-id': memberId.toString(16),
+    });
+    const request = { action: AlarmAction.activate, memberId, alarm: AlarmType.corrupt };
+    this.#member.node.proposeOwn(PayloadField.alarm, encodeAlarmRequest(request));
+  }
+}

@@ -1,0 +1,77 @@
+// Owns carrying out what the learner keeper decides: one promotion or removal at a time, on the
+// leader, with every check a person's request would pass. Off unless a --learner-... flag asks for
+// it.
+
+import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import type { Cancel } from '../../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import type { PeerTransport } from '../../cluster/transport/peer-transport.ts';
+import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.ts';
+import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+/** Starts looking; answers how to stop. */
+export function startLearnerDuties(
+  member: MemberParts,
+  transport: PeerTransport,
+  logger: Logger,
+): Cancel {
+  const keeper = new LearnerKeeper(member.config.learners);
+  if (keeper.isOff) return () => undefined;
+  let isBusy = false;
+  return member.host.scheduler.every(LEARNER_LOOK_INTERVAL_MS, () => {
+    if (!member.node.isLeader) {
+      keeper.reset();
+      return;
+    }
+    if (isBusy) return;
+    const decision = look(keeper, member, transport);
+    if (decision === undefined) return;
+    isBusy = true;
+    carryOut(member, decision, logger, () => {
+      isBusy = false;
+    });
+  });
+}
+
+function look(
+  keeper: LearnerKeeper,
+  { raft, book }: MemberParts,
+  transport: PeerTransport,
+): LearnerDecision | undefined {
+  const { members, lastIndex } = raft.status();
+  const views = members.map(({ id, isLearner, match }) => ({
+    id,
+    isLearner,
+    match,
+    isActive: id === book.localId || transport.activeSince(id) !== undefined,
+  }));
+  return keeper.decide(SYSTEM_CLOCK.monotonicMs(), lastIndex, views);
+}
+
+function carryOut(
+  { changes }: MemberParts,
+  decision: LearnerDecision,
+  logger: Logger,
+  done: () => void,
+): void {
+  const id = decision.id.toString(16);
+  const report = (result: unknown): void => {
+    if (isEtcdError(result)) {
+      const error: EtcdError = result;
+      logger.warn('automatic promotion or removal failed', {
+        'member-id': id,
+        error: error.message,
+      });
+    }
+    done();
+  };
+  if (decision.kind === 'promote') {
+    logger.info('promoting a learner', { 'member-id': id, reason: decision.reason });
+    changes.promoteHere(decision.id, report);
+  } else {
+    logger.info('removing a silent voter that a learner has replaced', { 'member-id': id });
+    changes.remove(decision.id, report);
+  }
+}

@@ -1,0 +1,137 @@
+// Owns what the archive of the raft log needs of a member: the committed entries from its start on,
+// its place among the others, and snapshots. Without --archive-url there is none of it.
+
+import { must } from '../../../lib/base/assert.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { openBucket } from '../../../lib/bucket/open-bucket.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { type ArchivedMember, Archiver } from '../../archive/archiver.ts';
+import type { BaseSource } from '../../archive/base-writer.ts';
+import { BEFORE_SNAPSHOT_BYTES } from '../../archive/limits.ts';
+import { createArchiveMetrics } from '../../archive/metrics.ts';
+import { ProcessVerifier } from '../../archive/process-verifier.ts';
+import { RecentLog } from '../../archive/recent-log.ts';
+import type { Digest } from '../../archive/records.ts';
+import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
+import { dataPaths } from '../../storage/data-dir.ts';
+import { freeBytesOf } from '../../storage/snapshot-export.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import type { MemberStorage } from '../parts/member-storage.ts';
+
+/**
+ * The log that a member keeps for the archive. What was applied before this start begins it, also
+ * some of what came before the raft snapshot: the archive may end there. When it was committed is
+ * not known any more, so the time is now.
+ */
+export function openRecentLog(
+  { features }: ServerConfig,
+  storage: Pick<MemberStorage, 'log' | 'position' | 'readBeforeSnapshot'>,
+  minTtlSeconds: number,
+): RecentLog {
+  const { log, position } = storage;
+  const before = log.firstIndex - 1;
+  const recent = new RecentLog(
+    { index: before, term: log.term(before) },
+    { minTtlSeconds, keepsCheckpoints: features.leaseCheckpointPersist },
+  );
+  recent.add(storage.readBeforeSnapshot?.(BEFORE_SNAPSHOT_BYTES) ?? [], SYSTEM_CLOCK.wallMs());
+  if (position.index > before) {
+    recent.add(log.slice(log.firstIndex, position.index + 1), SYSTEM_CLOCK.wallMs());
+  }
+  return recent;
+}
+
+/** Starts writing to the archive. */
+export async function startArchive(
+  parts: MemberParts,
+  archive: ArchiveConfig,
+  recent: RecentLog,
+  logger: Logger,
+): Promise<Archiver> {
+  const { registry, book } = parts;
+  const archiver = new Archiver(
+    {
+      bucket: await openBucket(archive.url, archive.s3),
+      writer: { clusterId: book.clusterId, memberId: book.localId },
+      member: archivedMember(parts),
+      verifier: archive.isVerified ? openVerifier(parts, archive) : undefined,
+      recent,
+      isFork: parts.config.forceNewCluster || parts.storage.isTakenOver,
+      forkIndex: parts.storage.hardState.commit,
+      clock: SYSTEM_CLOCK,
+      scheduler: PROCESS_SCHEDULER,
+      logger,
+      metrics: createArchiveMetrics(registry),
+    },
+    archive,
+  );
+  archiver.start();
+  return archiver;
+}
+
+function openVerifier(
+  { config, storage }: MemberParts,
+  { url, s3 }: ArchiveConfig,
+): ProcessVerifier {
+  const paths = dataPaths(config.dataDir);
+  return new ProcessVerifier({
+    url,
+    s3,
+    directory: paths.verify,
+    nodeArgs: process.execArgv,
+    memoryLimitBytes: process.constrainedMemory(),
+    databaseBytes: () => storage.backend.sizeInUseBytes(),
+    freeBytes: () => freeBytesOf(paths.member),
+  });
+}
+
+function archivedMember(parts: MemberParts): ArchivedMember {
+  const { node, store, storage } = parts;
+  return {
+    isLeader: () => node.isLeader && node.appliedTerm === node.term,
+    confirm: () =>
+      new Promise((resolve, reject) => {
+        node.readIndex({
+          onReadable: (error) => (error === undefined ? resolve() : reject(error)),
+        });
+      }),
+    digests: () => store.compactionHashes(),
+    databaseBytes: () => storage.backend.sizeInUseBytes(),
+    openBase: () => openBase(parts),
+  };
+}
+
+async function openBase({ exports, node, store }: MemberParts): Promise<BaseSource> {
+  let view: Pick<BaseSource, 'at' | 'timeMs' | 'digest'> | undefined;
+  const opening = exports.open('client', () => {
+    view = {
+      // Nothing is staged at this moment: what is applied is in the snapshot.
+      at: { index: node.appliedIndex, term: node.appliedTerm },
+      timeMs: SYSTEM_CLOCK.wallMs(),
+      digest: digestOf(node.background, store.revision),
+    };
+    // Whoever uses the snapshot hears of it; there may be none.
+    view.digest.catch(() => undefined);
+  });
+  const exported = await opening.opened;
+  return {
+    ...must(view, 'an export has a view'),
+    path: exported.path,
+    sizeBytes: exported.totalBytes,
+    close: () => exported.close(),
+  };
+}
+
+function digestOf(
+  background: MemberParts['node']['background'],
+  revision: number,
+): Promise<Digest> {
+  return new Promise((resolve, reject) => {
+    background.hashKv(revision, (result) => {
+      if (isEtcdError(result)) reject(result);
+      else resolve(result);
+    });
+  });
+}

@@ -1,0 +1,83 @@
+// Owns who may call this member, put together from the configuration: tokens, passwords and
+// certificates on one side, the rules of the replicated users and roles on the other.
+
+import { availableParallelism } from 'node:os';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import type { Identity } from '../../auth/types.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import { StartError } from '../../host/start-error.ts';
+import { Callers, type IdentifiedCall } from '../../identity/callers.ts';
+import { openTokens } from '../../identity/open-tokens.ts';
+import { Passwords } from '../../identity/passwords.ts';
+import type { Tokens } from '../../identity/tokens.ts';
+import { WaitingCalls } from '../../identity/waiting-calls.ts';
+import type { CallAccess } from '../../rpc/access.ts';
+import type { TokenWait } from '../../rpc/await-tokens.ts';
+import { PASSWORD_THREADS_MAX } from './limits.ts';
+import type { MemberHost } from './member-host.ts';
+import type { MemberParts } from './member-parts.ts';
+
+/** Before anything is opened: bad options are told first. Throws StartError. */
+export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {
+  const { kind, options } = config.authToken;
+  const time = { clock: host.expiryClock, scheduler: host.scheduler };
+  try {
+    const ttlSeconds = config.authTokenTtlSeconds;
+    return openTokens({ kind, options, ttlSeconds }, { ...time, logger });
+  } catch (error) {
+    if (!(error instanceof Error) || error.name !== 'TokenOptionsError') throw error;
+    throw new StartError(error.message, { cause: error });
+  }
+}
+
+/** What services and other members ask about calls. */
+export interface MemberAccess extends CallAccess, TokenWait {
+  identityOf(call: IdentifiedCall): Identity | undefined;
+}
+
+export function createCallAccess(
+  { node, config, tokens, host }: Pick<MemberParts, 'host' | 'node' | 'config' | 'tokens'>,
+  logger: Logger,
+): MemberAccess {
+  const rules = node.applier.access;
+  const { clientCertAuth } = config.clientTls;
+  const callers = new Callers({ rules, tokens, clientCertAuth, logger });
+  const waiting = new WaitingCalls(
+    () => node.appliedIndex,
+    host.scheduler,
+    () => SYSTEM_CLOCK.monotonicMs(),
+  );
+  return {
+    rules,
+    identityOf: (call) => callers.identityOf(call),
+    awaitedIndexOf: (call) => callers.awaitedIndexOf(call),
+    add: (call) => waiting.add(call),
+  };
+}
+
+/**
+ * A member passes a promotion on with the token of its caller: whoever reaches the peer port could
+ * do so. Throws EtcdError. etcd: server.go promoteMember.
+ */
+export function checkPromotion(access: MemberAccess, authorization: string | undefined): void {
+  access.rules.checkAdmin(identityOfToken(access, authorization));
+}
+
+/** For requests that are no gRPC calls. Throws invalidAuthToken. */
+export function identityOfToken(
+  access: MemberAccess,
+  authorization: string | undefined,
+): Identity | undefined {
+  const metadata = (name: string): string | undefined =>
+    name === 'authorization' ? authorization : undefined;
+  const peer = { secure: false, commonName: '' };
+  return access.identityOf({ metadata, peer });
+}
+
+/** One processor is left for everything else. */
+export function createPasswords({ bcryptCost }: ServerConfig): Passwords {
+  const spare = availableParallelism() - 1;
+  const threadCount = Math.min(Math.max(spare, 1), PASSWORD_THREADS_MAX);
+  return new Passwords({ cost: bcryptCost, threadCount });
+}

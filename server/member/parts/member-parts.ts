@@ -1,0 +1,54 @@
+// Owns the list of what a member is put together from, for those who put it together and those who
+// use the parts.
+
+import type { MetricRegistry } from '../../../lib/base/metrics.ts';
+import type { AlarmStore } from '../../alarm/alarm-store.ts';
+import type { RecentLog } from '../../archive/recent-log.ts';
+import type { AuthStore } from '../../auth/auth-store.ts';
+import type { MembershipBook } from '../../cluster/membership-book.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import type { Tokens } from '../../identity/tokens.ts';
+import type { Lessor } from '../../lease/lessor.ts';
+import type { MvccStore } from '../../mvcc/store.ts';
+import type { ClusterDuties } from '../../node/cluster-duties.ts';
+import type { NodeMetrics } from '../../node/metrics.ts';
+import type { Node } from '../../node/node.ts';
+import type { SnapshotKeeper } from '../../node/snapshot-keeper.ts';
+import type { WatchPump } from '../../node/watch-pump.ts';
+import type { RawNode } from '../../raft/raw-node.ts';
+import type { V2Store } from '../../v2/store.ts';
+import type { V2Traffic } from '../../v2/traffic.ts';
+import type { MemberAccess } from './call-access.ts';
+import type { ClusterChanges } from './cluster-changes.ts';
+import type { IndexKeeper } from './index-keeper.ts';
+import type { MemberHost } from './member-host.ts';
+import type { DatabaseExports, MemberStorage } from './member-storage.ts';
+
+/** A member without its network. */
+export interface MemberParts {
+  readonly host: MemberHost;
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly store: MvccStore;
+  readonly lessor: Lessor;
+  readonly alarms: AlarmStore;
+  readonly auth: AuthStore;
+  readonly tokens: Tokens;
+  readonly book: MembershipBook;
+  readonly v2: V2Store;
+  /** Counted only for the v2 API. */
+  readonly v2Traffic: V2Traffic | undefined;
+  readonly raft: RawNode;
+  readonly node: Node;
+  readonly access: MemberAccess;
+  readonly duties: ClusterDuties;
+  readonly watchPump: WatchPump;
+  readonly indexKeeper: IndexKeeper;
+  readonly snapshots: SnapshotKeeper;
+  readonly exports: DatabaseExports;
+  readonly changes: ClusterChanges;
+  /** Undefined without --archive-url. */
+  readonly recentLog: RecentLog | undefined;
+  readonly registry: MetricRegistry;
+  readonly metrics: NodeMetrics;
+}

@@ -1,0 +1,115 @@
+// Owns joining the node's port for membership to the membership book and to the v2 store, which
+// counts every change of it, and telling the network what changed.
+
+import { assert } from '../../../lib/base/assert.ts';
+import type { EtcdError } from '../../../lib/base/errors.ts';
+import { JsonFormatError } from '../../../lib/base/json.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { compareMinorVersions } from '../../../lib/base/version.ts';
+import type { Command } from '../../apply/command.ts';
+import type { MemberAttributes } from '../../cluster/member.ts';
+import {
+  type ConfChangeOutcome,
+  confChangeProblem,
+  isClusterVersion,
+  type MembershipBook,
+} from '../../cluster/membership-book.ts';
+import { problemError, problemText } from '../../cluster/membership-problem.ts';
+import { parseV2Put } from '../../cluster/v2-store.ts';
+import type { Membership } from '../../node/ports.ts';
+import { applyV2Request } from '../../v2/commands.ts';
+import type { V2Store } from '../../v2/store.ts';
+
+/** Told of every change that took effect, after the book has it. */
+export type MembershipListener = (outcome: ConfChangeOutcome) => void;
+
+export interface MembershipHooks {
+  readonly onChanged: MembershipListener;
+  /** The cluster's version is a lower one than before. */
+  readonly onLowered: () => void;
+}
+
+export function createRaftMembership(
+  book: MembershipBook,
+  v2: V2Store,
+  logger: Logger,
+  { onChanged, onLowered }: MembershipHooks,
+): Membership {
+  const setAttributes = (id: bigint, attributes: MemberAttributes): void => {
+    if (book.setAttributes(id, attributes)) v2.passMembership(1);
+  };
+  const setClusterVersion = (version: string): void => {
+    const before = book.clusterVersion;
+    book.setClusterVersion(version);
+    v2.passMembership(1);
+    if (before !== undefined && compareMinorVersions(version, before) < 0) onLowered();
+  };
+  return {
+    applyConfChange: (change): EtcdError | undefined => {
+      const outcome = book.applyConfChange(change);
+      if (outcome.kind !== 'refused') {
+        // etcd: a removal also notes the id as one that may not come back.
+        v2.passMembership(outcome.kind === 'removed' ? 2 : 1);
+        onChanged(outcome);
+        return undefined;
+      }
+      logger.warn('refused a configuration change', {
+        'node-id': change.nodeId.toString(16),
+        error: problemText(outcome.problem),
+      });
+      return problemError(outcome.problem);
+    },
+    confChangeProblem,
+    commandProblem,
+    recordConfState: (confState) => book.saveConfState(confState),
+    setClusterVersion: ({ ver }) => setClusterVersion(ver),
+    setMemberAttributes: ({ memberId, memberAttributes }) => {
+      assert(memberAttributes !== undefined, 'attributes of a member are missing');
+      setAttributes(memberId, {
+        name: memberAttributes.name,
+        clientUrls: [...memberAttributes.clientUrls],
+      });
+    },
+    applyV2: (request) => {
+      const put = request.method === 'PUT' ? parseV2Put(request.path, request.val) : undefined;
+      if (put === undefined) return applyV2Request(v2, request);
+      if (put.kind === 'attributes') setAttributes(put.id, put.attributes);
+      else setClusterVersion(put.version);
+      return undefined;
+    },
+    setDowngradeInfo: ({ enabled, ver }) =>
+      book.setDowngrade({ enabled, targetVersion: enabled ? ver : '' }),
+  };
+}
+
+/** Why no member could apply a command about the membership; undefined for all others. */
+function commandProblem(command: Command): string | undefined {
+  switch (command.kind) {
+    case 'clusterVersionSet':
+      return versionProblem(command.request.ver);
+    case 'downgradeInfoSet':
+      return command.request.enabled ? versionProblem(command.request.ver) : undefined;
+    case 'clusterMemberAttrSet':
+      return command.request.memberAttributes === undefined ? 'no attributes' : undefined;
+    case 'v2':
+      return command.request.method === 'PUT'
+        ? putProblem(command.request.path, command.request.val)
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function putProblem(path: string, value: string): string | undefined {
+  try {
+    const put = parseV2Put(path, value);
+    return put?.kind === 'clusterVersion' ? versionProblem(put.version) : undefined;
+  } catch (error) {
+    if (!(error instanceof JsonFormatError)) throw error;
+    return error.message;
+  }
+}
+
+function versionProblem(text: string): string | undefined {
+  return isClusterVersion(text) ? undefined : `not a cluster version: ${JSON.stringify(text)}`;
+}

@@ -1,0 +1,119 @@
+// Owns taking over a snapshot that the leader sent: its file and record first, then its database in
+// place of the store, then everything that is read from the store at start. etcd:
+// server/etcdserver/server.go applySnapshot.
+
+import { assert } from '../../../lib/base/assert.ts';
+import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { parseV2Store } from '../../cluster/v2-store-reader.ts';
+import { readPosition } from '../../node/entry-applier.ts';
+import { BACKGROUND_SLICE_MS } from '../../node/limits.ts';
+import type { SnapshotInstaller } from '../../node/ports.ts';
+import type { Snapshot } from '../../raft/types.ts';
+import { parseImage } from '../../v2/image-reader.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+export interface InstallerHooks {
+  readonly logger: Logger;
+  /** The members may be others now. */
+  readonly onRestored: () => void;
+  readonly onFatal: (error: unknown) => void;
+}
+
+type InstallerParts = Pick<
+  MemberParts,
+  'storage' | 'store' | 'lessor' | 'alarms' | 'auth' | 'book' | 'v2' | 'snapshots'
+>;
+
+export function createSnapshotInstaller(
+  parts: InstallerParts,
+  hooks: InstallerHooks,
+): SnapshotInstaller {
+  return {
+    save: (snapshot, done) => {
+      const saveNow = (): void => save(parts, snapshot, done, hooks);
+      if (!FAILPOINTS.raftBeforeSaveSnap.holds(saveNow)) saveNow();
+    },
+    install: (snapshot, done) => {
+      install(parts, snapshot, hooks).then(done, (error: unknown) => {
+        if (!parts.snapshots.isStopped) hooks.onFatal(error);
+      });
+    },
+  };
+}
+
+function save(
+  { storage, snapshots: keeper }: InstallerParts,
+  snapshot: Snapshot,
+  done: () => void,
+  hooks: InstallerHooks,
+): void {
+  const { index, term, confState } = snapshot.metadata;
+  const saved = (): void => {
+    if (!FAILPOINTS.raftAfterSaveSnap.holds(done)) done();
+  };
+  storage.snapshots.save(snapshot, (error) => {
+    // The member is stopping, and its log is closed.
+    if (keeper.isStopped) return;
+    if (error === undefined) storage.wal.saveSnapshot({ index, term, confState }, saved);
+    else hooks.onFatal(error);
+  });
+}
+
+async function install(
+  parts: InstallerParts,
+  snapshot: Snapshot,
+  { logger, onRestored }: InstallerHooks,
+): Promise<void> {
+  const { storage, lessor, alarms, auth, book } = parts;
+  const { index } = snapshot.metadata;
+  logger.info('applying snapshot', { 'incoming-leader-snapshot-index': index });
+  await FAILPOINTS.raftBeforeApplySnap.passed();
+  await FAILPOINTS.applyBeforeOpenSnapshot.passed();
+  await storage.databases.install(index);
+  await FAILPOINTS.applyAfterOpenSnapshot.passed();
+  const position = readPosition(storage.backend);
+  assert(
+    position.index === index,
+    `the snapshot is of index ${index}, its database of ${position.index}`,
+  );
+  lessor.restore();
+  await restoreStore(parts);
+  alarms.restore();
+  auth.restore();
+  book.restore();
+  // What a member of 3.5 keeps about members in its database may be out of date; see
+  // v2-store-reader.ts.
+  const membership = parseV2Store(snapshot.data);
+  if (membership !== undefined) book.adopt(membership);
+  parts.v2.restore(parseImage(snapshot.data));
+  storage.backend.commit();
+  await FAILPOINTS.raftAfterApplySnap.passed();
+  storage.wal.releaseTo(index);
+  await FAILPOINTS.raftAfterWALRelease.passed();
+  await storage.databases.release(index);
+  onRestored();
+  logger.info('applied snapshot', { 'incoming-leader-snapshot-index': index });
+}
+
+/** Reads the new store in slices: requests that need no data go on meanwhile. */
+function restoreStore({ store, lessor }: InstallerParts): Promise<void> {
+  const job = store.restore((key, lease) => lessor.attach(key, lease));
+  return new Promise((resolve, reject) => {
+    const slice = (): void => {
+      const endMs = performance.now() + BACKGROUND_SLICE_MS;
+      try {
+        while (!job.step()) {
+          if (performance.now() < endMs) continue;
+          PROCESS_SCHEDULER.soon(slice);
+          return;
+        }
+        resolve();
+      } catch (error) {
+        reject(error);
+      }
+    };
+    slice();
+  });
+}

@@ -1,0 +1,32 @@
+// Owns the place of the Top service among the others. Its code is loaded by the first call.
+import { copyBytes } from '../../../lib/base/bytes.ts';
+import type { TopDeps, TopService } from '../../console/top-service.ts';
+import type { ServiceTable, UnaryMethod } from '../../rpc/grpc/types.ts';
+import { failCall } from '../../rpc/status.ts';
+
+export interface LazyTop {
+  readonly table: ServiceTable;
+  load(): Promise<TopService>;
+}
+
+export function createLazyTop(deps: TopDeps): LazyTop {
+  let service: Promise<TopService> | undefined;
+  const load = (): Promise<TopService> => {
+    service ??= import('../../console/top-service.ts').then((top) => new top.TopService(deps));
+    return service;
+  };
+  const method = (name: 'hotKeys' | 'prefixSizes'): UnaryMethod => ({
+    kind: 'unary',
+    handle: (call) => {
+      const message = copyBytes(call.message);
+      load()
+        .then((top) => top[name](call, message))
+        .catch((error: unknown) => failCall(call, error));
+    },
+  });
+  const table = {
+    '/etcdtspb.Top/HotKeys': method('hotKeys'),
+    '/etcdtspb.Top/PrefixSizes': method('prefixSizes'),
+  };
+  return { table, load };
+}

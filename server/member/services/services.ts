@@ -1,0 +1,420 @@
+// Owns the network face of a member: the gRPC services, the HTTP handler and the metrics, on top of
+// its parts.
+
+import { EtcdError } from '../../../lib/base/errors.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { createRangeRequest, encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { featureStates } from '../../config/feature-gates.ts';
+import { Gateway } from '../../http/gateway/gateway.ts';
+import { createHttpHandler, createMetricsHandler } from '../../http/handler.ts';
+import type { HttpOptions, HttpPorts } from '../../http/ports.ts';
+import { ProcessMetrics } from '../../http/process-metrics.ts';
+import type { HttpHandler } from '../../http/types.ts';
+import type { ConnectionOptions } from '../../http2/types.ts';
+import type { Logging } from '../../log/logging.ts';
+import { KvReader } from '../../node/kv-reader.ts';
+import { type LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
+import { LeaseRights } from '../../node/lease-rights.ts';
+import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
+import { registerCounters, registerGauges } from '../../node/metrics.ts';
+import { SlowRequests } from '../../node/slow-requests.ts';
+import { createAuthService } from '../../rpc/auth-service.ts';
+import { awaitTokens } from '../../rpc/await-tokens.ts';
+import { createClusterService } from '../../rpc/cluster-service.ts';
+import { createGate } from '../../rpc/gate.ts';
+import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.ts';
+import type { FinishObserver, ServiceTable } from '../../rpc/grpc/types.ts';
+import { createHealthService, HealthState } from '../../rpc/health-service.ts';
+import { createKvEncoders } from '../../rpc/kv-encoders.ts';
+import { createKvService } from '../../rpc/kv-service.ts';
+import { createLeaseService } from '../../rpc/lease-service.ts';
+import { createMaintenanceService } from '../../rpc/maintenance-service.ts';
+import { createElectionService } from '../../rpc/queue/election-service.ts';
+import { LocalStore } from '../../rpc/queue/local-store.ts';
+import { createLockService } from '../../rpc/queue/lock-service.ts';
+import { Places } from '../../rpc/queue/places.ts';
+import { RecentCalls } from '../../rpc/recent-calls.ts';
+import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
+import { createWatchService } from '../../rpc/watch-service.ts';
+import type { Tracing } from '../../tracing/tracing.ts';
+import { createPasswords } from '../parts/call-access.ts';
+import { GRPC_OVERHEAD_BYTES } from '../parts/limits.ts';
+import { timeOf } from '../parts/member-host.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import { createLazyTop, type LazyTop } from './lazy-top.ts';
+import { alarmName, createMaintenancePort } from './maintenance.ts';
+import { createV2Api } from './v2-api.ts';
+
+export interface Services {
+  readonly grpc: GrpcServer;
+  readonly http: HttpHandler;
+  /** For --listen-metrics-urls. */
+  readonly metricsHttp: HttpHandler;
+  readonly health: HealthState;
+  readonly top: LazyTop;
+  /** The JSON form of the API; undefined without --enable-grpc-gateway. */
+  readonly gateway: Gateway | undefined;
+  /** Clients are let in from now on: the gateway answers, and probes may hear of a ready member. */
+  serve(): void;
+  /** Stops watching the process. */
+  close(): void;
+}
+
+export function createServices(
+  member: MemberParts,
+  leases: LeaseAccess,
+  logging: Logging,
+  tracing: Tracing | undefined,
+): Services {
+  const { storage, node, store, config, access, host } = member;
+  const { nodeId, clusterId } = storage.metadata;
+  const time = timeOf(host);
+  // etcd: the term of the last applied entry, not that of an election which nobody may win.
+  const header = new ResponseHeaderWriter(clusterId, nodeId, () => node.appliedTerm);
+  const { slowApplies, requests } = member.metrics;
+  const slowLogger = logging.logger('node/slow-requests.ts');
+  const slow = new SlowRequests(config.warningApplyDurationMs, slowLogger, slowApplies);
+  const reader = new KvReader(store, time, requests, slow);
+  const health = new HealthState();
+  const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
+  const grpc = createGrpcServer(member, logging, { tracing, recent });
+  const revision = (): number => store.revision;
+  const register = (table: ServiceTable): ServiceTable => {
+    const served = awaitTokens(host.wrapService?.(table) ?? table, access);
+    grpc.register(served);
+    return served;
+  };
+  const shared = { proposer: node, access, header };
+  const kv = register(
+    createKvService({
+      ...shared,
+      reader,
+      encoders: createKvEncoders(header),
+      txnOpsMax: config.maxTxnOps,
+      waitCompaction: (done) => node.background.waitCompactions(done),
+      revision,
+      chunkBytes: config.maxRequestBytes,
+    }),
+  );
+  register(
+    createWatchService({
+      ...shared,
+      hub: store.watchHub,
+      stats: store.stats,
+      fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
+      everyProgressInterval: (task) => everyProgressInterval(member, task),
+    }),
+  );
+  const rights = new LeaseRights({ ...time, lessor: member.lessor, rules: access.rules });
+  register(createLeaseService({ ...shared, leases, rights, revision }));
+  const queues = { store: createLocalStore(member, leases, reader), places: new Places(), header };
+  register(createLockService(queues));
+  register(createElectionService(queues));
+  const port = createMaintenancePort(
+    member,
+    health,
+    logging.logger('member/services/maintenance.ts'),
+  );
+  register(createMaintenanceService({ ...shared, port, scheduler: host.scheduler }));
+  register(createClusterService({ ...shared, cluster: member.changes }));
+  const passwords = createPasswords(config);
+  register(
+    createAuthService({
+      ...shared,
+      book: member.auth,
+      tokens: member.tokens,
+      passwords,
+      logger: logging.logger('rpc/auth-service.ts'),
+    }),
+  );
+  const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
+  register(top.table);
+  grpc.register(createHealthService(health));
+  registerMemberMetrics(member);
+  return { grpc, top, health, ...createHttp(member, logging, { grpc, reader, passwords, recent }) };
+}
+
+/** What the HTTP side shares with the gRPC services. */
+interface SharedParts {
+  readonly grpc: GrpcServer;
+  readonly reader: KvReader;
+  readonly passwords: ReturnType<typeof createPasswords>;
+  readonly recent: RecentCalls | undefined;
+}
+
+function createHttp(
+  member: MemberParts,
+  logging: Logging,
+  { grpc, reader, passwords, recent }: SharedParts,
+): Omit<Services, 'grpc' | 'health' | 'top'> {
+  const { config, registry } = member;
+  const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
+  const gateway = config.enableGrpcGateway ? createGateway(grpc, config) : undefined;
+  const v2 = config.enableV2 ? createV2Api(member, passwords, logging) : undefined;
+  let isServing = false;
+  const httpPorts = createHttpPorts(member, reader, logging, {
+    isServing: () => isServing,
+    gateway,
+    v2,
+    recent,
+    processMetrics,
+  });
+  return {
+    gateway,
+    http: createHttpHandler(httpPorts, httpOptions(config)),
+    metricsHttp: createMetricsHandler(httpPorts),
+    serve: () => {
+      isServing = true;
+      gateway?.serve();
+    },
+    close: () => processMetrics.close(),
+  };
+}
+
+/** What locks and elections work on. */
+function createLocalStore(
+  { node, access, store, config, host }: MemberParts,
+  leases: LeaseAccess,
+  reader: KvReader,
+): LocalStore {
+  return new LocalStore({
+    proposer: node,
+    access,
+    reader,
+    hub: store.watchHub,
+    stats: store.stats,
+    scheduler: host.scheduler,
+    nextLeaseId: () => leases.nextLeaseId(),
+    txnOpsMax: config.maxTxnOps,
+  });
+}
+
+/** etcd's default says that nobody chose a limit; then the transport's own holds. */
+const STREAMS_UNLIMITED = 0xffff_ffff;
+
+function connectionOptions(concurrentStreamsMax: number): ConnectionOptions {
+  return concurrentStreamsMax === STREAMS_UNLIMITED ? {} : { concurrentStreamsMax };
+}
+
+export function createGateway(grpc: GrpcServer, config: MemberParts['config']): Gateway {
+  const ports = { open: grpc.local.open.bind(grpc.local) };
+  const limit = config.maxConcurrentStreams;
+  return new Gateway(ports, {
+    concurrentCallsMax: limit === STREAMS_UNLIMITED ? Number.POSITIVE_INFINITY : limit,
+    errorForm: config.grpcGatewayOldErrors ? 'old' : 'new',
+  });
+}
+
+/** Who looks at calls, where that is wanted. */
+interface CallObservers {
+  readonly tracing: Tracing | undefined;
+  readonly recent: RecentCalls | undefined;
+}
+
+function createGrpcServer(
+  member: MemberParts,
+  logging: Logging,
+  { tracing, recent }: CallObservers,
+): GrpcServer {
+  const { config, node, book, registry, host } = member;
+  const gate = createGate({
+    hasLeader: () => node.leader !== 0n,
+    isLearner: () => book.isLocalLearner(),
+    learnerServesReads: config.learners.serveReads,
+    registry,
+  });
+  host.scheduler.every(config.electionTimeoutMs, () => gate.checkLeader());
+  return new GrpcServer({
+    clock: SYSTEM_CLOCK,
+    logger: logging.logger('rpc/grpc/grpc-server.ts'),
+    registry,
+    extensiveMetrics: config.metrics === 'extensive',
+    messageBytesMax: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
+    keepalive: {
+      minTimeMs: config.grpcKeepaliveMinTimeMs,
+      intervalMs: config.grpcKeepaliveIntervalMs,
+      timeoutMs: config.grpcKeepaliveTimeoutMs,
+    },
+    answerBytesMax: config.maxPendingResponseBytes || Number.POSITIVE_INFINITY,
+    connection: connectionOptions(config.maxConcurrentStreams),
+    slowCallMs: config.warningUnaryRequestDurationMs,
+    interceptor:
+      recent === undefined
+        ? gate.interceptor
+        : (call) => recent.onStarted(call) && gate.interceptor(call),
+    ...finishObserver([tracing?.onFinished, recent?.onFinished]),
+  });
+}
+
+/** Where nobody looks, calls do not ask whether somebody does. */
+function finishObserver(
+  maybe: readonly (FinishObserver | undefined)[],
+): Pick<GrpcServerOptions, 'onFinished'> {
+  const observers = maybe.filter((one) => one !== undefined);
+  const [first] = observers;
+  if (first === undefined) return {};
+  if (observers.length === 1) return { onFinished: first };
+  return {
+    onFinished: (call, status) => {
+      for (const observe of observers) observe(call, status);
+    },
+  };
+}
+
+/** Leases as clients of this member see them. */
+export function createLeaseAccess(
+  { lessor, node, raft, config, host }: MemberParts,
+  leader: LeaderLeases,
+): LeaseAccess {
+  return new LeaseAccess({
+    lessor,
+    leader,
+    readIndex: (listener) => node.readIndex(listener),
+    leadership: {
+      term: () => raft.leadingTerm,
+      isCaughtUp: () => node.appliedIndex >= raft.committed,
+      proofMs: config.electionTimeoutMs / 2,
+    },
+    ids: node.ids,
+    clock: host.expiryClock,
+    scheduler: host.scheduler,
+    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
+    resetCheckpoint: (id, done) => {
+      const raw = encodeLeaseCheckpointRequest({ checkpoints: [{ id, remainingTtl: 0 }] });
+      node.proposeOwn(PayloadField.leaseCheckpoint, raw, (outcome) =>
+        done(outcome instanceof EtcdError ? outcome : undefined),
+      );
+    },
+  });
+}
+
+/**
+ * etcd: the interval with up to a tenth more, so that watchers created together do not report
+ * together.
+ */
+function everyProgressInterval({ config, host }: MemberParts, task: () => void): () => void {
+  const interval = config.watchProgressNotifyIntervalMs;
+  return host.scheduler.every(interval + Math.random() * (interval / 10), task);
+}
+
+/** Parts of the HTTP side; most may be off. */
+interface HttpParts {
+  readonly isServing: () => boolean;
+  readonly processMetrics: ProcessMetrics;
+  readonly gateway: Gateway | undefined;
+  readonly v2: HttpPorts['v2'];
+  readonly recent: RecentCalls | undefined;
+}
+
+function createHttpPorts(
+  member: MemberParts,
+  reader: KvReader,
+  logging: Logging,
+  { isServing, gateway, v2, recent, processMetrics }: HttpParts,
+): HttpPorts {
+  const { book, alarms, node, registry } = member;
+  return {
+    status: () => ({
+      hasLeader: node.leader !== 0n,
+      isLearner: book.isLocalLearner(),
+      alarms: alarms.list().map(({ alarm }) => alarmName(alarm)),
+      clusterVersion: book.clusterVersion,
+      storageVersion: book.clusterVersion,
+    }),
+    rangeCheck: (serializable, done) => {
+      // Whoever hears "ready" may stop the next member, so clients must be able to read, too.
+      if (serializable || isServing()) rangeCheck(node, reader, serializable, done);
+      else done(new Error('not ready to serve client requests'));
+    },
+    isAuthEnabled: () => member.auth.isEnabled,
+    debugVars: () => ({
+      cmdline: process.argv,
+      'raft.status': printable(member.raft.status()),
+    }),
+    recentCalls: recent?.page.bind(recent),
+    metrics: registry,
+    collectMetrics: () => processMetrics.collect(),
+    logger: logging.logger('http/handler.ts'),
+    gateway: gateway?.handle.bind(gateway),
+    v2,
+  };
+}
+
+function httpOptions(config: MemberParts['config']): HttpOptions {
+  return {
+    cors: config.cors,
+    hostWhitelist: config.hostWhitelist,
+    enablePprof: config.enablePprof,
+    clientCertAuth: config.clientTls.clientCertAuth,
+  };
+}
+
+/** Reads one key, to see whether the member can. */
+function rangeCheck(
+  node: MemberParts['node'],
+  reader: KvReader,
+  serializable: boolean,
+  done: (error: Error | undefined) => void,
+): void {
+  const read = (error: EtcdError | undefined): void => {
+    if (error !== undefined) {
+      done(error);
+      return;
+    }
+    const request = createRangeRequest({ key: new Uint8Array(1), limit: 1, serializable });
+    reader.range(request, (result) => done(result instanceof EtcdError ? result : undefined));
+  };
+  if (serializable) read(undefined);
+  else node.readIndex({ onReadable: read });
+}
+
+/** BigInts as hex, for JSON. */
+function printable(value: object): unknown {
+  return JSON.parse(
+    JSON.stringify(value, (_key, part: unknown) =>
+      typeof part === 'bigint' ? part.toString(16) : part,
+    ),
+  );
+}
+
+function registerMemberMetrics(member: MemberParts): void {
+  const { registry, node, store, storage, config } = member;
+  const { stats } = store;
+  const { backend } = storage;
+  registry
+    .gauge('etcd_server_id', 'This member.', {
+      server_id: storage.metadata.nodeId.toString(16),
+    })
+    .set(1);
+  registerGauges(registry, {
+    etcd_server_has_leader: () => (node.leader === 0n ? 0 : 1),
+    etcd_server_is_leader: () => (node.isLeader ? 1 : 0),
+    etcd_server_proposals_committed_total: () => member.raft.committed,
+    etcd_server_proposals_applied_total: () => node.appliedIndex,
+    etcd_server_proposals_pending: () => node.pendingProposals,
+    etcd_server_quota_backend_bytes: () => Math.max(config.quotaBackendBytes, 0),
+    etcd_mvcc_db_total_size_in_bytes: () => backend.sizeBytes(),
+    etcd_mvcc_db_total_size_in_use_in_bytes: () => backend.sizeInUseBytes(),
+    etcd_mvcc_db_open_read_transactions: () => backend.openReadCount?.() ?? 0,
+    etcd_debugging_auth_revision: () => member.auth.revision,
+    etcd_debugging_mvcc_current_revision: () => store.revision,
+    etcd_debugging_mvcc_compact_revision: () => store.compactRevision,
+    etcd_debugging_mvcc_keys_total: () => store.index.liveCount,
+    etcd_debugging_mvcc_watch_stream_total: () => stats.watchStreams,
+    etcd_debugging_mvcc_watcher_total: () => stats.watchers,
+    etcd_debugging_mvcc_slow_watcher_total: () => stats.slowWatchers,
+    etcd_debugging_mvcc_pending_events_total: () => stats.pendingEvents,
+    etcd_debugging_mvcc_total_put_size_in_bytes: () => stats.putBytes,
+  });
+  registerCounters(registry, {
+    etcd_mvcc_put_total: () => stats.puts,
+    etcd_mvcc_delete_total: () => stats.deletes,
+    etcd_mvcc_range_total: () => stats.ranges,
+    // Dashboards of etcd 3.4 ask for it by this name.
+    etcd_debugging_mvcc_range_total: () => stats.ranges,
+    etcd_mvcc_txn_total: () => stats.txns,
+    etcd_debugging_mvcc_events_total: () => stats.events,
+    etcd_debugging_mvcc_db_compaction_keys_total: () => stats.compactedRecords,
+  });
+}

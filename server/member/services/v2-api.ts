@@ -1,0 +1,78 @@
+// Owns joining the v2 API to the member: its store, the log, the membership and the passwords.
+
+import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import type { HttpHandler } from '../../http/types.ts';
+import type { V2Cluster, V2Passwords } from '../../http/v2/ports.ts';
+import { createV2Handler } from '../../http/v2/routes.ts';
+import type { Passwords } from '../../identity/passwords.ts';
+import type { Logging } from '../../log/logging.ts';
+import { V2Traffic } from '../../v2/traffic.ts';
+import { wallNs } from '../boot/v2-content.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+export function createV2Api(
+  member: MemberParts,
+  passwords: Passwords,
+  logging: Logging,
+): HttpHandler {
+  const { node, storage, v2, config } = member;
+  return createV2Handler({
+    store: v2,
+    proposer: node,
+    scheduler: PROCESS_SCHEDULER,
+    logger: logging.logger('http/v2/routes.ts'),
+    cluster: createCluster(member),
+    passwords: createV2Passwords(passwords),
+    clientCertAuth: config.clientTls.clientCertAuth,
+    traffic: member.v2Traffic ?? new V2Traffic(wallNs()),
+    memberId: storage.metadata.nodeId,
+    clusterId: storage.metadata.clusterId.toString(16),
+    raftView: () => node.raftView(),
+    nowNs: wallNs,
+  });
+}
+
+/**
+ * The v2 API does not know the users of v3: once these are switched on, nobody changes members
+ * through it.
+ */
+function createCluster({ changes, access }: MemberParts): V2Cluster {
+  const ifAllowed = (done: (error: EtcdError) => void, act: () => void): void => {
+    try {
+      if (access.rules.isEnabled) access.rules.checkAdmin(undefined);
+    } catch (error) {
+      if (!isEtcdError(error)) throw error;
+      done(error);
+      return;
+    }
+    act();
+  };
+  return {
+    members: () => changes.members(),
+    add: (urls, isLearner, done) => ifAllowed(done, () => changes.add(urls, isLearner, done)),
+    remove: (id, done) => ifAllowed(done, () => changes.remove(id, done)),
+    update: (id, urls, done) => ifAllowed(done, () => changes.update(id, urls, done)),
+  };
+}
+
+function createV2Passwords(passwords: Passwords): V2Passwords {
+  const settle =
+    <Result>(resolve: (result: Result) => void, reject: (error: Error) => void) =>
+    (result: Result | Error): void => {
+      if (result instanceof Error) reject(result);
+      else resolve(result);
+    };
+  const client = (name: string) => ({ name, finished: false });
+  return {
+    hash: (password) =>
+      new Promise((resolve, reject) => {
+        passwords.checkLength(password);
+        passwords.hash(client('v2'), password, settle(resolve, reject));
+      }),
+    verify: (password, hash, address) =>
+      new Promise((resolve, reject) => {
+        passwords.verify(client(address), { password, hash }, settle(resolve, reject));
+      }),
+  };
+}

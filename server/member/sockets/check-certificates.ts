@@ -1,0 +1,32 @@
+// Checks every certificate file of a configuration before a member starts, also those that it uses
+// only when it calls another member.
+import { readPemFile } from '../../../lib/process/text-file.ts';
+import {
+  checkAuthorities,
+  checkKeyPair,
+  type PemFile,
+  sameSubjectProblem,
+} from '../../../lib/process/tls-problems.ts';
+import type { ServerConfig, TlsConfig } from '../../config/config.ts';
+
+/** Throws for a file that cannot be used; returns warnings about certificates to reissue. */
+export function checkCertificates({ clientTls, peerTls }: ServerConfig): readonly string[] {
+  return [...new Set([...checkSide(clientTls), ...checkSide(peerTls)])];
+}
+
+function checkSide(tls: TlsConfig): readonly string[] {
+  const pairs = [
+    [tls.certFile, tls.keyFile],
+    [tls.clientCertFile, tls.clientKeyFile],
+  ].filter((paths) => !paths.includes(''));
+  if (tls.trustedCaFile !== '') checkAuthorities(read(tls.trustedCaFile));
+  return pairs.flatMap(([certFile = '', keyFile = '']) => {
+    const chain = read(certFile);
+    checkKeyPair(chain, read(keyFile));
+    return sameSubjectProblem(chain) ?? [];
+  });
+}
+
+function read(path: string): PemFile {
+  return { path, bytes: readPemFile(path) };
+}

@@ -1,0 +1,54 @@
+// Owns finding out, before a member touches its disk or speaks to anybody, whether it could serve
+// at all: addresses that are taken or not this machine's, certificates that cannot be read. A
+// member that fails later has joined its cluster already, and counts there. etcd binds its
+// listeners first for the same reason (server/embed/etcd.go).
+
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import type { EndpointUrl, ServerConfig, TlsConfig } from '../../config/config.ts';
+import { listen } from '../../listen/listen.ts';
+import type { Listeners } from '../../listen/types.ts';
+import { listenerSockets } from './listener-sockets.ts';
+import { listenerTls } from './listener-tls.ts';
+
+/** Opens every listener and closes it again. Throws ListenError. */
+export async function checkListeners(config: ServerConfig): Promise<void> {
+  const { clientTls, peerTls } = config;
+  const clientUrls = [
+    ...config.listenClientUrls,
+    ...config.listenClientHttpUrls,
+    ...config.listenMetricsUrls,
+    ...config.listenConsoleUrls,
+  ];
+  // Open together, as they will be: one may have the address of another.
+  const peers = await open(config, config.listenPeerUrls, { tls: peerTls, endpoint: 'peer' });
+  try {
+    const clients = await open(config, clientUrls, { tls: clientTls, endpoint: 'client' });
+    await clients.close(0);
+  } finally {
+    await peers.close(0);
+  }
+}
+
+interface Side {
+  readonly tls: TlsConfig;
+  readonly endpoint: 'peer' | 'client';
+}
+
+function open(
+  config: ServerConfig,
+  urls: readonly EndpointUrl[],
+  { tls, endpoint }: Side,
+): Promise<Listeners> {
+  // Certificates that the member makes itself come later; until then the address is tried without.
+  const isSelfMade = tls.auto && tls.certFile === '';
+  const texts = urls.map(({ text }) => (isSelfMade ? text.replace(/^(http|unix)s:/, '$1:') : text));
+  const options = {
+    logger: SILENT_LOGGER,
+    clock: SYSTEM_CLOCK,
+    endpoint,
+    ...listenerSockets(config),
+    ...listenerTls(config, tls),
+  };
+  return listen(texts, {}, options);
+}

@@ -1,0 +1,60 @@
+// Owns with which certificates this member calls its peers.
+
+import type { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { readPemFile } from '../../../lib/process/text-file.ts';
+import type { PeerTls } from '../../cluster/transport/types.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import { serverCheck } from '../../listen/certificate-rules.ts';
+import { parseRevokedSerials } from '../../listen/crl.ts';
+import { contextRules } from '../../listen/tls-config.ts';
+import { TlsMetrics } from '../../listen/tls-metrics.ts';
+
+/**
+ * How this member calls its peers; the files are read for each connection, so that renewed
+ * certificates count.
+ */
+export function peerClientTls(config: ServerConfig): PeerTls {
+  const { peerTls, tlsMinVersion: minVersion, tlsMaxVersion: maxVersion, cipherSuites } = config;
+  const { certFile, keyFile, clientKeyFile, trustedCaFile, crlFile } = peerTls;
+  const cert = callingCertificate(config);
+  const key = clientKeyFile === '' ? keyFile : clientKeyFile;
+  const { srvDomain } = config.discovery;
+  const rules = contextRules({ certFile, keyFile, minVersion, maxVersion, cipherSuites });
+  return () => ({
+    ...rules,
+    ...(cert === '' ? {} : { cert: readPemFile(cert), key: readPemFile(key) }),
+    // Certificates that sign themselves prove nothing. etcd: TLSInfo.ClientConfig.
+    rejectUnauthorized: !peerTls.auto,
+    ...(trustedCaFile === '' ? {} : { ca: readPemFile(trustedCaFile) }),
+    // Members found through a domain and trusted by public authorities have that domain's
+    // certificates. etcd: server/embed/config.go PeerURLsMapAndToken.
+    ...(trustedCaFile === '' && srvDomain !== '' ? { servername: srvDomain } : {}),
+    checkServerIdentity: serverCheck(peerTls, readRevoked(crlFile)),
+  });
+}
+
+/** Shows in the metrics which certificate the next call to a peer is made with. */
+export function tellPeerCertificate(config: ServerConfig, registry: MetricRegistry): void {
+  const file = callingCertificate(config);
+  if (file === '') return;
+  const metrics = new TlsMetrics(registry, 'peer', SYSTEM_CLOCK);
+  registry.beforePrint(() => {
+    try {
+      metrics.load('client', readPemFile(file));
+    } catch {
+      // The next call fails for it, and says why.
+    }
+  });
+}
+
+function callingCertificate({ peerTls }: ServerConfig): string {
+  return peerTls.clientCertFile === '' ? peerTls.certFile : peerTls.clientCertFile;
+}
+
+/** etcd looks at the list only when it is called; here a revoked member is not called either. */
+function readRevoked(crlFile: string): ReadonlySet<string> {
+  return crlFile === '' ? NOTHING_REVOKED : parseRevokedSerials(readPemFile(crlFile));
+}
+
+const NOTHING_REVOKED: ReadonlySet<string> = new Set();

@@ -1,0 +1,18 @@
+// Owns waiting for a state of the members, in real time and not for ever.
+import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
+import { POLL_MS, WAIT_MS_MAX } from './limits.ts';
+
+/** Asks until the answer is neither undefined nor false. `what` completes "waiting for". */
+export async function until<T>(
+  what: string,
+  ask: () => Promise<T | undefined | false>,
+): Promise<T> {
+  const endMs = SYSTEM_CLOCK.monotonicMs() + WAIT_MS_MAX;
+  for (;;) {
+    const answer = await ask();
+    if (answer !== undefined && answer !== false) return answer;
+    if (SYSTEM_CLOCK.monotonicMs() > endMs) throw new Error(`timed out waiting for ${what}`);
+    await new Promise<void>((resolve) => PROCESS_SCHEDULER.after(POLL_MS, resolve));
+  }
+}

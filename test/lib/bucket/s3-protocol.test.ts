@@ -1,0 +1,177 @@
+// Goal: the bucket in S3 copes with servers as they are, and sends what its options say. Method: a
+// mock on loopback that refuses, pages and loses answers on demand. A failure means backups that
+// cannot be stored, listings that never end or end early, or an error that sends users astray.
+import { createHash, randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Bucket, NewFile } from '../../../lib/bucket/bucket.ts';
+import { openBucket, type S3Options } from '../../../lib/bucket/open-bucket.ts';
+import { S3Mock } from '../../support/s3-mock.ts';
+
+const TLS = resolve(import.meta.dirname, '../../fixtures/tls');
+const MULTIPART_BYTES = 9_000_000;
+
+let s3: S3Mock;
+
+beforeEach(async () => {
+  s3 = await S3Mock.start();
+  for (const [name, value] of Object.entries(s3.credentials)) vi.stubEnv(name, value);
+  for (const name of ['AWS_REGION', 'AWS_DEFAULT_REGION']) vi.stubEnv(name, undefined);
+});
+
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await s3.stop();
+});
+
+async function open(options: S3Options = {}, name: string = s3.bucket): Promise<Bucket> {
+  const bucket = await openBucket(`s3://${name}/p`, { endpoint: s3.url, ...options });
+  onTestFinished(() => bucket.close());
+  return bucket;
+}
+
+function fileOf(sizeBytes: number): NewFile {
+  const bytes = randomBytes(sizeBytes);
+  const sha256 = createHash('sha256').update(bytes).digest('hex');
+  return { sizeBytes, sha256, read: () => Readable.from([bytes]) };
+}
+
+async function namesOf(bucket: Bucket): Promise<string> {
+  const names: string[] = [];
+  for await (const { name } of bucket.list('')) names.push(name);
+  return names.join('');
+}
+
+it.each([1, 3_000_000, MULTIPART_BYTES])(
+  'stores %i bytes behind a private CA, with a checksum on every write',
+  async (sizeBytes) => {
+    const [key, cert] = ['server.key', 'server.crt'].map((name) => readFileSync(join(TLS, name)));
+    await s3.stop();
+    s3 = await S3Mock.start({ key: key as Buffer, cert: cert as Buffer });
+    await (await open({ caFile: join(TLS, 'ca.crt') })).put('x', fileOf(sizeBytes));
+    expect(s3.objects.get('p/x')?.bytes.length).toBe(sizeBytes);
+    await expect((await open()).find('x')).rejects.toThrow(/certificate/);
+  },
+);
+
+it('takes a write for stored whose first answer was lost', async () => {
+  let count = 0;
+  s3.losesAnswer = ({ operation }) => operation === 'PutObject' && count++ === 0;
+  await (await open()).put('x', fileOf(10));
+  expect(count).toBe(2);
+});
+
+describe('a listing', () => {
+  const truncated = (is: boolean): string => `<IsTruncated>${is}</IsTruncated>`;
+  const next = (token: string): string => `<NextContinuationToken>${token}</NextContinuationToken>`;
+
+  beforeEach(() => {
+    s3.pageSize = 2;
+    for (const name of 'abcde') s3.objects.set(`p/${name}`, { bytes: Buffer.of(1), sha256: '' });
+  });
+
+  it.each<[string, S3Mock['pageEnd']]>([
+    ['an empty token on the last page', (is, token) => truncated(is) + next(is ? token : '')],
+    ['a token on the last page', (is, token) => truncated(is) + next(token)],
+    ['no tokens', (is) => truncated(is)],
+    ['empty tokens', (is) => truncated(is) + next('')],
+    ['tokens alone', (is, token) => (is ? next(token) : '')],
+  ])('is whole with %s', async (_, pageEnd) => {
+    s3.pageEnd = pageEnd;
+    expect(await namesOf(await open())).toBe('abcde');
+    expect(s3.requests).toHaveLength(3);
+  });
+
+  it.each<[string, S3Mock['pageEnd']]>([
+    ['the same token again', () => truncated(true) + next('p/b')],
+    ['a truncated page with nothing to go on from', () => truncated(true)],
+  ])('fails with %s', async (_, pageEnd) => {
+    s3.pageEnd = pageEnd;
+    await expect(namesOf(await open())).rejects.toThrow(/ListObjectsV2 .* does not advance/);
+  });
+});
+
+describe('an error', () => {
+  it.each<[string, string, (bucket: Bucket) => Promise<unknown>]>([
+    ['DeleteObject', 's3:DeleteObject', (bucket) => bucket.remove('x')],
+    ['PutObject', 's3:PutObject', (bucket) => bucket.put('x', fileOf(1))],
+    ['UploadPart', 's3:PutObject', (bucket) => bucket.put('x', fileOf(MULTIPART_BYTES))],
+    ['GetObject', 's3:GetObject and s3:ListBucket', (bucket) => bucket.read('x')],
+    ['ListObjectsV2', 's3:ListBucket', namesOf],
+  ])('names %s, the code and the permission', async (operation, permission, act) => {
+    s3.denied.add(operation).add('AbortMultipartUpload');
+    const pattern = `^S3 ${operation} of s3://backups/p/x? .*AccessDenied \\(HTTP 403\\).* need ${permission} there$`;
+    await expect(act(await open())).rejects.toMatchObject({
+      failure: 'denied',
+      message: expect.stringMatching(new RegExp(pattern)),
+    });
+  });
+
+  it('leaves no parts behind', async () => {
+    s3.denied.add('CompleteMultipartUpload');
+    await expect((await open()).put('x', fileOf(MULTIPART_BYTES))).rejects.toThrow('Complete');
+    expect(s3.uploads.size).toBe(0);
+  });
+
+  it('blames no permission for a wrong key, although HEAD has no code', async () => {
+    vi.stubEnv('AWS_ACCESS_KEY_ID', 'other');
+    await expect((await open()).find('x')).rejects.toThrow(/InvalidAccessKeyId .* says no$/);
+  });
+
+  it('tells a missing bucket from a missing file', async () => {
+    const bucket = await open({}, 'other');
+    await expect(bucket.read('x')).rejects.toThrow('NoSuchBucket (HTTP 404)');
+    await expect(bucket.put('x', fileOf(1))).rejects.toThrow('NoSuchBucket (HTTP 404)');
+  });
+
+  it.each<[S3Options, string]>([
+    [{ endpoint: '127.0.0.1:9000' }, 'is not an http:// or https:// URL'],
+    [{ encryption: 'AES256', kmsKeyId: 'k' }, 'needs the encryption aws:kms'],
+  ])('comes before any request for %o', async (options, words) => {
+    await expect((await open(options)).put('x', fileOf(1))).rejects.toThrow(words);
+    expect(s3.requests).toEqual([]);
+  });
+});
+
+describe('what is sent', () => {
+  it.each<[S3Options, Record<string, string>, string]>([
+    [{}, {}, 'us-east-1'],
+    [{}, { AWS_DEFAULT_REGION: 'south' }, 'south'],
+    [{}, { AWS_REGION: 'north', AWS_DEFAULT_REGION: 'south' }, 'north'],
+    [{ region: 'west' }, { AWS_REGION: 'north' }, 'west'],
+  ])('has the region of %o and %o', async (options, env, region) => {
+    for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+    await (await open(options)).find('x');
+    expect(s3.requests[0]?.headers.authorization).toContain(`/${region}/s3/`);
+  });
+
+  it.each<[S3Options, number, string, readonly (string | undefined)[]]>([
+    [{}, 1, 'PutObject', [undefined, undefined]],
+    [{ encryption: 'AES256' }, 1, 'PutObject', ['AES256', undefined]],
+    [{ kmsKeyId: 'k' }, 1, 'PutObject', ['aws:kms', 'k']],
+    [{ kmsKeyId: 'k' }, MULTIPART_BYTES, 'CreateMultipartUpload', ['aws:kms', 'k']],
+  ])('has the encryption of %o for %i bytes', async (options, sizeBytes, operation, expected) => {
+    await (await open(options)).put('x', fileOf(sizeBytes));
+    const headers = s3.requests.find((request) => request.operation === operation)?.headers;
+    const name = 'x-amz-server-side-encryption';
+    expect([headers?.[name], headers?.[`${name}-aws-kms-key-id`]]).toEqual(expected);
+  });
+
+  it('has new keys and their session token right after the old ones were refused', async () => {
+    const keysDirectory = mkdtempSync(join(tmpdir(), 'etcd-ts-keys-'));
+    onTestFinished(() => rmSync(keysDirectory, { recursive: true }));
+    const write = (name: string, key: string): void =>
+      writeFileSync(join(keysDirectory, name), key);
+    write('AWS_ACCESS_KEY_ID', 'revoked');
+    write('AWS_SECRET_ACCESS_KEY', 'secret');
+    const bucket = await open({ keysDirectory });
+    await expect(namesOf(bucket)).rejects.toThrow('InvalidAccessKeyId');
+    write('AWS_ACCESS_KEY_ID', s3.credentials['AWS_ACCESS_KEY_ID'] ?? '');
+    write('AWS_SESSION_TOKEN', 'session');
+    expect(await namesOf(bucket)).toBe('');
+    expect(s3.requests.at(-1)?.headers['x-amz-security-token']).toBe('session');
+  });
+});
