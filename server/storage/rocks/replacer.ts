@@ -20,8 +20,8 @@ export interface ReplacerHost {
   state(): StoredState;
   /** No revision is live before this key; undefined where that is not known. */
   firstRevisionKey(): Uint8Array | undefined;
-  /** Resolves in a moment without staged writes. */
-  whenCommitted(): Promise<void>;
+  /** Resolves in a moment without staged writes, or after an abort. */
+  whenCommitted(signal: AbortSignal): Promise<void>;
   /** Undefined: to the live generation alone again. */
   writeAlsoTo(successor: Successor | undefined): void;
   switchTo(generation: Generation): void;
@@ -37,7 +37,7 @@ export class Replacer {
   readonly #retiring: Set<Generation> = new Set();
   #defragmenting: Promise<void> | undefined = undefined;
   #replacing: Promise<void> | undefined = undefined;
-  #isClosing = false;
+  readonly #closing: AbortController = new AbortController();
 
   constructor(generations: GenerationDirectory, logger: Logger, host: ReplacerHost) {
     this.#generations = generations;
@@ -47,7 +47,11 @@ export class Replacer {
 
   /** The generation will not be the live one for long, or not be open. */
   get isChanging(): boolean {
-    return this.#isClosing || this.#defragmenting !== undefined || this.#replacing !== undefined;
+    return (
+      this.#closing.signal.aborted ||
+      this.#defragmenting !== undefined ||
+      this.#replacing !== undefined
+    );
   }
 
   /** See RocksBackend.defragment. */
@@ -69,7 +73,7 @@ export class Replacer {
 
   /** Gives up the work under way. Afterwards only the live generation is open. */
   async close(): Promise<void> {
-    this.#isClosing = true;
+    this.#closing.abort(new GenerationBuildError('the store is closing'));
     await this.#host.live().closeBorrowers();
     await Promise.allSettled([this.#defragmenting, this.#replacing]);
     await Promise.all(
@@ -82,7 +86,7 @@ export class Replacer {
     const successor = new Successor(await this.#createGeneration());
     try {
       // From here to the stream nothing else runs: a write is either in the stream or goes to both.
-      await this.#host.whenCommitted();
+      await this.#whenCommitted();
       this.#checkSuccessor(successor);
       this.#host.writeAlsoTo(successor);
       await this.#fillSuccessor(successor);
@@ -110,7 +114,7 @@ export class Replacer {
         successor,
         revisions,
         meta: this.#host.state().meta,
-        whenCommitted: () => this.#host.whenCommitted(),
+        whenCommitted: () => this.#whenCommitted(),
         check: () => {
           this.#checkSuccessor(successor);
           checkRoom();
@@ -120,7 +124,7 @@ export class Replacer {
       await revisions.close();
     }
     // The record of sizes, which is no bucket's.
-    await this.#host.whenCommitted();
+    await this.#whenCommitted();
     successor.commit(this.#host.state().accounting.inUseBytes);
     await successor.sync();
     this.#checkSuccessor(successor);
@@ -142,8 +146,14 @@ export class Replacer {
     this.#host.startOver(state);
   }
 
+  /** Writes that are staged when the store closes are never committed. */
+  async #whenCommitted(): Promise<void> {
+    await this.#host.whenCommitted(this.#closing.signal);
+    this.#closing.signal.throwIfAborted();
+  }
+
   async #createGeneration(): Promise<Generation> {
-    if (this.#isClosing) throw new GenerationBuildError('the store is closing');
+    this.#closing.signal.throwIfAborted();
     try {
       return await this.#generations.create();
     } catch (cause) {
@@ -164,7 +174,7 @@ export class Replacer {
   }
 
   #checkSuccessor(successor: Successor): void {
-    if (this.#isClosing) throw new GenerationBuildError('the store is closing');
+    this.#closing.signal.throwIfAborted();
     if (successor.failure !== undefined) throw asBuildError(successor.failure);
   }
 
