@@ -279,6 +279,7 @@ export const EVENT_REASONS = {
   FinalizerAdded: 'The operator added its finalizer.',
   FinalizerRemoved: 'The operator removed its finalizer.',
   QuorumLost: 'Fewer voters than a quorum are alive.',
+  MemoryLimitTooSmall: 'resources.limits.memory is below what a member needs under load.',
   QuorumRestored: 'The quorum is restored.',
   RecoveryStarted: 'A recovery from one member was requested, and has started.',
   RecoveryRefused: 'A requested recovery is not possible; the message says why.',

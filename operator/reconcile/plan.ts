@@ -40,6 +40,7 @@ import { lowerVersion } from './rollout/downgrade.ts';
 import { rollConfiguration, upgrade } from './rollout/roll.ts';
 import { awaitRollSlot, type RollState, rollStateOf } from './rollout/roll-queue.ts';
 import { awaitWindow } from './rollout/window-wait.ts';
+import { noteMemoryLimit } from './status/memory-limit.ts';
 import { buildStatus } from './status/status.ts';
 import { reportWait } from './status/waits.ts';
 import { growStorage, noteLimit } from './storage/auto-grow.ts';
@@ -255,7 +256,7 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
   const [was, is] = [cluster.status?.conditions, status.conditions];
   const before = findCondition(was, 'Available');
   const after = findCondition(is, 'Available');
-  const notes: Action[] = [];
+  const notes: Action[] = [...noteMemoryLimit(cluster)];
   const progress = findCondition(is, 'Progressing');
   // Comes and goes with the survivor's Pod, and has events of its own.
   if (progress?.reason === 'RecoveringQuorum') return notes;

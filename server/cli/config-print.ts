@@ -48,6 +48,7 @@ export function configFields(config: ServerConfig): LogFields {
     'max-request-bytes': config.maxRequestBytes,
     'max-concurrent-streams': config.maxConcurrentStreams,
     'max-pending-response-bytes': config.maxPendingResponseBytes,
+    'memory-limit-bytes': config.memoryLimitBytes,
     'pre-vote': config.preVote,
     'feature-gates': printFeatureGates(config.features),
     'corrupt-check-time-interval': duration(config.corruptCheckTimeMs),

@@ -181,6 +181,7 @@ type Sizes = Pick<
   | 'maxRequestBytes'
   | 'maxConcurrentStreams'
   | 'maxPendingResponseBytes'
+  | 'memoryLimitBytes'
   | 'maxLearners'
   | 'learners'
   | 'compactionBatchLimit'
@@ -209,6 +210,7 @@ function readSizes(values: FlagValues, notes: LogNote[]): Sizes {
     maxRequestBytes,
     maxConcurrentStreams: values.count('max-concurrent-streams'),
     maxPendingResponseBytes: values.count('max-pending-response-bytes'),
+    memoryLimitBytes: values.count('memory-limit-bytes'),
     maxLearners: values.count('max-learners'),
     learners: {
       promoteAfterMs: values.durationMs('learner-auto-promote-after'),

@@ -170,6 +170,8 @@ export interface ServerConfig {
   readonly maxConcurrentStreams: number;
   /** 0: no limit. */
   readonly maxPendingResponseBytes: number;
+  /** 0: ask the system. */
+  readonly memoryLimitBytes: number;
   readonly grpcKeepaliveMinTimeMs: number;
   /** 0: never ping idle clients. */
   readonly grpcKeepaliveIntervalMs: number;

@@ -168,6 +168,13 @@ const MEMBER: readonly FlagRow[] = [
     '268435456',
     'Memory for responses that clients have not read yet; further large reads wait (0: no limit).',
   ],
+  // Not in etcd.
+  [
+    'memory-limit-bytes',
+    'uint',
+    '0',
+    'Memory to size caches and buffers for (0: the limit of the cgroup, or all memory).',
+  ],
   [
     'grpc-keepalive-min-time',
     'duration',

@@ -39,6 +39,7 @@ import { WATCH_HEAP_RATIO } from './parts/limits.ts';
 import { type MemberHost, timeOf } from './parts/member-host.ts';
 import type { MemberParts } from './parts/member-parts.ts';
 import type { MemberStorage } from './parts/member-storage.ts';
+import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
 import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
@@ -98,6 +99,7 @@ export async function createMember(
     checkpoints: config.features.leaseCheckpoint,
     metrics: new LeaseMetrics(registry),
   });
+  logMemoryBudget(config, logging.logger('member/parts/memory-limit.ts'));
   const store = createStore(config, storage);
   const restored = restoreIndex(storage, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
@@ -146,13 +148,10 @@ export async function createMember(
   };
 }
 
-function createStore(
-  { compactionBatchLimit }: ServerConfig,
-  { backend, valueCacheBytes }: MemberStorage,
-): MvccStore {
+function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberStorage): MvccStore {
   return new MvccStore(backend, {
-    compactionBatchLimit,
-    valueCacheBytes,
+    compactionBatchLimit: config.compactionBatchLimit,
+    valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
     watchSeed: randomInt(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });
@@ -231,6 +230,7 @@ function openMemberStorage(
         }
       : undefined,
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
+    flushBytes: findMemoryBudget(config).flushBytes,
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
     snapMetrics: {
       encodeSeconds: (seconds) => metrics.snapEncodeSeconds.observe(seconds),
@@ -408,6 +408,7 @@ function createSnapshotKeeper(
       entriesPerSnapshot: config.snapshotCount,
       catchupEntries: config.snapshotCatchupEntries,
       lastIndex: storage.snapshotIndex,
+      memory: findMemoryBudget(config),
     },
     hooks.onFatal,
   );

@@ -97,6 +97,9 @@ export const LOG_COMPACT_STEP = 1000;
  */
 export const LOG_COMPACT_COPIES_MAX = 16;
 
+/** A log that exceeds its bytes is cut to this share of them, so that not every commit cuts it. */
+export const LOG_KEPT_SHARE = 0.75;
+
 /**
  * How much more log a leader keeps in memory, beyond the catch-up window, while a member takes it
  * over entry by entry: cut off in the middle, that one would start over with a snapshot of all

@@ -1,15 +1,17 @@
 // Owns when the log is cut off: raft snapshots every --snapshot-count entries, the in-memory log
-// after the catch-up window, old files on a timer. The order keeps every point on disk one that can
-// be replayed from:
+// after the catch-up window, both sooner when the entries exceed their share of memory; old files
+// on a timer. The order keeps every point on disk one that can be replayed from:
 //   store synced -> .snap file -> snapshot record in the WAL -> segments released.
 
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import type { MemoryBudget } from '../../lib/base/memory-budget.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import type { ConfState, Snapshot } from '../raft/types.ts';
 import {
   LOG_COMPACT_COPIES_MAX,
   LOG_COMPACT_STEP,
+  LOG_KEPT_SHARE,
   LONE_CATCHUP_ENTRIES,
   STREAMED_LOG_BYTES_MAX,
 } from './limits.ts';
@@ -35,6 +37,13 @@ export interface SnapshotCapture {
   readonly data: Uint8Array | Promise<Uint8Array>;
 }
 
+type LogBudget = Pick<MemoryBudget, 'raftLogBytes' | 'catchUpBytes'>;
+
+const UNLIMITED: LogBudget = {
+  raftLogBytes: Number.POSITIVE_INFINITY,
+  catchUpBytes: Number.POSITIVE_INFINITY,
+};
+
 export class SnapshotKeeper {
   readonly #raft: RawNode;
   readonly #store: SnapshotStore;
@@ -47,7 +56,10 @@ export class SnapshotKeeper {
   readonly #capture: (index: number) => SnapshotCapture;
   /** The disk failed: the member cannot go on. */
   readonly #onError: (error: unknown) => void;
+  readonly #memory: LogBudget;
   #lastIndex: number;
+  /** Bytes of the entries since the last snapshot: a start reads them into memory. */
+  #replayBytes: number;
   #isSaving = false;
   /** What is in the log must reach no member that joins; see `forgetHistory`. */
   #isForgetting = false;
@@ -72,6 +84,7 @@ export class SnapshotKeeper {
       readonly catchupEntries: number;
       /** Index of the snapshot this member started from. */
       readonly lastIndex: number;
+      readonly memory?: LogBudget;
     },
     onError: (error: unknown) => void,
   ) {
@@ -85,16 +98,20 @@ export class SnapshotKeeper {
     // Whoever asks for a small window wants no more than that kept.
     this.#compactStep = Math.max(1, Math.min(options.catchupEntries, LOG_COMPACT_STEP));
     this.#lastIndex = options.lastIndex;
+    this.#memory = options.memory ?? UNLIMITED;
+    this.#replayBytes = deps.raft.logBytes;
     this.#onError = onError;
   }
 
-  /** After each batch of applied entries has been committed to the store. */
-  afterCommit(index: number, term: number): void {
+  /** After each batch of applied entries, of `sizeBytes`, has been committed to the store. */
+  afterCommit(index: number, term: number, sizeBytes: number = 0): void {
+    this.#replayBytes += sizeBytes;
     if (this.#isForgetting) this.#forget(index);
     this.#compactLog(index);
     if (this.#isStopped || this.#isSaving || !this.#isDue(index)) return;
     this.#isDueAtOnce = false;
     this.#isSaving = true;
+    this.#replayBytes = 0;
     this.#save(index, term).then(
       () => {
         this.#isSaving = false;
@@ -154,17 +171,26 @@ export class SnapshotKeeper {
   }
 
   #isDue(index: number): boolean {
-    return this.#isDueAtOnce || index - this.#lastIndex > this.#entriesPerSnapshot;
+    if (this.#isDueAtOnce || index - this.#lastIndex > this.#entriesPerSnapshot) return true;
+    return this.#replayBytes > this.#memory.raftLogBytes && index > this.#lastIndex;
   }
 
   /** Drops entries from memory that no member within the catch-up window needs. */
   #compactLog(index: number): void {
-    if (this.#holds > 0) return;
+    const { logBytes, firstIndex, lastIndex } = this.#raft;
+    const { raftLogBytes, catchUpBytes } = this.#memory;
+    // Past this, the member that gets a snapshot will need another one.
+    if (this.#holds > 0 && logBytes <= raftLogBytes + catchUpBytes) return;
     const window = this.#isLone() ? this.#loneCatchupEntries : this.#catchupEntries;
-    const target = this.#sparing(index - window);
-    const step = Math.max(this.#compactStep, (index - target) / LOG_COMPACT_COPIES_MAX);
-    if (target - this.#raft.firstIndex < step) return;
+    const isTooLarge = logBytes > raftLogBytes;
+    const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_SHARE * raftLogBytes) / logBytes;
+    const byBytes = isTooLarge ? Math.min(index, lastIndex - Math.floor(fitting)) : 0;
+    const target = this.#sparing(Math.max(index - window, byBytes));
+    const stepMin = isTooLarge ? 0 : this.#compactStep;
+    if (target - firstIndex < Math.max(stepMin, (index - target) / LOG_COMPACT_COPIES_MAX)) return;
     this.#raft.compact(target);
+    // `fitting` assumed entries of one size.
+    if (isTooLarge) this.#compactLog(index);
   }
 
   /**
@@ -178,7 +204,8 @@ export class SnapshotKeeper {
       return target;
     }
     this.#sparedFromBytes ??= logBytes;
-    return logBytes - this.#sparedFromBytes > STREAMED_LOG_BYTES_MAX ? target : streamedIndex;
+    const sparedBytesMax = Math.min(STREAMED_LOG_BYTES_MAX, this.#memory.catchUpBytes);
+    return logBytes - this.#sparedFromBytes > sparedBytesMax ? target : streamedIndex;
   }
 
   /** True when there is no other member. */

@@ -79,9 +79,10 @@ export class StoreCommits {
   /** Makes the applied entries a batch now. */
   commit(): void {
     const startMs = this.#clock.monotonicMs();
+    const { stagedBytes } = this.#entries;
     if (!this.#entries.commit()) return;
     this.#metrics.backendCommitSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
-    this.#snapshots.afterCommit(this.#entries.appliedIndex, this.#entries.appliedTerm);
+    this.#snapshots.afterCommit(this.#entries.appliedIndex, this.#entries.appliedTerm, stagedBytes);
   }
 
   /** Commits what there is, and nothing any more after that. */

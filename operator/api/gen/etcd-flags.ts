@@ -103,6 +103,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['max-snapshots', 'number'],
   ['max-txn-ops', 'number'],
   ['max-wals', 'number'],
+  ['memory-limit-bytes', 'number'],
   ['memory-mlock', 'bool'],
   ['metrics', 'text'],
   ['name', 'text'],

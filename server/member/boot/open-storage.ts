@@ -62,6 +62,8 @@ export interface StorageOptions {
   readonly logger: Logger;
   /** Space in megabytes for which the database is defragmented first; 0: never. */
   readonly defragThresholdMegabytes: number;
+  /** See MemoryBudget. */
+  readonly flushBytes?: number;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
   /** This member, when it is to go on alone (--force-new-cluster). */
@@ -131,6 +133,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
     backend = await openStore(paths.wal, found, {
       directory: paths.rocks,
       logger: options.logger,
+      flushBytes: options.flushBytes,
       check: checkOf(found, snapshots, options),
       onImage: (kept) => {
         image = readImage(kept);

@@ -42,6 +42,7 @@ import { createPasswords } from '../parts/call-access.ts';
 import { GRPC_OVERHEAD_BYTES } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
 import { createV2Api } from './v2-api.ts';
@@ -236,7 +237,9 @@ function createGrpcServer(
       intervalMs: config.grpcKeepaliveIntervalMs,
       timeoutMs: config.grpcKeepaliveTimeoutMs,
     },
-    answerBytesMax: config.maxPendingResponseBytes || Number.POSITIVE_INFINITY,
+    answerBytesMax:
+      Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).responseBytes) ||
+      Number.POSITIVE_INFINITY,
     connection: connectionOptions(config.maxConcurrentStreams),
     slowCallMs: config.warningUnaryRequestDurationMs,
     interceptor:

@@ -43,6 +43,8 @@ interface Found {
 export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
 
 export interface OpenHooks {
+  /** See Generation.flushBytes. */
+  readonly flushBytes: number;
   readonly check: StoreCheck | undefined;
   /** Runs while a thread opens the database in that directory; it may only read. */
   readonly meanwhile: ((directory: string) => void) | undefined;
@@ -51,6 +53,7 @@ export interface OpenHooks {
 export class GenerationDirectory {
   readonly path: string;
   readonly #logger: Logger;
+  readonly #flushBytes: number;
   #liveNumber: number;
   /**
    * Something was wrong or could not be checked: what is not needed is put aside instead of
@@ -58,8 +61,9 @@ export class GenerationDirectory {
    */
   #isOdd: boolean;
 
-  private constructor(directory: string, logger: Logger, found: Found) {
+  private constructor(directory: string, logger: Logger, found: Found, flushBytes: number) {
     this.path = directory;
+    this.#flushBytes = flushBytes;
     this.#logger = logger;
     this.#liveNumber = found.liveNumber;
     this.#isOdd = found.isNamed && !found.isChecked;
@@ -78,7 +82,7 @@ export class GenerationDirectory {
     const before = await namedGeneration(directory);
     try {
       const found = await look(directory);
-      const generations = new GenerationDirectory(directory, logger, found);
+      const generations = new GenerationDirectory(directory, logger, found, hooks.flushBytes);
       const live = await generations.#openLive(found, hooks);
       return { generations, live };
     } catch (cause) {
@@ -95,7 +99,7 @@ export class GenerationDirectory {
   async create(): Promise<Generation> {
     const directory = this.#pathOf(this.#liveNumber + 1);
     await rm(directory, { recursive: true, force: true });
-    return Generation.create(directory);
+    return Generation.create(directory, this.#flushBytes);
   }
 
   /** Makes the generation `create` returned the live one, durably. It must be synced. */
@@ -139,7 +143,7 @@ export class GenerationDirectory {
     if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
     if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
     const open = verdict.kind === 'none' ? Generation.create : Generation.open;
-    const opening = open(directory);
+    const opening = open(directory, this.#flushBytes);
     meanwhile?.(directory);
     const live = await opening.catch((cause: unknown) => {
       throw isLocked(cause) ? lockedError(this.path, cause) : cause;

@@ -1,5 +1,5 @@
 // Owns one open RocksDB database: a directory of its own, two columns (revisions and small
-// buckets), one batch being built. Tuning is here too. Knows nothing of generations replacing each
+// buckets), one batch being built. Knows nothing of generations replacing each
 // other, of staged reads or of sizes.
 //
 // Why two columns: revisions only ever grow at the end, so their files never overlap and RocksDB
@@ -25,19 +25,15 @@ import type {
 } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert, must } from '../../../lib/base/assert.ts';
+import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
 import {
-  BACKGROUND_THREADS,
   BALLAST_BYTES,
   BALLAST_COUNT,
-  BALLAST_INTERVAL_BYTES,
-  BULK_MEMTABLE_BYTES,
   CACHED_READ_KEYS_MAX,
-  KEY_CACHE_BYTES,
-  META_CACHE_BYTES,
-  META_MEMTABLE_BYTES,
+  MEMTABLES_PER_FLUSH,
   READ_AHEAD_BYTES,
 } from './limits.ts';
 import { LogWriteback } from './log-writeback.ts';
@@ -45,28 +41,7 @@ import { BALLAST_KEY } from './meta-buckets.ts';
 import { RowStream } from './row-stream.ts';
 import { SyncedLogsFile } from './synced-logs.ts';
 import { TableWriteback } from './table-writeback.ts';
-
-/**
- * No compression: the values are small and read often, and the processor is the scarce resource.
- * The revisions keep RocksDB's default memtable of 64 MiB, and have no filters: nothing looks for a
- * revision that is not there.
- */
-const OPEN_OPTIONS: OpenOptions = {
-  createIfMissing: false,
-  parallelism: BACKGROUND_THREADS,
-  walCompression: false,
-  compression: false,
-  cacheSize: 0,
-  columns: {
-    default: { compression: false, cacheSize: KEY_CACHE_BYTES, optimize: 'range-lookup' },
-    meta: {
-      compression: false,
-      compaction: 'level',
-      memtableMemoryBudget: META_MEMTABLE_BYTES,
-      cacheSize: META_CACHE_BYTES,
-    },
-  },
-};
+import { openOptionsOf } from './tuning.ts';
 
 const UNCACHED = { fillCache: false };
 
@@ -80,6 +55,8 @@ export interface Borrower {
 
 export class Generation {
   readonly path: string;
+  /** Bytes of revisions that RocksDB flushes to one table. */
+  readonly flushBytes: number;
   readonly #db: External;
   readonly #columns: Columns;
   readonly #batch: External;
@@ -106,8 +83,9 @@ export class Generation {
   #putBytes: number;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, db: External, columns: Columns) {
+  private constructor(directory: string, db: External, columns: Columns, flushBytes: number) {
     this.path = directory;
+    this.flushBytes = flushBytes;
     this.#db = db;
     this.#columns = columns;
     this.#batch = native.batch_init();
@@ -133,27 +111,32 @@ export class Generation {
   }
 
   /** Opens the database in a directory. Throws what the native layer throws. */
-  static open(directory: string): Promise<Generation> {
-    return Generation.#open(directory, OPEN_OPTIONS);
+  static open(directory: string, flushBytes: number): Promise<Generation> {
+    return Generation.#open(directory, flushBytes, {});
   }
 
   /** Makes a database in a directory whose parent exists. Throws what the native layer throws. */
-  static create(directory: string): Promise<Generation> {
-    return Generation.#open(directory, { ...OPEN_OPTIONS, createIfMissing: true });
+  static create(directory: string, flushBytes: number): Promise<Generation> {
+    return Generation.#open(directory, flushBytes, { createIfMissing: true });
   }
 
   /** Whether another process has the database of a directory open. Changes nothing. */
   static async isLocked(directory: string): Promise<boolean> {
     // RocksDB takes the lock before it looks whether there is a database, and gives up where there
     // is one.
-    const options = { ...OPEN_OPTIONS, errorIfExists: true };
-    const opened = await Generation.#open(directory, options).catch((error: unknown) => error);
+    const opening = Generation.#open(directory, FLUSH_BYTES_MAX, { errorIfExists: true });
+    const opened = await opening.catch((error: unknown) => error);
     if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
     await opened.close();
     return false;
   }
 
-  static async #open(directory: string, options: OpenOptions): Promise<Generation> {
+  static async #open(
+    directory: string,
+    flushBytes: number,
+    mode: Pick<OpenOptions, 'createIfMissing' | 'errorIfExists'>,
+  ): Promise<Generation> {
+    const options = { ...openOptionsOf(flushBytes), ...mode };
     const db = native.db_init(directory);
     const columns = await new Promise<Columns>((resolve, reject) => {
       native.db_open(db, options, (error, opened) => {
@@ -161,17 +144,26 @@ export class Generation {
         else reject(error);
       });
     });
-    return new Generation(directory, db, columns);
+    return new Generation(directory, db, columns, flushBytes);
   }
 
   /**
    * A database another thread of this process has open, to be read here: `handle` is that one's. It
    * must stay open until this thread is done (`lend`) and is not closed here.
    */
-  static attach(handle: bigint, directory: string): Generation {
+  static attach(
+    handle: bigint,
+    directory: string,
+    flushBytes: number = FLUSH_BYTES_MAX,
+  ): Generation {
     const db = native.db_init(handle);
-    const columns = native.db_open(db, OPEN_OPTIONS, () => undefined);
-    return new Generation(directory, db, must(columns, 'the database behind a handle is open'));
+    const columns = native.db_open(db, openOptionsOf(flushBytes), () => undefined);
+    return new Generation(
+      directory,
+      db,
+      must(columns, 'the database behind a handle is open'),
+      flushBytes,
+    );
   }
 
   /** What another thread attaches by. */
@@ -361,7 +353,9 @@ export class Generation {
     const activeBytes = Number(
       native.db_get_property(this.#db, 'rocksdb.cur-size-active-mem-table'),
     );
-    return activeBytes > BULK_MEMTABLE_BYTES;
+    // The preset for small memtables flushes two at once and lets up to six wait.
+    if (this.flushBytes < FLUSH_BYTES_MAX) return this.#waitingMemtables() > MEMTABLES_PER_FLUSH;
+    return activeBytes > this.flushBytes / 2;
   }
 
   /** About how many revisions there are. */
@@ -421,14 +415,21 @@ export class Generation {
     this.#logWriteback.wrote(this.#putBytes);
     this.#revisionBytes += this.#putBytes;
     this.#putBytes = 0;
-    if (this.#revisionBytes >= BALLAST_INTERVAL_BYTES) this.#flushMeta();
+    // About when RocksDB flushes the revisions: the logs then hold two flushes at most.
+    if (this.#revisionBytes >= this.flushBytes) this.#flushMeta();
     this.#writeback.wake();
   }
 
   /** False also while it is being closed. */
   #isFlushing(): boolean {
     if (this.#closing !== undefined) return false;
-    return native.db_get_property(this.#db, 'rocksdb.num-immutable-mem-table') !== '0';
+    return (
+      this.#waitingMemtables() >= (this.flushBytes < FLUSH_BYTES_MAX ? MEMTABLES_PER_FLUSH : 1)
+    );
+  }
+
+  #waitingMemtables(): number {
+    return Number(native.db_get_property(this.#db, 'rocksdb.num-immutable-mem-table'));
   }
 
   #flushMeta(): void {

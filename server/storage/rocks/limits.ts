@@ -8,11 +8,18 @@
  */
 export const META_MEMTABLE_BYTES: number = 1024 * 1024;
 
+/** The binding's preset for small memtables flushes so many together. */
+export const MEMTABLES_PER_FLUSH = 2;
+
 /**
- * Bytes of revisions after which the meta column is made to flush: about when RocksDB flushes the
- * revisions. The logs then hold two times this at most, and a start has that much to replay.
+ * On a disk up to this size a flush is a small share of it, so that the last few percent are
+ * usable. On larger ones RocksDB's default of 64 MiB is about 3 % or less.
  */
-export const BALLAST_INTERVAL_BYTES: number = 64 * 1024 * 1024;
+export const SMALL_DISK_BYTES_MAX: number = 1800 * 1024 * 1024;
+export const FLUSHES_PER_SMALL_DISK = 64;
+
+/** The preset's tables are a quarter of a flush; smaller ones would be too many open files. */
+export const FLUSH_BYTES_MIN: number = 4 * 1024 * 1024;
 
 /**
  * What makes the meta column flush: RocksDB gives a memtable a quarter of META_MEMTABLE_BYTES and
@@ -43,12 +50,6 @@ export const SEQUENTIAL_REVISIONS_PER_RECORD = 2;
 
 /** Block cache of the meta column: it is read once, at open. */
 export const META_CACHE_BYTES: number = 256 * 1024;
-
-/**
- * Bulk writers wait for a flush when the memtable being filled is past this: half of RocksDB's 64
- * MiB.
- */
-export const BULK_MEMTABLE_BYTES: number = 32 * 1024 * 1024;
 
 /**
  * Background threads of RocksDB. Appending revisions needs one flush at a time and compactions are

@@ -8,6 +8,7 @@
 import { assert, broken } from '../../../lib/base/assert.ts';
 import type { Backend, MetaBucket, RevisionRecord } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BucketSources } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
@@ -28,6 +29,7 @@ import { StagedRevisions } from './staged-revisions.ts';
 import { loadState, type StoredState } from './stored-state.ts';
 import type { Successor } from './successor.ts';
 import { canRunThreads } from './thread-script.ts';
+import { flushBytesOn } from './tuning.ts';
 import { markUnfinished, unmarkUnfinished } from './unfinished.ts';
 import { BackendView } from './view.ts';
 
@@ -52,6 +54,8 @@ export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */
   readonly directory: string;
   readonly logger: Logger;
+  /** Writes that may be collected in memory before a flush; fewer are on a small disk. */
+  readonly flushBytes?: number | undefined;
   /** Asked before anything is changed. */
   readonly check?: StoreCheck;
   /** Given the image of the index, if one is kept, while RocksDB opens in a thread. */
@@ -105,7 +109,7 @@ export class RocksBackend implements Backend {
       live: () => this.#live,
       state: () => this.#state,
       firstRevisionKey: () => this.firstRevisionKey(),
-      whenCommitted: () => this.whenCommitted(),
+      whenCommitted: (signal) => this.whenCommitted(signal),
       writeAlsoTo: (successor) => {
         this.#successor = successor;
       },
@@ -122,6 +126,7 @@ export class RocksBackend implements Backend {
   static async open(options: RocksBackendOptions): Promise<RocksBackend> {
     const { directory, logger, check, onImage } = options;
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
+      flushBytes: flushBytesOn(directory, options.flushBytes ?? FLUSH_BYTES_MAX),
       check,
       meanwhile: onImage && ((path) => KeptImage.read(path, onImage)),
     });

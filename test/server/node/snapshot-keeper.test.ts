@@ -40,7 +40,7 @@ function renewRaft(voters: bigint[]): void {
   });
 }
 
-function renewed(catchupEntries = 1000): SnapshotKeeper {
+function renewed(catchupEntries = 1000, options = {}): SnapshotKeeper {
   const step = (name: string): Promise<void> => {
     steps.push(name);
     return new Promise((resolve, reject) => {
@@ -66,7 +66,7 @@ function renewed(catchupEntries = 1000): SnapshotKeeper {
         purge: () => steps.push('purge'),
       },
     },
-    { entriesPerSnapshot: 100, catchupEntries, lastIndex: 50 },
+    { entriesPerSnapshot: 100, catchupEntries, lastIndex: 50, ...options },
     (error) => fatal.push(String(error)),
   );
 }
@@ -250,6 +250,46 @@ describe('the log in memory of a leader', () => {
     append(LOG_COMPACT_STEP + 1, 1);
     keeper.afterCommit(raft.lastIndex, 2);
     expect(raft.firstIndex).toBe(raft.lastIndex - 1000 + 1);
+  });
+
+  const memory = { raftLogBytes: 8e6, catchUpBytes: 16e6 };
+
+  /** Appends and commits so many entries of 1 MB, one by one; returns the most that was held. */
+  function appendLarge(count: number): number {
+    let mostBytes = 0;
+    for (let i = 0; i < count; i++) {
+      append(1, 1e6);
+      keeper.afterCommit(raft.lastIndex, 2, 1e6);
+      mostBytes = Math.max(mostBytes, raft.logBytes);
+    }
+    return mostBytes;
+  }
+
+  it('is cut by bytes, also behind many small entries, and keeps what fits', () => {
+    leadWithLaggard(900, 1);
+    raft.reportUnreachable(3n);
+    keeper = renewed(5000, { memory });
+    expect(appendLarge(40)).toBeLessThanOrEqual(memory.raftLogBytes);
+    expect(raft.logBytes).toBeGreaterThan(memory.raftLogBytes / 2);
+  });
+
+  it('grows by no more than its budget while a snapshot is sent', () => {
+    leadWithLaggard(0, 1);
+    raft.reportUnreachable(3n);
+    keeper = renewed(5000, { memory });
+    keeper.hold();
+    const mostBytes = appendLarge(40);
+    expect(mostBytes).toBeGreaterThan(memory.catchUpBytes);
+    expect(mostBytes).toBeLessThanOrEqual(memory.raftLogBytes + memory.catchUpBytes);
+  });
+
+  it('takes a snapshot when a start would read more than the budget', () => {
+    leadWithLaggard(0, 1);
+    keeper = renewed(5000, { memory, lastIndex: 0 });
+    appendLarge(7);
+    expect(steps).toEqual([]);
+    appendLarge(1);
+    expect(steps).toEqual([`capture ${raft.lastIndex}`, 'sync']);
   });
 
   it('counts the memory of what it holds', () => {

@@ -1,0 +1,21 @@
+// Warns of a memory limit that a member cannot stay within. It is not refused: a cluster with
+// little load runs in less, and clusters of earlier releases must stay valid.
+
+import { recordOf } from '../../../';
+import { MEMORY_LIMIT_BYTES_MIN } from '../../../lib/base/memory-budget.ts';
+import type { EtcdCluster } from '../../api/etcd-cluster.ts';
+import { formatBytes, parseAmount } from '../../api/quantity.ts';
+import { type Action, warning } from '../../model/action.ts';
+
+/** One event for each generation of the spec. */
+export function noteMemoryLimit({ metadata, spec, status }: EtcdCluster): readonly Action[] {
+  const { memory: limit } = recordOf(spec.resources?.['limits']);
+  if (limit === undefined || status?.observedGeneration === metadata.generation) return [];
+  const limitBytes = parseAmount(String(limit));
+  // Kubernetes takes 0 for no limit.
+  if (!(limitBytes > 0 && limitBytes < MEMORY_LIMIT_BYTES_MIN)) return [];
+  const message =
+    `resources.limits.memory is ${limit}, and a member under load needs ` +
+    `${formatBytes(MEMORY_LIMIT_BYTES_MIN)} or more: raise it, or members may be killed`;
+  return [{ kind: 'recordEvent', event: warning('MemoryLimitTooSmall', message) }];
+}
