@@ -81,7 +81,7 @@ export const POD_RULES: readonly Rule[] = [
   },
 ];
 
-function recordOf(value: unknown): PassedOn {
+export function recordOf(value: unknown): PassedOn {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 

@@ -1,9 +1,9 @@
 // Warns of a memory limit that a member cannot stay within. It is not refused: a cluster with
 // little load runs in less, and clusters of earlier releases must stay valid.
 
-import { recordOf } from '../../../';
 import { MEMORY_LIMIT_BYTES_MIN } from '../../../lib/base/memory-budget.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
+import { recordOf } from '../../api/pod-rules.ts';
 import { formatBytes, parseAmount } from '../../api/quantity.ts';
 import { type Action, warning } from '../../model/action.ts';
 
