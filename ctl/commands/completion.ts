@@ -1,5 +1,5 @@
 // Owns `etcdctl completion`: scripts by which a shell completes commands and flags. They ask
-// etcdctl itself, see line/completions.ts.
+// etcdctl itself, see lib/command-line/completions.ts.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { FILES_TOO } from '../../lib/command-line/completions.ts';

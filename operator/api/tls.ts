@@ -1,13 +1,13 @@
 // Owns which traffic of a cluster is encrypted, and the names of the Secrets that hold its
 // certificates. Once there is a member status.encrypted says what is spoken; a specification that
-// says otherwise is followed in steps (reconcile/encryption.ts).
+// says otherwise is followed in steps (reconcile/tls/encryption.ts).
 import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from './etcd-cluster.ts';
 
 /** What can be encrypted: the client port, and the port on which members talk to each other. */
 export const SURFACES = ['client', 'peer'] as const;
 export type Surface = (typeof SURFACES)[number];
 
-/** The steps of replacing an authority; see reconcile/authorities.ts. */
+/** The steps of replacing an authority; see reconcile/tls/ca-rotation.ts. */
 export const ROTATION_PHASES = ['Overlap', 'Reissue', 'Retire'] as const;
 export type RotationPhase = (typeof ROTATION_PHASES)[number];
 

@@ -1,5 +1,5 @@
 // Finds and adopts what an earlier cluster of the same name left, or a backup tool restored without
-// its owner. The planner decides whether (reconcile/earlier.ts); here an object is adopted only if
+// its owner. The planner decides whether (earlier-cluster.ts); here an object is adopted only if
 // it has no owner and carries the labels that the operator gives to this cluster's objects.
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Pod } from '../api/kube-objects.ts';

@@ -63,7 +63,7 @@ async function runLane(parts: readonly Part[]): Promise<void> {
 
 async function partsOfToday(): Promise<ReadonlySet<string>> {
   const names = [ALONE, ...LANES].flat().map(([name]) => name);
-  const files = names.map((name) => `test/cluster/${name}.ts`);
+  const files = names.map((name) => `test/cluster/${name === 'swap' ? 'mixed' : name}.ts`);
   return await chooseToday({
     title: 'parts of the suite of clusters',
     items: names.map((name, index) => ({ name, text: sourceOf(files[index] ?? '') })),

@@ -11,7 +11,7 @@ cache=$("$here/fetch-etcd.sh")
 # One run builds, others wait until it is done.
 exec 9>"$cache/e2e.lock"
 flock 9
-version=$(sed -n "s/^export const SERVER_VERSION = '\(.*\)';$/\1/p" "$here/../../server/base/version.ts")
+version=$(sed -n "s/^export const SERVER_VERSION = '\(.*\)';$/\1/p" "$here/../../lib/base/version.ts")
 # What is built otherwise is another folder.
 work=$cache/e2e-$(cat "$here/build-e2e.sh" "$here/damage/our_store.go" | cksum | cut -d' ' -f1)-$version
 etcd=$work/gopath/src/go.etcd.io/etcd

@@ -1,7 +1,7 @@
 // Owns the certificates of a cluster: what is made and renewed, whether members can be started with
 // what there is, and the condition that tells of it.
 //
-// A new authority takes the place of an old one in steps: see authorities.ts.
+// A new authority takes the place of an old one in steps: see ca-rotation.ts.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../api/labels.ts';

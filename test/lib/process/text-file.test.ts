@@ -23,7 +23,7 @@ it.each([
   ['UTF-16BE', utf16(TEXT).swap16()],
 ])('reads %s', (_, bytes) => expect(decodeText(bytes)).toBe('name: é\nx: 1\n'));
 
-const read = (name: string) => readFileSync(new URL(`../fixtures/tls/${name}`, import.meta.url));
+const read = (name: string) => readFileSync(new URL(`../../fixtures/tls/${name}`, import.meta.url));
 const file = (path: string, ...parts: (Buffer | string)[]) => ({
   path,
   bytes: Buffer.concat(parts.map((part) => Buffer.from(part))),
