@@ -1,59 +1,62 @@
-// Owns how the tests run: sources directly, bounded time, one report per suite.
+// The projects that `npm test`, `npm run test:unit` and `npm run test:slow -- long` choose from.
+// See test/README.md.
 import { availableParallelism } from 'node:os';
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
-import { UnsteadyReporter } from './test/support/unsteady-reporter.ts';
+import { defineConfig } from 'vitest/config';
+import { FlakyReporter } from './test/support/flaky-reporter.ts';
 
-/**
- * Tests of code without state of its own share their processes: a process for each file would take
- * half a second of the processor, which is more than most of them need. The two left out
- * measure the memory of their process.
- */
-const SHARING: string[] = [
-  'test/server/{raft,lease,alarm,mvcc,apply,http,http2,node,config}/**/!(key-index-memory|sender-memory).test.ts',
-  'test/lib/{base,proto}/**/*.test.ts',
-  'test/{operator,charts,bench,scripts,scenario,property}/**/*.test.ts',
+/** Too slow for `npm test`, or in need of a program that npm does not install. */
+const SLOW = ['test/**/*.slow.test.ts'];
+
+/** These replace modules or measure the memory of their process, so each gets a new one. */
+const ISOLATED = [
+  'test/lib/process/scheduler.test.ts',
+  'test/release/surface.test.ts',
+  'test/server/listen/slow-clients.test.ts',
+  'test/server/http2/sender-memory.test.ts',
+  'test/server/mvcc/key-index-memory.test.ts',
 ];
 
-/**
- * Tests that start programs and wait for them. On a machine that is busy with other things one may
- * fail for a reason that is not in the program: it is played once more, and told as unsteady.
- */
-const PROCESSES: string[] = [
-  'test/{client,ctl,docs}/**/*.test.ts',
-  'test/lib/{bucket,process}/**/*.test.ts',
-  'test/server/{cli,member}/**/*.test.ts',
-  'test/operator/{kubectl,member}/**/*.test.ts',
-  'test/server/{testing,embed}/**/*.test.ts',
+/** Code that needs no program, socket or database. */
+const UNIT = [
+  'test/server/{raft,lease,alarm,auth,mvcc,apply,http,http2,node,config,v2}/**/*.test.ts',
+  'test/lib/{base,proto,command-line}/**/*.test.ts',
+  'test/operator/{api,model,specs,reconcile,controller}/**/*.test.ts',
+  'test/scenario/**/*.test.ts',
 ];
 
-const config: ViteUserConfig = defineConfig({
+const COMMON = {
+  // Only a test that hangs reaches these: a busy machine takes ten times as long as an idle one.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+  expect: { poll: { timeout: 120_000, interval: 20 } },
+  setupFiles: ['test/support/property-seed.ts'],
+};
+
+/** Files share their worker, and Node loads each module once. `vi.mock` does not work here. */
+const SHARED = {
+  ...COMMON,
+  isolate: false,
+  execArgv: ['--import', new URL('test/support/ts-loader.mjs', import.meta.url).href],
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
+
+export default defineConfig({
   test: {
-    // Only what hangs ends by these: a machine with other work takes ten times as long.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
-    expect: { poll: { timeout: 120_000, interval: 20 } },
-    pool: 'forks',
-    setupFiles: ['test/support/property-seed.ts'],
-    // Unasked, one processor stays idle. Many files wait for programs they started: one more.
-    maxWorkers: availableParallelism() + 1,
-    reporters: ['default', new UnsteadyReporter()],
+    // Many files wait for programs that they started.
+    maxWorkers: availableParallelism() + 2,
+    reporters: ['default', new FlakyReporter()],
     projects: [
+      { test: { ...SHARED, name: 'unit', include: UNIT, exclude: [...SLOW, ...ISOLATED] } },
       {
-        extends: true,
-        test: { name: 'sharing', include: SHARING, exclude: PROCESSES, isolate: false },
-      },
-      { extends: true, test: { name: 'processes', include: PROCESSES, retry: 1 } },
-      {
-        extends: true,
         test: {
-          name: 'alone',
+          ...SHARED,
+          name: 'integration',
           include: ['test/**/*.test.ts'],
-          exclude: [...SHARING, ...PROCESSES],
+          exclude: [...UNIT, ...SLOW, ...ISOLATED],
         },
       },
+      { test: { ...COMMON, name: 'isolated', include: ISOLATED } },
+      { test: { ...SHARED, name: 'slow', include: SLOW } },
     ],
   },
 });
-
-// vitest reads the default export of its configuration file: the one place where the rule bends.
-export default config;

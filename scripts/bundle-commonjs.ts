@@ -23,10 +23,18 @@ export const ETCDCTL_ENTRIES: Entries = {
   'etcdctl-cached': 'ctl/etcdctl-cached.ts',
 };
 
+export const TOOL_ENTRIES: Entries = {
+  etcdutl: 'ctl/etcdutl.ts',
+  'etcd-ts-backup': 'ctl/etcd-ts-backup.ts',
+  'kubectl-etcd-ts': 'operator/kubectl/kubectl-etcd-ts.ts',
+};
+
 /** Native code, large packages for one feature, and what gRPC loads only for servers. */
 const EXTERNAL = [/^@(?:nxtedition|opentelemetry|kubernetes)\//, '@grpc/proto-loader'];
 
 export interface BundleSettings {
+  /** The checkout; by default the one whose dist/ this module runs from. */
+  readonly root?: string;
   readonly directory: string;
   /** Without it, stack traces name every function and the file marks each source's region. */
   readonly minify: boolean;
@@ -36,11 +44,16 @@ export interface BundleSettings {
 
 export function bundleCommonJs(
   entries: Entries,
-  { directory, minify, external = [] }: BundleSettings,
+  {
+    root = resolve(import.meta.dirname, '../..'),
+    directory,
+    minify,
+    external = [],
+  }: BundleSettings,
 ): Promise<RolldownOutput> {
   return build({
     input: entries,
-    cwd: resolve(import.meta.dirname, '../..'),
+    cwd: root,
     platform: 'node',
     external: [...EXTERNAL, ...external],
     transform: { target: 'node20' },

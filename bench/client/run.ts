@@ -4,28 +4,30 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { EtcdClient } from '../../client/client.ts';
 import { putOp } from '../../client/op.ts';
 import { flushOutput, writeOut } from '../../lib/process/output.ts';
-import { TestCluster } from '../../test/cluster/test-cluster.ts';
-import { ROOT } from '../../test/support/paths.ts';
+import { type Cluster, withCluster } from '../runner/server-processes.ts';
 import { DRIVERS } from './drivers.ts';
 import { installedBytes } from './installed-size.ts';
 
+const ROOT = process.cwd();
 const ROUNDS = 3;
 const EVENTS = 100_000;
 const EVENTS_PER_TXN = 100;
 const NAMES = Object.keys(DRIVERS);
 const execute = promisify(execFile);
 
-writeOut(await TestCluster.run([], compare));
+writeOut(await withCluster(join(ROOT, 'bin/etcd'), 1, compare));
 await flushOutput();
 process.exit();
 
-async function compare(cluster: TestCluster): Promise<string> {
-  await cluster.found('ours', ['m']);
-  const { client, endpoint } = cluster.member('m');
+async function compare(cluster: Cluster): Promise<string> {
+  const [endpoint = ''] = cluster.endpoints;
+  const client = new EtcdClient({ endpoints: [endpoint] });
   const success = Array.from({ length: EVENTS_PER_TXN }, (_, key) => putOp(`events/${key}`, 'v'));
   for (let count = 0; count < EVENTS; count += EVENTS_PER_TXN) await client.kv.txn({ success });
+  client.close();
   const rounds = NAMES.map((): Record<string, number>[] => []);
   for (let round = 0; round < ROUNDS; round++) {
     for (const [index, name] of NAMES.entries()) {

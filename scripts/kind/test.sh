@@ -40,5 +40,5 @@ kube delete etcdcluster main --timeout=120s
 
 # The suite goes where the current context leads, so it gets a kubeconfig that has no other.
 kubectl --context "$context" config view --minify --flatten --raw >"$kubeconfig"
-KUBECONFIG=$kubeconfig npm run --silent test:kubernetes -- scenarios
+KUBECONFIG=$kubeconfig npm run --silent test:slow -- kubernetes scenarios
 echo "kind:test passed"

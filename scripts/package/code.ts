@@ -7,6 +7,7 @@ import {
   bundleCommonJs,
   ETCDCTL_ENTRIES,
   SERVER_ENTRY,
+  TOOL_ENTRIES,
   WORKER_ENTRIES,
 } from '../bundle-commonjs.ts';
 import { PEERS, PUBLIC_MODULES, versionOf } from './manifest.ts';
@@ -17,9 +18,7 @@ const ENTRIES = {
   ...ETCDCTL_ENTRIES,
   ...ADDON_ENTRY,
   ...Object.fromEntries(PUBLIC_MODULES.map(({ name, path }) => [name, `${path}.ts`])),
-  etcdutl: 'ctl/etcdutl.ts',
-  'etcd-ts-backup': 'ctl/etcd-ts-backup.ts',
-  'kubectl-etcd-ts': 'operator/kubectl/kubectl-etcd-ts.ts',
+  ...TOOL_ENTRIES,
   'remote-main': 'server/testing/remote-main.ts',
 };
 

@@ -18,7 +18,7 @@ export async function writeTypes(directory: string): Promise<void> {
     ),
     external: (name: string) => isBuiltin(name),
     treeshake: { moduleSideEffects: false },
-    // It warns of cycles in gRPC's types. test:package compiles against the result.
+    // It warns of cycles in gRPC's types. The package suite compiles against the result.
     logLevel: 'silent',
     plugins: [requireTool('rollup-plugin-dts').dts({ respectExternal: true })],
   });

@@ -1,6 +1,6 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:console -- [views] [tls] [scroll] [--screenshots]`; CHROMIUM_BIN names the browser.
+// `npm run test:slow -- console [views] [tls] [scroll] [--screenshots]`; CHROMIUM_BIN names the browser.
 import { chromium } from 'playwright-core';
 import { Tally } from '../support/tally.ts';
 import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';

@@ -27,7 +27,7 @@ const PAGES = [
 
 /** Commands for another place, and who plays them there. */
 const ELSEWHERE: readonly (readonly [pattern: RegExp, place: string])[] = [
-  [/^(?:kubectl|helm) /, 'Kubernetes: npm run test:kubernetes'],
+  [/^(?:kubectl|helm) /, 'Kubernetes: npm run test:slow -- kubernetes'],
   [/^(?:systemctl|useradd|cp docs\/systemd)/, 'a machine with systemd, as its administrator'],
 ];
 
@@ -61,10 +61,9 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'etcd-ts-docs-'));
   mkdirSync(join(directory, 'bin'));
   for (const [index, name] of ['etcdctl', 'etcdutl'].entries()) {
-    const program = join(tools[index]?.directory ?? '', `${name}.js`);
     const launcher = `#!/bin/sh
 ${name === 'etcdctl' ? toOurMember() : ''}
-exec "${process.execPath}" "${program}" "$@"
+exec ${tools[index]?.commandLine} "$@"
 `;
     writeFileSync(join(directory, 'bin', name), launcher, { mode: 0o755 });
   }

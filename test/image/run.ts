@@ -3,7 +3,7 @@
 // layers are unpacked, and the server is started with unshare and chroot; its own etcdctl and
 // health check, from the image too, talk to it. Starting needs root and the right to mount: where
 // either is missing the reason is printed and the rest still counts. A failure means an image that
-// no cluster could use. `npm run test:image`, or with the path of an archive as argument: one for
+// no cluster could use. `npm run test:slow -- image`, or with the path of an archive as argument: one for
 // another architecture is started too where the kernel has an emulator for it (binfmt_misc with
 // qemu-user-static).
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';

@@ -169,7 +169,7 @@ function rigOf(
   if (crashAfter === undefined && clockAheadMs === undefined) return {};
   return {
     rig: {
-      module: join(ROOT, 'dist/test/kubernetes/operator-rig.js'),
+      module: join(ROOT, 'test/kubernetes/operator-rig.mjs'),
       environment: {
         RIG_LAST_ACT: lastActFile,
         RIG_CRASH_AFTER: String(crashAfter ?? ''),

@@ -40,8 +40,12 @@ const PARTS = 2;
 
 async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-kubernetes-'));
+  let isStopping = false;
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-    process.once(signal, () => {
+    process.on(signal, () => {
+      // Ctrl-C arrives twice: from the terminal, and passed on by the parent.
+      if (isStopping) return;
+      isStopping = true;
       void stopAll()
         .finally(releaseMachine)
         .finally(() => process.exit(1));

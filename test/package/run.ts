@@ -2,7 +2,7 @@
 // project. Method: the packed file is checked by publint and by "are the types wrong", and
 // installed into an empty project; there the README's lines and the examples beside this file are
 // compiled with each way of finding modules, and run against the package's own server. Fetches from
-// npm's registry. `npm run test:package`.
+// npm's registry. `npm run test:slow -- package`.
 
 import { deepStrictEqual, rejects } from 'node:assert';
 import { execFile } from 'node:child_process';

@@ -1,7 +1,7 @@
 // Owns the search for requests that cost a member too much: named ones that once did, then random
 // ones, one after the other over many keys, while another client reads. Prints the slowest turn of
-// the event loop that each of them made, and fails when one was longer than allowed. `node
-// dist/test/robustness/cost.js --keys 120000 --requests 100 --seed 1`.
+// the event loop that each of them made, and fails when one was longer than allowed.
+// `npm run test:slow -- cost --keys 120000 --requests 100 --seed 1`.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -69,8 +69,9 @@ const keys = Number(values.keys);
 const limitMs = Number(values.limit);
 const dataDir = mkdtempSync(join(tmpdir(), 'etcd-cost-'));
 const [clientPort = 0, peerPort = 0] = await freePorts(2);
-const watcher = pathToFileURL(resolve(ROOT, 'dist/test/robustness/slow-turns.js')).href;
-process.env['ETCD_TS_NODE_FLAGS'] = `--import ${watcher}`;
+process.env['ETCD_TS_NODE_FLAGS'] = ['test/support/ts-loader.mjs', 'test/robustness/slow-turns.ts']
+  .map((file) => `--import ${pathToFileURL(resolve(ROOT, file))}`)
+  .join(' ');
 const args = ['--quota-backend-bytes=-1', '--snapshot-count=1000000'];
 const options = { dataDir, clientPort, peerPort, args };
 let member = await MemberProcess.start(options);

@@ -26,7 +26,7 @@ import { delay, Traffic } from './traffic.ts';
 import { checkWatch } from './watch-guarantees.ts';
 import { Watchers } from './watchers.ts';
 
-const USAGE = `Plays a cluster under faults and checks its history: npm run test:robustness -- [options]
+const USAGE = `Plays a cluster under faults and checks its history: npm run test:slow -- robustness [options]
 
   --seconds N   how long at least (default: 600)
   --seed N      which requests and faults`;

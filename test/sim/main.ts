@@ -1,4 +1,4 @@
-// Owns the command `npm run sim`: one seed or many, each run twice and compared, with a readable
+// Owns the command `npm run test:slow -- sim`: one seed or many, each run twice and compared, with a readable
 // report of what failed.
 import { printLine } from '../../lib/process/output.ts';
 import { scriptOptions } from '../../lib/process/script-options.ts';
@@ -10,8 +10,8 @@ const DEFAULT_TICKS = 3000;
 
 const USAGE = `Plays clusters with simulated machines, network and disks, one per seed, each twice.
 
-  npm run sim -- --seed 7 --ticks 3000 --members 3 --verbose
-  npm run sim -- --seeds 1-500 --stop
+  npm run test:slow -- sim --seed 7 --ticks 3000 --members 3 --verbose
+  npm run test:slow -- sim --seeds 1-500 --stop
 
   --seed N            the seed (default: 1)
   --seeds A-B         all seeds from A to B

@@ -1,4 +1,4 @@
-// Owns deliberate errors in the server, to see the checkers fail: `npm run sim -- --mutant NAME`
+// Owns deliberate errors in the server, to see the checkers fail: `npm run test:slow -- sim --mutant NAME`
 // puts one in while the sources are loaded. A run that finds nothing then says that schedules or
 // checks are too weak.
 

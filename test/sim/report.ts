@@ -7,7 +7,7 @@ import type { SimResult } from './simulate.ts';
 export function replayCommand({ seed, ticks, members, plots, archive }: SimOptions): string {
   const size = members === undefined ? '' : ` --members ${members}`;
   const only = `${plots === true ? ' --plots' : ''}${archive === true ? ' --archive' : ''}`;
-  return `npm run sim -- --seed ${seed} --ticks ${ticks}${size}${only}`;
+  return `npm run test:slow -- sim --seed ${seed} --ticks ${ticks}${size}${only}`;
 }
 
 /** What is wrong with a run, or with a run and its repetition; undefined when nothing is. */

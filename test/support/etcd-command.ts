@@ -1,7 +1,7 @@
-// Owns running the `etcd` command from the sources with any arguments: members that need others to
+// Owns running the `etcd` command with any arguments: members that need others to
 // become ready, the gateway, the gRPC proxy. `server-process.ts` is for a single ordinary member.
 import { type ChildProcess, spawn } from 'node:child_process';
-import { SERVER_MAIN, TS_LOADER_ARGS } from './server-process.ts';
+import { SERVER_MAIN } from './server-process.ts';
 
 /** How a command ended. */
 export interface CommandEnd {
@@ -25,15 +25,11 @@ export class EtcdCommand {
   constructor(args: readonly string[], options: CommandOptions = {}) {
     this.#waiters = new Set();
     this.#output = '';
-    this.#child = spawn(
-      process.execPath,
-      [...TS_LOADER_ARGS, ...(options.nodeArgs ?? []), SERVER_MAIN, ...args],
-      {
-        stdio: ['ignore', 'pipe', 'pipe'],
-        cwd: options.cwd,
-        env: { PATH: process.env['PATH'] ?? '', ...options.env },
-      },
-    );
+    this.#child = spawn(process.execPath, [...(options.nodeArgs ?? []), SERVER_MAIN, ...args], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      cwd: options.cwd,
+      env: { PATH: process.env['PATH'] ?? '', ...options.env },
+    });
     const take = (part: unknown): void => {
       this.#output += String(part);
       for (const check of [...this.#waiters]) check();

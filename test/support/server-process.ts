@@ -1,5 +1,5 @@
 // Owns the real server as a process of its own, for tests of programs that talk to it: started from
-// the sources on random ports with a data directory that is removed, killed and started again on
+// its bundle on random ports with a data directory that is removed, killed and started again on
 // demand. With TEST_SERVER=memory the same tests run on etcd-ts/testing instead.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TestEtcd } from '../../server/testing/types.ts';
 import { freePort } from './free-ports.ts';
+import { PROGRAMS } from './programs.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
@@ -17,7 +18,7 @@ export const TS_LOADER_ARGS: readonly string[] = [
   pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href,
 ];
 
-export const SERVER_MAIN: string = resolve(ROOT, 'server/cli/main.ts');
+export const SERVER_MAIN: string = PROGRAMS.etcd;
 
 const READY = 'ready to serve client requests';
 const START_TIMEOUT_MS = 120_000;
@@ -94,7 +95,6 @@ export class ServerProcess {
     const child = spawn(
       process.execPath,
       [
-        ...TS_LOADER_ARGS,
         SERVER_MAIN,
         ...['--data-dir', this.dataDir],
         ...['--listen-client-urls', client, '--advertise-client-urls', client],

@@ -48,15 +48,15 @@ describe('a check', () => {
     expect(lines[0]).toBe('ok    steady  (a note)');
   });
 
-  it('that passes the second time is unsteady, and both logs are printed', async () => {
+  it('that passes the second time is flaky, and both logs are printed', async () => {
     const tally = new Tally('suite');
     expect(await tally.run('restless', failing(1))).toBe(true);
     expect(tally.isSpotless).toBe(false);
-    const text = lines.slice(lines.findIndex((line) => line.startsWith('unsteady'))).join('\n');
+    const text = lines.slice(lines.findIndex((line) => line.startsWith('flaky'))).join('\n');
     for (const part of ['reason 1', 'log of try 1', 'log of try 2']) expect(text).toContain(part);
     expect(await endOf(tally)).toEqual(['1 passed, 0 failed', 0]);
-    expect(lines).toContain('suite: 1 unsteady');
-    expect(lines).toContain('unsteady: restless');
+    expect(lines).toContain('suite: 1 flaky');
+    expect(lines).toContain('flaky: restless');
   });
 
   it('that fails twice fails the suite', async () => {
@@ -69,9 +69,9 @@ describe('a check', () => {
     const tally = new Tally('suite');
     await tally.runBeside('restless', failing(1));
     await tally.runBeside('steady', failing(0));
-    expect(lines.some((line) => line.startsWith('unsteady'))).toBe(false);
+    expect(lines.some((line) => line.startsWith('flaky'))).toBe(false);
     expect(await endOf(tally)).toEqual(['2 passed, 0 failed', 0]);
-    expect(lines).toContain('unsteady: restless');
+    expect(lines).toContain('flaky: restless');
   });
 });
 
@@ -85,7 +85,7 @@ it('a story is played again from its beginning, and its steps are counted once',
   });
   expect(told).toEqual(['first', 'first']);
   expect(await endOf(tally)).toEqual(['3 passed, 0 failed', 0]);
-  expect(lines).toContain('unsteady: story');
+  expect(lines).toContain('flaky: story');
 });
 
 it('many failures are no accidents: then there are no more second tries', async () => {

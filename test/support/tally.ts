@@ -1,7 +1,7 @@
 // Owns counting the checks of a suite that starts programs for minutes, outside vitest: one line
 // per check as it ends, a second try for what failed, and the closing lines, of which the last has
-// the counts. What fails twice fails the suite. What passes the second time is unsteady: it counts
-// as passed, is printed with the logs of both tries, and belongs on the page test/unsteady.md with
+// the counts. What fails twice fails the suite. What passes the second time is flaky: it counts
+// as passed, is printed with the logs of both tries, and belongs on the page test/flaky.md with
 // what it waited for.
 
 import { printLine } from '../../lib/process/output.ts';
@@ -18,7 +18,7 @@ export type Story = (steps: Tally) => Promise<void>;
 
 export class Tally {
   readonly #suite: string;
-  readonly #unsteady: string[];
+  readonly #flaky: string[];
   /** Why checks failed for good. */
   readonly #reasons: string[];
   /** Second tries that wait for the end. */
@@ -28,7 +28,7 @@ export class Tally {
 
   constructor(suite: string, secondTriesMax: number = SECOND_TRIES_MAX) {
     this.#suite = suite;
-    this.#unsteady = [];
+    this.#flaky = [];
     this.#reasons = [];
     this.#waiting = [];
     this.#secondTriesLeft = secondTriesMax;
@@ -41,7 +41,7 @@ export class Tally {
 
   /** Nothing failed, not even once: no log is worth keeping. */
   get isSpotless(): boolean {
-    return this.failed === 0 && this.#unsteady.length === 0 && this.#waiting.length === 0;
+    return this.failed === 0 && this.#flaky.length === 0 && this.#waiting.length === 0;
   }
 
   pass(name: string, note = ''): void {
@@ -98,8 +98,8 @@ export class Tally {
   /** Prints the closing lines. A suite that checked nothing has failed. */
   async finish(): Promise<void> {
     await this.runAgain();
-    printLine(`${this.#suite}: ${this.#unsteady.length} unsteady`);
-    for (const name of this.#unsteady) printLine(`unsteady: ${name}`);
+    printLine(`${this.#suite}: ${this.#flaky.length} flaky`);
+    for (const name of this.#flaky) printLine(`flaky: ${name}`);
     printLine(`${this.#passed} passed, ${this.failed} failed`);
     if (this.failed > 0 || this.#passed === 0) process.exitCode = 1;
   }
@@ -120,8 +120,8 @@ export class Tally {
   #judge(name: string, first: Try, second: Try): boolean {
     if (second.reason !== undefined) return this.#count(name, second);
     this.#passed += 1;
-    this.#unsteady.push(name);
-    printLine(`unsteady  ${name}: it failed, and passed the second time${inBrackets(second.note)}`);
+    this.#flaky.push(name);
+    printLine(`flaky  ${name}: it failed, and passed the second time${inBrackets(second.note)}`);
     printLine(indented(`first: ${first.reason}\n${first.log}`));
     printLine(indented(`second: passed\n${second.log}`));
     return true;

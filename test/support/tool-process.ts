@@ -1,13 +1,10 @@
-// Owns running etcdctl and etcdutl as users do: as programs, bundled once per test file because
-// loading their many sources anew for every command takes longer than the command.
+// Runs etcdctl, etcdutl and the backup agent as users do: as programs.
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { bundle } from '../../scripts/bundle.ts';
-
-const ROOT = resolve(import.meta.dirname, '../..');
+import { PROGRAMS } from './programs.ts';
 
 export interface ToolEnd {
   readonly status: number | null;
@@ -32,18 +29,13 @@ export class Tool {
     this.#args = args;
   }
 
-  /** Bundles `ctl/<name>.ts`. `args` come before those of every run. The caller removes it. */
+  /** Has a working directory, which the caller removes. `args` come before those of every run. */
   static async make(
     name: 'etcdctl' | 'etcdutl' | 'etcd-ts-backup',
     args: readonly string[] = [],
   ): Promise<Tool> {
     const directory = mkdtempSync(join(tmpdir(), `etcd-ts-${name}-`));
-    // Packages are looked up from where the bundle is.
-    symlinkSync(resolve(ROOT, 'node_modules'), join(directory, 'node_modules'));
-    await bundle({ input: resolve(ROOT, `ctl/${name}.ts`), directory });
-    writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
-    const script = join(directory, `${name}.js`);
-    return new Tool(directory, script, args);
+    return new Tool(directory, PROGRAMS[name], args);
   }
 
   /** How a shell starts it. */

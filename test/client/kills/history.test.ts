@@ -1,5 +1,5 @@
 // Goal: the checker finds each fault that it is there for. Method: small histories with one fault
-// each. A failure means that `npm run test:client` proves nothing.
+// each. A failure means that `npm run test:slow -- client` proves nothing.
 import { expect, it } from 'vitest';
 import { type Change, type History, violations } from './history.ts';
 

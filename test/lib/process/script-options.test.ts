@@ -1,5 +1,5 @@
 // Goal: a script that is asked for help helps, and one that is called wrongly says how to call it.
-// Method: `npm run sim`, as its users start it. A failure means a stack trace, or a simulation of
+// Method: `npm run test:slow -- sim`, as its users start it. A failure means a stack trace, or a simulation of
 // minutes, for an answer.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,14 +1,14 @@
 // The plugin as a process, against a server that speaks the Kubernetes API and holds one cluster.
+
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { TS_LOADER_ARGS } from '../../support/server-process.ts';
+import { PROGRAMS } from '../../support/programs.ts';
 import { FakeApiServer, type StoredObject } from '../kube/fake-api-server.ts';
 
-const PLUGIN = resolve(import.meta.dirname, '../../../operator/kubectl/kubectl-etcd-ts.ts');
 const CLUSTERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdclusters';
 
 export class PluginRig {
@@ -47,7 +47,7 @@ export class PluginRig {
     commandLine: string,
     onLine: (line: string, interrupt: () => void) => unknown = () => undefined,
   ): Promise<{ readonly code: unknown; readonly lines: string[]; readonly errors: string }> {
-    const args = [...TS_LOADER_ARGS, PLUGIN, ...commandLine.split(' ')];
+    const args = [PROGRAMS.plugin, ...commandLine.split(' ')];
     const env = { KUBECONFIG: join(this.folder, 'config'), PATH: this.folder };
     const child = spawn(process.execPath, args, { env });
     const ended = new Promise((done) => child.once('close', done));

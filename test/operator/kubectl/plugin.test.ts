@@ -2,18 +2,19 @@
 // of the cluster. Method: the program itself, a real member with users, a server that speaks the
 // Kubernetes API, and a small program in the place of kubectl, which forwards a port as it does. A
 // failure means a person who cannot get at a cluster in trouble.
+
 import { execFile } from 'node:child_process';
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import { podSelector } from '../../../operator/api/labels.ts';
-import { PATIENT, ServerProcess, TS_LOADER_ARGS } from '../../support/server-process.ts';
+import { PROGRAMS } from '../../support/programs.ts';
+import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 import { FakeApiServer, type StoredObject } from '../kube/fake-api-server.ts';
 
-const PLUGIN = resolve(import.meta.dirname, '../../../operator/kubectl/kubectl-etcd-ts.ts');
 const CLUSTERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdclusters';
 const MEMBERS = '/apis/etcd-ts.io/v1alpha1/namespaces/db/etcdmembers';
 const CORE = '/api/v1/namespaces/db';
@@ -108,18 +109,14 @@ function putObjects(): void {
 
 async function run(...args: readonly string[]): Promise<string> {
   const { KUBERNETES_SERVICE_HOST: _, ...env } = process.env;
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [...TS_LOADER_ARGS, PLUGIN, ...args],
-    {
-      cwd: folder,
-      env: {
-        ...env,
-        KUBECONFIG: join(folder, 'config'),
-        PATH: `${folder}${delimiter}${env['PATH'] ?? ''}`,
-      },
+  const { stdout } = await promisify(execFile)(process.execPath, [PROGRAMS.plugin, ...args], {
+    cwd: folder,
+    env: {
+      ...env,
+      KUBECONFIG: join(folder, 'config'),
+      PATH: `${folder}${delimiter}${env['PATH'] ?? ''}`,
     },
-  );
+  });
   return stdout;
 }
 

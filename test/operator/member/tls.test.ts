@@ -2,10 +2,11 @@
 // each other and are asked by the operator. Method: two real members and what the operator would
 // issue, with "localhost" in the place of names in cluster DNS. A failure means a cluster with
 // spec.tls that never gets its second member.
+
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
@@ -23,7 +24,8 @@ import { clusterContext, placeOf } from '../../../operator/specs/context.ts';
 import { etcdArgs } from '../../../operator/specs/etcd-flags.ts';
 import { tlsMounts, tlsVolumes } from '../../../operator/specs/tls-files.ts';
 import { freePort } from '../../support/free-ports.ts';
-import { PATIENT, ServerProcess, TS_LOADER_ARGS } from '../../support/server-process.ts';
+import { PROGRAMS } from '../../support/programs.ts';
+import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 import { FakeApiServer } from '../kube/fake-api-server.ts';
 
 const CLUSTER: EtcdCluster = {
@@ -273,9 +275,8 @@ async function promoteByPlugin(
   };
   writeFileSync(join(folder, 'config'), JSON.stringify(config));
   const env = { KUBECONFIG: join(folder, 'config'), KUBERNETES_SERVICE_HOST: '127.0.0.1' };
-  const plugin = resolve(import.meta.dirname, '../../../operator/kubectl/kubectl-etcd-ts.ts');
   try {
-    const args = [...TS_LOADER_ARGS, plugin, 'promote', name];
+    const args = [PROGRAMS.plugin, 'promote', name];
     return (await promisify(execFile)(process.execPath, args, { env })).stdout;
   } finally {
     await api.stop();

@@ -1,6 +1,7 @@
 // Goal: the etcd command itself leaves with etcd's exit codes and outputs, and ends by the signal
 // it was told to. Method: the sources are run in processes of their own. A failure means that
 // scripts and supervisors misread how we ended.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -8,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { PROGRAMS } from '../../support/programs.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const LOADER = pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href;
-const MAIN = resolve(ROOT, 'server/cli/main.ts');
 const SIGNALS = pathToFileURL(resolve(ROOT, 'server/host/signals.ts')).href;
 
 interface Ended {
@@ -22,7 +23,7 @@ interface Ended {
 
 function etcd(args: readonly string[], environment: Record<string, string> = {}): Ended {
   const env = { PATH: process.env['PATH'] ?? '', ...environment };
-  return spawnSync(process.execPath, ['--import', LOADER, MAIN, ...args], {
+  return spawnSync(process.execPath, [PROGRAMS.etcd, ...args], {
     env,
     encoding: 'utf8',
   });

@@ -2,6 +2,7 @@
 // goes through its quota and back, and has etcd's metrics. Method: the command itself on a
 // directory of its own, asked by grpc-js. A failure means lost data, clients cut off at a stop, or
 // a full member that stays unusable.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,8 +13,7 @@ import {
   type IncomingHttpHeaders,
 } from 'node:http2';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { join } from 'node:path';
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { EMPTY_BYTES, utf8Text } from '../../../lib/base/bytes.ts';
@@ -42,10 +42,8 @@ import { CLIENT_EXPORTS_MAX } from '../../../server/storage/limits.ts';
 import { deleteOf, putOf, putOp, rangeOf } from '../../support/apply-harness.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { MemberProcess } from '../../support/member-process.ts';
+import { PROGRAMS } from '../../support/programs.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../..');
-const LOADER = pathToFileURL(resolve(ROOT, 'test/support/ts-loader.mjs')).href;
-const MAIN = resolve(ROOT, 'server/cli/main.ts');
 const KV = '/etcdserverpb.KV/';
 const LEASE = '/etcdserverpb.Lease/';
 const MAINTENANCE = '/etcdserverpb.Maintenance/';
@@ -73,8 +71,8 @@ class Member {
     };
     this.#process = new MemberProcess({
       ...options,
-      prefix: [process.execPath, '--import', LOADER],
-      bin: MAIN,
+      prefix: [process.execPath],
+      bin: PROGRAMS.etcd,
     });
   }
 
@@ -446,7 +444,7 @@ describe('a configuration that cannot work', () => {
   });
 
   function run(...args: string[]): { status: number | null; text: string } {
-    const command = ['--import', LOADER, MAIN, ...args];
+    const command = [PROGRAMS.etcd, ...args];
     const env = { PATH: process.env['PATH'] ?? '' };
     const { status, stdout, stderr } = spawnSync(process.execPath, command, {
       env,
@@ -486,7 +484,7 @@ describe('a configuration that cannot work', () => {
     const url = `http://127.0.0.1:${port}`;
     const peer = `http://127.0.0.1:${peerPort}`;
     const child = spawn(process.execPath, [
-      ...['--import', LOADER, MAIN, `--data-dir=${directory()}`],
+      ...[PROGRAMS.etcd, `--data-dir=${directory()}`],
       ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
       ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`],
       `--initial-cluster=default=${peer}`,

@@ -6,12 +6,12 @@ import type { Reporter, TestModule } from 'vitest/node';
 import { printLine } from '../../lib/process/output.ts';
 import { ROOT } from './paths.ts';
 
-export class UnsteadyReporter implements Reporter {
+export class FlakyReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     for (const module of modules) {
       for (const test of module.children.allTests()) {
         if (test.diagnostic()?.flaky !== true) continue;
-        printLine(`unsteady: ${relative(ROOT, module.moduleId)}: ${test.fullName}`);
+        printLine(`flaky: ${relative(ROOT, module.moduleId)}: ${test.fullName}`);
         for (const error of test.result().errors ?? []) printLine(error.stack ?? error.message);
       }
     }

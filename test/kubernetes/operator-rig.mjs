@@ -5,8 +5,8 @@
 //   RIG_LAST_ACT      a file that the kind of that act is written to
 //   RIG_AHEAD_MS      how far its clock is ahead
 import { writeFileSync } from 'node:fs';
-import { ClusterObjects } from '../../operator/kube/cluster-objects.ts';
-import { EtcdMembers } from '../../operator/member/etcd-members.ts';
+import { ClusterObjects } from '../../dist/operator/kube/cluster-objects.js';
+import { EtcdMembers } from '../../dist/operator/member/etcd-members.js';
 
 const crashAfter = process.env['RIG_CRASH_AFTER'] ?? '';
 const lastActFile = process.env['RIG_LAST_ACT'];
@@ -15,7 +15,7 @@ const aheadMs = Number(process.env['RIG_AHEAD_MS'] ?? 0);
 let acts = 0;
 
 /** Dead before the act is told of, or anything else is done. */
-function dieWhenDue(kind: string): void {
+function dieWhenDue(kind) {
   acts += 1;
   if (String(acts) !== crashAfter && kind !== crashAfter) return;
   if (lastActFile !== undefined) writeFileSync(lastActFile, kind);
