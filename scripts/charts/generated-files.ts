@@ -297,7 +297,7 @@ ${documentsText(objects.filter(({ kind }) => kind.startsWith('ValidatingAdmissio
 
 function plainObjects(root: string, namespace: string, values: Values): readonly KubeObject[] {
   const chart = loadChart(join(root, 'charts/etcd-ts-operator'));
-  const release = { name: 'etcd-ts-operator', namespace, service: 'kubectl' };
+  const release = { name: 'etcd-ts-operator', namespace };
   return renderObjects(chart, release, { ...values, crds: { enabled: false } })
     .filter(({ metadata }) => metadata.annotations?.['helm.sh/hook'] === undefined)
     .map(withoutHelm);
@@ -313,9 +313,12 @@ function documentsText(objects: readonly KubeObject[]): string {
   return sorted.map((object) => dump(object, { noRefs: true, lineWidth: 100 })).join('---\n');
 }
 
-/** Takes the chart's label away, wherever it is. */
+/** Removes the chart's label, and names kubectl as the manager. */
 function withoutHelm(object: KubeObject): KubeObject {
   return JSON.parse(
-    JSON.stringify(object, (key, value) => (key === 'helm.sh/chart' ? undefined : value)),
+    JSON.stringify(object, (key, value) => {
+      if (key === 'helm.sh/chart') return undefined;
+      return key === 'app.kubernetes.io/managed-by' && value === 'Helm' ? 'kubectl' : value;
+    }),
   );
 }

@@ -9,11 +9,12 @@ import { promisify } from 'node:util';
 import { dump, loadAll } from 'js-yaml';
 import { isJson, type Json, textAt } from '../../operator/kube/decode.ts';
 import { loadChart, renderObjects, type Values } from '../../scripts/charts/chart.ts';
+import { helm } from '../../scripts/charts/helm.ts';
 import { exampleCluster, UNKNOWN_FIELDS } from '../support/cluster-examples.ts';
 import { ROOT } from '../support/paths.ts';
 import type { Tally } from '../support/tally.ts';
 import { ADMISSION_SINCE, minorOf, POLICY_SINCE, RULES_SINCE } from './assets.ts';
-import { compareWithHelm, runReleases } from './helm.ts';
+import { runReleases } from './helm.ts';
 
 const NAMESPACE = 'default';
 const VARIANTS: Readonly<Record<string, readonly Values[]>> = {
@@ -73,24 +74,15 @@ export async function runCharts(stage: ChartsStage): Promise<void> {
     }
     return `${UNKNOWN_FIELDS.length} of them`;
   });
-  const helm = process.env['HELM'] ?? join(stage.assets, 'helm');
-  if (existsSync(helm)) await runHelm(stage, helm);
-}
-
-async function runHelm(stage: ChartsStage, helm: string): Promise<void> {
-  const helmStage = { ...stage, helm, hasExpressions: minorOf(stage.version) >= RULES_SINCE };
-  const renderings = Object.entries(VARIANTS).flatMap(([chart, variants]) =>
-    variants.map((values) => {
-      const rendered = renderChart(chart, values);
-      return { chart, namespace: NAMESPACE, values, rendered };
-    }),
-  );
-  await compareWithHelm(helmStage, renderings);
-  await runReleases(helmStage);
+  const program = process.env['HELM'] ?? join(stage.assets, 'helm');
+  if (!existsSync(program)) return;
+  const hasExpressions = minorOf(stage.version) >= RULES_SINCE;
+  await runReleases({ ...stage, helm: program, hasExpressions });
 }
 
 function renderChart(name: string, values: Values): readonly unknown[] {
   const chart = loadChart(join(ROOT, 'charts', name));
+  helm(['lint', chart.folder], values);
   return renderObjects(chart, { name: 'test', namespace: NAMESPACE }, values);
 }
 

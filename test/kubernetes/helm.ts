@@ -1,23 +1,12 @@
-// Goal: Helm itself makes of the charts what our renderer makes of them, and a release can be
-// installed, upgraded and uninstalled. Method: Helm (HELM names it, else it is beside kubectl)
-// lints and renders each variant, and works on the real API server. Run as part of `charts`. A
-// failure means that the charts are tested with something that is not Helm, or that definitions go
-// with a release that was to leave them.
+// Goal: a release can be installed, upgraded and uninstalled. Method: Helm (HELM names it, else it
+// is beside kubectl) works on the real API server, as part of `charts`. A failure may mean that
+// uninstalling deletes the definitions.
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual, promisify } from 'node:util';
-import { dump, loadAll } from 'js-yaml';
-import { isJson, type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
-import type { Values } from '../../scripts/charts/chart.ts';
+import { promisify } from 'node:util';
 import { ROOT } from '../support/paths.ts';
 import type { Tally } from '../support/tally.ts';
 
-/**
- * The Prometheus operator's kinds are rendered where the API server serves them; for the comparison
- * it always does.
- */
-const MONITORING = 'monitoring.coreos.com/v1';
 const NAMESPACE = '--namespace=helm-releases';
 const RELEASE = 'tried';
 const DEPLOYMENT = 'tried-etcd-ts-operator';
@@ -35,37 +24,6 @@ export interface HelmStage {
    * before it sends them.
    */
   readonly hasExpressions: boolean;
-}
-
-/** `rendered` by our own renderer, as release "test" in `namespace`. */
-export interface Rendering {
-  readonly chart: string;
-  readonly namespace: string;
-  readonly values: Values;
-  readonly rendered: readonly unknown[];
-}
-
-export async function compareWithHelm(
-  stage: HelmStage,
-  renderings: readonly Rendering[],
-): Promise<void> {
-  await stage.tally.run('Helm renders the charts as our renderer does', async () => {
-    let count = 0;
-    for (const { chart, namespace, values, rendered } of renderings) {
-      const file = join(stage.folder, 'values.yaml');
-      writeFileSync(file, dump(values));
-      const folder = join(ROOT, 'charts', chart);
-      await run(stage.helm, ['lint', folder, `--values=${file}`]);
-      const place = [
-        `--namespace=${namespace}`,
-        `--values=${file}`,
-        `--api-versions=${MONITORING}`,
-      ];
-      const text = await run(stage.helm, ['template', 'test', folder, ...place]);
-      count += compare(chart, byName(rendered), byName(loadAll(text)));
-    }
-    return `${count} objects`;
-  });
 }
 
 export async function runReleases(stage: HelmStage): Promise<void> {
@@ -111,25 +69,4 @@ async function run(program: string, words: readonly string[]): Promise<string> {
     maxBuffer: OUTPUT_BYTES_MAX,
   });
   return stdout;
-}
-
-function byName(objects: readonly unknown[]): ReadonlyMap<string, Json> {
-  const named = objects.filter(isJson).map((object): [string, Json] => {
-    const name = textAt(recordAt(object, 'metadata'), 'name') ?? '';
-    return [`${textAt(object, 'kind')} ${name}`, object];
-  });
-  return new Map(named);
-}
-
-function compare(
-  chart: string,
-  ours: ReadonlyMap<string, Json>,
-  theirs: ReadonlyMap<string, Json>,
-): number {
-  const names = new Set([...ours.keys(), ...theirs.keys()]);
-  const different = [...names].filter(
-    (name) => !isDeepStrictEqual(ours.get(name), theirs.get(name)),
-  );
-  if (different.length > 0) throw new Error(`${chart}: ${different.join(', ')}`);
-  return names.size;
 }

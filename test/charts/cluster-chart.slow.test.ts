@@ -15,11 +15,11 @@ import { problemsText, validateCluster } from '../../operator/api/validation.ts'
 import {
   type KubeObject,
   loadChart,
-  renderFiles,
   renderObjects,
   type Values,
 } from '../../scripts/charts/chart.ts';
 import { at, kubeProblems, mapAt } from './kube-rules.ts';
+import { renderNotes } from './notes.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const SAMPLES = join(ROOT, 'manifests/samples');
@@ -70,9 +70,11 @@ describe.each(VARIANTS)('with %s', (_name, values) => {
 
   it('has notes and a test that name its Service', () => {
     const { name } = clusterOf(objects).metadata;
-    const files = renderFiles(chart, RELEASE, values);
-    expect(files.get('NOTES.txt')).toContain(`http://${clientServiceName(name)}.team-a.svc:2379`);
-    expect(files.get('tests/health.yaml')).toContain(`http://${clientServiceName(name)}:2379`);
+    const test = objects.find(({ metadata }) => metadata.annotations?.['helm.sh/hook'] === 'test');
+    expect(renderNotes(chart, RELEASE, values)).toContain(
+      `http://${clientServiceName(name)}.team-a.svc:2379`,
+    );
+    expect(JSON.stringify(test)).toContain(`http://${clientServiceName(name)}:2379`);
   });
 });
 
@@ -143,7 +145,7 @@ describe('the schema of values', () => {
     ['a log level that is none', { options: { logLevel: 'trace' } }],
     ['arguments that are no list', { options: { extraArgs: '--x=y' } }],
   ])('refuses %s', (_name, values) => {
-    expect(() => render(values)).toThrow('values.schema.json');
+    expect(() => render(values)).toThrow('specifications of the schema');
   });
 
   it('leaves to the API what only it can tell', () => {

@@ -11,11 +11,11 @@ import type { ActionKind } from '../../operator/model/action.ts';
 import {
   type KubeObject,
   loadChart,
-  renderFiles,
   renderObjects,
   type Values,
 } from '../../scripts/charts/chart.ts';
 import { at, kubeProblems, listAt, mapAt } from './kube-rules.ts';
+import { renderNotes } from './notes.ts';
 
 const chart = loadChart(join(import.meta.dirname, '../../charts/etcd-ts-operator'));
 const RELEASE = { name: 'etcd', namespace: 'operators' };
@@ -98,7 +98,7 @@ describe.each(VARIANTS)('with %s', (_name, values) => {
   });
 
   it('has notes', () => {
-    const notes = renderFiles(chart, RELEASE, values).get('NOTES.txt') ?? '';
+    const notes = renderNotes(chart, RELEASE, values);
     expect(notes).toContain('kubectl -n operators rollout status deployment/');
     expect(notes).not.toMatch(/\{\{|undefined|<no value>/);
   });
@@ -158,8 +158,7 @@ describe('values', () => {
   });
 
   it('warn of what loses data', () => {
-    const notes = (values: Values): string =>
-      renderFiles(chart, RELEASE, values).get('NOTES.txt') ?? '';
+    const notes = (values: Values): string => renderNotes(chart, RELEASE, values);
     expect(notes({ crds: { keep: false } })).toContain('WARNING');
     expect(notes({})).not.toContain('WARNING');
   });
@@ -180,7 +179,7 @@ describe('the schema of values', () => {
     ['a secret without a name', { imagePullSecrets: ['pull'] }],
     ['a name that is too long', { fullnameOverride: 'a'.repeat(64) }],
   ])('refuses %s', (_name, values) => {
-    expect(() => render(values)).toThrow('values.schema.json');
+    expect(() => render(values)).toThrow('specifications of the schema');
   });
 
   it('describes every value, and values.yaml has every one', () => {
