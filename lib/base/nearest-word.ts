@@ -1,6 +1,8 @@
 // Owns finding the names that a mistyped word was most likely meant to be: for commands, flags and
 // keys of files.
+
 import { EDITS_MAX, WORD_LENGTH_MAX } from './limits.ts';
+import { shownValue } from './safe-text.ts';
 
 /**
  * The names closest to `word`, in their own order: fewest letters added, dropped, changed or
@@ -39,11 +41,6 @@ export function commandHint(word: string, known: Iterable<string>): string {
 
 function hintOf(meant: readonly string[]): string {
   return meant.length === 0 ? '' : `\nDid you mean ${meant.join(' or ')}?`;
-}
-
-/** The value of a setting for a log: Bitnami's image, for one, has ETCD_ROOT_PASSWORD. */
-export function shownValue(name: string, value: string): string {
-  return /password|secret/i.test(name) ? '[hidden]' : value;
 }
 
 /** Fields of the log line about an unknown environment variable, with the one that was meant. */

@@ -1,6 +1,8 @@
 // Owns running a program: finding the command, reading its flags, and turning what goes wrong into
 // text and exit code.
+
 import { messageOf, shorten } from '../base/message-of.ts';
+import { escapeControls } from '../base/safe-text.ts';
 import { flushOutput, writeError, writeOut } from '../process/output.ts';
 import {
   type Command,
@@ -48,7 +50,7 @@ async function exitCodeOf(run: () => Promise<void>): Promise<number> {
     return Exit.success;
   } catch (error) {
     if (error instanceof SilentExit) return error.exitCode;
-    writeError(`Error: ${shorten(messageOf(error))}\n`);
+    writeError(`Error: ${escapeControls(shorten(messageOf(error)))}\n`);
     return error instanceof ExitError ? error.exitCode : Exit.error;
   }
 }

@@ -1,7 +1,9 @@
 // Follows a request to the operator until it is done: polls the EtcdCluster, and prints each new
 // line of progress.
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { writeOut } from '../../lib/process/output.ts';
@@ -65,7 +67,7 @@ export class Follower {
       const seen = await findCluster(this.#workplace, this.#name).catch(unlessFinal);
       const line = typeof seen === 'string' ? seen : await judge(seen);
       if (line === undefined) return typeof seen === 'string' ? undefined : seen;
-      if (line !== this.#line) writeOut(`${line}\n`);
+      if (line !== this.#line) writeOut(`${escapeControls(line)}\n`);
       this.#line = line;
       if (Date.now() >= this.#deadlineMs) return undefined;
       await pause(POLL_MS);

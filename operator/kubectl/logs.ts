@@ -1,4 +1,6 @@
 // Owns `kubectl etcd-ts logs`: those of all members, side by side.
+
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
@@ -25,7 +27,7 @@ export const logsCommand: Command = command(
     await Promise.all(
       members.map(async (member) => {
         for await (const line of logOf(workplace, member, options)) {
-          writeOut(`${member} ${line}\n`);
+          writeOut(`${member} ${escapeControls(line)}\n`);
         }
       }),
     );

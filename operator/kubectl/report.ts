@@ -1,9 +1,11 @@
 // Owns `kubectl etcd-ts report`: what somebody else needs to see what is wrong, as files that can
 // be read before they are sent. Secrets are never asked for; values of environment variables and
 // what other tools note in annotations are left out.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { escapeControls, shownArguments, withoutUrlPasswords } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import { writeOut } from '../../lib/process/output.ts';
@@ -18,6 +20,16 @@ import type { Workplace } from './workplace.ts';
 const LEFT_OUT = '(left out)';
 /** Has the whole object once more, values included. */
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** Fields of log and audit lines that can hold keys or values of environment variables. */
+const PRIVATE_FIELDS = [
+  'request',
+  'request content',
+  'key',
+  'rangeEnd',
+  'ranges',
+  'variable-value',
+];
 
 export const reportCommand: Command = command(
   {
@@ -40,7 +52,8 @@ export const reportCommand: Command = command(
     const given = flags.text('output');
     const directory = given === '' ? `${cluster.metadata.name}-report` : given;
     makeDirectoriesSync(directory);
-    const write = (file: string, text: string): void => writeFileSync(join(directory, file), text);
+    const write = (file: string, text: string): void =>
+      writeFileSync(join(directory, file), escapeControls(text));
     for (const [file, read] of Object.entries(partsOf(workplace, cluster.metadata.name))) {
       // One that may not be read is no reason to go without the others.
       const found = await read().catch((error: unknown) => ({ error: messageOf(error) }));
@@ -83,16 +96,39 @@ async function logText(workplace: Workplace, member: string): Promise<string> {
   const lines: string[] = [];
   try {
     const options = { tail: REPORT_LINES, follow: false };
-    for await (const line of logOf(workplace, member, options)) lines.push(line);
+    for await (const line of logOf(workplace, member, options)) lines.push(redactLine(line));
   } catch (error) {
     lines.push(messageOf(error));
   }
   return `${lines.join('\n')}\n`;
 }
 
+/** Both log formats end in a JSON object. */
+export function redactLine(line: string): string {
+  const start = line.indexOf('{"');
+  if (start < 0) return withoutUrlPasswords(line);
+  try {
+    const fields: unknown = JSON.parse(line.slice(start), redactField);
+    return line.slice(0, start) + JSON.stringify(withoutValues(fields));
+  } catch {
+    // A truncated line may hold anything.
+    return line.slice(0, start) + LEFT_OUT;
+  }
+}
+
+function redactField(name: string, value: unknown): unknown {
+  if (PRIVATE_FIELDS.includes(name) && typeof value !== 'number') return LEFT_OUT;
+  return name === 'environment-variable' ? String(value).replace(/=.*/s, `=${LEFT_OUT}`) : value;
+}
+
 /** Environment variables are where people put passwords. */
 export function withoutValues(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutValues);
+  if (typeof value === 'string') return withoutUrlPasswords(value);
+  if (Array.isArray(value)) {
+    return value.every((item) => typeof item === 'string')
+      ? shownArguments(value)
+      : value.map(withoutValues);
+  }
   if (!isJson(value)) return value;
   const kept = Object.entries(value).filter(
     ([key]) => !['managedFields', LAST_APPLIED].includes(key),

@@ -1,5 +1,7 @@
 // `restore` and `recover`: requests that replace data. Both wait for the outcome, so that a script
 // cannot mistake a refusal for a success.
+
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
@@ -58,7 +60,7 @@ export const restoreCommand: Command = command(
     if (result !== (value === RESTORE_ABORT ? 'Aborted' : 'Restored')) {
       throw failure(`${result === 'Aborted' ? 'aborted' : 'not restored'}: ${message}`);
     }
-    writeOut(`${message}\n`);
+    writeOut(`${escapeControls(message)}\n`);
     // What is aborted may be the rescue of a cluster that had no quorum, and has none now.
     if (value !== RESTORE_ABORT) await follower.ready();
   },

@@ -1,4 +1,6 @@
 // `restart`, and waiting for any change of spec that rolls the members.
+
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
@@ -75,7 +77,9 @@ export async function roll(
       : progressOf(cluster);
   });
   if (isReady(ended)) return ended;
-  writeOut(`${progressOf(ended)}; "kubectl etcd-ts restart ${name} --now" does not wait\n`);
+  writeOut(
+    `${escapeControls(progressOf(ended))}; "kubectl etcd-ts restart ${name} --now" does not wait\n`,
+  );
   return undefined;
 }
 

@@ -1,4 +1,6 @@
 // Owns `kubectl etcd-ts status`.
+
+import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { decodeBackup, recordAt, textAt } from '../kube/decode.ts';
@@ -25,7 +27,7 @@ export const statusCommand: Command = command(
         textAt(recordAt(pod, 'metadata'), 'name') ?? '',
         textAt(recordAt(pod, 'spec'), 'nodeName') ?? '',
       ]);
-      writeOut(drawCluster(cluster, new Map(nodes), backups));
+      writeOut(escapeControls(drawCluster(cluster, new Map(nodes), backups)));
     }
   },
 );

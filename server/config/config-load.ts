@@ -5,6 +5,7 @@
 import { shorten } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
 import { pastedValueProblem } from '../../lib/base/pasted.ts';
+import { shownArguments } from '../../lib/base/safe-text.ts';
 import type { ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
@@ -80,7 +81,7 @@ function loadFlags(sources: LoadSources, line: Flags): LoadOutcome {
 }
 
 function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): ServerConfig {
-  const running = infoNote('Running: ', { args: sources.args.map(shorten) });
+  const running = infoNote('Running: ', { args: shownArguments(sources.args).map(shorten) });
   const extra = line.rest[0];
   if (extra !== undefined) {
     notes.push(running);

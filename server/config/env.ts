@@ -1,8 +1,10 @@
 // Owns the environment as a second place to set flags: ETCD_ and the flag's name in capitals. A
 // flag that is set in both places is refused. etcd: pkg/flags/flag.go. Gets the variables as an
 // object; only main.ts touches process.env.
-import { shownValue, variableFields } from '../../lib/base/nearest-word.ts';
+
+import { variableFields } from '../../lib/base/nearest-word.ts';
 import { markedVariable } from '../../lib/base/pasted.ts';
+import { shownValue } from '../../lib/base/safe-text.ts';
 import { ConfigError, infoNote, type LogNote, warnNote } from './config-error.ts';
 import {
   environmentName,

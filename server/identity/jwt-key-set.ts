@@ -33,9 +33,10 @@ function keyOf(entry: JsonWebKey, algorithm: JwtAlgorithm): JwtKey | undefined {
   try {
     const key =
       kty === 'oct'
-        ? createSecretKey(Buffer.from(String(k ?? ''), 'base64url'))
+        ? createSecretKey(Buffer.from(typeof k === 'string' ? k : '', 'base64url'))
         : createPublicKey({ key: entry, format: 'jwk' });
-    if (!fitsAlgorithm(key, algorithm)) return undefined;
+    // Anyone could sign with an empty secret.
+    if (key.symmetricKeySize === 0 || !fitsAlgorithm(key, algorithm)) return undefined;
     return { key, keyId: typeof kid === 'string' ? kid : undefined };
   } catch {
     // A kind of key that this version of Node does not know: it is none of ours.

@@ -23,3 +23,6 @@ export const DRIFT_MS_MAX = 2;
  * longer one they follow.
  */
 export const STEP_BACK_MS_MAX = 1000;
+
+/** Characters of one field: room for the text of a slow request. Clients choose names. */
+export const LOG_FIELD_LENGTH_MAX = 20_000;

@@ -5,9 +5,11 @@
 import { openSync } from 'node:fs';
 import { type DestinationStream, type Logger as PinoLogger, pino } from 'pino';
 import type { LogConfig, LogFields, Logger, LogLevel, LogRotation } from '../../lib/base/logger.ts';
-import { messageOf } from '../../lib/base/message-of.ts';
+import { messageOf, shorten } from '../../lib/base/message-of.ts';
+import { escapeControls, withoutUrlPasswords } from '../../lib/base/safe-text.ts';
 import { LogOutput } from '../../lib/process/log-output.ts';
 import { JOURNAL_SOCKET, JournalOutput } from './journal.ts';
+import { LOG_FIELD_LENGTH_MAX } from './limits.ts';
 import { logTimestamp } from './log-clock.ts';
 import { LogSampler } from './log-sampler.ts';
 import { RotatingFile } from './rotating-file.ts';
@@ -39,7 +41,7 @@ export function openLogging(config: LogConfig): Logging {
   const outputs = config.outputs.map((name) => openOutput(name, config.rotation));
   const stream: DestinationStream = {
     write(line: string): void {
-      const text = config.format === 'console' ? consoleLine(line) : line;
+      const text = escapeControls(config.format === 'console' ? consoleLine(line) : line);
       for (const output of outputs) output.write(output instanceof JournalOutput ? line : text);
     },
   };
@@ -130,7 +132,10 @@ class LineLogger implements Logger {
 
 /** Errors are printed by their message, ids by their digits; everything else as JSON has it. */
 function fieldValue(value: unknown): unknown {
-  if (value instanceof Error) return messageOf(value);
+  if (value instanceof Error) return fieldValue(messageOf(value));
+  if (typeof value === 'string') {
+    return withoutUrlPasswords(value.length > LOG_FIELD_LENGTH_MAX ? shorten(value) : value);
+  }
   return typeof value === 'bigint' ? value.toString() : value;
 }
 

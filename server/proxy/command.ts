@@ -1,7 +1,9 @@
 // Owns the command lines `etcd gateway start` and `etcd grpc-proxy start`: words, flags, help, and
 // how a command that cannot start ends. etcd: server/etcdmain, with Go's cobra.
+
 import { messageOf } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
+import { shownArguments } from '../../lib/base/safe-text.ts';
 import {
   flushOutput,
   printErrorLine,
@@ -61,7 +63,7 @@ export async function runCommand(command: ProxyCommand, args: readonly string[])
   const level = command.isDebug(values) ? 'debug' : 'info';
   const logging = openLogging({ level, format: 'json', outputs: ['stderr'] });
   const logger = logging.logger('proxy/command.ts');
-  logger.info('Running: ', { args: ['etcd', ...args] });
+  logger.info('Running: ', { args: ['etcd', ...shownArguments(args)] });
   try {
     await command.start({ values, logging });
   } catch (error) {

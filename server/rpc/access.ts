@@ -79,5 +79,21 @@ export function requireUser(access: CallAccess, call: GrpcCall): Identity | unde
 
 /** Users with the role root may go on. */
 export function requireAdmin(access: CallAccess, call: GrpcCall): void {
-  if (access.rules.isEnabled) access.rules.checkAdmin(access.identityOf(call));
+  if (access.rules.isEnabled)
+    access.rules.checkAdmin(unlessOutdated(access, access.identityOf(call)));
+}
+
+/**
+ * Throws authOldRevision for an administrator whose JWT is older than the last change of users or
+ * roles; its password may have changed since. etcd accepts such a token, so this is checked before
+ * a request is proposed: apply must give the same result as on a Go member.
+ */
+export function unlessOutdated(
+  { rules }: CallAccess,
+  identity: Identity | undefined,
+): Identity | undefined {
+  if (identity !== undefined && identity.revision < rules.revision && rules.isAdmin(identity)) {
+    throw new EtcdError('authOldRevision');
+  }
+  return identity;
 }

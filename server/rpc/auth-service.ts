@@ -28,7 +28,7 @@ import {
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { AuthResult } from '../apply/result.ts';
 import type { AuthAnswer } from '../auth/types.ts';
-import { requireAdmin } from './access.ts';
+import { requireAdmin, unlessOutdated } from './access.ts';
 import { type AuthenticateDeps, authenticate, passwordClient } from './authenticate.ts';
 import type { GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderFields } from './response-header.ts';
@@ -128,7 +128,9 @@ function propose(
   { field, raw, encode }: AuthRequest,
 ): void {
   try {
-    const proposal = proposer.prepare(field, raw, access.identityOf(call));
+    const caller = access.identityOf(call);
+    const identity = field === PayloadField.authStatus ? caller : unlessOutdated(access, caller);
+    const proposal = proposer.prepare(field, raw, identity);
     proposer.submit(proposal, {
       caller: call,
       onOutcome: (outcome) => {

@@ -6,7 +6,7 @@ import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
 import type { Counter, MetricRegistry } from '../../lib/base/metrics.ts';
 import { decodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
-import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX } from './limits.ts';
+import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX, VERSION_LENGTH_MAX } from './limits.ts';
 import { failWith } from './status.ts';
 
 const NO_LEADER_METADATA = 'hasleader';
@@ -62,7 +62,10 @@ function refusalOf(deps: GateDeps, call: AnyCall, count: CountRequest): EtcdErro
   }
   const version = call.metadata(API_VERSION_METADATA) ?? 'unknown';
   if (version.includes('\ufffd')) return 'invalidClientApiVersion';
-  count(call.kind === 'unary' ? 'unary' : 'stream', version);
+  count(
+    call.kind === 'unary' ? 'unary' : 'stream',
+    version.length > VERSION_LENGTH_MAX ? OTHER_VERSIONS : version,
+  );
   return wantsLeader(call) && !deps.hasLeader() ? 'noLeader' : undefined;
 }
 

@@ -17,7 +17,7 @@ import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
-import { type CallAccess, requireUser } from './access.ts';
+import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
 import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './answer-pieces.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
@@ -108,7 +108,7 @@ function grantResponse(deps: LeaseServiceDeps, result: LeaseGrantResult): Uint8A
 
 function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
   try {
-    const identity = requireUser(deps.access, call);
+    const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
     const proposal = deps.proposer.prepare(PayloadField.leaseRevoke, call.message, identity);
     deps.proposer.submit(proposal, {
       caller: call,
@@ -129,7 +129,8 @@ function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
 function timeToLive(deps: LeaseServiceDeps, call: UnaryCall): void {
   try {
     const { id, keys } = decodeLeaseTimeToLiveRequest(call.message);
-    const identity = requireUser(deps.access, call);
+    const user = requireUser(deps.access, call);
+    const identity = keys ? unlessOutdated(deps.access, user) : user;
     const { rules } = deps.access;
     const { revision } = rules;
     const look = (): void =>
@@ -176,7 +177,7 @@ function goOn(call: GrpcCall, refusal: EtcdError | undefined, act: () => void): 
 
 /** etcd: one key that the caller may not read keeps the whole list from them. */
 function listLeases(deps: LeaseServiceDeps, call: UnaryCall): void {
-  const identity = requireUser(deps.access, call);
+  const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
   deps.leases.list((ids) => {
     if (isEtcdError(ids)) {
       failCall(call, ids);

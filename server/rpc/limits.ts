@@ -100,3 +100,6 @@ export const WATCH_ANSWERS_UNREAD_MAX = 128;
 
 /** Leases of a long list that are written in one go, at up to 1 us each. */
 export const LEASES_PER_PIECE = 2000;
+
+/** A longer client version is no version, and does not become a label. */
+export const VERSION_LENGTH_MAX = 64;

@@ -12,7 +12,7 @@ import { openTokens } from '../../identity/open-tokens.ts';
 import { Passwords } from '../../identity/passwords.ts';
 import type { Tokens } from '../../identity/tokens.ts';
 import { WaitingCalls } from '../../identity/waiting-calls.ts';
-import type { CallAccess } from '../../rpc/access.ts';
+import { type CallAccess, unlessOutdated } from '../../rpc/access.ts';
 import type { TokenWait } from '../../rpc/await-tokens.ts';
 import { PASSWORD_THREADS_MAX } from './limits.ts';
 import type { MemberHost } from './member-host.ts';
@@ -61,7 +61,7 @@ export function createCallAccess(
  * do so. Throws EtcdError. etcd: server.go promoteMember.
  */
 export function checkPromotion(access: MemberAccess, authorization: string | undefined): void {
-  access.rules.checkAdmin(identityOfToken(access, authorization));
+  access.rules.checkAdmin(unlessOutdated(access, identityOfToken(access, authorization)));
 }
 
 /** For requests that are no gRPC calls. Throws invalidAuthToken. */

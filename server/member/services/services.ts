@@ -2,6 +2,7 @@
 // its parts.
 
 import { EtcdError } from '../../../lib/base/errors.ts';
+import { shownArguments } from '../../../lib/base/safe-text.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { createRangeRequest, encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
@@ -332,7 +333,7 @@ function createHttpPorts(
     },
     isAuthEnabled: () => member.auth.isEnabled,
     debugVars: () => ({
-      cmdline: process.argv,
+      cmdline: shownArguments(process.argv),
       'raft.status': printable(member.raft.status()),
     }),
     recentCalls: recent?.page.bind(recent),
