@@ -1,8 +1,8 @@
 // Owns `etcdctl compaction`. etcd: compaction_command.go.
 
+import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
-import { parseInt64 } from '../../lib/command-line/go-number.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { withSession } from '../global-flags.ts';

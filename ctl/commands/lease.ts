@@ -1,8 +1,8 @@
 // Owns `etcdctl lease`. etcd: lease_command.go.
 
+import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
-import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { clientCall } from '../failure.ts';

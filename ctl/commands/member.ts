@@ -1,9 +1,9 @@
 // Owns `etcdctl member`. etcd: member_command.go.
 
+import { NumberError, parseUint64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
-import { NumberError, parseUint64 } from '../../lib/command-line/go-number.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { MemberAddResponse } from '../../lib/proto/gen/rpc.ts';

@@ -2,10 +2,10 @@
 
 import type { PutOptions } from '../../client/op.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
-import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
 import { Group } from '../../lib/command-line/groups.ts';
 import { readInput } from '../../lib/command-line/terminal.ts';
 import { withSession } from '../global-flags.ts';

@@ -13,10 +13,10 @@ import {
   putOp,
 } from '../../client/op.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import { type Command, nameOf } from '../../lib/command-line/command.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { FlagError, FlagSet } from '../../lib/command-line/flag-set.ts';
-import { NumberError, parseInt64 } from '../../lib/command-line/go-number.ts';
 import { unquote, words } from '../../lib/command-line/words.ts';
 import type { Compare, RequestOp } from '../../lib/proto/gen/rpc.ts';
 import { quoted } from '../print/go-text.ts';

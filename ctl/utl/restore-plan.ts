@@ -1,7 +1,8 @@
 // Owns who the members of a restored cluster are: from the flags of `etcdutl snapshot restore`,
 // checked as etcd checks them. etcd: server/config/config.go VerifyBootstrap,
 // client/pkg/types/urlsmap.go.
-import { addressOf } from '../../lib/base/address.ts';
+import { addressOf, urlsWithout } from '../../lib/base/address.ts';
+import { splitInitialCluster } from '../../lib/base/member-urls.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BootstrapError, initialCluster } from '../../server/cluster/bootstrap.ts';
 import type { Member } from '../../server/cluster/member.ts';
@@ -32,7 +33,12 @@ export interface RestorePlan {
 export function planRestore(flags: RestoreFlags): RestorePlan {
   const { name } = flags;
   const own = checkPeerUrls(flags.peerUrls.split(','));
-  const urlsOf = parseInitialCluster(flags.initialCluster);
+  const urlsOf = new Map(
+    [...splitInitialCluster(flags.initialCluster)].map(([member, urls]) => [
+      member,
+      checkPeerUrls(urls),
+    ]),
+  );
   const listed = urlsOf.get(name);
   if (listed === undefined) {
     const shown = JSON.stringify(name);
@@ -51,38 +57,21 @@ export function planRestore(flags: RestoreFlags): RestorePlan {
   }
 }
 
-function parseInitialCluster(text: string): ReadonlyMap<string, readonly string[]> {
-  const urlsOf = new Map<string, string[]>();
-  for (const part of text.split(',').filter((one) => one !== '')) {
-    const at = part.indexOf('=');
-    const name = at < 0 ? part : part.slice(0, at);
-    const urls = urlsOf.get(name) ?? [];
-    urls.push(at < 0 ? '' : part.slice(at + 1));
-    urlsOf.set(name, urls);
-  }
-  return new Map([...urlsOf].map(([name, urls]) => [name, checkPeerUrls(urls)]));
-}
-
 function checkSameUrls(name: string, own: readonly string[], listed: readonly string[]): void {
-  const missing = without(listed, own);
+  const missing = urlsWithout(listed, own);
   if (missing.length > 0) {
     const shown = missing.map((url) => `${name}=${url}`).join(',');
     throw refused(
       `--initial-cluster has ${shown} but missing from --initial-advertise-peer-urls=${own.join(',')}`,
     );
   }
-  const extra = without(own, listed);
+  const extra = urlsWithout(own, listed);
   if (extra.length > 0) {
     const shown = own.map((url) => `${name}=${url}`).join(',');
     throw refused(
       `--initial-advertise-peer-urls has ${extra.join(',')} but missing from --initial-cluster=${shown}`,
     );
   }
-}
-
-function without(urls: readonly string[], others: readonly string[]): readonly string[] {
-  const addresses = new Set(others.map(addressOf));
-  return urls.filter((url) => !addresses.has(addressOf(url)));
 }
 
 function checkNoDuplicates(text: string, urls: readonly string[]): void {

@@ -1,6 +1,8 @@
 // Owns reading command lines as etcdctl of the v2 API does: flags with one dash or two, all of a
 // command's before its arguments or after them. Messages are those of Go's flag package.
 // etcd: it uses github.com/urfave/cli.
+
+import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { FlagError, type FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
 
@@ -8,20 +10,15 @@ import { FlagError, type FlagSet, type FlagSpec } from '../../lib/command-line/f
 export function parseLeading(flags: FlagSet, args: readonly string[]): readonly string[] {
   let at = 0;
   while (at < args.length) {
-    const argument = args[at] ?? '';
-    if (argument === '--') return args.slice(at + 1);
-    if (!argument.startsWith('-') || argument === '-') break;
-    const { name, value } = split(argument);
+    if (args[at] === '--') return args.slice(at + 1);
+    const read = readGoFlag(args, at, (name) => specOf(flags.specs, name)?.kind === 'bool');
+    if (read === undefined) break;
+    const { name, value } = read;
     const spec = specOf(flags.specs, name);
     if (spec === undefined) throw new FlagError(`flag provided but not defined: -${name}`);
-    at++;
-    if (value !== undefined) assign(flags, spec, name, value);
-    else if (spec.kind === 'bool') assign(flags, spec, name, 'true');
-    else {
-      const next = args[at++];
-      if (next === undefined) throw new FlagError(`flag needs an argument: -${name}`);
-      assign(flags, spec, name, next);
-    }
+    if (value === undefined) throw new FlagError(`flag needs an argument: -${name}`);
+    assign(flags, spec, name, value);
+    at = read.next;
   }
   return args.slice(at);
 }
@@ -57,15 +54,8 @@ function flagsFirst(specs: readonly FlagSpec[], args: readonly string[]): readon
 }
 
 function isKnown(specs: readonly FlagSpec[], argument: string): boolean {
-  if (!argument.startsWith('-') || argument === '-' || argument === '--') return false;
-  return specOf(specs, split(argument).name) !== undefined;
-}
-
-function split(argument: string): { readonly name: string; readonly value: string | undefined } {
-  const text = argument.replace(/^--?/, '');
-  const equals = text.indexOf('=');
-  if (equals < 0) return { name: text, value: undefined };
-  return { name: text.slice(0, equals), value: text.slice(equals + 1) };
+  const read = readGoFlag([argument], 0, () => true);
+  return read !== undefined && specOf(specs, read.name) !== undefined;
 }
 
 function specOf(specs: readonly FlagSpec[], name: string): FlagSpec | undefined {

@@ -40,3 +40,9 @@ function ipv6Text(text: string): string {
   const low = Number.parseInt(mapped[2] ?? '', 16);
   return [high >> 8, high & 0xff, low >> 8, low & 0xff].join('.');
 }
+
+/** The URLs whose addresses are not among those of `others`. */
+export function urlsWithout(urls: readonly string[], others: readonly string[]): readonly string[] {
+  const addresses = new Set(others.map(addressOf));
+  return urls.filter((url) => !addresses.has(addressOf(url)));
+}

@@ -97,3 +97,8 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
   }
   return new Uint8Array([0]);
 }
+
+/** 16 hexadecimal digits, as in the names of files: these then sort by their numbers. */
+export function hex16(value: number): string {
+  return value.toString(16).padStart(16, '0');
+}

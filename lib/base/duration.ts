@@ -24,7 +24,10 @@ const DURATION_NS_MAX = 2 ** 63;
 const PART = /^(\d*)(\.\d*)?([^\d.]*)/;
 
 /** Nanoseconds of a Go duration text such as "1.5h", "-3s" or "0". Throws DurationError. */
-export function parseDurationNs(text: string): number {
+export function parseDurationNs(
+  text: string,
+  { isBounded }: { readonly isBounded: boolean } = { isBounded: true },
+): number {
   const negative = text.startsWith('-');
   let rest = negative || text.startsWith('+') ? text.slice(1) : text;
   if (rest === '0') return 0;
@@ -47,7 +50,9 @@ export function parseDurationNs(text: string): number {
     const digits = fraction.slice(1);
     const fractionNs = Math.floor(Number(digits) * (unitNs / 10 ** digits.length));
     total += Number(whole) * unitNs + fractionNs;
-    if (total >= DURATION_NS_MAX) throw new DurationError(`time: invalid duration "${text}"`);
+    if (isBounded && total >= DURATION_NS_MAX) {
+      throw new DurationError(`time: invalid duration "${text}"`);
+    }
     rest = rest.slice(whole.length + fraction.length + unit.length);
   }
   return negative ? -total : total;

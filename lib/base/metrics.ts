@@ -5,7 +5,7 @@
 /** Label names and values. */
 export type Labels = Readonly<Record<string, string>>;
 
-type MetricKind = 'counter' | 'gauge' | 'histogram';
+export type MetricKind = 'counter' | 'gauge' | 'histogram';
 
 interface Series {
   readonly labels: string;
@@ -121,15 +121,36 @@ export function exponentialBounds(start: number, factor: number, count: number):
   return bounds;
 }
 
-interface Family {
-  readonly kind: MetricKind;
-  readonly help: string;
-  readonly series: Map<string, Series>;
+/** The series of one metric, by their printed labels. */
+export class MetricFamily {
+  readonly series: Map<string, Series> = new Map();
+  readonly #name: string;
+  readonly #header: string;
+
+  constructor(name: string, kind: MetricKind, help: string) {
+    this.#name = name;
+    this.#header = `# HELP ${name} ${help}\n# TYPE ${name} ${kind}\n`;
+  }
+
+  /** Creates the series at its first use. All series of a family have one class. */
+  at<S extends Series>(labels: string, make: (labels: string) => S): S {
+    const known = this.series.get(labels);
+    if (known !== undefined) return known as S;
+    const series = make(labels);
+    this.series.set(labels, series);
+    return series;
+  }
+
+  print(): string {
+    let text = this.#header;
+    for (const series of this.series.values()) text += series.print(this.#name, series.labels);
+    return text;
+  }
 }
 
 /** All metrics of one process. Asking twice for one name and labels gives the same series. */
 export class MetricRegistry {
-  readonly #families: Map<string, Family> = new Map();
+  readonly #families: Map<string, MetricFamily> = new Map();
   readonly #refreshers: (() => void)[] = [];
 
   counter(name: string, help: string, labels: Labels = {}): Counter {
@@ -161,8 +182,7 @@ export class MetricRegistry {
     for (const name of [...this.#families.keys()].sort()) {
       const family = this.#families.get(name);
       if (family === undefined || family.series.size === 0) continue;
-      text += `# HELP ${name} ${family.help}\n# TYPE ${name} ${family.kind}\n`;
-      for (const series of family.series.values()) text += series.print(name, series.labels);
+      text += family.print();
     }
     return text;
   }
@@ -176,23 +196,18 @@ export class MetricRegistry {
   ): S {
     let family = this.#families.get(name);
     if (family === undefined) {
-      family = { kind, help, series: new Map() };
+      family = new MetricFamily(name, kind, help);
       this.#families.set(name, family);
     }
-    const text = printLabels(labels);
-    const known = family.series.get(text);
-    // The kind of a family is fixed by its first series, so a known series has the type that is
-    // asked for.
-    if (known !== undefined) return known as S;
-    const series = make(text);
-    family.series.set(text, series);
-    return series;
+    return family.at(printLabels(labels), make);
   }
 }
 
-function printLabels(labels: Labels): string {
-  // By name, as Go's client prints them: scripts look for whole lines.
-  const names = Object.keys(labels).sort();
+/** Sorted by default, as Go's client prints them: scripts look for whole lines. */
+export function printLabels(
+  labels: Labels,
+  names: readonly string[] = Object.keys(labels).sort(),
+): string {
   const parts = names.map((name) => `${name}="${escapeLabel(labels[name] ?? '')}"`);
   return parts.length === 0 ? '' : `{${parts.join(',')}}`;
 }

@@ -6,7 +6,7 @@ import { createReadStream, type Dirent } from 'node:fs';
 import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { makeDirectories } from '../process/files.ts';
+import { makeDirectories, syncDirectory } from '../process/files.ts';
 import { type Bucket, BucketError, checkName, type NewFile, type StoredFile } from './bucket.ts';
 import { checkedBytes } from './checked-bytes.ts';
 import { PART_IDLE_MS_MAX } from './limits.ts';
@@ -116,15 +116,6 @@ async function write(path: string, chunks: AsyncIterable<Uint8Array>): Promise<v
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }
 

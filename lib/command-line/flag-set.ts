@@ -2,9 +2,9 @@
 // Go's pflag are used to. Messages are pflag's: people search for them.
 
 import { DurationError, formatDurationNs, parseDurationNs } from '../base/duration.ts';
+import { NumberError, parseBool, parseInt64, parseUint64 } from '../base/go-number.ts';
 import { nearestWords } from '../base/nearest-word.ts';
 import { lookAlikeFlag, pastedValueProblem } from '../base/pasted.ts';
-import { NumberError, parseBool, parseInt64, parseUint64 } from './go-number.ts';
 
 export type FlagKind = 'text' | 'bool' | 'int' | 'uint' | 'duration' | 'list';
 

@@ -2,7 +2,7 @@
 // full disk as ENOENT, and never returns below /proc; its readFile does not say which path is a
 // directory.
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
-import { mkdir, stat } from 'node:fs/promises';
+import { mkdir, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** As `mkdir -p`. Returns the topmost directory that it created; undefined when there was none. */
@@ -47,6 +47,16 @@ export function readNamedFile(path: string, fd?: number): Buffer {
     return readFileSync(fd ?? path);
   } catch (error) {
     throw error instanceof Error ? Object.assign(error, { path }) : error;
+  }
+}
+
+/** Makes the names in a directory durable. */
+export async function syncDirectory(directory: string): Promise<void> {
+  const handle = await open(directory, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
   }
 }
 

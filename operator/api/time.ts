@@ -1,6 +1,7 @@
 // Owns times as text: RFC 3339 in seconds as Kubernetes writes them, and Go durations. The
 // operator's pure folders count in milliseconds since 1970 and have no Date; the calendar
 // arithmetic is Howard Hinnant's days-from-civil.
+import { parseDurationNs } from '../../lib/base/duration.ts';
 
 const SECONDS_PER_DAY = 86_400;
 const DAYS_PER_ERA = 146_097;
@@ -52,16 +53,13 @@ export function parseTime(text: string | undefined): number | undefined {
 /** What parseDuration takes, for schemas. */
 export const DURATION_PATTERN = '^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$';
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+const DURATION = new RegExp(DURATION_PATTERN);
 
 /** "1h30m", "10s", "100ms" in milliseconds; undefined for anything else. */
 export function parseDuration(text: string): number | undefined {
-  if (!/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/.test(text)) return undefined;
-  let totalMs = 0;
-  for (const [, amount, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g)) {
-    totalMs += Number(amount) * (UNITS_MS[unit ?? ''] ?? 0);
-  }
-  return Math.round(totalMs);
+  if (!DURATION.test(text)) return undefined;
+  // The schema has always accepted more than Go's 292 years.
+  return Math.round(parseDurationNs(text, { isBounded: false }) / 1e6);
 }
 
 /** "5m", "90s": whole minutes where they fit, else seconds; for messages. */

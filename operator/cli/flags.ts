@@ -1,6 +1,7 @@
 // Owns the command line of the operator: --name=value or --name value, and the environment for what
 // a Pod is told by its specification. What is not known is refused.
 
+import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { shorten } from '../../lib/base/message-of.ts';
 import { flagHint } from '../../lib/base/nearest-word.ts';
 import { lookAlikeFlag, pastedValueProblem } from '../../lib/base/pasted.ts';
@@ -76,20 +77,22 @@ export function parseFlags(
   environment: Readonly<Record<string, string | undefined>>,
 ): ParseOutcome {
   const given = new Map<FlagName, string>();
-  const rest = [...args];
-  for (let text = rest.shift(); text !== undefined; text = rest.shift()) {
+  let index = 0;
+  while (index < args.length) {
+    const text = args[index] ?? '';
     if (text === '--help' || text === '-h') return { kind: 'exit', code: 0, text: USAGE };
     if (text === '--version')
       return { kind: 'exit', code: 0, text: `etcd-ts Version: ${RELEASE}\n` };
     const pasted = lookAlikeFlag(text, (name) => NAMES.some((each) => each === name));
     if (pasted !== undefined) return refuse(pasted);
-    const match = /^--?([^=]+)(?:=(.*))?$/s.exec(text);
-    const name = NAMES.find((each) => each === match?.[1]);
-    if (name === undefined) {
-      const hint = flagHint(match?.[1] ?? text, NAMES);
+    const read = readGoFlag(args, index, (name) => name === 'leader-elect');
+    const name = NAMES.find((each) => each === read?.name);
+    if (read === undefined || name === undefined) {
+      const hint = flagHint(read?.name ?? text, NAMES);
       return refuse(`unknown argument ${JSON.stringify(text)}${hint}`);
     }
-    const value = match?.[2] ?? (name === 'leader-elect' ? 'true' : rest.shift());
+    const { value } = read;
+    index = read.next;
     if (value === undefined) return refuse(`--${name} needs a value`);
     const problem = pastedValueProblem(value, name === 'kubeconfig');
     if (problem !== undefined) return refuse(`the value of --${name} ${problem}`);

@@ -130,7 +130,7 @@ export class OperatorMetrics {
       ...userMetrics(users),
       ...processMetrics(),
     ];
-    return `${all.flatMap((metric) => metric.lines()).join('\n')}\n`;
+    return all.map((metric) => metric.print()).join('');
   }
 }
 

@@ -5,6 +5,8 @@
 //   <cluster id>/<chain>/<index>-<term>-<member>.db      a base: a snapshot
 //   <cluster id>/<chain>/<index>-<term>-<member>.json    what is known of it; written after it
 //   <cluster id>/<chain>/<first index>-<last index>-<last term>-<member>.log    a segment
+
+import { hex16 } from '../../lib/base/bytes.ts';
 import { formatId } from '../cluster/member.ts';
 
 /** A place in the raft log. Entries of equal index and term are equal, and so are all before. */
@@ -160,8 +162,4 @@ function parseSegment(name: string, file: string): SegmentName | undefined {
 
 function areSafe(...numbers: readonly number[]): boolean {
   return numbers.every(Number.isSafeInteger);
-}
-
-function hex16(value: number): string {
-  return value.toString(16).padStart(16, '0');
 }

@@ -3,10 +3,11 @@
 // UpdateDefaultClusterFromName.
 import { addressOf } from '../../lib/base/address.ts';
 import { at } from '../../lib/base/assert.ts';
+import { UrlError } from '../../lib/base/member-urls.ts';
 import type { EndpointUrl, InitialMember } from './config.ts';
 import { withLoopback } from './config-console.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
-import { checkBindUrls, checkHostUrls, parseEndpointUrl, UrlError } from './endpoint-url.ts';
+import { checkBindUrls, checkHostUrls, parseEndpointUrl } from './endpoint-url.ts';
 import { FLAGS, type FlagValues } from './flag-values.ts';
 import { initialClusterOf, parseInitialCluster } from './initial-cluster.ts';
 

@@ -2,12 +2,14 @@
 // texts it refuses them with, and how it prints them. etcd: client/pkg/types/urls.go,
 // server/embed/config.go.
 import { isIP } from 'node:net';
+import {
+  addressError,
+  HOST_PORT,
+  parseMemberUrl,
+  pathError,
+  UrlError,
+} from '../../lib/base/member-urls.ts';
 import type { EndpointUrl } from './config.ts';
-
-/** A URL, or a list of them, that etcd refuses; the message is etcd's. */
-export class UrlError extends Error {
-  override readonly name: string = 'UrlError';
-}
 
 /** The URLs of a comma-separated list, sorted by text, without duplicates. Throws UrlError. */
 export function parseEndpointUrls(list: string): readonly EndpointUrl[] {
@@ -21,35 +23,21 @@ export function parseEndpointUrls(list: string): readonly EndpointUrl[] {
 
 /** One URL. Throws UrlError. */
 export function parseEndpointUrl(text: string): EndpointUrl {
-  const { scheme, authority, path } = splitUrl(text);
-  switch (scheme) {
-    case 'http':
-    case 'https': {
-      const address = splitHostPort(authority);
-      if (address === undefined) {
-        throw new UrlError(`URL address does not have the form "host:port": ${text}`);
-      }
-      if (path !== '') throw new UrlError(`URL must not contain a path: ${text}`);
-      const { host, port } = address;
-      return { scheme, host, port, socketPath: '', text: `${scheme}://${authority}` };
-    }
-    case 'unix':
-    case 'unixs':
-      return {
-        scheme,
-        host: '',
-        port: 0,
-        socketPath: authority + path,
-        text: `${scheme}://${authority}${path}`,
-      };
-    default:
-      throw new UrlError(`URL scheme must be http, https, unix, or unixs: ${text}`);
+  const url = parseMemberUrl(text);
+  const { scheme, authority, path } = url;
+  if (scheme === 'unix' || scheme === 'unixs') {
+    return { scheme, host: '', port: 0, socketPath: authority + path, text: url.text };
   }
+  // A member cannot use a port above 65535 or a query, which Go's syntax allows.
+  const address = splitHostPort(authority);
+  if (address === undefined) throw addressError(text);
+  if (path !== '') throw pathError(text);
+  return { scheme, ...address, socketPath: '', text: url.text };
 }
 
 /** Host and port of "host:port" or "[ip6]:port"; undefined when the text has another form. */
 export function splitHostPort(text: string): { host: string; port: number } | undefined {
-  const match = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d*)$/.exec(text);
+  const match = HOST_PORT.exec(text);
   if (match === null) return undefined;
   const port = Number(match[3] ?? '');
   return port > 65535 ? undefined : { host: match[1] ?? match[2] ?? '', port };
@@ -85,33 +73,4 @@ export function isSecure(url: EndpointUrl): boolean {
 /** Texts of a list, for log lines. */
 export function urlTexts(urls: readonly EndpointUrl[]): readonly string[] {
   return urls.map((url) => url.text);
-}
-
-interface UrlParts {
-  readonly scheme: string;
-  readonly authority: string;
-  readonly path: string;
-}
-
-/** Splits as Go's net/url does and refuses with its words, because etcd shows them to the user. */
-function splitUrl(text: string): UrlParts {
-  const match = /^([A-Za-z][A-Za-z0-9+.-]*):(.*)$/s.exec(text);
-  if (match === null) {
-    const firstSegment = text.split('/', 1)[0] ?? '';
-    if (firstSegment.includes(':')) {
-      throw new UrlError(`parse "${text}": first path segment in URL cannot contain colon`);
-    }
-    return { scheme: '', authority: '', path: text };
-  }
-  const scheme = (match[1] ?? '').toLowerCase();
-  const rest = match[2] ?? '';
-  if (!rest.startsWith('//')) return { scheme, authority: '', path: rest };
-  const end = rest.slice(2).search(/[/?#]/);
-  const authority = end < 0 ? rest.slice(2) : rest.slice(2, end + 2);
-  const path = end < 0 ? '' : rest.slice(end + 2);
-  const port = /:([^:\]]*)$/.exec(authority)?.[1] ?? '';
-  if (scheme.startsWith('http') && !/^\d*$/.test(port)) {
-    throw new UrlError(`parse "${text}": invalid port ":${port}" after host`);
-  }
-  return { scheme, authority, path };
 }

@@ -1,7 +1,8 @@
 // Owns --feature-gates: the names etcd 3.7 knows, which stage they are in, and the text form
 // "A=true,B=false". etcd: server/features/etcd_features.go, pkg/featuregate/feature_gate.go.
+
+import { maybeGoBool } from '../../lib/base/go-number.ts';
 import type { FeatureGates } from './config.ts';
-import { maybeGoBool } from './go-syntax.ts';
 
 type Stage = 'ALPHA' | 'BETA';
 

@@ -5,12 +5,19 @@
 import { must } from '../../lib/base/assert.ts';
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { DurationError, parseDurationNs } from '../../lib/base/duration.ts';
+import {
+  INT64_END,
+  maybeGoBool,
+  parseGoInteger,
+  UINT32_END,
+  UINT64_END,
+} from '../../lib/base/go-number.ts';
+import { UrlError } from '../../lib/base/member-urls.ts';
 import { pastedValueProblem } from '../../lib/base/pasted.ts';
 import type { EndpointUrl } from './config.ts';
-import { parseEndpointUrls, UrlError } from './endpoint-url.ts';
+import { parseEndpointUrls } from './endpoint-url.ts';
 import { parseFeatureGates } from './feature-gates.ts';
 import { FLAG_GROUPS, type FlagKind, type FlagOptions, type FlagRow } from './flag-table.ts';
-import { INT64_END, maybeGoBool, parseGoInteger, UINT32_END, UINT64_END } from './go-syntax.ts';
 
 /** A value that a flag cannot take; the message is the reason Go gives. */
 export class FlagValueError extends Error {

@@ -1,6 +1,8 @@
 // Owns reading a command line as Go's flag package reads it: one dash or two, "=" or the next
 // argument, booleans alone, and its words for what is wrong. Neither reads the environment nor
 // decides what the values mean.
+
+import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { flagHint } from '../../lib/base/nearest-word.ts';
 import { lookAlikeFlag } from '../../lib/base/pasted.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
@@ -32,28 +34,20 @@ export function parseCommandLine(
     const argument = args[next] ?? '';
     const pasted = lookAlikeFlag(argument, (name) => flags.has(name));
     if (pasted !== undefined) return { kind: 'error', message: pasted };
-    if (argument.length < 2 || !argument.startsWith('-')) break;
-    next++;
-    if (argument === '--') break;
-    const body = argument.slice(argument.startsWith('--') ? 2 : 1);
-    if (body === '' || body.startsWith('-') || body.startsWith('=')) {
+    if (argument === '--') return { kind: 'flags', values, rest: args.slice(next + 1) };
+    const read = readGoFlag(args, next, (name) => standsAlone(flags.get(name)));
+    if (read === undefined) break;
+    const { name, value: text } = read;
+    next = read.next;
+    if (name === '' || name.startsWith('-')) {
       return { kind: 'error', message: `bad flag syntax: ${argument}` };
     }
-    const separator = body.indexOf('=');
-    const name = separator < 0 ? body : body.slice(0, separator);
     const flag = flags.get(name);
     if (flag === undefined || flag.options.fileOnly === true) {
       if (name === 'help' || name === 'h') return { kind: 'help' };
       return { kind: 'error', message: unknownFlag(name, flags) };
     }
-    let text = separator < 0 ? undefined : body.slice(separator + 1);
-    if (text === undefined && !standsAlone(flag)) {
-      text = args[next];
-      if (text === undefined) {
-        return { kind: 'error', message: `flag needs an argument: -${name}` };
-      }
-      next++;
-    }
+    if (text === undefined) return { kind: 'error', message: `flag needs an argument: -${name}` };
     const value = readValue(flag, text);
     if (value.kind === 'error') return value;
     values.set(name, withEarlier(flag, values.get(name), value.value));
@@ -68,17 +62,17 @@ function withEarlier(flag: Flag, earlier: FlagValue | undefined, value: FlagValu
 }
 
 /** True for flags that take a value only after "=". */
-function standsAlone(flag: Flag): boolean {
-  return flag.kind === 'bool' || flag.kind === 'void';
+function standsAlone(flag: Flag | undefined): boolean {
+  return flag?.kind === 'bool' || flag?.kind === 'void';
 }
 
 type ReadValue =
   | { readonly kind: 'value'; readonly value: FlagValue }
   | { readonly kind: 'error'; readonly message: string };
 
-function readValue(flag: Flag, text: string | undefined): ReadValue {
+function readValue(flag: Flag, text: string): ReadValue {
   try {
-    return { kind: 'value', value: parseGivenValue(flag, text ?? 'true') };
+    return { kind: 'value', value: parseGivenValue(flag, text) };
   } catch (error) {
     if (!(error instanceof FlagValueError)) throw error;
     const message =

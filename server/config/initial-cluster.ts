@@ -1,24 +1,16 @@
 // Owns --initial-cluster: reading it, and the checks of a member that forms or joins a cluster. A
 // member that has data already skips the checks: the membership is in its log. etcd:
 // server/config/config.go.
-import { addressOf } from '../../lib/base/address.ts';
+import { addressOf, urlsWithout } from '../../lib/base/address.ts';
 import { at } from '../../lib/base/assert.ts';
+import { splitInitialCluster, UrlError } from '../../lib/base/member-urls.ts';
 import type { EndpointUrl, InitialMember, ServerConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
-import { parseEndpointUrls, UrlError, urlTexts } from './endpoint-url.ts';
+import { parseEndpointUrls, urlTexts } from './endpoint-url.ts';
 
 /** Members of "name=url,name=url"; a name may stand several times. Throws ConfigError. */
 export function parseInitialCluster(text: string): readonly InitialMember[] {
-  const urlsOf = new Map<string, string[]>();
-  for (const part of text.split(',')) {
-    if (part === '') continue;
-    const separator = part.indexOf('=');
-    const name = separator < 0 ? part : part.slice(0, separator);
-    const urls = urlsOf.get(name) ?? [];
-    urls.push(separator < 0 ? '' : part.slice(separator + 1));
-    urlsOf.set(name, urls);
-  }
-  return [...urlsOf]
+  return [...splitInitialCluster(text)]
     .map(([name, urls]) => ({ name, peerUrls: readPeerUrls(urls) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -93,20 +85,14 @@ function mismatch(
   expected: readonly string[],
 ): string {
   const cluster = given.map((url) => `${config.name}=${url}`).join(',');
-  const missing = without(expected, given);
+  const missing = urlsWithout(expected, given);
   if (missing.length > 0) {
     const names = missing.map((url) => `${config.name}=${url}`).join(',');
     const reason = 'the URLs do not denote the same addresses';
     return `--initial-cluster has ${names} but missing from --initial-advertise-peer-urls=${given.join(',')} (${reason})`;
   }
-  const extra = without(given, expected);
+  const extra = urlsWithout(given, expected);
   return `--initial-advertise-peer-urls has ${extra.join(',')} but missing from --initial-cluster=${cluster}`;
-}
-
-/** The URLs whose addresses are not among those of `others`. */
-function without(urls: readonly string[], others: readonly string[]): readonly string[] {
-  const addresses = new Set(others.map(addressOf));
-  return urls.filter((url) => !addresses.has(addressOf(url)));
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   strTag,
   YAMLException,
 } from 'js-yaml';
-import { INT64_END, parseGoInteger } from './go-syntax.ts';
+import { INT64_END, parseGoInteger } from '../../lib/base/go-number.ts';
 
 const goIntegerTag = defineScalarTag<number>('tag:yaml.org,2002:int', {
   implicit: true,

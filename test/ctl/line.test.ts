@@ -2,10 +2,10 @@
 // Method: flag sets and small command trees without any process. A failure means that a command
 // line that works with etcdctl is refused or misread.
 import { describe, expect, it } from 'vitest';
+import { parseBool, parseInt64, parseUint64 } from '../../lib/base/go-number.ts';
 import { type Command, findCommand, nameOf, suggestions } from '../../lib/command-line/command.ts';
 import { setFromEnvironment, variableOf } from '../../lib/command-line/environment.ts';
 import { FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
-import { parseBool, parseInt64, parseUint64 } from '../../lib/command-line/go-number.ts';
 import { unquote, words } from '../../lib/command-line/words.ts';
 
 const SPECS: readonly FlagSpec[] = [

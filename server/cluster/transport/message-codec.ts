@@ -12,7 +12,7 @@ import {
 } from '../../../lib/proto/gen/raft.ts';
 import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
-import type { ByteQueue } from './byte-queue.ts';
+import type { ChunkQueue } from './chunk-queue.ts';
 import type { FrameOutput, FrameSize } from './frame-output.ts';
 import { MESSAGE_FIELDS_MAX, STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
@@ -124,12 +124,12 @@ export function decodePeerMessage(body: Uint8Array): Message {
 }
 
 export class MessageDecoder implements StreamDecoder {
-  readonly #bytes: ByteQueue;
+  readonly #bytes: ChunkQueue;
   readonly #sizeBytesMax: number;
   /** Size of the message whose length was read, or -1. */
   #expected = -1;
 
-  constructor(bytes: ByteQueue, sizeBytesMax: number = STREAM_MESSAGE_BYTES_MAX) {
+  constructor(bytes: ChunkQueue, sizeBytesMax: number = STREAM_MESSAGE_BYTES_MAX) {
     this.#bytes = bytes;
     this.#sizeBytesMax = sizeBytesMax;
   }

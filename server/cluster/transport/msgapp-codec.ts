@@ -17,7 +17,7 @@ import {
   writeMessage,
 } from '../../../lib/proto/gen/raft.ts';
 import type { Entry, MemberId, Message } from '../../raft/types.ts';
-import type { ByteQueue } from './byte-queue.ts';
+import type { ChunkQueue } from './chunk-queue.ts';
 import { EMPTY_BLOCK, type EntryBlock, type EntryBlocks, writeBlock } from './entry-blocks.ts';
 import type { FrameOutput, FrameSize } from './frame-output.ts';
 import { MESSAGE_FIELDS_MAX, STREAM_MESSAGE_BYTES_MAX } from './limits.ts';
@@ -113,7 +113,7 @@ type Step =
   | 'message';
 
 export class MsgAppDecoder implements StreamDecoder {
-  readonly #bytes: ByteQueue;
+  readonly #bytes: ChunkQueue;
   readonly #localId: MemberId;
   readonly #remoteId: MemberId;
   #term = 0;
@@ -126,7 +126,7 @@ export class MsgAppDecoder implements StreamDecoder {
   /** Bytes of the entries of this frame. */
   #frameBytes = 0;
 
-  constructor(bytes: ByteQueue, { localId, remoteId }: { localId: MemberId; remoteId: MemberId }) {
+  constructor(bytes: ChunkQueue, { localId, remoteId }: { localId: MemberId; remoteId: MemberId }) {
     this.#bytes = bytes;
     this.#localId = localId;
     this.#remoteId = remoteId;

@@ -7,7 +7,7 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { Message, SnapshotMetadata } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import { ByteQueue } from './byte-queue.ts';
+import { ChunkQueue } from './chunk-queue.ts';
 import { allowsMethod, answerError, bodyChunks } from './http-exchange.ts';
 import { SNAPSHOT_MESSAGE_BYTES_MAX, SNAPSHOTS_ARRIVING_MAX } from './limits.ts';
 import { MessageDecoder } from './message-codec.ts';
@@ -30,7 +30,7 @@ export class SnapshotRoute {
     if (!isCompatible(this.#transport, request, response)) return;
     addSender(this.#transport, request);
     const { logger, timing } = this.#transport.context;
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const chunks = bodyChunks(request, timing.snapshotStallMs);
     let message: Message;
     try {
@@ -135,7 +135,7 @@ export class SnapshotRoute {
 /** The message in front. What has arrived behind it stays in `bytes`. */
 async function readFront(
   chunks: AsyncGenerator<Uint8Array, void, void>,
-  bytes: ByteQueue,
+  bytes: ChunkQueue,
 ): Promise<Message> {
   const decoder = new MessageDecoder(bytes, SNAPSHOT_MESSAGE_BYTES_MAX);
   for (;;) {
@@ -148,7 +148,7 @@ async function readFront(
 }
 
 async function* remaining(
-  bytes: ByteQueue,
+  bytes: ChunkQueue,
   chunks: AsyncGenerator<Uint8Array, void, void>,
 ): AsyncGenerator<Uint8Array, void, void> {
   yield* bytes.takeAll();

@@ -15,8 +15,8 @@ import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import { ByteQueue } from './byte-queue.ts';
 import { CatchUpPace } from './catch-up-pace.ts';
+import { ChunkQueue } from './chunk-queue.ts';
 import { CATCH_UP_SETTLE_MS_MAX, POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { isLinkHeartbeat, MessageDecoder, type StreamDecoder } from './message-codec.ts';
 import { MsgAppDecoder } from './msgapp-codec.ts';
@@ -260,7 +260,7 @@ export class StreamReader {
 
   #read(request: ClientRequest, response: IncomingMessage): void {
     const { status, logger, metrics } = this.#peer;
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const decoder = this.#newDecoder(bytes);
     this.#isReading = true;
     this.#calm();
@@ -300,7 +300,7 @@ export class StreamReader {
     this.#resting = undefined;
   }
 
-  #newDecoder(bytes: ByteQueue): StreamDecoder {
+  #newDecoder(bytes: ChunkQueue): StreamDecoder {
     if (this.#kind === 'message') return new MessageDecoder(bytes);
     return new MsgAppDecoder(bytes, {
       localId: this.#peer.identity.localId,

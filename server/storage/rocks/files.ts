@@ -3,6 +3,7 @@
 
 import { open, readdir, rename } from 'node:fs/promises';
 import path from 'node:path';
+import { syncDirectory } from '../../../lib/process/files.ts';
 import { codeOf } from './errors.ts';
 
 /**
@@ -22,16 +23,6 @@ export async function syncFile(
     const { size } = await handle.stat();
     await handle.datasync();
     return size;
-  } finally {
-    await handle.close();
-  }
-}
-
-/** Makes the names in a directory durable. */
-export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r');
-  try {
-    await handle.sync();
   } finally {
     await handle.close();
   }

@@ -15,7 +15,7 @@ import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
-import { syncDirectory } from './files.ts';
+import { syncDirectory } from '../../../lib/process/files.ts';
 import { IMAGE_FILE, IMAGE_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from './limits.ts';
 
 const MAGIC = utf8Bytes('etcd-ts index 2\n');

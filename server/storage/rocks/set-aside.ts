@@ -4,8 +4,7 @@
 
 import { readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makeDirectories } from '../../../lib/process/files.ts';
-import { syncDirectory } from './files.ts';
+import { makeDirectories, syncDirectory } from '../../../lib/process/files.ts';
 import { ASIDE_COUNT_MAX } from './limits.ts';
 
 export const ASIDE_DIRECTORY = 'aside';

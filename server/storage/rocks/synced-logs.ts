@@ -8,8 +8,9 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
+import { syncDirectory } from '../../../lib/process/files.ts';
 import { codeOf } from './errors.ts';
-import { replaceFile, syncDirectory } from './files.ts';
+import { replaceFile } from './files.ts';
 
 export const SYNCED_FILE = 'SYNCED';
 

@@ -1,5 +1,7 @@
 // Owns one `.snap` file: its name and its bytes, snappb.Snapshot{crc, data} around a
 // raftpb.Snapshot. etcd: server/etcdserver/api/snap/snapshotter.go.
+
+import { hex16 } from '../../../lib/base/bytes.ts';
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/raft.ts';
 import {
@@ -48,10 +50,6 @@ export function parseSnapDatabaseName(name: string): number | undefined {
   if (match === null) return undefined;
   const index = Number.parseInt(match[1] ?? '', 16);
   return Number.isSafeInteger(index) ? index : undefined;
-}
-
-function hex16(value: number): string {
-  return value.toString(16).padStart(16, '0');
 }
 
 /** The bytes of a file. */

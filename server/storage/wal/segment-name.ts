@@ -1,5 +1,7 @@
 // Owns the names of segment files: `%016x-%016x.wal`, sequence number and index of the first entry
 // the segment may hold, and the choice of segments to read from.
+
+import { hex16 } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { FileSystem } from '../file-system.ts';
 import { WalError } from './wal-error.ts';
@@ -17,10 +19,6 @@ const SEGMENT_PATTERN = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
 export function segmentName(sequence: number, firstIndex: number): SegmentName {
   return { name: `${hex16(sequence)}-${hex16(firstIndex)}.wal`, sequence, firstIndex };
-}
-
-function hex16(value: number): string {
-  return value.toString(16).padStart(16, '0');
 }
 
 /** The parts of a segment's name, or undefined for any other file. */

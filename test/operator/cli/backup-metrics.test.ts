@@ -31,7 +31,7 @@ it.each([
       spec: { ...spec, backup: STORED.spec },
     }),
   );
-  const lines = backupMetrics(backups, schedules).flatMap((metric) => metric.lines());
+  const lines = backupMetrics(backups, schedules).flatMap((metric) => metric.print().split('\n'));
   const line = lines.find((each) => each.startsWith('etcd_ts_backup_max_age_seconds{'));
   expect(line && Number(line.split(' ')[1])).toBe(seconds);
 });

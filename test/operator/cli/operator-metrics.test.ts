@@ -31,7 +31,7 @@ describe('figures', () => {
   it('have labels, escaped, and buckets that add up', () => {
     const metric = new Metric('took_seconds', 'histogram', 'Time.', [0.1, 1]);
     for (const value of [0.05, 0.5, 5]) metric.observe({ name: 'a"b' }, value);
-    expect(metric.lines()).toEqual([
+    expect(metric.print().trimEnd().split('\n')).toEqual([
       '# HELP took_seconds Time.',
       '# TYPE took_seconds histogram',
       'took_seconds_bucket{name="a\\"b",le="0.1"} 1',

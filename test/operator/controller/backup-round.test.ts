@@ -41,7 +41,7 @@ it('a backup whose Pod is refused says so, fails after its attempts, and is coun
     [{ status: 'False', reason: 'WriteRefused', message: 'attempt 2: exceeded quota' }],
     [{ status: 'False', reason: 'AttemptsExhausted', message: 'attempt 3: exceeded quota' }],
   ]);
-  expect(backupMetrics(versions.slice(-1)).flatMap((metric) => metric.lines())).toContain(
-    'etcd_ts_backup_failures{namespace="default",name="main"} 1',
-  );
+  expect(
+    backupMetrics(versions.slice(-1)).flatMap((metric) => metric.print().split('\n')),
+  ).toContain('etcd_ts_backup_failures{namespace="default",name="main"} 1');
 });

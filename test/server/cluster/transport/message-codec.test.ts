@@ -2,7 +2,7 @@
 // description, read and written in all cuts. A failure means that a Go member would drop the
 // stream, or read another message than was meant.
 import { describe, expect, it } from 'vitest';
-import { ByteQueue } from '../../../../server/cluster/transport/byte-queue.ts';
+import { ChunkQueue } from '../../../../server/cluster/transport/chunk-queue.ts';
 import { EntryBlocks } from '../../../../server/cluster/transport/entry-blocks.ts';
 import {
   INSERTED_DATA_BYTES,
@@ -58,14 +58,14 @@ function hexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('hex');
 }
 
-function decodeAll(bytes: ByteQueue, decoder: StreamDecoder, chunk: Uint8Array): Message[] {
+function decodeAll(bytes: ChunkQueue, decoder: StreamDecoder, chunk: Uint8Array): Message[] {
   const messages: Message[] = [];
   bytes.push(chunk);
   for (let next = decoder.next(); next !== undefined; next = decoder.next()) messages.push(next);
   return messages;
 }
 
-function msgAppDecoder(bytes: ByteQueue): MsgAppDecoder {
+function msgAppDecoder(bytes: ChunkQueue): MsgAppDecoder {
   return new MsgAppDecoder(bytes, { localId: 2n, remoteId: 1n });
 }
 
@@ -76,7 +76,7 @@ describe('message stream', () => {
 
   it('knows the link heartbeat of every version', () => {
     for (const hex of LINK_HEARTBEATS) {
-      const bytes = new ByteQueue();
+      const bytes = new ChunkQueue();
       const [heartbeat, ...rest] = decodeAll(bytes, new MessageDecoder(bytes), bytesOf(hex));
       expect(rest).toEqual([]);
       expect(heartbeat !== undefined && isLinkHeartbeat(heartbeat)).toBe(true);
@@ -92,7 +92,7 @@ describe('message stream', () => {
     const entries = (count: number): Uint8Array => bytesOf('3a00'.repeat(count));
     expect(decodePeerMessage(entries(MESSAGE_FIELDS_MAX)).entries).toHaveLength(MESSAGE_FIELDS_MAX);
     expect(() => decodePeerMessage(entries(MESSAGE_FIELDS_MAX + 1))).toThrow('too many entries');
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const counted = bytesOf(`01 ${(MESSAGE_FIELDS_MAX + 1).toString(16).padStart(16, '0')}`);
     expect(() => decodeAll(bytes, msgAppDecoder(bytes), counted)).toThrow('limit exceeded');
   });
@@ -101,7 +101,7 @@ describe('message stream', () => {
     const sent = [first, LINK_HEARTBEAT, second];
     const all = encodeAll(new MessageEncoder(), sent);
     for (let cut = 0; cut <= all.length; cut++) {
-      const bytes = new ByteQueue();
+      const bytes = new ChunkQueue();
       const decoder = new MessageDecoder(bytes);
       const received = [
         ...decodeAll(bytes, decoder, all.subarray(0, cut)),
@@ -112,14 +112,14 @@ describe('message stream', () => {
   });
 
   it('refuses a length beyond its limit before taking any byte', () => {
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const decoder = new MessageDecoder(bytes, 100);
     expect(decodeAll(bytes, decoder, bytesOf('0000000000'))).toEqual([]);
     expect(() => decodeAll(bytes, decoder, bytesOf('000065'))).toThrow('error limit exceeded');
   });
 
   it('refuses a length that no number holds', () => {
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const decoder = new MessageDecoder(bytes);
     expect(() => decodeAll(bytes, decoder, bytesOf('ffffffffffffffff'))).toThrow('too large');
   });
@@ -140,7 +140,7 @@ describe('msgappv2 stream', () => {
   });
 
   it('reads both forms byte by byte', () => {
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const decoder = msgAppDecoder(bytes);
     const all = bytesOf(`00${FULL_FRAME}00${ENTRIES_FRAME}`);
     const received = [...all].flatMap((byte) => decodeAll(bytes, decoder, Uint8Array.of(byte)));
@@ -172,7 +172,7 @@ describe('msgappv2 stream', () => {
       ['01 0000000000000001 0000000040000000', 'error limit exceeded'],
     ] as const;
     for (const [hex, text] of refused) {
-      const bytes = new ByteQueue();
+      const bytes = new ChunkQueue();
       expect(() => decodeAll(bytes, msgAppDecoder(bytes), bytesOf(hex))).toThrow(text);
     }
   });
@@ -191,7 +191,7 @@ describe('msgappv2 stream', () => {
     expect(size.insertedBytes).toBe(3 * INSERTED_DATA_BYTES);
     for (const place of [0, 2, 3]) expect(pieces).toContain(next.entries[place]?.data);
 
-    const bytes = new ByteQueue();
+    const bytes = new ChunkQueue();
     const decoded = decodeAll(bytes, msgAppDecoder(bytes), Buffer.concat(pieces));
     expect(decoded.map((item) => item.entries)).toEqual([first.entries, next.entries]);
   });

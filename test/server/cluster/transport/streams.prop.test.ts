@@ -3,7 +3,7 @@
 // random messages, batches, cuts and garbage.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ByteQueue } from '../../../../server/cluster/transport/byte-queue.ts';
+import { ChunkQueue } from '../../../../server/cluster/transport/chunk-queue.ts';
 import { EntryBlocks } from '../../../../server/cluster/transport/entry-blocks.ts';
 import {
   LINK_HEARTBEAT,
@@ -61,9 +61,9 @@ function encodeBatches(encoder: StreamEncoder, batches: readonly Message[][]): U
 function decodePieces(
   all: Uint8Array,
   sizes: readonly number[],
-  newDecoder: (bytes: ByteQueue) => StreamDecoder,
+  newDecoder: (bytes: ChunkQueue) => StreamDecoder,
 ): Message[] {
-  const bytes = new ByteQueue();
+  const bytes = new ChunkQueue();
   const decoder = newDecoder(bytes);
   const messages: Message[] = [];
   for (let offset = 0, i = 0; offset < all.length; i++) {
@@ -76,7 +76,7 @@ function decodePieces(
   return messages;
 }
 
-const msgAppDecoder = (bytes: ByteQueue): StreamDecoder =>
+const msgAppDecoder = (bytes: ChunkQueue): StreamDecoder =>
   new MsgAppDecoder(bytes, { localId: 2n, remoteId: 1n });
 
 describe('streams', () => {
@@ -108,8 +108,8 @@ describe('streams', () => {
     const plausible = small.map((bytes) => Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 20, ...bytes));
     fc.assert(
       fc.property(fc.oneof(small, plausible), cuts, (garbage, sizes) => {
-        for (const newDecoder of [msgAppDecoder, (b: ByteQueue) => new MessageDecoder(b)]) {
-          const bytes = new ByteQueue();
+        for (const newDecoder of [msgAppDecoder, (b: ChunkQueue) => new MessageDecoder(b)]) {
+          const bytes = new ChunkQueue();
           const decoder = newDecoder(bytes);
           try {
             for (let offset = 0, i = 0; offset < garbage.length; i++) {

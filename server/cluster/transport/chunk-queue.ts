@@ -8,7 +8,7 @@ import { ProtocolError } from './protocol-error.ts';
 
 const TWO_32 = 4294967296;
 
-export class ByteQueue {
+export class ChunkQueue {
   readonly #chunks: Uint8Array[] = [];
   /** First chunk not used up; those before it are gone with the next `push`. */
   #head = 0;
