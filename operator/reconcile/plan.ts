@@ -1,8 +1,7 @@
 // Owns the decision: what was seen, and what time it is, in; what to do, what to say, and when to
 // look again, out. Nothing that decides lies outside of this folder.
 //
-// CONCERNS is the order of work: the first that has something to do is the only one that acts.
-//
+// concerns.ts has the order of work.
 // Beside it runs the upkeep that changes no membership and stops nobody: records, Services, missing
 // Pods, removed members. What the API server refuses holds up what it was for, and nothing else:
 // only records, which decisions rest on, end a round.
@@ -15,20 +14,16 @@ import { type Action, inChain, normal, warning } from '../model/action.ts';
 import type { Observed } from '../model/observed.ts';
 import { clusterContext } from '../specs/context.ts';
 import { noteArchive } from './backups/archive.ts';
+import { CONCERNS } from './concerns.ts';
 import { MEANWHILE, underInvalidSpec } from './last-valid.ts';
-import { bootstrapCluster } from './lifecycle/bootstrap.ts';
 import { deleteCluster } from './lifecycle/deletion.ts';
-import { adoptLate, reportEarlier, settleEarlier } from './lifecycle/earlier-cluster.ts';
-import { hibernate } from './lifecycle/hibernation.ts';
-import { answerRecoveryRequest, recoverQuorum } from './lifecycle/recovery.ts';
+import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
+import { answerRecoveryRequest } from './lifecycle/recovery.ts';
 import { keepRestoreObjects } from './lifecycle/restore-fetch.ts';
-import { advanceRestore, asleepForRestart, awaitRestore } from './lifecycle/restore-in-place.ts';
+import { asleepForRestart } from './lifecycle/restore-in-place.ts';
 import { answerRestoreRequest } from './lifecycle/restore-request.ts';
-import { disarmLeftovers, replaceCorrupt } from './members/corrupt.ts';
-import { bringIn } from './members/learner.ts';
-import { cleanUpRemoved, continueLeaving } from './members/removal.ts';
-import { renewBrokenPod, replaceUnhealthy } from './members/replacement.ts';
-import { scale, scaleBesideRefusal } from './members/scale.ts';
+import { disarmLeftovers } from './members/corrupt.ts';
+import { cleanUpRemoved } from './members/removal.ts';
 import { adoptMembers } from './objects/adopt.ts';
 import { judgeApplied, untilApplied } from './objects/applied.ts';
 import { markClaims } from './objects/claims.ts';
@@ -36,26 +31,19 @@ import { recordMembers } from './objects/member-records.ts';
 import { keepPods, startMembers } from './objects/pods.ts';
 import { keepServices } from './objects/services.ts';
 import { prepare } from './prepare.ts';
-import { lowerVersion } from './rollout/downgrade.ts';
-import { rollConfiguration, upgrade } from './rollout/roll.ts';
-import { awaitRollSlot, type RollState, rollStateOf } from './rollout/roll-queue.ts';
-import { awaitWindow } from './rollout/window-wait.ts';
+import { type RollState, rollStateOf } from './rollout/roll-queue.ts';
 import { noteMemoryLimit } from './status/memory-limit.ts';
 import { buildStatus } from './status/status.ts';
 import { reportWait } from './status/waits.ts';
-import { growStorage, noteLimit } from './storage/auto-grow.ts';
-import { defragment } from './storage/defragment.ts';
-import { remedyNoSpace } from './storage/no-space.ts';
-import { completeResize } from './storage/resize.ts';
+import { noteLimit } from './storage/auto-grow.ts';
 import { growVolumes, noteGrowth } from './storage/volume-expansion.ts';
 import { hurryFiles, noteRotation, rotationOf } from './tls/ca-rotation.ts';
 import { keepRequests } from './tls/cert-manager.ts';
-import { awaitCertificates, keepCertificates } from './tls/certificates.ts';
-import { changeEncryption } from './tls/encryption.ts';
-import { awaitAuth, keepAuth } from './users/auth.ts';
+import { keepCertificates } from './tls/certificates.ts';
+import { keepAuth } from './users/auth.ts';
 import { REQUEUE_AFTER_ACT_MS, REQUEUE_STEADY_MS, REQUEUE_WAITING_MS } from './view/limits.ts';
 import { dueAtMs, outcomeOf, pace } from './view/outcomes.ts';
-import type { Concern, Step } from './view/step.ts';
+import type { Step } from './view/step.ts';
 import { targetVersion, withAllowedImage } from './view/target-version.ts';
 import { buildView, type ClusterView, isLeaving } from './view/view.ts';
 
@@ -69,45 +57,6 @@ export interface Plan {
   readonly requeueAfterMs: number;
   readonly rollState: RollState;
 }
-
-const CONCERNS: readonly Concern[] = [
-  recoverQuorum,
-  advanceRestore,
-  renewBrokenPod,
-  bootstrapCluster,
-  hibernate,
-  continueLeaving,
-  replaceCorrupt,
-  growStorage,
-  remedyNoSpace,
-  awaitCertificates,
-  replaceUnhealthy,
-  lowerVersion,
-  bringIn,
-  awaitRestore,
-  scaleBesideRefusal,
-  changeEncryption,
-  awaitWindow,
-  awaitRollSlot,
-  rollConfiguration,
-  scale,
-  upgrade,
-  completeResize,
-  defragment,
-  awaitAuth,
-  reportEarlier,
-];
-
-/** Concerns that stop members which are well, to follow spec. */
-const RESTARTING: ReadonlySet<Concern> = new Set([
-  hibernate,
-  lowerVersion,
-  changeEncryption,
-  awaitRollSlot,
-  rollConfiguration,
-  upgrade,
-  completeResize,
-]);
 
 export function plan(seen: Observed, nowMs: number): Plan {
   const observed = prepare(seen, nowMs);
@@ -203,9 +152,9 @@ function membersMoved({ members }: ClusterView, { actions }: Step): ReadonlySet<
 
 function firstStep(view: ClusterView): Step | undefined {
   const isGuessed = view.observed.invalidSpec?.fallback === 'repaired';
-  for (const concern of CONCERNS) {
-    if (isGuessed && RESTARTING.has(concern)) continue;
-    const step = concern(view);
+  for (const { run, restarts } of CONCERNS) {
+    if (isGuessed && restarts === true) continue;
+    const step = run(view);
     if (step !== undefined) return step;
   }
   return undefined;

@@ -2,6 +2,7 @@
 import { ETCDCTL } from '../../ctl/commands/program.ts';
 import { ETCDUTL } from '../../ctl/utl/program.ts';
 import { operatorFlagsPage, programPage, serverFlagsPage } from './commands.ts';
+import { DECISIONS_PAGE, decisionsPage } from './concerns.ts';
 import { metricsPage } from './metrics.ts';
 import { resourcesPage } from './resources.ts';
 
@@ -14,5 +15,6 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/metrics.md', await metricsPage()],
     ['docs/reference/operator-flags.md', operatorFlagsPage()],
     ['docs/reference/resources.md', resourcesPage()],
+    [DECISIONS_PAGE, decisionsPage()],
   ]);
 }

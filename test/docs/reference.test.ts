@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { withHeadlines } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { renderPage } from '../../bench/runner/report.ts';
+import { CONCERNS } from '../../operator/reconcile/concerns.ts';
 import { referencePages } from '../../scripts/reference/pages.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -38,9 +39,7 @@ it('the tables of benchmarks are the published results', () => {
 });
 
 it("decisions.md has the operator's concerns in their order", () => {
-  const [, list = ''] =
-    /const CONCERNS.*= \[([^\]]+)\]/.exec(read('operator/reconcile/plan.ts')) ?? [];
   const documented = read('docs/operator/decisions.md').match(/(?<=^\| `)\w+/gm);
   expect(documented).toContain('scale');
-  expect(documented).toEqual(list.match(/\w+/g));
+  expect(documented).toEqual(CONCERNS.map(({ run }) => run.name));
 });

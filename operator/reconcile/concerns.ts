@@ -1,0 +1,78 @@
+// The order of the operator's work: the first concern that has something to do is the only one that
+// acts in a round. `npm run gen:docs` writes this table into docs/operator/decisions.md.
+import { bootstrapCluster } from './lifecycle/bootstrap.ts';
+import { reportEarlier } from './lifecycle/earlier-cluster.ts';
+import { hibernate } from './lifecycle/hibernation.ts';
+import { recoverQuorum } from './lifecycle/recovery.ts';
+import { advanceRestore, awaitRestore } from './lifecycle/restore-in-place.ts';
+import { replaceCorrupt } from './members/corrupt.ts';
+import { bringIn } from './members/learner.ts';
+import { continueLeaving } from './members/removal.ts';
+import { renewBrokenPod, replaceUnhealthy } from './members/replacement.ts';
+import { scale, scaleBesideRefusal } from './members/scale.ts';
+import { lowerVersion } from './rollout/downgrade.ts';
+import { rollConfiguration, upgrade } from './rollout/roll.ts';
+import { awaitRollSlot } from './rollout/roll-queue.ts';
+import { awaitWindow } from './rollout/window-wait.ts';
+import { growStorage } from './storage/auto-grow.ts';
+import { defragment } from './storage/defragment.ts';
+import { remedyNoSpace } from './storage/no-space.ts';
+import { completeResize } from './storage/resize.ts';
+import { awaitCertificates } from './tls/certificates.ts';
+import { changeEncryption } from './tls/encryption.ts';
+import { awaitAuth } from './users/auth.ts';
+import type { Concern } from './view/step.ts';
+
+export interface ConcernEntry {
+  readonly run: Concern;
+  /** For the manual, in Markdown. */
+  readonly does: string;
+  /** It stops healthy members to follow the spec, so it waits while the spec is only a guess. */
+  readonly restarts?: true;
+}
+
+export const CONCERNS: readonly ConcernEntry[] = [
+  { run: recoverQuorum, does: 'on request: [recovers](recovery.md) a lost quorum from one member' },
+  {
+    run: advanceRestore,
+    does: 'a [restore in place](backup.md) that is stopping or replacing the members',
+  },
+  { run: renewBrokenPod, does: 'recreates a Pod that does not run, when spec has changed' },
+  { run: bootstrapCluster, does: 'the first member and the cluster ID, empty or from a backup' },
+  {
+    run: hibernate,
+    does: '`replicas: 0` and back, without a change of membership',
+    restarts: true,
+  },
+  { run: continueLeaving, does: 'completes the removal of members' },
+  { run: replaceCorrupt, does: 'replaces the member of a CORRUPT alarm' },
+  { run: growStorage, does: 'raises quota and volumes before the database is full' },
+  { run: remedyNoSpace, does: 'compacts, defragments and disarms a NOSPACE alarm' },
+  {
+    run: awaitCertificates,
+    does: 'holds back what follows while members lack a valid certificate',
+  },
+  { run: replaceUnhealthy, does: 'replaces a member after `replacement.unhealthyAfter`' },
+  { run: lowerVersion, does: 'prepares the cluster for a downgrade', restarts: true },
+  { run: bringIn, does: 'adds and promotes a learner, or removes it after its deadline' },
+  { run: awaitRestore, does: 'holds back what follows while a restore fetches its backup' },
+  { run: scaleBesideRefusal, does: 'scales while the API server refuses the Pod of a new spec' },
+  { run: changeEncryption, does: 'turns TLS on or off', restarts: true },
+  { run: awaitWindow, does: 'holds back rolls until the maintenance window' },
+  {
+    run: awaitRollSlot,
+    does: 'holds back rolls after an operator upgrade, one cluster at a time',
+    restarts: true,
+  },
+  { run: rollConfiguration, does: 'restarts Pods one at a time, the leader last', restarts: true },
+  { run: scale, does: 'one member more, or one fewer' },
+  { run: upgrade, does: 'the same as a roll, for another image', restarts: true },
+  {
+    run: completeResize,
+    does: 'recreates Pods whose file system does not grow while it is mounted',
+    restarts: true,
+  },
+  { run: defragment, does: 'one member at a time, where it frees enough' },
+  { run: awaitAuth, does: 'reports users or passwords that are not set yet' },
+  { run: reportEarlier, does: 'reports what an earlier cluster of this name left' },
+];
