@@ -1,5 +1,5 @@
-// Owns whether two URLs denote the same member: everywhere, at birth, on joining, in the tools and
-// in the operator. Members' ids are computed from the texts as they were given, and what the log
+// Decides whether two URLs denote the same member: at bootstrap, on joining, in the tools and in
+// the operator. Members' ids are computed from the texts as they were given, and what the log
 // decides is decided by them on members of etcd, too: only what is asked before that goes through
 // here.
 //

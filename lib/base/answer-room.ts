@@ -1,7 +1,7 @@
-// Owns how much memory answers may take while their clients have not read them, over all
-// connections together. A read asks before it begins and waits for its turn when there is no room;
-// connections take turns, so that none waits for another's hundred requests. What is held are
-// answers in queues and the rows of reads on their way.
+// Limits the memory of responses that clients have not read yet, over all connections. A read asks
+// before it begins and waits for its turn when there is no room; connections take turns, so that
+// none waits for another's hundred requests. What is held are answers in queues and the rows of
+// reads on their way.
 //
 //   read --hasRoom--> rows (gathered) --> answer (held) --client reads--> gone, admit() lets the next begin
 //     +-- no room --> wait ---------------------------------------------------^

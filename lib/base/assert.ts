@@ -1,4 +1,4 @@
-// Owns the checks of our own invariants. They stay on in production: a broken invariant is a bug of
+// Assertions of our own invariants. They stay on in production: a broken invariant is a bug of
 // ours, and stopping with the numbers beats going on with wrong data. Input (network, disk, YAML)
 // is never asserted.
 

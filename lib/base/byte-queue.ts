@@ -1,5 +1,5 @@
-// Owns bytes that arrive in pieces and wait in order: one buffer that doubles, so that a million
-// pieces of one byte cost a few megabytes and not a million objects.
+// A queue of bytes in one buffer that doubles, so that a million pieces of one byte cost a few
+// megabytes and not a million objects.
 
 import { EMPTY_BYTES } from './bytes.ts';
 

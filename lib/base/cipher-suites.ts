@@ -1,4 +1,4 @@
-// Owns the names of TLS cipher suites: Go's, which etcd's settings use, and OpenSSL's.
+// The names of TLS cipher suites: Go's, which etcd's settings use, and OpenSSL's.
 
 /**
  * Go's suite names and OpenSSL's. The ones Go calls insecure are taken as well, as etcd does,

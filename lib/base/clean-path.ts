@@ -1,5 +1,5 @@
-// Owns the one form in which paths given by people are used: other code puts names together from
-// them, and "/x/wal/" with ".tmp" behind it is another place than "/x/wal" with it. Go:
+// The one form in which paths given by people are used: other code puts names together from them,
+// and "/x/wal/" with ".tmp" behind it is another place than "/x/wal" with it. Go:
 // path/filepath.Clean.
 
 import { normalize } from 'node:path';

@@ -1,5 +1,4 @@
-// Owns the clock port: the only way code that decides learns the time. The simulator brings its
-// own.
+// The clock port: the only way code that decides learns the time. The simulator brings its own.
 
 /** Two clocks: one for people and other machines, one for measuring spans. */
 export interface Clock {

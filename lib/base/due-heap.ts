@@ -1,5 +1,5 @@
-// Owns a binary heap of things that fall due: the soonest is on top, and any of them can be moved
-// or removed, because each knows its place.
+// A binary heap of things that fall due: the soonest is on top, and any of them can be moved or
+// removed, because each knows its place.
 
 /**
  * Something that can stand in one heap at a time. Only the heap writes the two fields while it

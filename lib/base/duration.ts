@@ -1,4 +1,4 @@
-// Owns Go's notation of time spans ("1h30m", "100ms"), which etcd's flags, files and log lines use.
+// Go's notation of time spans ("1h30m", "100ms"), which etcd's flags, files and log lines use.
 // Spans are numbers of nanoseconds here: exact up to 104 days, and off by a few nanoseconds above,
 // which no flag notices.
 

@@ -1,6 +1,6 @@
-// Owns named places where a test can make a member crash or wait: at every durability edge, under
-// etcd's names where the edge is etcd's. Unset, a place costs one comparison. Only the cli folder
-// sets them, when GOFAIL_HTTP asks for it. The idea is gofail's (go.etcd.io/gofail).
+// Named places where a test can make a member crash or wait: at every durability edge, under etcd's
+// names where the edge is etcd's. Unset, a place costs one comparison. Only the cli folder sets
+// them, when GOFAIL_HTTP asks for it. The idea is gofail's (go.etcd.io/gofail).
 
 /** One named place. */
 export class Failpoint {

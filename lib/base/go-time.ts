@@ -1,5 +1,5 @@
-// Owns points in time as Go writes them in JSON: RFC 3339 with up to nine places behind the second
-// and none that is zero. In memory they are nanoseconds since 1970.
+// Points in time as Go writes them in JSON: RFC 3339 with up to nine places behind the second and
+// none that is zero. In memory they are nanoseconds since 1970.
 
 const NS_PER_SECOND = 1_000_000_000n;
 

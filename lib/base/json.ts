@@ -1,5 +1,5 @@
-// Owns JSON as Go writes and reads it where bytes are compared or ids exceed what a number holds:
-// member records, conf states, conf change contexts.
+// JSON as Go writes and reads it where bytes are compared or ids exceed what a number holds: member
+// records, conf states, conf change contexts.
 
 /** Text that is not the JSON it should be: from disk or from a peer. */
 export class JsonFormatError extends Error {

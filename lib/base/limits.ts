@@ -1,4 +1,4 @@
-// Owns the numbers of the parts that all folders use, each with its reason.
+// The limits that all folders share, each with its reason.
 
 /** Reads that begin in one go: each may bring a value of the largest size at once. */
 export const ADMITTED_AT_ONCE_MAX = 32;

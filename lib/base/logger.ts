@@ -1,5 +1,5 @@
-// Owns the logger port. Folders log through this interface; only the cli folders know the library
-// behind it.
+// The logger port. Folders log through this interface; only the cli folders know the library behind
+// it.
 
 /**
  * Values of a log line beside its message. BigInt ids are printed as lowercase hex by the caller.

@@ -1,6 +1,6 @@
-// Owns the text of whatever was thrown. Failures of the system name what was being done to which
-// thing, in the words that etcd and other Go programs print: "open /x: permission denied", "dial
-// tcp 127.0.0.1:2379: connect: connection refused".
+// The text of whatever was thrown. Failures of the system name what was being done to which thing,
+// in the words that etcd and other Go programs print: "open /x: permission denied", "dial tcp
+// 127.0.0.1:2379: connect: connection refused".
 import { MESSAGE_LENGTH_MAX } from './limits.ts';
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
-// Owns the metric primitives: plain counters that cost an addition on the hot path, and the
-// Prometheus text they are printed as. Names, labels and buckets are etcd's and are chosen by the
-// folders that register them.
+// The metric primitives: plain counters that cost an addition on the hot path, and the Prometheus
+// text they are printed as. Names, labels and buckets are etcd's and are chosen by the folders that
+// register them.
 
 /** Label names and values. */
 export type Labels = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
-// Owns finding the names that a mistyped word was most likely meant to be: for commands, flags and
-// keys of files.
+// Finds the names that a mistyped word was most likely meant to be: for commands, flags and keys of
+// files.
 
 import { EDITS_MAX, WORD_LENGTH_MAX } from './limits.ts';
 import { shownValue } from './safe-text.ts';

@@ -1,4 +1,4 @@
-// Owns a map from whole numbers to things that come and go all the time: requests in flight.
+// A map from whole numbers to things that come and go all the time: requests in flight.
 //
 // A Map makes itself a new table after every so many deletions, and in V8 the old table points to
 // the new one. As soon as one of them has reached the old generation, every later one stays alive

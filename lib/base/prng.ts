@@ -1,6 +1,6 @@
-// Owns pseudo-random numbers that depend on a seed alone: for the simulator, for tests, for
-// spreading work. Not for secrets. xoshiro128** of Blackman and Vigna (128 bits of state, period
-// 2^128 - 1), seeded through splitmix32.
+// Pseudo-random numbers that depend on a seed alone: for the simulator, for tests, for spreading
+// work. Not for secrets. xoshiro128** of Blackman and Vigna (128 bits of state, period 2^128 - 1),
+// seeded through splitmix32.
 
 const UINT32 = 2 ** 32;
 

@@ -1,4 +1,4 @@
-// Owns cheap small byte strings. In V8 every `new Uint8Array(n)` over 64 bytes allocates and
+// Allocates small byte strings cheaply. In V8 every `new Uint8Array(n)` over 64 bytes allocates and
 // registers a buffer of its own, which costs ten times the encoding of a typical message; a view of
 // a shared buffer does not.
 import { SLAB_BYTES } from './limits.ts';

@@ -1,5 +1,5 @@
-// Owns the versions this server speaks for: etcd's release whose behaviour it matches, not the
-// package's own.
+// The versions this server speaks for: etcd's release whose behaviour it matches, not the package's
+// own.
 
 /** The etcd release that clients, peers and tools are told. */
 export const SERVER_VERSION = '3.7.1';

@@ -1,5 +1,5 @@
-// Owns what a bucket is: a place outside of a member where files are kept under names, each written
-// once, as a whole, and never again. Backups and archived logs go there.
+// The interface of a bucket: storage outside a member for named files, each written once and as a
+// whole. Backups and archived logs go there.
 import type { Readable } from 'node:stream';
 
 /** A file that is there. */

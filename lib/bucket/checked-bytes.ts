@@ -1,4 +1,4 @@
-// Owns holding bytes on their way to what was promised of them.
+// Verifies a stream of bytes against what was declared for it.
 import { createHash } from 'node:crypto';
 import { BucketError, type NewFile } from './bucket.ts';
 

@@ -1,6 +1,6 @@
-// Owns a bucket that is a directory: a volume, or a share of the network. A name is reserved by an
-// empty file, which the whole one replaces: hard links would do it in one step, and many shares
-// have none. So an empty file is no file: one whose writer died, or is at work.
+// A bucket that is a directory: a volume, or a share of the network. A name is reserved by an empty
+// file, which the whole one replaces: hard links would do it in one step, and many shares have
+// none. So an empty file is no file: one whose writer died, or is at work.
 import { randomUUID } from 'node:crypto';
 import { createReadStream, type Dirent } from 'node:fs';
 import { open, readdir, rename, rm, stat } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// Owns the bounds of talking to a bucket, each with its reason.
+// The bounds of talking to a bucket, each with its reason.
 
 /** S3 takes no smaller parts than 5 MiB but for the last; larger ones cost memory, not requests. */
 export const PART_BYTES_MIN = 8_388_608;

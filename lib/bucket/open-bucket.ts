@@ -1,5 +1,5 @@
-// Owns finding the bucket that an address means: `file:///backups` or `s3://BUCKET/PREFIX`. The
-// client for S3 is loaded when one is asked for.
+// Finds the bucket that an address means: `file:///backups` or `s3://BUCKET/PREFIX`. The client for
+// S3 is loaded when one is asked for.
 import { fileURLToPath } from 'node:url';
 import { type Bucket, BucketError, checkName } from './bucket.ts';
 import { FolderBucket } from './folder-bucket.ts';

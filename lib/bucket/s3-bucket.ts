@@ -1,6 +1,6 @@
-// Owns a bucket in S3, or in one of the many servers that speak it. Nothing is ever overwritten:
-// the name is asked for first, and the write has the condition that it is free, for servers that
-// know conditions.
+// A bucket in S3, or in one of the many servers that speak it. Nothing is ever overwritten: the
+// name is asked for first, and the write has the condition that it is free, for servers that know
+// conditions.
 import { Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,

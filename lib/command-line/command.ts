@@ -1,5 +1,5 @@
-// Owns what a command is, and finding the one that a command line means. As with Go's cobra, flags
-// may stand before the command's name, and a name may be shortened while it stays unique.
+// Defines commands, and finds the one that a command line names. As with Go's cobra, flags may
+// stand before the command's name, and a name may be shortened while it stays unique.
 import { nearestWords } from '../base/nearest-word.ts';
 import { FlagSet, type FlagSpec } from './flag-set.ts';
 

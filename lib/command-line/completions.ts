@@ -1,5 +1,5 @@
-// Owns what could come next on a command line, for the scripts that complete it. Asked and answered
-// as with Go's cobra, so that a script installed with etcd's etcdctl works with this one.
+// Computes the candidates for shell completion. Asked and answered as with Go's cobra, so that a
+// script installed with etcd's etcdctl works with this one.
 import { type Command, findCommand, inheritedFlags, nameOf, ownFlags } from './command.ts';
 
 /** The first argument that asks for completions. */

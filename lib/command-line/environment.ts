@@ -1,5 +1,5 @@
-// Owns flags from the environment: --dial-timeout is ETCDCTL_DIAL_TIMEOUT. A flag that is also on
-// the command line is a conflict, and other variables with the prefix are told. etcd:
+// Flags from the environment: --dial-timeout is ETCDCTL_DIAL_TIMEOUT. A flag that is also on the
+// command line is a conflict, and other variables with the prefix are logged. etcd:
 // pkg/flags/flag.go; the lines are its logger's.
 
 import { variableFields } from '../base/nearest-word.ts';

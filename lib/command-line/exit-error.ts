@@ -1,5 +1,5 @@
-// Owns how commands end early: with one of etcdctl's exit codes and, mostly, a line of text on
-// standard error. etcd: pkg/cobrautl/error.go.
+// How commands end early: with one of etcdctl's exit codes and, mostly, a line of text on standard
+// error. etcd: pkg/cobrautl/error.go.
 
 /** Exit codes. Scripts look at them. */
 export const Exit = {

@@ -1,5 +1,5 @@
-// Owns the flags of a command line: their table, and reading them wherever they stand, as users of
-// Go's pflag are used to. Messages are pflag's: people search for them.
+// The flags of a command line: their table, and reading them wherever they stand, as users of Go's
+// pflag are used to. Messages are pflag's: people search for them.
 
 import { DurationError, formatDurationNs, parseDurationNs } from '../base/duration.ts';
 import { NumberError, parseBool, parseInt64, parseUint64 } from '../base/go-number.ts';

@@ -1,4 +1,4 @@
-// Owns the headings under which the help of etcdctl lists commands.
+// The headings under which the help of etcdctl lists commands.
 
 export const Group = {
   keys: 'Key-value commands',

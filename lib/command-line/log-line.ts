@@ -1,4 +1,4 @@
-// Owns the few log lines of the tools, in the shape of etcd's: one JSON object per line on standard
+// The few log lines of the tools, in the shape of etcd's: one JSON object per line on standard
 // error.
 import { writeError } from '../process/output.ts';
 

@@ -1,5 +1,5 @@
-// Owns running a program: finding the command, reading its flags, and turning what goes wrong into
-// text and exit code.
+// Runs a program: finds the command, parses its flags, and turns errors into a message and an exit
+// code.
 
 import { messageOf, shorten } from '../base/message-of.ts';
 import { escapeControls } from '../base/safe-text.ts';

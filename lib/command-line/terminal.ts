@@ -1,4 +1,4 @@
-// Owns standard input: as bytes, as lines, and as answers to questions.
+// Standard input: as bytes, as lines, and as answers to questions.
 import { TextDecoder } from 'node:util';
 import { writeOut } from '../process/output.ts';
 import { encodingOf } from '../process/text-file.ts';

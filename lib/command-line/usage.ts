@@ -1,4 +1,4 @@
-// Owns the help of programs and commands.
+// The help of programs and commands.
 import { type Command, inheritedFlags, nameOf, ownFlags } from './command.ts';
 import type { FlagSpec } from './flag-set.ts';
 

@@ -1,5 +1,5 @@
-// Owns splitting a line that users type into words, some of them in quotes. etcd: Argify in
-// etcdctl's util.go.
+// Splits a line that users type into words, some of them in quotes. etcd: Argify in etcdctl's
+// util.go.
 import { Exit, ExitError } from './exit-error.ts';
 
 const WORD = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*[^'"\s]?/g;

@@ -1,5 +1,5 @@
-// Owns calls to the C library, for what Node has no function for. They go through koffi, which is
-// loaded on first use. Linux only.
+// Calls to the C library, for what Node has no function for. They go through koffi, which is loaded
+// on first use. Linux only.
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 

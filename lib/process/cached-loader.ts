@@ -1,6 +1,6 @@
-// Owns loading the files of a CommonJS bundle with V8's code cache, which Node 20 does not do by
-// itself. A cache lies beside its file, so whoever can change it can change the code anyway. It is
-// written when the first run ends, and thus holds the functions that the run compiled.
+// Loads the files of a CommonJS bundle with V8's code cache, which Node 20 does not do by itself. A
+// cache lies beside its file, so whoever can change it can change the code anyway. It is written
+// when the first run ends, and thus holds the functions that the run compiled.
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

@@ -1,5 +1,4 @@
-// Owns Node's cache of compiled code (from 22.8 on), for programs whose start is most of their
-// work.
+// Node's cache of compiled code (from 22.8 on), for programs whose start is most of their work.
 import Module from 'node:module';
 import { join } from 'node:path';
 

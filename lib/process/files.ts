@@ -1,5 +1,5 @@
-// Owns the calls on files whose errors Node garbles. Its recursive mkdir reports a read-only or
-// full disk as ENOENT, and never returns below /proc; its readFile does not say which path is a
+// The calls on files whose errors Node garbles. Its recursive mkdir reports a read-only or full
+// disk as ENOENT, and never returns below /proc; its readFile does not say which path is a
 // directory.
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, open, stat } from 'node:fs/promises';

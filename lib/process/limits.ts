@@ -1,4 +1,4 @@
-// Owns the bounds of what programs do with their own process.
+// The bounds of what programs do with their own process.
 
 /**
  * Pieces are gathered up to this many bytes: every write is a system call, and a large one costs

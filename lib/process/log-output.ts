@@ -1,6 +1,6 @@
-// Owns writing log lines to a file or a standard stream, at once and in order. A line that cannot
-// be written (a full disk, a closed pipe or terminal) is dropped, and the next one is tried again:
-// a server outlives its log, as etcd does.
+// Writes log lines to a file or a standard stream, at once and in order. A line that cannot be
+// written (a full disk, a closed pipe or terminal) is dropped, and the next one is tried again: a
+// server outlives its log, as etcd does.
 import { writeSync } from 'node:fs';
 import { LOG_RETRY_MS } from './limits.ts';
 

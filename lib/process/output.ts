@@ -1,6 +1,6 @@
-// Owns standard output and standard error of all programs here, and what happens when they cannot
-// be written. A reader that has seen enough, such as head -1, ends the program silently by SIGPIPE,
-// as the system and Go do. Any other failure, such as a full disk, is an error with its reason and
+// Standard output and standard error of all programs here, and what happens when they cannot be
+// written. A reader that has seen enough, such as head -1, ends the program silently by SIGPIPE, as
+// the system and Go do. Any other failure, such as a full disk, is an error with its reason and
 // exit code 1.
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';

@@ -1,4 +1,4 @@
-// Owns the timers that a test's fake timers do not reach. Those replace the globals, and some the
+// The timers that a test's fake timers do not reach. Those replace the globals, and some the
 // exports of node:timers, too; a member inside that test has to go on, so it keeps the originals.
 import timers from 'node:timers';
 import promises from 'node:timers/promises';

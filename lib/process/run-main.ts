@@ -1,4 +1,4 @@
-// Owns what stands in for a top-level await in programs that are bundled as CommonJS.
+// Replaces top-level await in programs that are bundled as CommonJS.
 
 /** Node's own exit code for a top-level await that never settled. */
 const EXIT_UNSETTLED = 13;

@@ -1,5 +1,5 @@
-// Owns the time port of the node: turns of the event loop and timers. The real one sits on Node's,
-// the simulator's is stepped by hand.
+// The time port of the node: turns of the event loop and timers. The real one sits on Node's, the
+// simulator's is stepped by hand.
 
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';

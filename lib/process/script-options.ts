@@ -1,5 +1,5 @@
-// Owns the command lines of scripts: --help prints the usage, and a wrong option is two lines
-// instead of a stack trace.
+// The command lines of scripts: --help prints the usage, and a wrong option is two lines instead of
+// a stack trace.
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { printErrorLine, printLine } from './output.ts';
 

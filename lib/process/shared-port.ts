@@ -1,4 +1,4 @@
-// Owns TCP sockets whose port other sockets may have too (SO_REUSEPORT): the system spreads new
+// TCP sockets whose port other sockets may have too (SO_REUSEPORT): the system spreads new
 // connections over all who listen there. Node has an option for that from 22.12 on; before, the
 // socket is made by the C library.
 import { closeSync } from 'node:fs';

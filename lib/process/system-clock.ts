@@ -1,4 +1,4 @@
-// Owns the process's clock: the one place where a member learns the time.
+// The process's clock: the one place where a member learns the time.
 
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../base/clock.ts';

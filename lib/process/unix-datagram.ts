@@ -1,4 +1,4 @@
-// Owns sending datagrams to a socket of the file system, which Node cannot: systemd takes news of a
+// Sends datagrams to a socket of the file system, which Node cannot: systemd takes news of a
 // service and lines of its journal that way, and looks at which process sent them. The calls go to
 // the C library.
 import { closeSync } from 'node:fs';

@@ -1,6 +1,6 @@
-// Owns the codecs of what every request touches, written by hand because they take their parts as
-// they lie around: requests that stay encoded, stored keys that stay encoded, a response header
-// whose ids never change. Their bytes are those of the generated code; the tests compare the two.
+// The codecs of what every request touches, written by hand because they take their parts as they
+// lie around: requests that stay encoded, stored keys that stay encoded, a response header whose
+// ids never change. Their bytes are those of the generated code; the tests compare the two.
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { allocateBytes } from '../base/slab.ts';
 import { DecodeError, Reader } from './reader.ts';

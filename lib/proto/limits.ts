@@ -1,4 +1,4 @@
-// Owns the limits of the codec and of what log lines tell of a message.
+// The limits of the codec and of what log lines tell of a message.
 
 /**
  * Messages inside messages that are followed before the input counts as hostile: Go's protobuf

@@ -1,7 +1,6 @@
-// Owns reading protobuf's wire format out of bytes nobody has checked yet. Every way in which they
-// can be malformed ends in a DecodeError. 64-bit integers are read as two 32-bit halves: as a
-// number where the program counts (revisions, terms, indexes), as a bigint where all bits matter
-// (ids).
+// Reads protobuf's wire format out of bytes nobody has checked yet. Every way in which they can be
+// malformed ends in a DecodeError. 64-bit integers are read as two 32-bit halves: as a number where
+// the program counts (revisions, terms, indexes), as a bigint where all bits matter (ids).
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { NESTING_MAX } from './limits.ts';
 

@@ -1,7 +1,7 @@
-// Owns key-value requests as texts for log lines: fields as protobuf's text format has them, zeros
-// left out, and of values only their size. Made for requests that were slow, never on the way of
-// others. etcd: api/etcdserverpb/raft_internal_stringer.go; protobuf-go varies its blanks from
-// build to build, here one parts fields.
+// Key-value requests as texts for log lines: fields as protobuf's text format has them, zeros left
+// out, and of values only their size. Made for requests that were slow, never on the way of others.
+// etcd: api/etcdserverpb/raft_internal_stringer.go; protobuf-go varies its blanks from build to
+// build, here one parts fields.
 
 import { maybeUtf8Text } from '../base/bytes.ts';
 import {

@@ -1,6 +1,5 @@
-// Owns the encoded size of the rows of an answer. A pass over a million rows, each an object
-// somewhere in memory, takes longer than a turn may: whoever gathers them in steps counts on the
-// way.
+// The encoded size of the rows of an answer. A pass over a million rows, each an object somewhere
+// in memory, takes longer than a turn may: whoever gathers them in steps counts on the way.
 import { COUNTED_ROWS_MIN } from './limits.ts';
 import { sizeBytes } from './writer.ts';
 

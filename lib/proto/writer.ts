@@ -1,6 +1,6 @@
-// Owns writing protobuf's wire format into a buffer that is large enough: sizes are computed first,
-// so nothing here grows or checks. Numbers stand for 64-bit integers; those a double cannot hold
-// end at the nearest bound.
+// Writes protobuf's wire format into a buffer that is large enough: sizes are computed first, so
+// nothing here grows or checks. Numbers stand for 64-bit integers; those a double cannot hold end
+// at the nearest bound.
 
 const TWO_32 = 4294967296;
 const INT64_BOUND = 2 ** 63;

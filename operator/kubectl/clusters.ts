@@ -1,5 +1,4 @@
-// Owns finding what a command is about: a cluster by its name, or the only one there is, and its
-// members.
+// Finds what a command is about: a cluster by its name, or the only one there is, and its members.
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';

@@ -1,4 +1,5 @@
-// Owns what all commands of the plugin share: they work at a place, which is left in the end.
+// What all commands of the plugin share: a connection to the API server, which is closed at the
+// end.
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { Workplace } from './workplace.ts';

@@ -1,4 +1,4 @@
-// Owns `kubectl etcd-ts completion`. kubectl completes the arguments of a plugin by asking a
+// Implements `kubectl etcd-ts completion`. kubectl completes the arguments of a plugin by asking a
 // program of a certain name, which npm installs beside the plugin.
 import type { Command } from '../../lib/command-line/command.ts';
 import { writeOut } from '../../lib/process/output.ts';

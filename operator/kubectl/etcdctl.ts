@@ -1,4 +1,4 @@
-// Owns running etcdctl against a cluster, as its root: with the endpoints, the certificates and the
+// Runs etcdctl against a cluster, as its root: with the endpoints, the certificates and the
 // password that it needs, in the environment of that process alone. Files with keys lie in a
 // directory that only this user reads, and go when the process has ended.
 import { execFile, spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// Owns the program behind `kubectl etcd-ts`: its commands, and starting it.
+// The program behind `kubectl etcd-ts`: its commands, and starting it.
 import type { Command } from '../../lib/command-line/command.ts';
 import { COMPLETE } from '../../lib/command-line/completions.ts';
 import { runProgram } from '../../lib/command-line/program.ts';

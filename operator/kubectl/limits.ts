@@ -1,4 +1,4 @@
-// Owns the bounds of the kubectl plugin, each with its reason.
+// The bounds of the kubectl plugin, each with its reason.
 
 /** For one question to the API server: people wait for the answer. */
 export const QUESTION_MS = 30_000;

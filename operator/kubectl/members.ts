@@ -1,5 +1,5 @@
-// Owns the commands about single members: another leader, a vote for a learner, another member in
-// the place of one, one member fewer. The operator and etcd do the work, and refuse what is risky.
+// The commands for single members: move the leader, promote, replace and remove. The operator and
+// etcd do the work, and refuse what is risky.
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';

@@ -1,4 +1,4 @@
-// Owns finding the Pods of a cluster.
+// Finds the Pods of a cluster.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { podSelector, selectorText } from '../api/labels.ts';
 

@@ -1,5 +1,5 @@
-// Owns the ways to members from outside of Kubernetes: a `kubectl port-forward` for each, which
-// knows every kind of credentials and proxy. They end with the command that needs them.
+// Reaches members from outside Kubernetes with one `kubectl port-forward` each, which supports
+// every kind of credentials and proxy. They end with the command that needs them.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { PORTS } from '../api/names.ts';
 import { FORWARD_MS } from './limits.ts';

@@ -1,6 +1,6 @@
-// Owns `kubectl etcd-ts report`: what somebody else needs to see what is wrong, as files that can
-// be read before they are sent. Secrets are never asked for; values of environment variables and
-// what other tools note in annotations are left out.
+// Implements `kubectl etcd-ts report`: what somebody else needs to see what is wrong, as files that
+// can be read before they are sent. Secrets are never asked for; values of environment variables
+// and what other tools note in annotations are left out.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Owns what is asked of the operator by an annotation or an object: a backup now, other
-// authorities. The operator answers with events and conditions, and refuses what is not to be done.
+// Requests to the operator by an annotation or an object: a backup, a CA rotation. The operator
+// answers with events and conditions, and refuses what is not to be done.
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';

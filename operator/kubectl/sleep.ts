@@ -1,4 +1,4 @@
-// Owns `hibernate` and `wake`: a cluster without Pods, that keeps its volumes and its size.
+// Implements `hibernate` and `wake`: a cluster without Pods, that keeps its volumes and its size.
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';

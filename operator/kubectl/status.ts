@@ -1,4 +1,4 @@
-// Owns `kubectl etcd-ts status`.
+// Implements `kubectl etcd-ts status`.
 
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';

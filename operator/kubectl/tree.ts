@@ -1,4 +1,4 @@
-// Owns how a cluster is drawn: itself, its members, its backups, and what its conditions say. Pure.
+// Draws a cluster as a tree: its members, backups and conditions. Pure.
 
 import type { EtcdBackup } from '../api/etcd-backup.ts';
 import type { EtcdCluster, MemberStatusEntry } from '../api/etcd-cluster.ts';

@@ -1,4 +1,4 @@
-// Owns where a command works: the flags that say so, as kubectl has them, and the API server there.
+// The context of a command: kubectl's connection flags, and the API server that they name.
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { type Connection, openConnection } from '../kube/connection.ts';
 import { isJson, type Json, listAt } from '../kube/decode.ts';

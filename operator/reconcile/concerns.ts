@@ -6,11 +6,11 @@ import { hibernate } from './lifecycle/hibernation.ts';
 import { recoverQuorum } from './lifecycle/recovery.ts';
 import { advanceRestore, awaitRestore } from './lifecycle/restore-in-place.ts';
 import { replaceCorrupt } from './members/corrupt.ts';
-import { bringIn } from './members/learner.ts';
-import { continueLeaving } from './members/removal.ts';
-import { renewBrokenPod, replaceUnhealthy } from './members/replacement.ts';
+import { addLearner } from './members/learner.ts';
+import { continueRemoval } from './members/removal.ts';
+import { recreateBrokenPod, replaceUnhealthy } from './members/replacement.ts';
 import { scale, scaleBesideRefusal } from './members/scale.ts';
-import { lowerVersion } from './rollout/downgrade.ts';
+import { prepareDowngrade } from './rollout/downgrade.ts';
 import { rollConfiguration, upgrade } from './rollout/roll.ts';
 import { awaitRollSlot } from './rollout/roll-queue.ts';
 import { awaitWindow } from './rollout/window-wait.ts';
@@ -37,14 +37,14 @@ export const CONCERNS: readonly ConcernEntry[] = [
     run: advanceRestore,
     does: 'a [restore in place](backup.md) that is stopping or replacing the members',
   },
-  { run: renewBrokenPod, does: 'recreates a Pod that does not run, when spec has changed' },
+  { run: recreateBrokenPod, does: 'recreates a Pod that does not run, when spec has changed' },
   { run: bootstrapCluster, does: 'the first member and the cluster ID, empty or from a backup' },
   {
     run: hibernate,
     does: '`replicas: 0` and back, without a change of membership',
     restarts: true,
   },
-  { run: continueLeaving, does: 'completes the removal of members' },
+  { run: continueRemoval, does: 'completes the removal of members' },
   { run: replaceCorrupt, does: 'replaces the member of a CORRUPT alarm' },
   { run: growStorage, does: 'raises quota and volumes before the database is full' },
   { run: remedyNoSpace, does: 'compacts, defragments and disarms a NOSPACE alarm' },
@@ -53,8 +53,8 @@ export const CONCERNS: readonly ConcernEntry[] = [
     does: 'holds back what follows while members lack a valid certificate',
   },
   { run: replaceUnhealthy, does: 'replaces a member after `replacement.unhealthyAfter`' },
-  { run: lowerVersion, does: 'prepares the cluster for a downgrade', restarts: true },
-  { run: bringIn, does: 'adds and promotes a learner, or removes it after its deadline' },
+  { run: prepareDowngrade, does: 'prepares the cluster for a downgrade', restarts: true },
+  { run: addLearner, does: 'adds and promotes a learner, or removes it after its deadline' },
   { run: awaitRestore, does: 'holds back what follows while a restore fetches its backup' },
   { run: scaleBesideRefusal, does: 'scales while the API server refuses the Pod of a new spec' },
   { run: changeEncryption, does: 'turns TLS on or off', restarts: true },

@@ -1,5 +1,5 @@
-// Owns the decision: what was seen, and what time it is, in; what to do, what to say, and when to
-// look again, out. Nothing that decides lies outside of this folder.
+// The planner: takes the observed state and the time, and returns actions, the status and a requeue
+// delay. Nothing that decides lies outside of this folder.
 //
 // concerns.ts has the order of work.
 // Beside it runs the upkeep that changes no membership and stops nobody: records, Services, missing
@@ -19,28 +19,28 @@ import { MEANWHILE, underInvalidSpec } from './last-valid.ts';
 import { deleteCluster } from './lifecycle/deletion.ts';
 import { adoptLate, settleEarlier } from './lifecycle/earlier-cluster.ts';
 import { answerRecoveryRequest } from './lifecycle/recovery.ts';
-import { keepRestoreObjects } from './lifecycle/restore-fetch.ts';
-import { asleepForRestart } from './lifecycle/restore-in-place.ts';
+import { reconcileRestoreObjects } from './lifecycle/restore-fetch.ts';
+import { hibernatedForRestore } from './lifecycle/restore-in-place.ts';
 import { answerRestoreRequest } from './lifecycle/restore-request.ts';
 import { disarmLeftovers } from './members/corrupt.ts';
 import { cleanUpRemoved } from './members/removal.ts';
 import { adoptMembers } from './objects/adopt.ts';
-import { judgeApplied, untilApplied } from './objects/applied.ts';
+import { evaluateApplied, untilApplied } from './objects/applied.ts';
 import { markClaims } from './objects/claims.ts';
 import { recordMembers } from './objects/member-records.ts';
-import { keepPods, startMembers } from './objects/pods.ts';
-import { keepServices } from './objects/services.ts';
+import { reconcilePods, startMembers } from './objects/pods.ts';
+import { reconcileServices } from './objects/services.ts';
 import { prepare } from './prepare.ts';
 import { type RollState, rollStateOf } from './rollout/roll-queue.ts';
 import { noteMemoryLimit } from './status/memory-limit.ts';
 import { buildStatus } from './status/status.ts';
 import { reportWait } from './status/waits.ts';
 import { noteLimit } from './storage/auto-grow.ts';
-import { growVolumes, noteGrowth } from './storage/volume-expansion.ts';
-import { hurryFiles, noteRotation, rotationOf } from './tls/ca-rotation.ts';
-import { keepRequests } from './tls/cert-manager.ts';
-import { keepCertificates } from './tls/certificates.ts';
-import { keepAuth } from './users/auth.ts';
+import { expandVolumes, noteGrowth } from './storage/volume-expansion.ts';
+import { noteRotation, refreshSecrets, rotationOf } from './tls/ca-rotation.ts';
+import { reconcileRequests } from './tls/cert-manager.ts';
+import { reconcileCertificates } from './tls/certificates.ts';
+import { reconcileAuth } from './users/auth.ts';
 import { REQUEUE_AFTER_ACT_MS, REQUEUE_STEADY_MS, REQUEUE_WAITING_MS } from './view/limits.ts';
 import { dueAtMs, outcomeOf, pace } from './view/outcomes.ts';
 import type { Step } from './view/step.ts';
@@ -62,13 +62,17 @@ export function plan(seen: Observed, nowMs: number): Plan {
   const observed = prepare(seen, nowMs);
   const { cluster } = observed;
   const target = targetVersion(cluster, observed);
-  const spec = withAllowedImage(asleepForRestart(cluster, grownSpec(cluster)), target, observed);
+  const spec = withAllowedImage(
+    hibernatedForRestore(cluster, grownSpec(cluster)),
+    target,
+    observed,
+  );
   const context = clusterContext(cluster, spec, target.version, observed.clusterDomain);
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
-  const wanted = withoutRepeats([...upkeep, ...inChain('step', decided.actions), ...last]);
+  const wanted = withoutDuplicates([...upkeep, ...inChain('step', decided.actions), ...last]);
   const { due, held } = pace(wanted, observed.outcomes, nowMs);
-  const applied = judgeApplied(view, wanted);
+  const applied = evaluateApplied(view, wanted);
   const step = untilApplied(decided, wanted, applied);
   const judged = buildStatus(view, underInvalidSpec(view, step), applied);
   const { status, actions: waits } = reportWait(view, judged, wanted);
@@ -99,41 +103,42 @@ interface Decision {
 
 function decide(view: ClusterView, versionProblem: string | undefined): Decision {
   const { cluster, spec } = view;
-  if (spec.paused) return alone(still('Paused', 'spec.paused is set'));
+  if (spec.paused) return onlyStep(idle('Paused', 'spec.paused is set'));
   const deletion = deleteCluster(view);
-  if (deletion !== undefined) return alone(deletion);
+  if (deletion !== undefined) return onlyStep(deletion);
   const { invalidSpec } = view.observed;
-  if (invalidSpec?.fallback === 'none') return alone(still('InvalidSpec', invalidSpec.problems));
-  if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true) return alone(takeCare());
+  if (invalidSpec?.fallback === 'none') return onlyStep(idle('InvalidSpec', invalidSpec.problems));
+  if (cluster.metadata.finalizers?.includes(CLUSTER_FINALIZER) !== true)
+    return onlyStep(addFinalizer());
   const earlier = settleEarlier(view);
-  if (earlier !== undefined) return alone(earlier);
+  if (earlier !== undefined) return onlyStep(earlier);
   const records = recordMembers(view);
   const upkeep = [
     ...adoptLate(view),
     ...records,
-    ...keepServices(view),
-    ...keepRequests(view),
-    ...keepCertificates(view),
-    ...hurryFiles(view, rotationOf(view)),
+    ...reconcileServices(view),
+    ...reconcileRequests(view),
+    ...reconcileCertificates(view),
+    ...refreshSecrets(view, rotationOf(view)),
     ...adoptMembers(view),
     ...markClaims(view),
-    ...keepPods(view),
+    ...reconcilePods(view),
     ...cleanUpRemoved(view),
     ...disarmLeftovers(view),
-    ...keepAuth(view),
+    ...reconcileAuth(view),
     ...answerRecoveryRequest(view),
     ...answerRestoreRequest(view),
-    ...keepRestoreObjects(view),
+    ...reconcileRestoreObjects(view),
   ];
-  const wanted = firstStep(view) ?? rest(view, versionProblem);
+  const wanted = firstStep(view) ?? idleStep(view, versionProblem);
   // Decisions are made on records that are written: a round that writes some decides nothing else.
-  const step = records.length > 0 ? withoutActs(wanted) : wanted;
+  const step = records.length > 0 ? withoutActions(wanted) : wanted;
   const recorded = new Set(records.map(({ name }) => name));
   const starts = startMembers(view, { recorded, moved: membersMoved(view, step) });
   // What ends the round would end it before volumes grow, and the status would say that they had
   // been asked to.
   const mayGrow = upkeep.every(({ chain }) => chain !== undefined);
-  const growth = mayGrow ? growVolumes(view) : [];
+  const growth = mayGrow ? expandVolumes(view) : [];
   if (growth.length === 0) return { upkeep, step, last: starts };
   const latches = { ...step.latches, ...noteGrowth(view) };
   return { upkeep, step: { ...step, latches }, last: [...starts, ...growth] };
@@ -161,29 +166,29 @@ function firstStep(view: ClusterView): Step | undefined {
 }
 
 /** Nothing to do, or nothing that can be done. */
-function rest(view: ClusterView, versionProblem: string | undefined): Step {
-  if (versionProblem !== undefined) return still('VersionSkew', versionProblem);
+function idleStep(view: ClusterView, versionProblem: string | undefined): Step {
+  if (versionProblem !== undefined) return idle('VersionSkew', versionProblem);
   if (view.list === undefined && view.clusterId !== undefined && view.spec.replicas > 0) {
     const reason = view.isQuorumLost ? 'QuorumLost' : 'NoContact';
-    return still(reason, view.listProblem);
+    return idle(reason, view.listProblem);
   }
   const leaving = view.members.filter((member) => isLeaving(member) && member.listed !== undefined);
   if (leaving.length > 0) {
     const names = leaving.map(({ name }) => name).join(', ');
-    return still(
+    return idle(
       'WaitingForHealth',
       `${names} cannot be removed: the quorum would be at risk, or it is the leader and unreachable`,
     );
   }
-  return still('Converged', 'cluster matches spec');
+  return idle('Converged', 'cluster matches spec');
 }
 
-function takeCare(): Step {
+function addFinalizer(): Step {
   const event = normal('FinalizerAdded', 'operator now manages this cluster');
   return { actions: [{ kind: 'addFinalizer', event }], reason: 'Creating', message: 'starting' };
 }
 
-function withoutActs({ latches, encryption: _, ...step }: Step): Step {
+function withoutActions({ latches, encryption: _, ...step }: Step): Step {
   // The cluster ID is an observation, not an act: it is latched as soon as it is seen, and with it
   // what the cluster started from.
   const { clusterID, restored } = latches ?? {};
@@ -192,11 +197,11 @@ function withoutActs({ latches, encryption: _, ...step }: Step): Step {
   return { ...step, actions: [], latches: kept };
 }
 
-function alone(step: Step): Decision {
+function onlyStep(step: Step): Decision {
   return { upkeep: [], step, last: [] };
 }
 
-function still(reason: Step['reason'], message: string): Step {
+function idle(reason: Step['reason'], message: string): Step {
   return { actions: [], reason, message, isMoving: false };
 }
 
@@ -209,7 +214,7 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
   const progress = findCondition(is, 'Progressing');
   // Comes and goes with the survivor's Pod, and has events of its own.
   if (progress?.reason === 'RecoveringQuorum') return notes;
-  // Going to sleep, waking and being deleted are no accidents.
+  // Hibernating, resuming and being deleted are no accidents.
   const wasWell = before?.status === 'True' || before?.reason === 'Restarting';
   const wasServing = wasWell && cluster.metadata.deletionTimestamp === undefined;
   if (after?.reason === 'QuorumLost' && wasServing) {
@@ -227,7 +232,7 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
 }
 
 /** Two concerns may each have a reason to delete the same Pod, or to ask about the next. */
-function withoutRepeats(actions: readonly Action[]): readonly Action[] {
+function withoutDuplicates(actions: readonly Action[]): readonly Action[] {
   const seen = new Set<string>();
   return actions.filter((action) => {
     if (action.kind !== 'deletePod' && action.kind !== 'checkPod') return true;

@@ -1,5 +1,5 @@
-// Owns --auto-tls and --peer-auto-tls: certificates made at the first start and kept in the data
-// directory. etcd: server/embed/config.go ClientSelfCert and PeerSelfCert.
+// Implements --auto-tls and --peer-auto-tls: certificates made at the first start and kept in the
+// data directory. etcd: server/embed/config.go ClientSelfCert and PeerSelfCert.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

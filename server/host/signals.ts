@@ -1,7 +1,7 @@
-// Owns how a member is told to stop: in order by the first SIGTERM or SIGINT, at once by a later
-// one. Ctrl-C reaches every process of a terminal, and those that started others pass it on: two
-// signals close together are one. etcd: pkg/osutil/ interrupt_unix.go, which ends by giving itself
-// the signal again, so that the parent sees what ended it.
+// Stops a member: gracefully on the first SIGTERM or SIGINT, at once on a later one. Ctrl-C reaches
+// every process of a terminal, and those that started others pass it on: two signals close together
+// are one. etcd: pkg/osutil/ interrupt_unix.go, which ends by giving itself the signal again, so
+// that the parent sees what ended it.
 import type { Logger } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { SIGNALS_TOGETHER_MS } from './limits.ts';

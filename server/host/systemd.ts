@@ -1,6 +1,6 @@
-// Owns what systemd is told: that the member serves (Type=notify), that it stops, and, for units
-// with WatchdogSec, that its event loop still turns. This process sends it itself, because units
-// without NotifyAccess=all believe nobody else. sd_notify(3), sd_watchdog_enabled(3).
+// Notifies systemd that the member is ready (Type=notify), that it stops, and, for units with
+// WatchdogSec, that its event loop still runs. This process sends it itself, because units without
+// NotifyAccess=all believe nobody else. sd_notify(3), sd_watchdog_enabled(3).
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';

@@ -1,5 +1,5 @@
-// Owns running a member from its configuration to its last breath: storage, node, listeners,
-// readiness, stop. What concerns the whole process is its host's. etcd: server/embed/etcd.go.
+// Runs a member from start to shutdown: storage, node, listeners, readiness, stop. What concerns
+// the whole process is its host's. etcd: server/embed/etcd.go.
 
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -33,7 +33,7 @@ import { openTracing } from './services/open-tracing.ts';
 import { createLeaseAccess, createServices, type Services } from './services/services.ts';
 import { listenerSockets } from './sockets/listener-sockets.ts';
 import { listenerTls } from './sockets/listener-tls.ts';
-import { peerClientTls, tellPeerCertificate } from './sockets/peer-client-tls.ts';
+import { logPeerCertificate, peerClientTls } from './sockets/peer-client-tls.ts';
 
 const CALLER = 'member/serve.ts';
 
@@ -100,7 +100,7 @@ export class RunningServer {
     this.#host.onBuilt?.(member);
     try {
       const { registry } = member;
-      tellPeerCertificate(config, registry);
+      logPeerCertificate(config, registry);
       this.#peerListeners = await openPeerListeners(config, this.#network, this.#logging, registry);
       this.#network.transport.start();
       this.#checks = createChecks(member, this.#network, this.#logging);

@@ -1,4 +1,4 @@
-// Owns the faults that a test puts between clients and the services of one member: calls that fail
+// The faults that a test puts between clients and the services of one member: calls that fail
 // instead of running, and calls that run late. They hold for gRPC and for the JSON gateway.
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE, GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';

@@ -1,4 +1,4 @@
-// Owns an etcd that follows a test runner's hooks: started before the first test, reset after each,
+// An etcd that follows a test runner's hooks: started before the first test, reset after each,
 // stopped after the last. The hooks are handed in, so no runner is a dependency.
 import { startCluster, startEtcd } from './start.ts';
 import type { ClusterOptions, EtcdOptions, TestCluster, TestEtcd, TestServer } from './types.ts';

@@ -1,4 +1,4 @@
-// Owns what tests get: `import { startEtcd } from 'etcd-ts/testing'`.
+// What tests get: `import { startEtcd } from 'etcd-ts/testing'`.
 
 export { type TestHooks, useCluster, useEtcd } from './fixture.ts';
 export { startCluster, startEtcd } from './start.ts';

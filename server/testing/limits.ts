@@ -1,4 +1,4 @@
-// Owns the numbers of an etcd inside a test, each with its reason.
+// The limits of an etcd inside a test, each with its reason.
 
 /** Below the ports that systems choose themselves, and those of etcd's end-to-end tests. */
 export const PORT_FIRST = 13_000;

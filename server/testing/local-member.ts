@@ -1,4 +1,4 @@
-// Owns one member of a test in this thread, with what outlives its restarts: data, clock, faults.
+// One member of a test in this thread, with what outlives its restarts: data, clock, faults.
 // Arguments and results are plain data, so that another thread or process can give the same orders.
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';

@@ -1,5 +1,5 @@
-// Owns what concerns all members of a test together: their first election, who reaches whom, who
-// leads, their clock, and their reset.
+// What concerns all members of a test together: their first election, who reaches whom, who leads,
+// their clock, and their reset.
 
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import type { ServerFlags } from '../embed/flag-config.ts';

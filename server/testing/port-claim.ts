@@ -1,6 +1,6 @@
-// Owns ports for members that start later, and start again. A port that the system chose is given
-// to the next who asks as soon as it is closed; these are below that range, and each is claimed
-// against other tests, in any process, by a UDP socket of the same number.
+// Ports for members that start later, and start again. A port that the system chose is given to the
+// next who asks as soon as it is closed; these are below that range, and each is claimed against
+// other tests, in any process, by a UDP socket of the same number.
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

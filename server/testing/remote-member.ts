@@ -1,5 +1,5 @@
-// Owns a member in a worker thread or a child process, as its test sees it: orders go out as
-// messages to remote-main.ts, results and log lines come back.
+// A member in a worker thread or a child process, as its test sees it: orders go out as messages to
+// remote-main.ts, results and log lines come back.
 import { fork } from 'node:child_process';
 import type { EventEmitter } from 'node:events';
 import { extname } from 'node:path';

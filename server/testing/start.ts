@@ -1,4 +1,4 @@
-// Owns starting an etcd for a test: ports, flags, members and clients, and releasing all of them.
+// Starting an etcd for a test: ports, flags, members and clients, and releasing all of them.
 import { EtcdClient } from '../../client/client.ts';
 import { at } from '../../lib/base/assert.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';

@@ -1,4 +1,4 @@
-// Owns what a test sees of its etcd. Types only.
+// What a test sees of its etcd. Types only.
 import type { ClientOptions, EtcdClient } from '../../client/client.ts';
 import type { EtcdErrorCode, GrpcStatus, GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';

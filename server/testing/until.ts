@@ -1,4 +1,4 @@
-// Owns waiting for a state of the members, in real time and not for ever.
+// Waits for a state of the members, in real time and not for ever.
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { POLL_MS, WAIT_MS_MAX } from './limits.ts';

@@ -156,7 +156,7 @@ export class World {
   /** Lets time go by: Pods start and end, etcd elects and replicates. */
   pass(stepMs: number): void {
     this.nowMs += stepMs;
-    for (const pod of [...this.api.pods.values()]) this.#keepPod(pod);
+    for (const pod of [...this.api.pods.values()]) this.#reconcilePod(pod);
     for (const [name, edit] of this.fights) {
       const service = this.api.services.get(name);
       if (service !== undefined) this.api.services.set(name, edit(service));
@@ -303,7 +303,7 @@ export class World {
     return node === undefined || this.nodes.get(node)?.isAlive === true;
   }
 
-  #keepPod(pod: Pod): void {
+  #reconcilePod(pod: Pod): void {
     const { name, uid = '', deletionTimestamp } = pod.metadata;
     if (!this.isNodeAlive(pod)) {
       this.stopProcess(name);

@@ -1,5 +1,5 @@
-// Owns base64 as JSON strings carry it: both alphabets, padded or not, and nothing else. The fast
-// ways know the standard one only.
+// Base64 as JSON strings carry it: both alphabets, padded or not, and nothing else. The fast ways
+// know the standard one only.
 
 const STANDARD = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 

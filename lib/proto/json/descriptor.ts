@@ -1,4 +1,4 @@
-// Owns the messages of the API as the JSON codec walks them: made once from the generated table.
+// The messages of the API as the JSON codec walks them: made once from the generated table.
 
 import { AssertionError } from '../../base/assert.ts';
 import { ENUMS, MESSAGES } from '../gen/json-table.ts';

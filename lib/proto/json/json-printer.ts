@@ -1,6 +1,6 @@
-// Owns printing an answer: bytes of a message as we write them become JSON text, part by part, so
-// that an answer of any size holds up nobody. The rules are those of Go's protojson with the names
-// of the .proto files and without zero values (encoding/protojson/encode.go).
+// Prints an answer: bytes of a message as we write them become JSON text, part by part, so that an
+// answer of any size holds up nobody. The rules are those of Go's protojson with the names of the
+// .proto files and without zero values (encoding/protojson/encode.go).
 
 import { Reader } from '../reader.ts';
 import { encodeBase64 } from './base64.ts';

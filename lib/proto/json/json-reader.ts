@@ -1,7 +1,7 @@
-// Owns reading a request: JSON text that nobody has checked becomes the message's bytes on the
-// wire, in one pass and without objects in between. What is unusual (escapes, exponents, errors)
-// takes slower ways. The rules and texts are those of Go's protojson (encoding/protojson/decode.go)
-// with unknown fields passed over, as etcd's gateway asks for it.
+// Reads a request: JSON text that nobody has checked becomes the message's bytes on the wire, in
+// one pass and without objects in between. What is unusual (escapes, exponents, errors) takes
+// slower ways. The rules and texts are those of Go's protojson (encoding/protojson/decode.go) with
+// unknown fields passed over, as etcd's gateway asks for it.
 //
 //   {"key":"Zm9v","lease":"5"}   ->   0a 03 f o o   18 05
 

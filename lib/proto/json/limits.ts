@@ -1,4 +1,4 @@
-// Owns the limits of the JSON codec.
+// The limits of the JSON codec.
 
 /** Objects and arrays inside each other. Go: encoding/json/scanner.go maxNestingDepth. */
 export const JSON_DEPTH_MAX = 10_000;

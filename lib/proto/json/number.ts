@@ -1,4 +1,4 @@
-// Owns integers as JSON writes them: as numbers or strings, whole in any notation.
+// Integers as JSON writes them: as numbers or strings, whole in any notation.
 
 import { DIGITS_MAX } from './limits.ts';
 

@@ -1,6 +1,6 @@
-// Owns where a JSON value ends, and what is wrong when its bytes are no JSON at all. No value is
-// made and nothing recurses, so that a text of any shape costs its length and no more. The texts
-// are those of Go's encoding/json (scanner.go), which reads every body of etcd's gateway first.
+// Finds the end of a JSON value, and reports syntax errors. No value is made and nothing recurses,
+// so that a text of any shape costs its length and no more. The texts are those of Go's
+// encoding/json (scanner.go), which reads every body of etcd's gateway first.
 
 import { JsonError } from './json-error.ts';
 import { JSON_DEPTH_MAX } from './limits.ts';

@@ -1,4 +1,4 @@
-// Owns the types of the generated table of messages, gen/json-table.ts. Types only.
+// The types of the generated table of messages, gen/json-table.ts. Types only.
 
 export interface MethodText {
   /** "/etcdserverpb.KV/Put". */

@@ -1,5 +1,5 @@
-// Owns what is said about the archive of the log (spec.archive). Members write it by themselves;
-// nothing waits for it, and no act depends on it.
+// Computes the status and the condition of the log archive (spec.archive). Members write it by
+// themselves; nothing waits for it, and no act depends on it.
 import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
@@ -23,10 +23,10 @@ const STATUSES = {
 type Reason = keyof typeof STATUSES;
 
 /** Undefined for clusters without an archive. */
-export function judgeArchive(view: ClusterView): ConditionDraft | undefined {
+export function evaluateArchive(view: ClusterView): ConditionDraft | undefined {
   const { spec, observed, list, cluster } = view;
   if (spec.archive === undefined) return undefined;
-  if (observed.archive !== undefined) return draft(...judgeFigures(view, observed.archive));
+  if (observed.archive !== undefined) return draft(...evaluateMetrics(view, observed.archive));
   // One answer that was late is no news.
   const before = findCondition(cluster.status?.conditions, type);
   const reason = Object.keys(STATUSES).find((each): each is Reason => each === before?.reason);
@@ -40,7 +40,7 @@ function draft(reason: Reason, message: string): ConditionDraft {
   return { type, status: STATUSES[reason], reason, message };
 }
 
-function judgeFigures(
+function evaluateMetrics(
   view: ClusterView,
   { member, figures }: NonNullable<ClusterView['observed']['archive']>,
 ): readonly [Reason, string] {

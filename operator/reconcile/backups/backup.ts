@@ -1,4 +1,4 @@
-// Owns the way of one EtcdBackup:
+// The life cycle of one EtcdBackup:
 //
 //    Pending --> Running --> Succeeded --> Deleting --> (gone)
 //       ^           |
@@ -41,13 +41,13 @@ export function stepBackup(situation: Situation, backup: EtcdBackup): BackupStep
   if (backup.metadata.deletionTimestamp !== undefined || isOver(backup)) return undefined;
   const pod = podOf(situation.observed, backup);
   if (backup.status?.phase === 'Deleting') return stepDeletion(situation, backup, pod);
-  const begun = pod === undefined ? backup : asBegun(backup, pod);
-  const ended = pod && judgeEnd(situation, begun, pod);
+  const begun = pod === undefined ? backup : asStarted(backup, pod);
+  const ended = pod && evaluateEnd(situation, begun, pod);
   if (ended !== undefined) return ended;
   const late = timeOut(situation, begun, pod);
   if (late !== undefined) return late;
   const problems = validateBackup(backup.spec);
-  if (problems.length > 0) return say(situation, backup, 'InvalidSpec', problemsText(problems));
+  if (problems.length > 0) return report(situation, backup, 'InvalidSpec', problemsText(problems));
   return pod === undefined ? begin(situation, backup) : follow(situation, begun, pod);
 }
 
@@ -67,7 +67,7 @@ export function isSaving(observed: ObservedBackups, backup: EtcdBackup): boolean
 }
 
 /** What an operator that died did not come to write. */
-function asBegun(backup: EtcdBackup, pod: Pod): EtcdBackup {
+function asStarted(backup: EtcdBackup, pod: Pod): EtcdBackup {
   const attempts = attemptOf(pod);
   if (attempts <= (backup.status?.attempts ?? 0)) return backup;
   const startTime = pod.metadata.creationTimestamp ?? '';
@@ -93,15 +93,20 @@ function begin(situation: Situation, backup: EtcdBackup): BackupStep | undefined
   // Its Pod was there and is gone: with its node, or by hand.
   if (status?.phase === 'Running') return fail(situation, backup, { why: 'its Pod is gone' });
   if (cluster === undefined) {
-    return say(situation, backup, 'ClusterMissing', `there is no EtcdCluster ${spec.clusterName}`);
+    return report(
+      situation,
+      backup,
+      'ClusterMissing',
+      `there is no EtcdCluster ${spec.clusterName}`,
+    );
   }
   const available = findCondition(cluster.status?.conditions, 'Available');
   if (available?.status !== 'True' || (cluster.status?.endpoints ?? []).length === 0) {
     const message = available?.message ?? 'the EtcdCluster has not started';
-    return say(situation, backup, 'ClusterUnavailable', message);
+    return report(situation, backup, 'ClusterUnavailable', message);
   }
   if (runningName !== undefined && runningName !== metadata.name) {
-    return say(situation, backup, 'OtherBackupRunning', `${runningName} is running`);
+    return report(situation, backup, 'OtherBackupRunning', `${runningName} is running`);
   }
   const failedMs = parseTime(status?.completionTime) ?? 0;
   // A failure in the future was noted by a clock that was ahead.
@@ -122,7 +127,7 @@ function begin(situation: Situation, backup: EtcdBackup): BackupStep | undefined
 }
 
 /** Undefined while the container runs, and for an attempt that is already accounted for. */
-function judgeEnd(situation: Situation, backup: EtcdBackup, pod: Pod): BackupStep | undefined {
+function evaluateEnd(situation: Situation, backup: EtcdBackup, pod: Pod): BackupStep | undefined {
   const end = agentEnd(pod);
   if (end === undefined || backup.status?.phase !== 'Running') return undefined;
   const result = end.isSuccess ? readReport(end.report) : undefined;
@@ -176,7 +181,7 @@ function follow(situation: Situation, backup: EtcdBackup, pod: Pod): BackupStep 
   }
   const { phase, problem } = pod.status ?? { phase: 'Pending' };
   const message = `${pod.metadata.name} is ${phase}${problem === undefined ? '' : `: ${problem}`}`;
-  return say(situation, backup, 'Running', message);
+  return report(situation, backup, 'Running', message);
 }
 
 interface Failure {
@@ -247,7 +252,7 @@ function stepDeletion(
 }
 
 /** A condition alone; undefined when it says so already. */
-function say(
+function report(
   situation: Situation,
   backup: EtcdBackup,
   reason: BackupReason,

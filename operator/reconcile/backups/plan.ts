@@ -1,5 +1,4 @@
-// Owns the decisions about the backups of one cluster: what was seen, and what time it is, in; a
-// step for each object that something is to be done about, out.
+// Plans the backups of one cluster: one step for each object that needs work.
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdBackup } from '../../api/etcd-backup.ts';
 import type { BackupStep, ObservedBackups } from '../../model/backups.ts';

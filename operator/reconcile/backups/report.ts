@@ -1,5 +1,5 @@
-// Owns reading what the agent says when it has stored a backup. A Pod can say anything, so each
-// field is checked.
+// Parses the report that the agent writes when it has stored a backup. A Pod can say anything, so
+// each field is checked.
 import type { EtcdBackupStatus } from '../../api/gen/etcd-backup.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 

@@ -1,7 +1,7 @@
-// Owns the birth of a cluster from a backup (spec.bootstrap.restore). Its first member is made from
-// the backup by a container in its Pod, and started alone. Only when it has the keys that the
-// backup had, by their hash, is the cluster ID latched; what comes after, learners first, is as in
-// any cluster. Once the ID is latched the field is not read again.
+// Bootstraps a cluster from a backup (spec.bootstrap.restore). Its first member is made from the
+// backup by a container in its Pod, and started alone. Only when it has the keys that the backup
+// had, by their hash, is the cluster ID latched; what comes after, learners first, is as in any
+// cluster. Once the ID is latched the field is not read again.
 
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
@@ -64,9 +64,9 @@ export function awaitBackup(view: ClusterView): Step | undefined {
 
 /**
  * The only member of a cluster that has no ID, and never had clients. One whose status was lost has
- * no ID either, and must not be taken for one that is to be born.
+ * no ID either, and must not be taken for one that is to be bootstrapped.
  */
-function unborn({ clusterId, members }: ClusterView): MemberView | undefined {
+function notBootstrapped({ clusterId, members }: ClusterView): MemberView | undefined {
   const [seed, ...others] = members;
   if (clusterId !== undefined || others.length > 0 || seed?.object.spec.seed !== true)
     return undefined;
@@ -76,7 +76,7 @@ function unborn({ clusterId, members }: ClusterView): MemberView | undefined {
 /** The Pod of a first member, until it has been seen to have what the backup has. */
 export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod {
   const found = sourceOf(view);
-  if (found?.kind !== 'found' || unborn(view) !== member) return pod;
+  if (found?.kind !== 'found' || notBootstrapped(view) !== member) return pod;
   const image = view.observed.restoring?.agentImage ?? '';
   const request = { place: member.place, source: found.source, image, login: ownLogin(view) };
   return withRestore(pod, request, view.context);
@@ -84,7 +84,7 @@ export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod
 
 /** Before the cluster ID is latched: the member has what was restored, and nothing else. */
 export function awaitRestored(view: ClusterView): Step | undefined {
-  const seed = unborn(view);
+  const seed = notBootstrapped(view);
   if (sourceOf(view) === undefined || seed === undefined) return undefined;
   const wait = (message: string): Step => ({ actions: [], reason: 'Restoring', message });
   const restored = seed.pod === undefined ? undefined : restoredBy(seed.pod);
@@ -101,7 +101,7 @@ export function awaitRestored(view: ClusterView): Step | undefined {
 /** Until the data is there. The last report stays while the container is too busy to answer. */
 export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'restoreProgress'> {
   const { cluster, observed, nowMs } = view;
-  const pod = fetchPod(view) ?? unborn(view)?.pod;
+  const pod = fetchPod(view) ?? notBootstrapped(view)?.pod;
   if (pod === undefined || restoredBy(pod) !== undefined) return {};
   const before = cluster.status?.restoreProgress;
   const progress = observed.restoring?.progress;
@@ -126,9 +126,9 @@ export function restoredBy({ status }: Pod): Restored | undefined {
   return typeof hash === 'number' ? { file, revision, hash } : undefined;
 }
 
-/** What is told, and kept in the status, when the cluster is born. */
+/** What is told, and kept in the status, when the cluster is bootstrapped. */
 export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches'> {
-  const { pod } = unborn(view) ?? {};
+  const { pod } = notBootstrapped(view) ?? {};
   const { file = '', revision = 0 } = (pod === undefined ? undefined : restoredBy(pod)) ?? {};
   if (sourceOf(view) === undefined || file === '') return { actions: [] };
   const event = normal('Restored', `the cluster starts from ${file} at revision ${revision}`);

@@ -1,5 +1,5 @@
-// Owns which backups a schedule keeps: the latest, and the last one of each of so many hours, days,
-// weeks and months, as restic and Borg do it. Periods without a backup do not count, so that a
+// Selects the backups that a schedule keeps: the latest, and the last one of each hour, day, week
+// and month up to a count, as restic and Borg do. Periods without a backup do not count, so that a
 // cluster that was away for a year does not lose what there is of it. Hours begin and days end by
 // UTC: a rule that moves with the clocks of a country would keep two of a day, and delete one too
 // many of the next.

@@ -1,6 +1,6 @@
-// Owns what an EtcdBackupSchedule does: it makes an EtcdBackup when one is due and none of its own
-// is under way, and gives up those that its retention does not ask for. A backup is its own by the
-// schedule's UID: what a schedule of the same name has left is nobody's to delete.
+// Reconciles an EtcdBackupSchedule: creates an EtcdBackup when one is due and none of its own is
+// running, and deletes those that retention does not keep. A backup is its own by the schedule's
+// UID: what a schedule of the same name has left is nobody's to delete.
 import type { BackupReason } from '../../api/backup-reasons.ts';
 import { mergeConditions } from '../../api/conditions.ts';
 import {
@@ -51,21 +51,25 @@ function stepTimes(
   const { schedule, timetable, nowMs } = situation;
   const problems = validateSchedule(schedule.spec);
   if (problems.length > 0)
-    return tell(situation, own, ['False', 'InvalidSpec', problemsText(problems)]);
+    return report(situation, own, ['False', 'InvalidSpec', problemsText(problems)]);
   if (timetable.kind === 'unreadable') {
-    return tell(situation, own, ['False', 'InvalidSchedule', timetable.problem]);
+    return report(situation, own, ['False', 'InvalidSchedule', timetable.problem]);
   }
   if (schedule.spec.suspend === true) {
-    return tell(situation, own, ['False', 'Suspended', 'spec.suspend is set']);
+    return report(situation, own, ['False', 'Suspended', 'spec.suspend is set']);
   }
   if (situation.observed.cluster?.spec.replicas === 0) {
-    return tell(situation, own, ['False', 'ClusterHibernated', 'the cluster has spec.replicas 0']);
+    return report(situation, own, [
+      'False',
+      'ClusterHibernated',
+      'the cluster has spec.replicas 0',
+    ]);
   }
   const condition = ['True', 'Scheduled', `${schedule.spec.schedule}`] as const;
   const isBusy = own.some((backup) => !isOver(backup) && backup.status?.phase !== 'Deleting');
   if (timetable.dueMs !== undefined && !isBusy) {
     const backup = buildBackup(schedule, timetable.dueMs);
-    return tell(situation, own, condition, {
+    return report(situation, own, condition, {
       lastMs: timetable.dueMs,
       acts: [{ kind: 'createBackup', backup }],
       event: normal('BackupScheduled', `created ${backup.metadata.name}`),
@@ -73,9 +77,9 @@ function stepTimes(
   }
   if (timetable.dueMs === undefined && timetable.isMissed) {
     const event = warning('BackupSkipped', 'a backup was not started within startingDeadline');
-    return tell(situation, own, condition, { lastMs: nowMs, acts: [], event });
+    return report(situation, own, condition, { lastMs: nowMs, acts: [], event });
   }
-  return tell(situation, own, condition);
+  return report(situation, own, condition);
 }
 
 /** Named after its minute, as Jobs of a CronJob are: the same one is never made twice. */
@@ -125,7 +129,7 @@ interface Done {
 }
 
 /** Undefined when the schedule says all that already. */
-function tell(
+function report(
   { schedule, timetable, nowMs }: ScheduleSituation,
   own: readonly EtcdBackup[],
   [isTrue, reason, message]: readonly [Condition['status'], BackupReason, string],

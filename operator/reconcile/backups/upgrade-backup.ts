@@ -1,7 +1,7 @@
-// Owns the backup before a change of version or image. A cluster with an EtcdBackupSchedule is
-// saved as that schedule would save it, and no healthy member is replaced until the backup is
-// stored. Repairs do not wait for it, but a lost Pod returns with the image it had; so it does
-// while the upgrade waits for its maintenance window.
+// Takes a backup before a change of version or image. A cluster with an EtcdBackupSchedule is saved
+// as that schedule would save it, and no healthy member is replaced until the backup is stored.
+// Repairs do not wait for it, but a lost Pod returns with the image it had; so it does while the
+// upgrade waits for its maintenance window.
 import { findCondition } from '../../api/conditions.ts';
 import type { EtcdBackup, EtcdBackupSchedule } from '../../api/etcd-backup.ts';
 import { API_VERSION } from '../../api/etcd-cluster.ts';

@@ -1,6 +1,6 @@
-// Owns the birth of a cluster: one seed, started once as a new cluster, its ID latched. Until then
-// no Pod is labelled a voter, so no client can have written anything, and a seed that loses its
-// volume, or is deleted, can be thrown away and made again.
+// Bootstraps a cluster: starts one seed member once as a new cluster, and records the cluster ID.
+// Until then no Pod is labelled a voter, so no client can have written anything, and a seed that
+// loses its volume, or is deleted, can be thrown away and recreated.
 import { fingerprint } from '../../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
 import { memberName } from '../../api/names.ts';
@@ -25,7 +25,7 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
     awaitRoot(view) ??
     awaitBackup(view) ??
     adoptVolumes(view) ??
-    makeSeed(view) ??
+    createSeed(view) ??
     dropLostSeed(view) ??
     awaitLogin(view) ??
     awaitRestored(view) ??
@@ -53,7 +53,7 @@ function latchClusterId(view: ClusterView): Step | undefined {
   };
 }
 
-function makeSeed(view: ClusterView): Step | undefined {
+function createSeed(view: ClusterView): Step | undefined {
   const { members, context, spec, cluster } = view;
   if (members.length > 0) return undefined;
   if (spec.replicas === 0) {
@@ -80,10 +80,10 @@ function dropLostSeed(view: ClusterView): Step | undefined {
     (member) =>
       member.object.spec.seed &&
       member.object.status?.removed !== true &&
-      (member.isVolumeLost || isGivenUp(member) || hasOldStorage(view, member)),
+      (member.isVolumeLost || isAbandoned(member) || hasOldStorage(view, member)),
   );
   if (lost === undefined) return undefined;
-  const isCorrected = !lost.isVolumeLost && !isGivenUp(lost);
+  const isCorrected = !lost.isVolumeLost && !isAbandoned(lost);
   const why = isCorrected
     ? 'is replaced for the corrected storage settings'
     : lost.isVolumeLost
@@ -107,7 +107,7 @@ function dropLostSeed(view: ClusterView): Step | undefined {
  * already: its ID is latched, and then it is a member like others. One that has not is given up;
  * its Pod is gone before there is another seed.
  */
-function isGivenUp(member: MemberView): boolean {
+function isAbandoned(member: MemberView): boolean {
   return isLeaving(member) && !member.isBooted && member.listed === undefined;
 }
 

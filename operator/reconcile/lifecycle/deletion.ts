@@ -1,6 +1,5 @@
-// Owns the end of a cluster. It asks nothing of etcd, so that a cluster without a quorum can be
-// deleted too: Pods, then volumes if retention says so, then the objects of members, then the
-// finalizer.
+// Deletes a cluster. It asks nothing of etcd, so that a cluster without a quorum can be deleted
+// too: Pods, then volumes if retention says so, then the objects of members, then the finalizer.
 import { LABEL_CLUSTER_UID } from '../../api/labels.ts';
 import { CLUSTER_FINALIZER, MEMBER_FINALIZER, memberOfClaim } from '../../api/names.ts';
 import { type Action, normal } from '../../model/action.ts';

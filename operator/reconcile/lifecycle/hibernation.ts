@@ -1,6 +1,6 @@
-// Owns spec.replicas 0 and the way back. All Pods stop, all volumes and the membership stay, so
-// that the cluster wakes as the one it was, without a single membership change, and survives the
-// loss of a volume while it sleeps.
+// Hibernates a cluster (spec.replicas: 0) and resumes it. All Pods stop, all volumes and the
+// membership stay, so that the cluster wakes as the one it was, without a single membership change,
+// and survives the loss of a volume while it hibernates.
 import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
@@ -9,10 +9,10 @@ import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view
 
 export function hibernate(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined) return undefined;
-  return view.spec.replicas === 0 ? fallAsleep(view) : wakeUp(view);
+  return view.spec.replicas === 0 ? startHibernation(view) : resume(view);
 }
 
-function fallAsleep(view: ClusterView): Step | undefined {
+function startHibernation(view: ClusterView): Step | undefined {
   // A learner is given up first (learner.ts), while there are voters to remove it.
   if (view.list !== undefined && view.members.some(isJoining)) return undefined;
   const awake = view.members.filter(isVotingStill);
@@ -36,7 +36,7 @@ function fallAsleep(view: ClusterView): Step | undefined {
   };
 }
 
-function wakeUp(view: ClusterView): Step | undefined {
+function resume(view: ClusterView): Step | undefined {
   const actions = view.members
     .filter(({ phase }) => phase === 'Dormant')
     .map((member) => moveTo(view, member, 'Voter'));
@@ -45,8 +45,8 @@ function wakeUp(view: ClusterView): Step | undefined {
 }
 
 /**
- * A member on its way out that is not out yet sleeps too; whether it leaves is decided again when
- * it wakes.
+ * A member on its way out that is not out yet hibernates too; whether it leaves is decided again
+ * when it wakes.
  */
 function isVotingStill(member: MemberView): boolean {
   const { phase, object } = member;
@@ -63,7 +63,7 @@ function moveTo(view: ClusterView, member: MemberView, phase: 'Dormant' | 'Voter
   return changePhase(view, withoutMarks(member), { phase }, event);
 }
 
-/** The member without what was held against it: how long it was sick, why it was to leave. */
+/** The member without what was held against it: how long it was unhealthy, why it was to leave. */
 export function withoutMarks(member: MemberView): MemberView {
   const {
     leaveReason: _,

@@ -1,4 +1,4 @@
-// Owns the volumes that an earlier cluster of the same name has left. A new cluster starts empty
+// Finds the volumes that an earlier cluster of the same name has left. A new cluster starts empty
 // beside them, and says so; with bootstrap.adoptVolumes it takes them over before its first member,
 // and adopt.ts finds the members by them.
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';

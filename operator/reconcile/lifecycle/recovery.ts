@@ -1,5 +1,5 @@
-// Owns the way back from a lost quorum. A person asks for it; the operator never begins it by
-// itself, since what only the lost members knew is gone from then on.
+// Recovers from a lost quorum. A person asks for it; the operator never begins it by itself, since
+// what only the lost members knew is gone from then on.
 //
 //    asked for             -> the member to go on with is chosen (survivor.ts)          Fencing
 //    others are recorded   -> removed: their Pods go, their volumes are kept
@@ -22,7 +22,7 @@ import { withRaisedRevision } from '../../specs/restoring-pod.ts';
 import { deletePod } from '../objects/pods.ts';
 import { memberOfUrls } from '../view/identity.ts';
 import { ALONE_DEADLINE_MS } from '../view/limits.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { isVolumeGoing, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -35,7 +35,7 @@ type Recovery = NonNullable<EtcdClusterStatus['recovery']>;
 export function answerRecoveryRequest(view: ClusterView): readonly Action[] {
   const { cluster } = view;
   if (cluster.metadata.annotations?.[ANNOTATION_RECOVER_QUORUM] === undefined) return [];
-  const recovery = underWay(view);
+  const recovery = inProgress(view);
   const answer = answerTo(view);
   const event =
     recovery !== undefined
@@ -49,7 +49,7 @@ export function answerRecoveryRequest(view: ClusterView): readonly Action[] {
 }
 
 export function recoverQuorum(view: ClusterView): Step | undefined {
-  const recovery = underWay(view);
+  const recovery = inProgress(view);
   if (recovery === undefined) {
     const answer = answerTo(view);
     if (answer?.kind !== 'survivor') return undefined;
@@ -72,7 +72,7 @@ export function recoverQuorum(view: ClusterView): Step | undefined {
   }
 }
 
-function underWay({ cluster }: ClusterView): Recovery | undefined {
+function inProgress({ cluster }: ClusterView): Recovery | undefined {
   const recovery = cluster.status?.recovery;
   return recovery?.phase === 'Done' || recovery?.phase === 'Failed' ? undefined : recovery;
 }
@@ -86,7 +86,7 @@ function fence(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   if (known.length > 0) {
     return wait(
       `removing ${known.map(({ name }) => name).join(', ')}`,
-      known.map((member) => giveUp(view, member, survivor.name)),
+      known.map((member) => abandon(view, member, survivor.name)),
     );
   }
   const pods = view.observed.pods.filter(({ metadata }) => metadata.name !== survivor.name);
@@ -103,12 +103,12 @@ function fence(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   if (isVolumeGoing(survivor)) {
     return fail(view, recovery, 'its volume is being deleted, and will be lost with its Pod');
   }
-  const refused = awaitSuccessor(view, survivor, 'RecoveringQuorum');
+  const refused = awaitDryRun(view, survivor, 'RecoveringQuorum');
   return refused ?? wait(`stopping ${survivor.name}`, stop(survivor));
 }
 
 /** Out for good: its volume is kept, and never started again. */
-function giveUp(view: ClusterView, member: MemberView, survivor: string): Action {
+function abandon(view: ClusterView, member: MemberView, survivor: string): Action {
   const id = member.object.status?.memberID ?? 'not listed';
   const event = warning(
     'MemberRemoved',

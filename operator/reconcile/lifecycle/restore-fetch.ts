@@ -13,7 +13,7 @@ import { ARCHIVE_WRITE_MS, RESTORE_REFUSALS_MAX, RESTORE_START_MS_MAX } from '..
 import { outcomeOf } from '../view/outcomes.ts';
 import type { ClusterView } from '../view/view.ts';
 import { firstPlace, type Restoring } from './restore-state.ts';
-import { buildStagedClaim, stagedClaim, tendStagedClaims } from './restore-volumes.ts';
+import { buildStagedClaim, reconcileStagedClaims, stagedClaim } from './restore-volumes.ts';
 
 export type FetchState = { readonly message: string } & (
   | { readonly kind: 'working'; readonly action?: Action }
@@ -22,13 +22,13 @@ export type FetchState = { readonly message: string } & (
 );
 
 /** Upkeep, beside whatever else the cluster needs. */
-export function keepRestoreObjects(view: ClusterView): readonly Action[] {
+export function reconcileRestoreObjects(view: ClusterView): readonly Action[] {
   const restoring = view.cluster.status?.restoring;
   const state = restoring?.phase === 'Fetching' ? fetchState(view, restoring) : undefined;
   const next = state?.kind === 'working' && state.action !== undefined ? [state.action] : [];
   return [
     ...removeFetchPods(view, fetchPod(view)),
-    ...tendStagedClaims(view),
+    ...reconcileStagedClaims(view),
     ...inChain('restore', next),
   ];
 }

@@ -1,9 +1,9 @@
 // Restoring a cluster in place. Each phase is written to the status before it is acted on.
 //
 //    Fetching   the members serve; a Pod fills and verifies the new volume (restore-fetch.ts)
-//    Stopping   the cluster sleeps, as with spec.replicas 0 (hibernation.ts)
+//    Stopping   the cluster hibernates, as with spec.replicas 0 (hibernation.ts)
 //    Clearing   all members are removed and their volumes released; then the cluster ID goes
-//    Starting   the cluster is born from the new volume (restore.ts)
+//    Starting   the cluster is bootstrapped from the new volume (restore.ts)
 //    Returning  in place of Starting, after an abort: the old volumes are members again (adopt.ts)
 //
 // Before Clearing a restore ends by being forgotten, and the members wake. Requests are answered in
@@ -13,7 +13,7 @@ import { peerUrl } from '../../api/names.ts';
 import { warning } from '../../model/action.ts';
 import { scale } from '../members/scale.ts';
 import { membersOfClaims } from '../objects/adopt.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining } from '../view/view.ts';
 import { hibernate, withoutMarks } from './hibernation.ts';
@@ -29,7 +29,7 @@ import {
 import { previousClaims, reclaimPrevious, stagedClaim } from './restore-volumes.ts';
 
 /** While the old members are being stopped and removed, none is wanted. */
-export function asleepForRestart({ status }: EtcdCluster, spec: ResolvedSpec): ResolvedSpec {
+export function hibernatedForRestore({ status }: EtcdCluster, spec: ResolvedSpec): ResolvedSpec {
   const phase = status?.restoring?.phase;
   return phase === 'Stopping' || phase === 'Clearing' ? { ...spec, replicas: 0 } : spec;
 }
@@ -80,7 +80,7 @@ function finishFetch(view: ClusterView, restoring: Restoring): Step | undefined 
   // A request that stayed would restore again if the status were lost.
   if (view.cluster.status?.restoreRequest?.pending === true) return undefined;
   const member = view.members.find(({ pod }) => pod !== undefined);
-  const unchecked = member && awaitSuccessor(view, member, 'Restoring');
+  const unchecked = member && awaitDryRun(view, member, 'Restoring');
   if (unchecked?.reason === 'PodRefused') {
     return endRestore(view, 'Failed', `no Pod could be created: ${unchecked.message}`);
   }
@@ -147,7 +147,7 @@ function clearMembers(view: ClusterView, restoring: Restoring): Step {
   return { ...step, latches, encryption: { encrypted } };
 }
 
-/** Ends only when the members are recorded: without any, a cluster would be born empty. */
+/** Ends only when the members are recorded: without any, a cluster would be bootstrapped empty. */
 function returnMembers(view: ClusterView, restoring: Restoring): Step {
   const actions = reclaimPrevious(view);
   const claims = previousClaims(view, restoring);

@@ -11,7 +11,7 @@ import {
 import { parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { RESTORE_AHEAD_MS_MAX } from '../view/limits.ts';
-import { judgeSuccessor } from '../view/pod-dry-run.ts';
+import { evaluateDryRun } from '../view/pod-dry-run.ts';
 import { quorumOf } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -84,7 +84,7 @@ function answerTo(view: ClusterView, value: string): Answer {
   const source =
     request.kind === 'backup' ? backupSource(view, request.name) : archiveSource(view, request);
   if (typeof source === 'string') return source;
-  const verdict = judgeSuccessor(view, members[0]?.pod);
+  const verdict = evaluateDryRun(view, members[0]?.pod);
   if (verdict.kind === 'refused') return `no Pod could be created: ${verdict.refusal}`;
   return newRestore(view, {
     request: value,

@@ -31,7 +31,7 @@ function stagedClaims({ observed, context }: ClusterView): readonly PersistentVo
 }
 
 /** One whose member has booted is an ordinary volume; one that no restore needs is deleted. */
-export function tendStagedClaims(view: ClusterView): readonly Action[] {
+export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
   const { cluster, members, observed, listedNames } = view;
   const { member: wanted, aborted } = cluster.status?.restoring ?? {};
   return stagedClaims(view).flatMap((claim): readonly Action[] => {

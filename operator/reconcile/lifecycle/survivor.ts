@@ -1,6 +1,6 @@
-// Owns the answer to a request for recovery: whether one is possible, and from which member. While
-// a quorum answers there is nothing to recover; while it cannot be told whether one does
-// (Kubernetes finds enough Pods ready, the operator cannot reach them) the request waits.
+// Validates a request for recovery, and chooses the member to recover from. While a quorum answers
+// there is nothing to recover; while it cannot be told whether one does (Kubernetes finds enough
+// Pods ready, the operator cannot reach them) the request waits.
 import { ANNOTATION_RECOVER_QUORUM, RECOVER_KEEP_REVISION } from '../../api/labels.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
 import { type ClusterView, isJoining, type MemberView } from '../view/view.ts';

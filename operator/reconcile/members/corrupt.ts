@@ -1,7 +1,7 @@
-// Owns the CORRUPT alarm: the member named is removed and another takes its place with an empty
-// volume, ahead of all other work. More of them than the rest can bear, or one that is not named,
-// and nothing is touched: a person has to find out who is right. Alarms of members that are gone
-// are disarmed: a CORRUPT alarm refuses all writes, whoever it is of.
+// Handles the CORRUPT alarm: replaces the member that it names by one with an empty volume, ahead
+// of all other work. More of them than the rest can bear, or one that is not named, and nothing is
+// touched: a person has to find out who is right. Alarms of members that are gone are disarmed: a
+// CORRUPT alarm refuses all writes, whoever it is of.
 import type { Action } from '../../model/action.ts';
 import { normal, warning } from '../../model/action.ts';
 import { changePhase, type Step } from '../view/step.ts';

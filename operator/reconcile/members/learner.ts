@@ -1,6 +1,6 @@
-// Owns the way in of a member: Pending -> Joining -> Syncing -> Voter. Each stage is written before
-// its act, and found again from the live member list, so that an operator that dies at any point
-// adds nobody twice:
+// Adds a member: Pending -> Joining -> Syncing -> Voter. Each stage is written before its act, and
+// found again from the live member list, so that an operator that dies at any point adds nobody
+// twice:
 //
 //    recorded, over what is wanted     -> given up
 //    recorded                          -> phase Joining
@@ -15,13 +15,13 @@ import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
 import { JOIN_DEADLINE_MS, SYNC_DEADLINE_MS } from '../view/limits.ts';
-import { hasImageTrouble, isStarting, symptomOf, withSymptom } from '../view/pod-problems.ts';
+import { hasImageProblem, isStarting, symptomOf, withSymptom } from '../view/pod-problems.ts';
 import { quorumOf } from '../view/quorum.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
 import { membersWanted } from './surge.ts';
 
-export function bringIn(view: ClusterView): Step | undefined {
+export function addLearner(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;
   const orphan = removeOrphanLearner(view);
   if (orphan !== undefined) return orphan;
@@ -33,7 +33,7 @@ export function bringIn(view: ClusterView): Step | undefined {
   const last = joiners.at(-1);
   if (last === undefined) return undefined;
   if (stayingVoters(view).length + joiners.length > membersWanted(view)) {
-    return giveUp(view, last, 'it is no longer wanted');
+    return abandonJoin(view, last, 'it is no longer wanted');
   }
   const [first = last] = joiners;
   return overdue(view, first) ?? advance(view, first);
@@ -60,7 +60,7 @@ function advance(view: ClusterView, member: MemberView): Step {
     );
     return act({ kind: 'memberPromote', memberId: listed.id, event }, name);
   }
-  const isStuck = hasImageTrouble(view, member);
+  const isStuck = hasImageProblem(view, member);
   return wait(`waiting for ${withSymptom(view, member)} to start`, !isStuck);
 }
 
@@ -85,13 +85,13 @@ function overdue(view: ClusterView, member: MemberView): Step | undefined {
   const dead = `it has not answered for ${formatDuration(view.spec.unhealthyAfterMs)}`;
   const why = isVolumeLost ? 'it lost its volume' : isDead ? dead : late;
   const symptom = symptomOf(view, member);
-  const step = giveUp(view, member, symptom === '' ? why : `${why} (${symptom})`);
+  const step = abandonJoin(view, member, symptom === '' ? why : `${why} (${symptom})`);
   const joinFailures = (view.cluster.status?.joinFailures ?? 0) + 1;
   const latches = { joinFailures, lastJoinFailure: formatTime(view.nowMs) };
   return { ...step, reason: 'JoinDeadlineExceeded', latches };
 }
 
-function giveUp(view: ClusterView, member: MemberView, why: string): Step {
+function abandonJoin(view: ClusterView, member: MemberView, why: string): Step {
   const event = warning('PhaseChanged', `removing ${member.name}: ${why}`);
   const change = { phase: 'Leaving', leaveReason: 'JoinFailed' } as const;
   return {

@@ -1,5 +1,5 @@
-// Owns the way out of a member, each stage found again by what is there, so that it can be broken
-// off anywhere:
+// Removes a member. Each stage is derived from the observed state, so it can be interrupted
+// anywhere:
 //
 //    in the list and leading -> hand leadership over
 //    in the list             -> remove from the list, if the others can bear it; then delete the Pod
@@ -32,15 +32,15 @@ export function cleanUpRemoved(view: ClusterView): readonly Action[] {
   return [
     ...leaving.flatMap((member) => inChain(member.name, cleanUp(view, member))),
     ...cleanUpUnrecorded(view),
-    ...letRecordsGo(view),
+    ...releaseRecords(view),
   ];
 }
 
 /**
  * Somebody deleted the EtcdMember of a member that cannot be replaced: it is the only voter, or it
- * sleeps. The object goes as they asked, and adopt.ts records the member again.
+ * hibernates. The object goes as they asked, and adopt.ts records the member again.
  */
-function letRecordsGo({ members, counts, clusterId }: ClusterView): readonly Action[] {
+function releaseRecords({ members, counts, clusterId }: ClusterView): readonly Action[] {
   // Before the ID is latched the record alone tells that there is a cluster.
   if (clusterId === undefined) return [];
   return members
@@ -94,7 +94,7 @@ function cleanUpUnrecorded({
  * The stage that touches membership, of one member. Undefined when the others could not bear it:
  * repairs go first.
  */
-export function continueLeaving(view: ClusterView): Step | undefined {
+export function continueRemoval(view: ClusterView): Step | undefined {
   for (const member of view.members) {
     if (!isLeaving(member) || member.listed === undefined) continue;
     const step = cancelLeaving(view, member) ?? removeMember(view, member);
@@ -110,8 +110,8 @@ function isOut(view: ClusterView, { object, listed }: MemberView): boolean {
 }
 
 /**
- * A scale-in that is no longer wanted, or a sick member that recovered: nothing has happened to it
- * yet.
+ * A scale-in that is no longer wanted, or an unhealthy member that recovered: nothing has happened
+ * to it yet.
  */
 function cancelLeaving(view: ClusterView, member: MemberView): Step | undefined {
   const { object, listed, isHealthy, name } = member;

@@ -1,5 +1,5 @@
-// Owns replacement.maxPerHour: a fault that every new member runs into must not eat members without
-// end.
+// Enforces replacement.maxPerHour, so that a fault that every new member meets does not cause
+// endless replacements.
 import { parseTime } from '../../api/time.ts';
 import { REPLACEMENTS_KEPT } from '../view/limits.ts';
 import type { Latches } from '../view/step.ts';

@@ -1,16 +1,15 @@
-// Owns what is done about a sick voter, before any scaling: first its Pod is made again if it is
-// built from an older specification than there is now; then, when it has been sick for
-// replacement.unhealthyAfter, another member takes its place. At three members removal comes before
-// addition: four with one dead bear no more than three with one dead.
+// Repairs an unhealthy voter, before any scaling: recreates its Pod if that is built from an older
+// spec, and replaces the member after replacement.unhealthyAfter. At three members removal comes
+// before addition: four with one dead bear no more than three with one dead.
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { withoutMarks } from '../lifecycle/hibernation.ts';
 import { deletePod } from '../objects/pods.ts';
 import { haltRoll, hasFailedRoll, isOnUnprovenVersion } from '../rollout/failed-roll.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { awaitDryRun } from '../view/pod-dry-run.ts';
 import {
-  hasImageTrouble,
+  hasImageProblem,
   hasOldConfig,
   hasOldPod,
   isOutOfMemory,
@@ -24,7 +23,7 @@ import { canRemove } from './removal.ts';
 import { mayReplace } from './replacement-budget.ts';
 
 /** A Pod that serves nobody and could be built better is built again, with or without a quorum. */
-export function renewBrokenPod(view: ClusterView): Step | undefined {
+export function recreateBrokenPod(view: ClusterView): Step | undefined {
   const broken = view.members.find(
     (member) =>
       member.pod !== undefined &&
@@ -43,7 +42,7 @@ export function renewBrokenPod(view: ClusterView): Step | undefined {
         : hasOldConfig(view, member)),
   );
   if (broken?.pod === undefined) return undefined;
-  const refused = awaitSuccessor(view, broken, 'Repairing');
+  const refused = awaitDryRun(view, broken, 'Repairing');
   // What is broken stays so; applied.ts says why, and all else goes on.
   if (refused?.actions.length === 0) return undefined;
   if (refused !== undefined) return refused;
@@ -51,7 +50,7 @@ export function renewBrokenPod(view: ClusterView): Step | undefined {
   const event = normal('PhaseChanged', `reset the unhealthy timer of ${broken.name}`);
   return {
     actions: [
-      // What it suffered from may be mended: the clock of its replacement starts over.
+      // What it suffered from may be fixed: the clock of its replacement starts over.
       ...(broken.object.status?.unhealthySince === undefined || isLeaving(broken)
         ? []
         : [changePhase(view, fresh, { phase: broken.phase }, event)]),
@@ -67,7 +66,7 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
   if (view.list === undefined || view.clusterId === undefined) return undefined;
   const candidates = stayingVoters(view).filter((member) => isReplaceable(view, member));
   const [victim] = candidates.sort((a, b) => rank(a) - rank(b));
-  if (victim === undefined) return waitForSick(view);
+  if (victim === undefined) return waitForUnhealthy(view);
   if (!canRemove(view, victim)) {
     const message = `${victim.name} would be replaced, but the rest would lose the quorum`;
     return { actions: [], reason: 'WaitingForHealth', message, isMoving: false };
@@ -76,12 +75,15 @@ export function replaceUnhealthy(view: ClusterView): Step | undefined {
     const message = `${victim.name} waits: ${view.spec.replacementsPerHour} were replaced in an hour`;
     return { actions: [], reason: 'ReplacementsExhausted', message, isMoving: false };
   }
-  const event = warning('PhaseChanged', `replacing ${victim.name}: ${why(view, victim)}`);
+  const event = warning(
+    'PhaseChanged',
+    `replacing ${victim.name}: ${replacementReason(view, victim)}`,
+  );
   const change = { phase: 'Replacing', leaveReason: 'Unhealthy' } as const;
   return {
     actions: [changePhase(view, victim, change, event)],
     reason: 'Replacing',
-    message: `replacing ${victim.name}: ${why(view, victim)}`,
+    message: `replacing ${victim.name}: ${replacementReason(view, victim)}`,
   };
 }
 
@@ -91,35 +93,35 @@ function isReplaceable(view: ClusterView, member: MemberView): boolean {
   if (member.isHealthy || member.isPodReady || member.isForeign) return false;
   if (isOnUnprovenVersion(view, member)) return false;
   const isSpared =
-    hasImageTrouble(view, member) || isOutOfMemory(member) || isStarting(view, member);
+    hasImageProblem(view, member) || isOutOfMemory(member) || isStarting(view, member);
   return member.isVolumeLost || !isSpared;
 }
 
 /**
- * The one without a volume first, which cannot come back; then the one that has been sick the
+ * The one without a volume first, which cannot come back; then the one that has been unhealthy the
  * longest.
  */
 function rank({ isVolumeLost, object }: MemberView): number {
   return isVolumeLost ? 0 : (parseTime(object.status?.unhealthySince) ?? 0);
 }
 
-function why({ nowMs }: ClusterView, { isVolumeLost, object }: MemberView): string {
+function replacementReason({ nowMs }: ClusterView, { isVolumeLost, object }: MemberView): string {
   const since = parseTime(object.status?.unhealthySince) ?? nowMs;
   const forText = `unhealthy for ${formatDuration(nowMs - since)}`;
   return isVolumeLost ? `its volume is lost, ${forText}` : forText;
 }
 
-/** A sick voter that is not given up yet holds up everything below: learners, rolls, scaling. */
-function waitForSick(view: ClusterView): Step | undefined {
+/** Until it is replaced, an unhealthy voter blocks learners, rolls and scaling. */
+function waitForUnhealthy(view: ClusterView): Step | undefined {
   const sick = stayingVoters(view).filter((member) => !member.isHealthy);
   const [first] = sick;
   if (first === undefined) return undefined;
-  // A learner that is nearly there may be promoted meanwhile, and a sick member may be the one that
-  // is to go.
+  // A learner that is nearly there may be promoted meanwhile, and an unhealthy member may be the
+  // one that is to go.
   if (view.members.some(({ listed }) => listed?.isLearner === true)) return undefined;
   if (stayingVoters(view).length > view.spec.replicas) return undefined;
   const names = sick.map((member) => withSymptom(view, member)).join(', ');
-  if (hasImageTrouble(view, first)) {
+  if (hasImageProblem(view, first)) {
     const message = `image cannot be pulled for ${names}`;
     return { actions: [], reason: 'ImageUnavailable', message, isMoving: false };
   }

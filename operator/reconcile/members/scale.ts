@@ -1,5 +1,5 @@
-// Owns the number of members. One more or one fewer at a time, never both, and only when all voters
-// are well: what is sick was dealt with before.
+// Scales the cluster to spec.replicas. One more or one fewer at a time, never both, and only when
+// all voters are healthy: what is unhealthy was dealt with before.
 import { memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
@@ -9,7 +9,7 @@ import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
 import { fallbackContext } from '../last-valid.ts';
 import { JOIN_BACKOFF_MS_MAX, JOIN_BACKOFF_MS_MIN, NAME_ATTEMPTS } from '../view/limits.ts';
 import { compareCrowding } from '../view/placement.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { hasOldImage } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
@@ -59,7 +59,7 @@ function scaleOut(view: ClusterView): Step | undefined {
   // A missing member is added with the Pod of before, while the new one is refused.
   const isMissing = stayingVoters(view).length < view.spec.replicas;
   const isSure = isMissing && fallbackContext(view) !== undefined;
-  const refused = isSure ? undefined : awaitSuccessor(view, { place }, 'ScalingOut');
+  const refused = isSure ? undefined : awaitDryRun(view, { place }, 'ScalingOut');
   if (refused !== undefined) return refused;
   const member = buildMember(context, name, { seed: false });
   const event = normal('MemberCreated', `${name} will be added`);
@@ -97,7 +97,7 @@ function unusedName({ observed, context, nowMs, list = [] }: ClusterView): strin
 }
 
 function scaleIn(view: ClusterView): Step | undefined {
-  const victim = [...stayingVoters(view)].sort((a, b) => compareVictims(view, a, b))[0];
+  const victim = [...stayingVoters(view)].sort((a, b) => compareForRemoval(view, a, b))[0];
   if (victim === undefined) return undefined;
   if (!canRemove(view, victim)) {
     return hold(`removing ${victim.name} would cause quorum loss`);
@@ -112,11 +112,11 @@ function scaleIn(view: ClusterView): Step | undefined {
 }
 
 /**
- * The sick go first (one that leads is not sick, only out of reach), then those to be replaced,
+ * Unhealthy members first (an unreachable leader counts as healthy), then those to be replaced,
  * then those in the fullest zone or node. Among equals the leader is last, and the newest first:
  * it has the least history.
  */
-function compareVictims(view: ClusterView, a: MemberView, b: MemberView): number {
+function compareForRemoval(view: ClusterView, a: MemberView, b: MemberView): number {
   const isWell = ({ isHealthy, isLeader }: MemberView): boolean => isHealthy || isLeader;
   const isNew = (member: MemberView): number => Number(!needsNewMember(view, member));
   return (

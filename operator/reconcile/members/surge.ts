@@ -1,12 +1,11 @@
-// Owns which members have to go although they are well, and that another one comes first: a new
-// member joins, built from the specification as it is now, and an old one leaves, until all are
-// new.
+// Replaces healthy members that cannot be updated in place: a member built from the current spec
+// joins, then an old one leaves, until all are new.
 //
 //    created before replacement.rolloutAfter      moved to other nodes, zones or disks
 //    on a volume of another storage class,        volumes keep their class, and only grow
 //    or on a larger one than asked for
 //    on a volume that somebody has deleted        Kubernetes keeps it until the Pod ends
-//    data in memory, Pod built otherwise          such a Pod cannot be made again in place
+//    data in memory, Pod built otherwise          such a Pod cannot be recreated in place
 import { parseQuantity } from '../../api/quantity.ts';
 import { parseTime } from '../../api/time.ts';
 import { SHRINK_ROOM_RATIO } from '../view/limits.ts';

@@ -1,6 +1,6 @@
-// Owns finding the members whose objects are gone: somebody deleted an EtcdMember by force, or the
-// definition of them. Their volumes are still there, and so may be their Pods. They are recorded
-// again, as they were; nothing is started over.
+// Recreates the EtcdMember objects that are missing because they, or their CRD, were deleted by
+// force. Their volumes are still there, and so may be their Pods. They are recorded again, as they
+// were; nothing is started over.
 import { LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
 import { type Action, warning } from '../../model/action.ts';

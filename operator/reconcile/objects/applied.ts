@@ -1,6 +1,6 @@
-// Owns the condition Applied: which objects are not as the operator wrote them, or not there at
-// all, and who is in the way. Judged by the writes that a plan still asks for: what is wanted no
-// more is nobody's trouble.
+// Computes the Applied condition: which objects are missing or differ from what the operator wrote,
+// and why. Judged by the writes that a plan still asks for: what is wanted no more is nobody's
+// trouble.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import type { Action, ActionKind } from '../../model/action.ts';
@@ -31,7 +31,7 @@ interface Obstacle {
 }
 
 /** `wanted`: all acts of the plan, also those that are put off. */
-export function judgeApplied(view: ClusterView, wanted: readonly Action[]): ConditionDraft {
+export function evaluateApplied(view: ClusterView, wanted: readonly Action[]): ConditionDraft {
   const obstacles = wanted.flatMap((action) => obstacleTo(view, action) ?? []);
   const refused = refusedPod(view);
   if (refused !== undefined) obstacles.push({ reason: 'PodRefused', text: refused });
@@ -44,7 +44,7 @@ export function judgeApplied(view: ClusterView, wanted: readonly Action[]): Cond
 }
 
 function obstacleTo({ observed }: ClusterView, action: Action): Obstacle | undefined {
-  // growth.ts tells of volumes that do not grow, roll.ts of upgrades that are halted.
+  // volume-expansion.ts reports volumes that do not grow, roll.ts of upgrades that are halted.
   if (['growClaim', 'checkPod', 'maintain'].includes(action.kind)) return undefined;
   const outcome = outcomeOf(observed.outcomes, action);
   if (outcome === undefined) return undefined;

@@ -1,6 +1,6 @@
-// Owns that volumes have their labels, and the labels and annotations of spec.storage, also those
-// that were created before these were asked for, and those that lost them by hand. They are added
-// and changed, never taken away: others may have put the same ones there.
+// Reconciles the labels and annotations of volume claims, also of those that are older than
+// spec.storage's or were edited by hand. They are added and changed, never taken away: others may
+// have put the same ones there.
 import type { StringMap } from '../../api/meta.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildClaim } from '../../specs/pvc.ts';

@@ -1,4 +1,4 @@
-// Owns the question whether an object is still as the operator applied it. The API server keeps,
+// Detects whether an object still has the fields that the operator applied. The API server keeps,
 // for each writer, the fields it has set (managedFields). Whoever changes or removes a field takes
 // it from the others; whoever adds one takes nothing. So additions of others are left alone without
 // comparing any values, and changes are found together with their author.
@@ -56,8 +56,7 @@ function lostPaths(wanted: unknown, owned: Fields, path: Path): readonly Path[] 
 }
 
 /**
- * The key under which the fields have this item of a list; one that they have not when there is
- * none.
+ * The key of this list item in the managed fields; an unused key if there is no match.
  */
 function keyOfItem(item: unknown, owned: Fields): string {
   const found = Object.keys(owned).find((key) => {

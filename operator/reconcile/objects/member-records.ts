@@ -1,5 +1,4 @@
-// Owns keeping the EtcdMember objects true: what was learned about a member is written down,
-// without deciding anything.
+// Records what was observed of each member in its EtcdMember, without deciding anything.
 //
 // Two of the records guard data. volumeUID is written before the Pod that will fill the volume is
 // made, so that another volume in its place is recognised. booted is written at the first answer,
@@ -36,7 +35,7 @@ function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus
   const { listed } = member;
   const next = nextPhase(view, member);
   const image = imageToRecord(view, member);
-  const sick = sickSince(view, member);
+  const sick = unhealthySinceOf(view, member);
   return {
     ...rest,
     ...next,
@@ -123,11 +122,11 @@ type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;
 
 /**
  * Since when a member that has booted neither answers nor is ready. A member that Kubernetes finds
- * ready is not sick for being out of the operator's reach, nor one that answers for another
+ * ready is not unhealthy for being out of the operator's reach, nor one that answers for another
  * cluster: it is left alone, and keeps its full time when it is started again. The clock runs only
  * while the others have a quorum: after an outage of all, each gets its full time.
  */
-function sickSince(view: ClusterView, member: MemberView): Sickness {
+function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   const { listed, isHealthy, isPodReady, isForeign, object } = member;
   const { unhealthySince, appliedIndex } = object.status ?? {};
   const before: Sickness = {
@@ -141,19 +140,19 @@ function sickSince(view: ClusterView, member: MemberView): Sickness {
   if (view.list === undefined) return before;
   if (listed === undefined || member.phase === 'Joining') return {};
   const sinceMs = parseTime(unhealthySince);
-  return sinceMs === undefined || hasGoneOn(view, member, sinceMs)
-    ? sickFromNow(view, member)
+  return sinceMs === undefined || hasProgressed(view, member, sinceMs)
+    ? unhealthyFromNow(view, member)
     : before;
 }
 
 /** Replaying a long log takes as long as it takes: what counts is that it goes on. */
-function hasGoneOn(view: ClusterView, { name, object }: MemberView, sinceMs: number): boolean {
+function hasProgressed(view: ClusterView, { name, object }: MemberView, sinceMs: number): boolean {
   if (view.nowMs - sinceMs < REPLAY_LOOK_MS) return false;
   const index = replayedIndex(view, name);
   return index !== undefined && index > (object.status?.appliedIndex ?? index);
 }
 
-function sickFromNow(view: ClusterView, { name }: MemberView): Sickness {
+function unhealthyFromNow(view: ClusterView, { name }: MemberView): Sickness {
   const appliedIndex = replayedIndex(view, name);
   const unhealthySince = formatTime(view.nowMs);
   return { unhealthySince, ...(appliedIndex === undefined ? {} : { appliedIndex }) };

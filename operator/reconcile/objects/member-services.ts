@@ -1,6 +1,4 @@
-// Owns that each member has its own Service while the specification wants that
-// (spec.memberServices), and that those of members that are gone, or that nobody wants any more,
-// are deleted.
+// Reconciles per-member Services (spec.memberServices).
 import type { Service } from '../../api/kube-objects.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildMemberService } from '../../specs/member-service.ts';
@@ -9,7 +7,7 @@ import type { ClusterView } from '../view/view.ts';
 /** What there is to do for a Service to be as it is wanted. */
 type Keep = (wanted: Service, seen: Service | undefined) => readonly Action[];
 
-export function keepMemberServices(view: ClusterView, keep: Keep): readonly Action[] {
+export function reconcileMemberServices(view: ClusterView, keep: Keep): readonly Action[] {
   const seen = new Map(
     view.observed.memberServices.map((service) => [service.metadata.name, service]),
   );

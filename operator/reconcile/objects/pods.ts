@@ -1,6 +1,6 @@
-// Owns that members which shall run do run: their claims, their Pods, and the labels and
-// annotations of running Pods. No membership is changed here, and no Pod waits for another: after
-// everything went down, everything starts at once.
+// Reconciles the claims and Pods of members that should run, with the labels and annotations of
+// running Pods. No membership is changed here, and no Pod waits for another: after everything went
+// down, everything starts at once.
 import { fingerprint } from '../../api/hash.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import {
@@ -25,13 +25,13 @@ import { needsNewMember } from '../members/surge.ts';
 import { authoritiesMark } from '../tls/ca-rotation.ts';
 import { isFenced } from '../view/fencing.ts';
 import { dueAtMs, podOutcome, podVersion } from '../view/outcomes.ts';
-import { checkPod, judgeSuccessor } from '../view/pod-dry-run.ts';
+import { checkPod, evaluateDryRun } from '../view/pod-dry-run.ts';
 import { changePhase } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 
 /** What is done about Pods that are there. */
-export function keepPods(view: ClusterView): readonly Action[] {
-  return view.members.flatMap((member) => inChain(member.name, keepPod(view, member)));
+export function reconcilePods(view: ClusterView): readonly Action[] {
+  return view.members.flatMap((member) => inChain(member.name, reconcilePod(view, member)));
 }
 
 function lostLabels(wanted: ObjectMeta, seen: ObjectMeta): StringMap {
@@ -62,7 +62,7 @@ export function startMembers(view: ClusterView, { recorded, moved }: Written): r
     );
 }
 
-function keepPod(view: ClusterView, member: MemberView): readonly Action[] {
+function reconcilePod(view: ClusterView, member: MemberView): readonly Action[] {
   const { pod } = member;
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return [];
   if (!isAwake(view, member)) {
@@ -72,7 +72,7 @@ function keepPod(view: ClusterView, member: MemberView): readonly Action[] {
   }
   if (!shallRun(view, member)) return [];
   if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') {
-    return renewEndedPod(view, member, pod);
+    return recreateEndedPod(view, member, pod);
   }
   return updatePod(view, member, pod);
 }
@@ -81,20 +81,20 @@ function keepPod(view: ClusterView, member: MemberView): readonly Action[] {
  * One that ends at once, again and again, is left as it is for longer each time: it shows what it
  * suffers from.
  */
-function renewEndedPod(view: ClusterView, member: MemberView, pod: Pod): readonly Action[] {
+function recreateEndedPod(view: ClusterView, member: MemberView, pod: Pod): readonly Action[] {
   const version =
     heldImage(view, member) === undefined ? view.podVersion : podVersion(pod.metadata);
   const last = podOutcome(view.observed.outcomes, version, member.name);
   if (last !== undefined && dueAtMs(last) > view.nowMs) return [];
   const isSure = fallbackContext(view) !== undefined;
-  const verdict = isSure ? undefined : judgeSuccessor(view, pod);
+  const verdict = isSure ? undefined : evaluateDryRun(view, pod);
   if (verdict?.kind === 'unknown') return [checkPod(view, member)];
   if (verdict?.kind === 'refused') return [];
   return [deletePod(pod, `it ended (${pod.status?.phase}) and will be recreated`)];
 }
 
 export function isAwake(view: ClusterView, { phase }: MemberView): boolean {
-  return phase !== 'Dormant' && !isSleeping(view);
+  return phase !== 'Dormant' && !isHibernating(view);
 }
 
 /**
@@ -112,10 +112,10 @@ export function shallRun(view: ClusterView, member: MemberView): boolean {
 }
 
 /**
- * All voters sleep: whoever else there was (a learner that could not be removed in time) has nobody
- * to talk to.
+ * All voters hibernate: whoever else there was (a learner that could not be removed in time) has
+ * nobody to talk to.
  */
-function isSleeping({ spec, members }: ClusterView): boolean {
+function isHibernating({ spec, members }: ClusterView): boolean {
   const phases = new Set(members.map(({ phase }) => phase));
   return spec.replicas === 0 && phases.has('Dormant') && !phases.has('Voter');
 }
@@ -132,12 +132,12 @@ function startMember(
 ): readonly Action[] {
   const isDisk = view.spec.storage.medium === 'Disk';
   if (isDisk && member.claim === undefined) {
-    const create = makeClaim(view, member);
+    const create = createClaim(view, member);
     if (create.length === 0 || !isFirst(view, member)) return create;
     // Without a member list, the volume of a seed that is gone would pass for one with data.
     return isBeingRecorded ? [] : [fence(view, member), ...create];
   }
-  // Recorded first: see records.ts.
+  // Recorded first: see member-records.ts.
   if (isDisk && member.object.status?.volumeUID === undefined) return [];
   // The fence below would fail on our own write.
   if (isBeingRecorded && !member.isBooted) return [];
@@ -168,7 +168,7 @@ function startMember(
 /** Its Pod was refused since spec changed: a dry run tells whether the former one is needed. */
 function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean {
   const refusal = podOutcome(view.observed.outcomes, view.podVersion, name)?.refusal;
-  if (refusal?.isFinal !== true || judgeSuccessor(view, pod).kind !== 'unknown') return false;
+  if (refusal?.isFinal !== true || evaluateDryRun(view, pod).kind !== 'unknown') return false;
   return formerContext(view) !== undefined;
 }
 
@@ -186,10 +186,10 @@ function fence(view: ClusterView, member: MemberView): Action {
  * Only for a member that never had one: a volume made for a member that has booted would be an
  * empty one.
  */
-function makeClaim(view: ClusterView, member: MemberView): readonly Action[] {
+function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   if (member.isBooted || member.phase === 'Voter') return [];
   const built = buildClaim(view.context, member.name);
-  // Before the birth the settings may be corrected: bootstrap.ts compares.
+  // Before the bootstrap the settings may be corrected: bootstrap.ts compares.
   const annotations = {
     ...built.metadata.annotations,
     [ANNOTATION_APPLIED_HASH]: fingerprint(built.spec),

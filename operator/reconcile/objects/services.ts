@@ -1,7 +1,6 @@
-// Owns that Services and the disruption budget are there and as they should be. Who has set which
-// field tells what others have changed (field-ownership.ts); what they add is left alone. What was
-// wanted before and is not any more is told by the hash of what was applied
-// (specs/applied-hash.ts).
+// Reconciles the Services and the disruption budget. Who has set which field tells what others have
+// changed (field-ownership.ts); what they add is left alone. What was wanted before and is not any
+// more is told by the hash of what was applied (specs/applied-hash.ts).
 import { canonicalJson } from '../../api/hash.ts';
 import type { PodDisruptionBudget, Service } from '../../api/kube-objects.ts';
 import { ANNOTATION_APPLIED_HASH, LABEL_CLUSTER_UID } from '../../api/labels.ts';
@@ -13,20 +12,20 @@ import { buildHeadlessService } from '../../specs/headless-service.ts';
 import { buildBudget } from '../../specs/pdb.ts';
 import type { ClusterView } from '../view/view.ts';
 import { lostFields } from './field-ownership.ts';
-import { keepMemberServices } from './member-services.ts';
+import { reconcileMemberServices } from './member-services.ts';
 
-export function keepServices(view: ClusterView): readonly Action[] {
+export function reconcileServices(view: ClusterView): readonly Action[] {
   const { context, observed } = view;
   const keep = (built: Service, seen: Service | undefined): readonly Action[] => {
     const selector = narrowed(view, built.spec.selector, seen?.spec.selector);
-    if (selector === undefined) return keepService(built, seen);
-    return keepService(withAppliedHash({ ...built, spec: { ...built.spec, selector } }), seen);
+    if (selector === undefined) return reconcileService(built, seen);
+    return reconcileService(withAppliedHash({ ...built, spec: { ...built.spec, selector } }), seen);
   };
   return [
     ...inChain('peers', keep(buildHeadlessService(context), observed.headlessService)),
     ...inChain('client', keep(buildClientService(context), observed.clientService)),
-    ...keepMemberServices(view, keepService),
-    ...inChain('budget', keepBudget(view)),
+    ...reconcileMemberServices(view, reconcileService),
+    ...inChain('budget', reconcileBudget(view)),
   ];
 }
 
@@ -49,7 +48,7 @@ function narrowed(
   return isNarrow ? { ...selector, [LABEL_CLUSTER_UID]: context.uid } : undefined;
 }
 
-function keepService(wanted: Service, seen: Service | undefined): readonly Action[] {
+function reconcileService(wanted: Service, seen: Service | undefined): readonly Action[] {
   const { name } = wanted.metadata;
   const event = eventOf(`Service ${name}`, wanted, seen);
   if (event === undefined) return [];
@@ -57,7 +56,7 @@ function keepService(wanted: Service, seen: Service | undefined): readonly Actio
   return [{ kind: 'applyService', service: wanted, event, refusal }];
 }
 
-function keepBudget(view: ClusterView): readonly Action[] {
+function reconcileBudget(view: ClusterView): readonly Action[] {
   const { observed, spec, context, list } = view;
   const seen = observed.budget;
   if (!spec.budgetEnabled) return seen === undefined ? [] : [dropBudget(seen)];

@@ -1,6 +1,6 @@
-// Owns the way to the minor version before. etcd's members refuse to start below the version of
-// their cluster, so the cluster is told first; it lowers its version and that of its data, and from
-// then on members are started with the older one (target-version.ts), by the usual roll. When
+// Downgrades by one minor version. etcd's members refuse to start below the version of their
+// cluster, so the cluster is told first; it lowers its version and that of its data, and from then
+// on members are started with the older one (target-version.ts), by the usual roll. When
 // spec.version is raised again meanwhile, the cluster is told that too.
 import { compareVersions, parseVersion } from '../../api/versions.ts';
 import { normal, warning } from '../../model/action.ts';
@@ -10,7 +10,7 @@ import { isSameMinor, targetVersion } from '../view/target-version.ts';
 import type { ClusterView } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
 
-export function lowerVersion(view: ClusterView): Step | undefined {
+export function prepareDowngrade(view: ClusterView): Step | undefined {
   const { list, clusterId, counts, members, observed, cluster, spec } = view;
   if (list === undefined || clusterId === undefined) return undefined;
   const told = members.flatMap(({ answer }) => answer?.downgradeTarget ?? [])[0];

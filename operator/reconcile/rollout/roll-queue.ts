@@ -1,5 +1,5 @@
-// Owns what a cluster does while other clusters roll first (controller/roll-slots.ts): everything
-// but replacing healthy Pods for their configuration or image.
+// Plans for a cluster that waits for other clusters to roll (roll-limit.ts): everything except
+// replacing healthy Pods for their configuration or image.
 
 import { scale } from '../members/scale.ts';
 import { defragment } from '../storage/defragment.ts';

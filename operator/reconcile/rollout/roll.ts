@@ -1,7 +1,7 @@
-// Owns the replacing of Pods that run but are built from an older specification, one at a time:
-// first for configuration, later, after scaling, for another image. A Pod is stopped only when
-// every voter is healthy, caught up and ready, so the first one that does not come back ends the
-// roll. The leader is last, and hands over before.
+// Replaces running Pods that are built from an older spec, one at a time: first for configuration,
+// then, after scaling, for a new image. A Pod is stopped only when every voter is healthy, caught
+// up and ready, so the first one that does not come back ends the roll. The leader is last, and
+// hands over before.
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
@@ -9,7 +9,7 @@ import { canRemove, moveLeader } from '../members/removal.ts';
 import { needsNewMember } from '../members/surge.ts';
 import { deletePod } from '../objects/pods.ts';
 import { outcomeOf } from '../view/outcomes.ts';
-import { awaitSuccessor } from '../view/pod-dry-run.ts';
+import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.ts';
 import { canStopVoter } from '../view/quorum.ts';
 import type { Step } from '../view/step.ts';
@@ -48,7 +48,7 @@ export function roll(
   }
   const saving = hasOldImage(view, victim) ? awaitUpgradeBackup(view) : undefined;
   if (saving !== undefined) return saving;
-  const refused = awaitSuccessor(view, victim, reason);
+  const refused = awaitDryRun(view, victim, reason);
   if (refused !== undefined) return refused;
   const left = `${old.length} of ${voters.length} left`;
   if (victim.isLeader && voters.length > 1) {

@@ -1,20 +1,19 @@
-// Owns the conditions: what is said about the cluster, on every path, from the same picture the
-// acts were decided on.
+// Computes the conditions, on every path, from the same view that the actions were planned on.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
-import { judgeArchive } from '../backups/archive.ts';
+import { evaluateArchive } from '../backups/archive.ts';
 import { keptText } from '../lifecycle/kept-volumes.ts';
 import { isNamelessCorruption } from '../members/corrupt.ts';
 import { isTooFullToShrink } from '../members/surge.ts';
 import { hasFailedRoll } from '../rollout/failed-roll.ts';
 import { atLimit } from '../storage/auto-grow.ts';
 import { notGrown, whyNotGrown } from '../storage/volume-expansion.ts';
-import { judgeRotation } from '../tls/ca-rotation.ts';
-import { judgeSecured } from '../tls/certificates.ts';
-import { judgeAuth } from '../users/auth.ts';
-import { judgePlacement } from '../view/placement.ts';
+import { evaluateRotation } from '../tls/ca-rotation.ts';
+import { securedCondition } from '../tls/certificates.ts';
+import { evaluateAuth } from '../users/auth.ts';
+import { evaluatePlacement } from '../view/placement.ts';
 import {
-  hasImageTrouble,
+  hasImageProblem,
   isFailing,
   isOutOfMemory,
   isVolumeGoing,
@@ -30,26 +29,31 @@ export function judge(
   { step, applied }: { readonly step: Step; readonly applied: ConditionDraft },
   clusterId?: string,
 ): readonly ConditionDraft[] {
-  const available = judgeAvailable(view, clusterId);
+  const available = availableCondition(view, clusterId);
   const progressing: ConditionDraft = {
     type: 'Progressing',
     status: (step.isMoving ?? step.reason !== 'Converged') ? 'True' : 'False',
     reason: step.reason,
     message: step.message,
   };
-  const optional = [judgeSecured(view), judgeRotation(view), judgeAuth(view), judgeArchive(view)];
+  const optional = [
+    securedCondition(view),
+    evaluateRotation(view),
+    evaluateAuth(view),
+    evaluateArchive(view),
+  ];
   return [
-    judgeReady(view, available, progressing),
+    readyCondition(view, available, progressing),
     available,
     progressing,
     applied,
-    judgeDegraded(view),
-    judgeProtected(view),
+    degradedCondition(view),
+    protectedCondition(view),
     ...optional.flatMap((condition) => condition ?? []),
   ];
 }
 
-function judgeAvailable(view: ClusterView, clusterId: string | undefined): ConditionDraft {
+function availableCondition(view: ClusterView, clusterId: string | undefined): ConditionDraft {
   const draft = (
     status: ConditionDraft['status'],
     reason: ConditionReason,
@@ -66,7 +70,7 @@ function judgeAvailable(view: ClusterView, clusterId: string | undefined): Condi
   }
   const isAsleep = members.every(({ phase }) => phase === 'Dormant');
   if (isAsleep && spec.replicas === 0) return draft('False', 'ScaledToZero', 'spec.replicas is 0');
-  if (clusterId === undefined) return draft('False', 'Bootstrapping', notBorn(view));
+  if (clusterId === undefined) return draft('False', 'Bootstrapping', notBootstrapped(view));
   if (view.observed.memberList.kind === 'known') {
     return draft('Unknown', 'ClusterIdMismatch', view.listProblem);
   }
@@ -74,13 +78,13 @@ function judgeAvailable(view: ClusterView, clusterId: string | undefined): Condi
   return draft('Unknown', 'NoContact', view.listProblem);
 }
 
-function notBorn(view: ClusterView): string {
+function notBootstrapped(view: ClusterView): string {
   const [seed] = view.members;
   const symptom = seed === undefined ? '' : symptomOf(view, seed);
   return `no member has reported yet${symptom === '' ? '' : `: ${seed?.name} (${symptom})`}`;
 }
 
-function judgeReady(
+function readyCondition(
   view: ClusterView,
   available: ConditionDraft,
   progressing: ConditionDraft,
@@ -119,7 +123,7 @@ function judgeReady(
 }
 
 /** The worst trouble first; one condition has room for one. */
-function judgeDegraded(view: ClusterView): ConditionDraft {
+function degradedCondition(view: ClusterView): ConditionDraft {
   const { members, observed } = view;
   const inUse = members.filter((member) => member.phase !== 'Dormant' && !isLeaving(member));
   const voters = inUse.filter((member) => !isJoining(member));
@@ -137,7 +141,7 @@ function judgeDegraded(view: ClusterView): ConditionDraft {
     ['VolumeLost', voters.filter((member) => member.isVolumeLost)],
     ['VolumeTerminating', voters.filter(isVolumeGoing)],
     ['OutOfMemory', voters.filter((member) => isOutOfMemory(member))],
-    ['ImageUnavailable', inUse.filter((member) => hasImageTrouble(view, member))],
+    ['ImageUnavailable', inUse.filter((member) => hasImageProblem(view, member))],
     ['RollHalted', voters.filter((member) => hasFailedRoll(view, member))],
     ['MemberUnhealthy', voters.filter((member) => !member.isHealthy && !member.isPodReady)],
     ['MemberUnreachable', voters.filter((member) => !member.isHealthy)],
@@ -177,7 +181,7 @@ function failingJoins(view: ClusterView, inUse: readonly MemberView[]): string |
   return `${voters} of ${view.spec.replicas} voters; ${why}`;
 }
 
-function judgeProtected(view: ClusterView): ConditionDraft {
+function protectedCondition(view: ClusterView): ConditionDraft {
   const { spec, observed } = view;
   const type = 'Protected';
   if (!spec.budgetEnabled) return { type, status: 'False', reason: 'BudgetDisabled', message: '' };
@@ -187,7 +191,7 @@ function judgeProtected(view: ClusterView): ConditionDraft {
   if (observed.budget === undefined) {
     return { type, status: 'False', reason: 'Bootstrapping', message: 'not created yet' };
   }
-  const misplaced = judgePlacement(view);
+  const misplaced = evaluatePlacement(view);
   if (misplaced !== undefined) return misplaced;
   const floor = observed.budget.spec.minAvailable;
   const message = `drains leave at least ${floor} voters`;

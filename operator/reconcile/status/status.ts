@@ -1,4 +1,4 @@
-// Owns the status of the cluster. It is made anew from the picture each time; only what cannot be
+// Builds the status of the cluster. It is recreated from the picture each time; only what cannot be
 // seen (latches, and lists while the member list cannot be read) is carried over. Figures that
 // always move are published in steps.
 import { RELEASE } from '../../../lib/base/release.ts';
@@ -128,12 +128,12 @@ function memberEntry({ cluster }: ClusterView, member: MemberView): MemberStatus
     phase: member.phase,
     healthy: member.isHealthy,
     ...(image === undefined ? {} : { image }),
-    ...(answer === undefined ? {} : figures(member, answer.version, before)),
+    ...(answer === undefined ? {} : statistics(member, answer.version, before)),
     ...(alarms.length === 0 ? {} : { alarms }),
   };
 }
 
-function figures(
+function statistics(
   { answer, raftIndexLag }: MemberView,
   version: string,
   before: MemberStatusEntry | undefined,

@@ -1,7 +1,7 @@
-// Owns storage.autoGrow: when the quota of the database is raised, and the volumes with it. Each
-// growth is noted in the status, and is then part of what the cluster is to be like (grown.ts):
-// growth.ts asks for the volumes, roll.ts brings the quota to one member after the other. There is
-// none while a member is away, or has not got the last one yet.
+// Raises the quota of the database, and the volumes with it (storage.autoGrow). Each growth is
+// noted in the status, and is then part of what the cluster is to be like (grown.ts):
+// volume-expansion.ts asks for the volumes, roll.ts brings the quota to one member after the other.
+// There is none while a member is away, or has not got the last one yet.
 
 import { findCondition } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';

@@ -1,5 +1,5 @@
-// Owns maintenance.defrag: when a well cluster with nothing else to do defragments its members.
-// Only where it frees enough, and only at the time of day that was asked for.
+// Defragments the members of a healthy, idle cluster (maintenance.defrag). Only where it frees
+// enough, and only at the time of day that was asked for.
 import { DEFAULTS } from '../../api/defaults.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { Step } from '../view/step.ts';

@@ -1,5 +1,5 @@
-// Owns how far a database that is nearly full grows: to twice its quota, on volumes of twice that
-// size, and never beyond the limit. Volumes grow first, for a quota larger than its volume protects
+// Computes how far a nearly full database grows: to twice its quota, on volumes of twice that size,
+// and never beyond the limit. Volumes grow first, for a quota larger than its volume protects
 // nobody from a full disk.
 import { GROWTH_FACTOR, SHRINK_ROOM_RATIO } from '../view/limits.ts';
 

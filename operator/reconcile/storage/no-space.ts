@@ -1,4 +1,4 @@
-// Owns the NOSPACE alarm: etcd refuses all writes while any member has it, and nobody takes it away
+// Handles the NOSPACE alarm: etcd refuses all writes while any member has it, and never disarms it
 // by itself. What fills the database is told always, and the alarm disarmed when storage.autoGrow
 // has made space; the rest costs history, and is asked for with maintenance.noSpaceRemedy:
 //
@@ -27,7 +27,7 @@ export function remedyNoSpace(view: ClusterView): Step | undefined {
   const alarms = (observed.alarms ?? []).filter(({ type }) => type === 'NOSPACE');
   if (list === undefined || alarms.length === 0) return undefined;
   const space = cluster.status?.space ?? {};
-  if (space.fullSince === undefined) return tell(view, space);
+  if (space.fullSince === undefined) return report(view, space);
   // How full a member without a record is, is known when it has one again.
   if (view.orphans.length > 0 || isGrowing(view)) return undefined;
   if (!spec.noSpaceRemedy && spec.storage.autoGrow === undefined) return undefined;
@@ -58,7 +58,7 @@ function isReclaimable(usage: Usage): boolean {
   return isFull(usage) && sizeBytes - inUseBytes >= sizeBytes * RECLAIM_RATIO_MIN;
 }
 
-function tell(view: ClusterView, space: SpaceStatus): Step {
+function report(view: ClusterView, space: SpaceStatus): Step {
   const event = warning('DatabaseFull', 'the database is full (NOSPACE), largest prefixes');
   return {
     ...step('finding the largest prefixes', [

@@ -1,6 +1,6 @@
-// Owns how full members are, and the defragmentation of one after the other: followers first, and
-// the leader when it has handed over. etcd answers nobody while it defragments; a member of ours
-// goes on, and is done at once.
+// Measures how full members are, and defragments them in turn: followers first, the leader after a
+// leadership transfer. etcd answers nobody while it defragments; a member of ours goes on, and is
+// done at once.
 import type { EtcdClusterStatus, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { formatBytes, parseQuantity } from '../../api/quantity.ts';
 import type { ConditionReason } from '../../api/reasons.ts';

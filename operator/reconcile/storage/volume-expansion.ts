@@ -1,7 +1,7 @@
-// Owns the growing of volumes when storage.size has been raised. Kubernetes refuses it where the
-// storage class does not allow it, for good, and as long as a claim is not bound. So it comes after
-// all else, nothing waits for it, and it is asked for again only after a while: that it was asked
-// for is latched in the status, and a claim that is still too small then is said to be.
+// Expands volumes when storage.size has been raised. Kubernetes refuses it where the storage class
+// does not allow it, for good, and as long as a claim is not bound. So it comes after all else,
+// nothing waits for it, and it is asked for again only after a while: that it was asked for is
+// latched in the status, and a claim that is still too small then is said to be.
 import { parseQuantity } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
@@ -10,7 +10,7 @@ import { GROWTH_RETRY_MS, WAIT_REPORT_MS } from '../view/limits.ts';
 import type { Latches } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
-export function growVolumes(view: ClusterView): readonly Action[] {
+export function expandVolumes(view: ClusterView): readonly Action[] {
   const { cluster, spec, nowMs } = view;
   const askedMs = parseTime(cluster.status?.lastGrowth);
   const isNew = askedMs === undefined || cluster.status?.growthSize !== spec.storage.size;

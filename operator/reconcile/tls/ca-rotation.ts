@@ -1,5 +1,5 @@
-// Owns the replacing of certificate authorities under a running cluster, so that no call fails. At
-// each moment whoever is shown a certificate trusts the authority that has signed it:
+// Rotates the CAs of a running cluster without failing a request. At each moment whoever is shown a
+// certificate trusts the authority that has signed it:
 //
 //    Overlap   the new authority is trusted beside the old one, by members, operator and clients
 //    Reissue   the new one signs all certificates
@@ -128,7 +128,10 @@ export function hasLost({ former, trusted }: PresentSecret): boolean {
  * Kubelet looks at a Pod's Secrets once a minute, and at once when the Pod changes. Pods have a
  * mark of what their files should be.
  */
-export function hurryFiles(view: ClusterView, rotation: Rotation | undefined): readonly Action[] {
+export function refreshSecrets(
+  view: ClusterView,
+  rotation: Rotation | undefined,
+): readonly Action[] {
   if (rotation === undefined || rotation.waitsFor === WRITTEN) return [];
   const mark = fingerprint(
     sidesOf(view).map(({ leaves }) =>
@@ -147,7 +150,7 @@ export function hurryFiles(view: ClusterView, rotation: Rotation | undefined): r
 }
 
 /** What is told of it, while it goes on. */
-export function judgeRotation(view: ClusterView): ConditionDraft | undefined {
+export function evaluateRotation(view: ClusterView): ConditionDraft | undefined {
   const rotation = rotationOf(view);
   if (rotation === undefined) return undefined;
   const { phase, isAborted, waitsFor } = rotation;
@@ -219,10 +222,10 @@ function whyNotTrusted(view: ClusterView, sides: readonly Side[]): string | unde
   return whyHeld(view, ({ pod }, loaded) => {
     if (!loaded.isTold) return pod?.metadata.annotations?.[ANNOTATION_AUTHORITIES] === mark;
     return sides
-      .filter(({ surface }) => judgesClients(view, surface))
+      .filter(({ surface }) => verifiesClients(view, surface))
       .every((side) => {
         const trusted = new Set(memberLeaf(view, side)?.trusted);
-        const prints = printsOf(loaded, side.surface, 'authority');
+        const prints = fingerprintsOf(loaded, side.surface, 'authority');
         return prints.size === trusted.size && [...trusted].every((print) => prints.has(print));
       });
   });
@@ -240,9 +243,9 @@ function whyNotShown(
     if (!loaded.isTold) return view.nowMs - (parseTime(since) ?? 0) >= FILES_ARRIVE_MS;
     return sides.every((side) => {
       const shown = memberLeaf(view, side)?.certificate.fingerprint ?? '';
-      if (!printsOf(loaded, side.surface, 'server').has(shown)) return false;
+      if (!fingerprintsOf(loaded, side.surface, 'server').has(shown)) return false;
       const called = side.surface === 'peer' ? (calling?.certificate.fingerprint ?? shown) : shown;
-      return side.surface === 'client' || printsOf(loaded, 'peer', 'client').has(called);
+      return side.surface === 'client' || fingerprintsOf(loaded, 'peer', 'client').has(called);
     });
   });
 }
@@ -253,7 +256,7 @@ function whyHeld(
   isDone: (member: MemberView, loaded: LoadedCertificates) => boolean,
 ): string | undefined {
   const { members, list, observed, clusterId } = view;
-  // Those that start later find everything new, the first one and those that sleep.
+  // Those that start later find everything new, the first one and those that hibernate.
   const isRunning = members.some(({ pod }) => pod !== undefined);
   if (clusterId === undefined || !isRunning) return undefined;
   if (list === undefined) return 'the member list cannot be read';
@@ -302,11 +305,11 @@ function whyInUse(
 }
 
 /** Without a file of authorities etcd asks no client for a certificate. */
-function judgesClients({ spec }: ClusterView, surface: Surface): boolean {
+function verifiesClients({ spec }: ClusterView, surface: Surface): boolean {
   return surface === 'peer' || spec.tls.client?.clientCertAuth === true;
 }
 
-function printsOf(
+function fingerprintsOf(
   { certificates }: LoadedCertificates,
   surface: Surface,
   use: LoadedAs,

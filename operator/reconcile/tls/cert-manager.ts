@@ -1,12 +1,12 @@
-// Owns what is asked of cert-manager, where spec.tls names an issuer of it, and what is wrong while
-// the answer is not there. A cluster whose members have certificates does not need it to run.
+// Requests certificates from cert-manager when spec.tls names an issuer, and reports those that are
+// not issued. A cluster whose members have certificates does not need it to run.
 import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildRequests } from '../../specs/cert-manager.ts';
 import type { ClusterView } from '../view/view.ts';
 
-export function keepRequests(view: ClusterView): readonly Action[] {
+export function reconcileRequests(view: ClusterView): readonly Action[] {
   return buildRequests(view.context).flatMap((certificate) => {
     const { name, annotations } = certificate.metadata;
     const seen = view.observed.requests?.get(name);
@@ -31,7 +31,7 @@ export function isForeignRequest({ observed, context }: ClusterView, name: strin
 }
 
 /** Why a Secret that cert-manager is to write is not there; undefined for one of a user. */
-export function troubleWithRequest(
+export function problemWithRequest(
   view: ClusterView,
   name: string,
 ): { readonly reason: ConditionReason; readonly message: string } | undefined {

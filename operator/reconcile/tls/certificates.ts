@@ -1,5 +1,5 @@
-// Owns the certificates of a cluster: what is made and renewed, whether members can be started with
-// what there is, and the condition that tells of it.
+// Issues and renews the certificates of a cluster, decides whether members can start with them, and
+// computes their condition.
 //
 // A new authority takes the place of an old one in steps: see ca-rotation.ts.
 import type { ConditionDraft } from '../../api/conditions.ts';
@@ -26,7 +26,7 @@ import { RENEWED_AT_RATIO } from '../view/limits.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { hasLost, type Rotation, rotationOf, wantedAuthorities } from './ca-rotation.ts';
-import { isForeignRequest, troubleWithRequest } from './cert-manager.ts';
+import { isForeignRequest, problemWithRequest } from './cert-manager.ts';
 import { whyStillOpen } from './encryption.ts';
 
 interface Trouble {
@@ -34,8 +34,8 @@ interface Trouble {
   readonly message: string;
 }
 
-/** Certificates to be made, or made anew; authorities first. */
-export function keepCertificates(view: ClusterView): readonly Action[] {
+/** Certificates to be made, or recreated; authorities first. */
+export function reconcileCertificates(view: ClusterView): readonly Action[] {
   const rotation = rotationOf(view);
   const actions = templatesOf(view).flatMap((template) => {
     const seen = view.observed.secrets.get(template.metadata.name);
@@ -83,7 +83,7 @@ function changeOf(
   { template, seen }: Kept,
 ): Change | undefined {
   // Members keep the certificate they have until a valid one takes its place.
-  if ('source' in template && troubleWith(view, template.source) !== undefined) return undefined;
+  if ('source' in template && problemWith(view, template.source) !== undefined) return undefined;
   if (hasForeignOrigin(view, template)) return undefined;
   if (seen.kind === 'missing') return { why: 'created' };
   // What is somebody else's is never written to.
@@ -110,7 +110,7 @@ function changeOf(
   if (rotation?.isAborted === true && rotation.phase === 'Retire' && hasLost(seen)) {
     return { why: 'trusts the former CA again', isTrustOnly: true, others: 'restored' };
   }
-  const why = isAuthority ? undefined : whyAnew(view, rotation, { template, seen });
+  const why = isAuthority ? undefined : reissueReason(view, rotation, { template, seen });
   if (why !== undefined) return { why };
   const isSpare = seen.trusted.some((print) => !wanted.includes(print));
   if (rotation?.phase !== 'Retire' || rotation.isAborted || !isSpare) return undefined;
@@ -136,7 +136,7 @@ function newAuthority({ cluster, nowMs }: ClusterView, seen: PresentSecret): Cha
 }
 
 /** Why there should be another certificate, if all who are shown it trust the one who signs it. */
-function whyAnew(
+function reissueReason(
   view: ClusterView,
   rotation: Rotation | undefined,
   { template, seen }: { readonly template: Template; readonly seen: PresentSecret },
@@ -195,19 +195,19 @@ function isDue({ certificate }: PresentSecret, nowMs: number): boolean {
  */
 export function awaitCertificates(view: ClusterView): Step | undefined {
   const templates = templatesOf(view);
-  const isHeld = templates.some(({ metadata }) => troubleWithMade(view, metadata.name));
+  const isHeld = templates.some(({ metadata }) => problemWithIssued(view, metadata.name));
   // What is wrong with a source explains why there is no copy of it.
-  const trouble = isHeld ? troubleOf(view) : undefined;
+  const trouble = isHeld ? problemOf(view) : undefined;
   if (trouble === undefined) return undefined;
   const isMoving = trouble.reason === 'CertificatesPending';
   return { actions: [], ...trouble, isMoving };
 }
 
 /** Undefined for a cluster that has no certificates. */
-export function judgeSecured(view: ClusterView): ConditionDraft | undefined {
+export function securedCondition(view: ClusterView): ConditionDraft | undefined {
   const secrets = secretsOf(view.cluster);
   if (secrets.length === 0) return undefined;
-  const trouble = troubleOf(view);
+  const trouble = problemOf(view);
   if (trouble !== undefined) return { type: 'Secured', status: 'False', ...trouble };
   const { encrypted, opened } = view.context;
   if (opened.length > 0) {
@@ -223,18 +223,18 @@ export function judgeSecured(view: ClusterView): ConditionDraft | undefined {
 const UNREAD: ObservedSecret = { kind: 'unknown', message: 'not read yet' };
 
 /** The first thing that is wrong with what members and the operator need. */
-function troubleOf(view: ClusterView): Trouble | undefined {
+function problemOf(view: ClusterView): Trouble | undefined {
   const made = new Set(templatesOf(view).map(({ metadata }) => metadata.name));
   for (const name of secretsOf(view.cluster)) {
     const trouble = made.has(name)
-      ? troubleWithMade(view, name)
-      : (troubleWithRequest(view, name) ?? troubleWith(view, name));
+      ? problemWithIssued(view, name)
+      : (problemWithRequest(view, name) ?? problemWith(view, name));
     if (trouble !== undefined) return trouble;
   }
   return undefined;
 }
 
-function troubleWithMade({ nowMs, observed }: ClusterView, name: string): Trouble | undefined {
+function problemWithIssued({ nowMs, observed }: ClusterView, name: string): Trouble | undefined {
   const seen = observed.secrets.get(name) ?? UNREAD;
   if (seen.kind === 'unknown') return unreadable(name, seen.message);
   if (seen.kind === 'present' && !seen.isOwn) {
@@ -246,7 +246,7 @@ function troubleWithMade({ nowMs, observed }: ClusterView, name: string): Troubl
 }
 
 /** A Secret that somebody else fills. */
-function troubleWith({ nowMs, context, observed }: ClusterView, name: string): Trouble | undefined {
+function problemWith({ nowMs, context, observed }: ClusterView, name: string): Trouble | undefined {
   const seen = observed.secrets.get(name) ?? UNREAD;
   if (seen.kind === 'unknown') return unreadable(name, seen.message);
   if (seen.kind === 'missing') {

@@ -1,4 +1,4 @@
-// Owns turning TLS on and off under a running cluster, so that no call fails:
+// Turns TLS on and off under a running cluster, so that no call fails:
 //
 //    open    members take both, plain text and TLS, at the same port          Pods are rolled
 //    move    the others, the operator and clients call members in the new way, one after the other

@@ -1,5 +1,5 @@
-// Owns what is missing between a user as it should be and as it is: calls of etcd's Auth service,
-// in the order in which they have to be made. Each is done or does no harm when it is made again.
+// Computes the calls of etcd's Auth service, in order, that bring a user to its desired state. Each
+// is done or does no harm when it is made again.
 import type { Account, AuthCall, Permission, SeenAccount } from '../../model/auth.ts';
 import { idOf } from './permissions.ts';
 

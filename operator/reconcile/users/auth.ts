@@ -1,6 +1,6 @@
-// Owns authentication of a cluster: when it is switched on and off, the users that have every
-// right, and the condition that tells of it. It runs beside everything else and holds up nothing
-// but the birth: a cluster that is to have users serves nobody before root has a password.
+// Enables and disables authentication, maintains the administrators, and computes their condition.
+// It runs beside everything else and holds up nothing but the birth: a cluster that is to have
+// users serves nobody before root has a password.
 //
 //    off -> recorded in the status; users root and of the operator -> on -> (kept so) -> off again
 //
@@ -24,7 +24,7 @@ interface Trouble {
   readonly isMoving: boolean;
 }
 
-export function keepAuth(view: ClusterView): readonly Action[] {
+export function reconcileAuth(view: ClusterView): readonly Action[] {
   const { cluster, observed, clusterId } = view;
   const { auth } = observed;
   if (!hasAuth(cluster)) return [];
@@ -108,7 +108,7 @@ function actionOf(change: AuthCall): Action {
 
 /** Before the first member is made: nobody writes to it while everybody may. */
 export function awaitRoot(view: ClusterView): Step | undefined {
-  const trouble = wantsAuth(view.cluster) ? troubleWithSecret(view) : undefined;
+  const trouble = wantsAuth(view.cluster) ? problemWithSecret(view) : undefined;
   if (trouble !== undefined) return { actions: [], ...trouble };
   const name = operatorSecretName(view.context.name);
   const isNeeded = isRestored(view) && adminsOf(view.cluster).some(({ secret }) => secret === name);
@@ -118,7 +118,7 @@ export function awaitRoot(view: ClusterView): Step | undefined {
 
 /** While the cluster starts: restored or adopted data has users, and they shut the operator out. */
 export function awaitLogin(view: ClusterView): Step | undefined {
-  const { reason, message = '' } = judgeAuth(view) ?? {};
+  const { reason, message = '' } = evaluateAuth(view) ?? {};
   const isShutOut = reason === 'AuthRequiredNotConfigured' || reason === 'LoginRefused';
   return isShutOut ? { actions: [], reason, message, isMoving: false } : undefined;
 }
@@ -126,12 +126,12 @@ export function awaitLogin(view: ClusterView): Step | undefined {
 /** Last of all: a cluster is not as asked while it lets in everybody. */
 export function awaitAuth(view: ClusterView): Step | undefined {
   const isAsked = hasAuth(view.cluster) && view.list !== undefined;
-  const trouble = isAsked ? troubleOf(view) : undefined;
+  const trouble = isAsked ? problemOf(view) : undefined;
   return trouble === undefined ? undefined : { actions: [], ...trouble };
 }
 
 /** Undefined for a cluster without users. */
-export function judgeAuth(view: ClusterView): ConditionDraft | undefined {
+export function evaluateAuth(view: ClusterView): ConditionDraft | undefined {
   const { cluster, observed, list, clusterId, spec } = view;
   const type = 'Authenticated';
   if (!hasAuth(cluster)) {
@@ -144,7 +144,7 @@ export function judgeAuth(view: ClusterView): ConditionDraft | undefined {
   if (spec.replicas === 0 && list === undefined) {
     return { type, status: 'Unknown', reason: 'ScaledToZero', message: 'no member is running' };
   }
-  const trouble = troubleOf(view);
+  const trouble = problemOf(view);
   if (trouble === undefined && clusterId !== undefined) {
     return {
       type,
@@ -158,10 +158,10 @@ export function judgeAuth(view: ClusterView): ConditionDraft | undefined {
   return { type, status: isUnknown ? 'Unknown' : 'False', reason, message };
 }
 
-function troubleOf(view: ClusterView): Trouble | undefined {
+function problemOf(view: ClusterView): Trouble | undefined {
   const { cluster, observed, clusterId } = view;
   const { auth } = observed;
-  const secret = wantsAuth(cluster) ? troubleWithSecret(view) : undefined;
+  const secret = wantsAuth(cluster) ? problemWithSecret(view) : undefined;
   if (secret !== undefined) return secret;
   if (auth?.kind === 'known' && auth.problem !== undefined && auth.isEnabled) {
     return { reason: 'LoginRefused', message: auth.problem, isMoving: false };
@@ -183,12 +183,12 @@ function troubleOf(view: ClusterView): Trouble | undefined {
   return { reason: 'AuthPending', message, isMoving: true };
 }
 
-function troubleWithSecret(view: ClusterView): Trouble | undefined {
-  return troubleWithRootSecret(view) ?? troubleWithOperatorSecret(view);
+function problemWithSecret(view: ClusterView): Trouble | undefined {
+  return problemWithRootSecret(view) ?? problemWithOperatorSecret(view);
 }
 
 /** Its password gets every right: one that the operator did not choose is not used. */
-function troubleWithOperatorSecret({ context, observed }: ClusterView): Trouble | undefined {
+function problemWithOperatorSecret({ context, observed }: ClusterView): Trouble | undefined {
   const name = operatorSecretName(context.name);
   const seen = observed.logins.get(name);
   if (seen?.kind !== 'present') return undefined;
@@ -202,7 +202,7 @@ function troubleWithOperatorSecret({ context, observed }: ClusterView): Trouble 
 }
 
 /** With the Secret that the user brings. */
-function troubleWithRootSecret({ cluster, observed }: ClusterView): Trouble | undefined {
+function problemWithRootSecret({ cluster, observed }: ClusterView): Trouble | undefined {
   const name = cluster.spec.auth?.rootSecretRef?.name;
   if (name === undefined) return undefined;
   const seen = observed.logins.get(name) ?? { kind: 'unknown', message: 'not read yet' };

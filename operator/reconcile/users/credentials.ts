@@ -1,5 +1,5 @@
-// Owns how programs of a user get in, which follows from the client port of its cluster: with a
-// certificate of the operator's making, with one of the user's, or with a password.
+// Chooses a user's credentials by the client port of its cluster: a certificate that the operator
+// issues, the user's own, or a password.
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userSecretName } from '../../api/etcd-user.ts';

@@ -1,4 +1,5 @@
-// Owns permissions as etcd has them: ranges of bytes, as hexadecimal text, which has their order.
+// Permissions as etcd stores them: ranges of bytes, here as hexadecimal text, which sorts the same
+// way.
 import type { PermissionSpec } from '../../api/etcd-user.ts';
 import type { Access, Permission } from '../../model/auth.ts';
 

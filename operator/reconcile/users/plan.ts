@@ -1,5 +1,4 @@
-// Owns the decisions about an EtcdUser: what was seen, and what time it is, in; what to do and to
-// say, out.
+// Plans an EtcdUser: takes the observed state and the time, and returns actions and the status.
 //
 //    finalizer -> name recorded -> Secret -> role with its permissions -> user with the role
 //
@@ -36,7 +35,7 @@ export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined
   const { user } = known;
   const { metadata } = user;
   if (metadata.deletionTimestamp !== undefined) return leave(known);
-  const trouble = troubleWith(known);
+  const trouble = problemWith(known);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   if (metadata.finalizers?.includes(USER_FINALIZER) === true) return undefined;
   const event = normal('FinalizerAdded', `operator now manages the user ${usernameOf(user)}`);
@@ -45,7 +44,7 @@ export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined
 
 export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const { user } = seen;
-  const trouble = troubleWithSecret(seen);
+  const trouble = problemWithSecret(seen);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   const username = usernameOf(user);
   // Recorded right before the first change: a user is deleted only by whom it was made for.
@@ -81,7 +80,7 @@ export function accountOf({ user, cluster }: KnownUser): WantedAccount {
   return { user: username, role: username, ...secret };
 }
 
-function troubleWith({ user, cluster, all }: KnownUser): Verdict | undefined {
+function problemWith({ user, cluster, all }: KnownUser): Verdict | undefined {
   const problems = validateUser(user);
   if (problems.length > 0) return { reason: 'InvalidSpec', message: problemsText(problems) };
   const name = user.spec.clusterName;
@@ -113,7 +112,7 @@ function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
   return first.metadata.name;
 }
 
-function troubleWithSecret({ user, login, certificate }: ObservedUser): Verdict | undefined {
+function problemWithSecret({ user, login, certificate }: ObservedUser): Verdict | undefined {
   const secret = login ?? certificate;
   const name = userSecretName(user);
   if (secret?.kind === 'unknown') {

@@ -1,6 +1,6 @@
-// Owns the rule that the usual care starts and changes no member while a lost quorum is being
-// recovered: old data that came back beside the survivor would be a second cluster. Nor while a
-// restore removes the members: one that started then would take writes that are discarded.
+// Keeps the upkeep from starting or changing members during a quorum recovery: old data that came
+// back beside the survivor would be a second cluster. Nor while a restore removes the members: one
+// that started then would take writes that are discarded.
 import { isForcedPod } from '../../specs/forced-pod.ts';
 import type { ClusterView, MemberView } from './view.ts';
 

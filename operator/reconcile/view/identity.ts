@@ -1,7 +1,7 @@
-// Owns who is who: which line of the member list is which member, and which volume. People change
-// peer URLs with etcdctl and take labels off objects, and both stay what they are. So the member ID
-// that was recorded counts before the URL, the URL before the name that etcd has for the member,
-// and the UID of a volume before its labels.
+// Matches the entries of the member list to members and volumes. People change peer URLs with
+// etcdctl and take labels off objects, and both stay what they are. So the member ID that was
+// recorded counts before the URL, the URL before the name that etcd has for the member, and the UID
+// of a volume before its labels.
 import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { ANNOTATION_VOUCHED, LABEL_CLUSTER_UID } from '../../api/labels.ts';

@@ -1,4 +1,4 @@
-// Owns the waits and bounds of the planner, each with its reason.
+// The waits and bounds of the planner, each with its reason.
 
 /** A change was made: look again as soon as its effect can be seen. */
 export const REQUEUE_AFTER_ACT_MS = 1_000;

@@ -1,6 +1,5 @@
-// Owns the pace of writes that are needed again and again: refused by the API server, or done and
-// undone by somebody else. Each waits longer than the one before, for itself alone, and the status
-// says why (applied.ts).
+// Backs off writes that the API server keeps refusing, or that someone else keeps reverting. Each
+// waits longer than the one before, for itself alone, and the status says why (applied.ts).
 //
 //    refused             tried again after 1 s, 2 s, 4 s ... 1 min
 //    done, needed again  twice at once, then after 10 s, 20 s ... 5 min
@@ -119,7 +118,7 @@ export interface Paced {
 export function pace(actions: readonly Action[], outcomes: Outcomes, nowMs: number): Paced {
   const held = new Set<string>();
   for (const action of actions) {
-    // growth.ts has a pace of its own.
+    // volume-expansion.ts has a pace of its own.
     if (action.chain === undefined || action.kind === 'growClaim') continue;
     const outcome = outcomeOf(outcomes, action);
     // Labels keep clients from the wrong members: as soon as they may be changed, they are.

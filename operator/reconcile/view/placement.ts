@@ -14,7 +14,7 @@ const zoneOf: DomainOf = ({ observed }, { pod }) =>
   observed.nodes?.get(pod?.spec.nodeName ?? '')?.zone ?? pod?.metadata.labels?.[LABEL_ZONE];
 
 /** Undefined when no single node or zone is known to hold the quorum up. */
-export function judgePlacement(view: ClusterView): ConditionDraft | undefined {
+export function evaluatePlacement(view: ClusterView): ConditionDraft | undefined {
   const voters = votersOf(view);
   // Two voters survive no loss wherever they are: only sharing a place is worse.
   const fatal = Math.max(2, voters.length - quorumOf(voters.length) + 1);

@@ -1,7 +1,7 @@
-// Owns the rule that no Pod is deleted, and no member added, before the API server has agreed to
-// the Pod that comes after it. The Pod that the specification describes now is created in a dry
-// run, once for all members, and its answer is remembered: a typo, a policy or a webhook stops the
-// change before the first Pod, in the API server's own words.
+// Ensures that no Pod is deleted, and no member added, before the API server has accepted the new
+// Pod in a dry run. The Pod that the specification describes now is created in a dry run, once for
+// all members, and its answer is remembered: a typo, a policy or a webhook stops the change before
+// the first Pod, in the API server's own words.
 
 import type { Pod } from '../../api/kube-objects.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
@@ -25,7 +25,7 @@ export type Verdict =
   | { readonly kind: 'refused'; readonly refusal: string };
 
 /** Of the Pod that would follow `pod`, or be one more when that is undefined. */
-export function judgeSuccessor(view: ClusterView, pod: Pod | undefined): Verdict {
+export function evaluateDryRun(view: ClusterView, pod: Pod | undefined): Verdict {
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
   if (outcome === undefined) return { kind: 'unknown' };
   const refusal = refusalFor(outcome, pod);
@@ -37,12 +37,12 @@ export function judgeSuccessor(view: ClusterView, pod: Pod | undefined): Verdict
 }
 
 /** Undefined when the Pod may come; else the step that asks, or says why not. */
-export function awaitSuccessor(
+export function awaitDryRun(
   view: ClusterView,
   member: Pick<MemberView, 'place' | 'pod'>,
   reason: Step['reason'],
 ): Step | undefined {
-  const verdict = judgeSuccessor(view, member.pod);
+  const verdict = evaluateDryRun(view, member.pod);
   if (verdict.kind === 'accepted') return undefined;
   const actions = verdict.kind === 'unknown' ? [checkPod(view, member)] : [];
   if (verdict.refusal === undefined) {

@@ -1,5 +1,5 @@
-// Owns the reading of a Pod's troubles: what it suffers from, in Kubernetes' own words, which of
-// that a new member would cure, and which it would only repeat.
+// Diagnoses a Pod in Kubernetes' own terms, and distinguishes the problems that a new member would
+// fix from those that it would repeat.
 
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { ANNOTATION_CONFIG_HASH, ANNOTATION_IMAGE } from '../../api/labels.ts';
@@ -22,7 +22,7 @@ const IMAGE_TROUBLES: ReadonlySet<string> = new Set([
  * The image or the configuration is at fault: any other member would fail in the same way. Not when
  * another one runs just that: then it is the node, and a member elsewhere is the cure.
  */
-export function hasImageTrouble({ members }: ClusterView, { name, pod }: MemberView): boolean {
+export function hasImageProblem({ members }: ClusterView, { name, pod }: MemberView): boolean {
   if (!IMAGE_TROUBLES.has(pod?.status?.container?.waitingReason ?? '')) return false;
   return !members.some(
     (other) => other.name !== name && other.isPodReady && isBuiltAs(other.pod, pod),

@@ -1,6 +1,6 @@
-// Owns the one refusal of a successor that its deletion cures: a quota without room for both Pods.
-// The API server tells what it counted, "exceeded quota: all, requested: pods=1, used: pods=3,
-// limited: pods=3"; what the old Pod uses will be free.
+// Detects the one refusal of a new Pod that deleting the old one fixes: a quota without room for
+// both. The API server tells what it counted, "exceeded quota: all, requested: pods=1, used:
+// pods=3, limited: pods=3"; what the old Pod uses will be free.
 import type { Pod } from '../../api/kube-objects.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 

@@ -1,4 +1,4 @@
-// Owns the arithmetic that guards every act against members.
+// The quorum arithmetic that guards every action on a member.
 //
 // Removing a voter is proposed by the voters there are, and served by those that stay. With v
 // voters of which h are healthy, removing x needs h >= quorum(v) to be committed (x included, if it

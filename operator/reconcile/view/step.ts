@@ -1,5 +1,5 @@
-// Owns the shape of what one concern answers: undefined (nothing to do here, ask the next), or a
-// step, which ends the search. A step without actions waits, and says for what.
+// What a concern returns: undefined (nothing to do, ask the next), or a step, which ends the
+// search. A step without actions waits, and says for what.
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import type { ConditionReason } from '../../api/reasons.ts';

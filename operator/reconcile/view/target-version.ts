@@ -1,6 +1,6 @@
-// Owns which version members are started with: spec.version, if etcd allows the step from what
-// runs, else the one before. Checked against what the members say they run, not against the last
-// specification: three quick edits of one minor each are three minors.
+// Chooses the version that members start with: spec.version if etcd allows the step from the
+// running one, else the previous version. Checked against what the members say they run, not
+// against the last specification: three quick edits of one minor each are three minors.
 
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';

@@ -1,5 +1,5 @@
-// Owns the joining of what was seen into one picture: each member with its object, Pod, claim, line
-// of the member list and own answer (identity.ts).
+// Joins the observations into one view: each member with its object, Pod, claim, entry in the
+// member list and own status (identity.ts).
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase, type MemberPhase } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
@@ -170,7 +170,7 @@ function isLeader(id: string | undefined, leaderId: string | undefined): boolean
 }
 
 /**
- * A volume is lost when it is not the one recorded: a claim made anew is an empty one. A member
+ * A volume is lost when it is not the one recorded: a claim recreated is an empty one. A member
  * that has booted and has no claim has lost it even if none was recorded.
  */
 function isVolumeLost(

@@ -1,7 +1,7 @@
-// Owns bringing the membership up to date where it comes from elsewhere. Members of 3.5 write who
-// was added and removed into their database, and nothing that changed since: promotions, names and
-// addresses are in the snapshot's v2 store and in the log after it. A voter taken for a learner
-// would make this member count another quorum than the others do.
+// Updates a membership that comes from elsewhere. Members of 3.5 write who was added and removed
+// into their database, and nothing that changed since: promotions, names and addresses are in the
+// snapshot's v2 store and in the log after it. A voter taken for a learner would make this member
+// count another quorum than the others do.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';

@@ -1,5 +1,5 @@
-// Owns what a member with an empty disk starts from: the cluster it founds with others, or the
-// running one it joins. etcd: server/etcdserver/bootstrap.go bootstrapNewClusterNoWAL,
+// Bootstraps a member with an empty disk: it forms a new cluster with others, or joins a running
+// one. etcd: server/etcdserver/bootstrap.go bootstrapNewClusterNoWAL,
 // bootstrapExistingClusterNoWAL.
 
 import { lookup } from 'node:dns/promises';

@@ -1,6 +1,6 @@
-// Owns completing the configuration of a new member whose --initial-cluster is left to discovery:
-// by the SRV records of a domain, or by registering in a running etcd cluster. A member that has
-// data does not ask: its log knows the members.
+// Completes the configuration of a new member whose --initial-cluster is left to discovery: by the
+// SRV records of a domain, or by registering in a running etcd cluster. A member that has data does
+// not ask: its log knows the members.
 import { addressOf } from '../../../lib/base/address.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { initialCluster } from '../../cluster/bootstrap.ts';

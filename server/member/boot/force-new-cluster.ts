@@ -1,5 +1,5 @@
-// Owns going on with a store whose raft log is lost, when --force-new-cluster says so: a new log
-// that begins where the store ends, and a cluster of this member alone.
+// Implements --force-new-cluster for a store whose raft log is lost: a new log that begins where
+// the store ends, and a cluster of this member alone.
 
 import { EMPTY_BYTES, utf8Text } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';

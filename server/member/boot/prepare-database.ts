@@ -1,6 +1,5 @@
-// Owns what is done to the database between opening it and using it: taking over the one of a Go
-// etcd, and giving back space when the start is told to. etcd: server/etcdserver/bootstrap.go
-// maybeDefragBackend.
+// Prepares the opened database for use: takes over that of a Go etcd, and defragments if the
+// settings ask for it. etcd: server/etcdserver/bootstrap.go maybeDefragBackend.
 
 import { existsSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Owns reading a member's raft log before anything is opened: the newest snapshot that the log
-// knows, and what comes after it. Changes nothing on the disk.
+// Reads a member's raft log before anything is opened: the newest snapshot that the log knows, and
+// what comes after it. Changes nothing on the disk.
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';

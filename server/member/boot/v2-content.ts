@@ -1,6 +1,7 @@
-// Owns the v2 API's content over the life of a member. It lives in memory, and on disk as etcd 3.5
-// has it: in the last raft snapshot and the log after it, so that directories of 3.5 are taken over
-// and snapshots are exchanged with its members. Where nobody uses the API there is nothing to keep.
+// Loads, snapshots and expires the content of the v2 API. It lives in memory, and on disk as etcd
+// 3.5 has it: in the last raft snapshot and the log after it, so that directories of 3.5 are taken
+// over and snapshots are exchanged with its members. Where nobody uses the API there is nothing to
+// keep.
 
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';

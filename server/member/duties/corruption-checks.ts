@@ -1,5 +1,5 @@
-// Owns asking members for their hashes and acting on what they say: refuse to start with other data
-// than the peers', raise the CORRUPT alarm. etcd: server/etcdserver/corrupt.go, monitorKVHash and
+// Compares the hashes of members: refuses to start with data that differs from the peers', and
+// raises the CORRUPT alarm. etcd: server/etcdserver/corrupt.go, monitorKVHash and
 // monitorCompactHash. Beyond etcd, with --corrupt-auto-recover: the leader's data for a member
 // whose own differs from the quorum's.
 

@@ -1,5 +1,5 @@
-// Owns --initial-election-tick-advance: a member that starts among others and hears of no leader
-// waits less than a whole election timeout for its first election. etcd:
+// Implements --initial-election-tick-advance: a member that starts among others and hears of no
+// leader waits less than a whole election timeout for its first election. etcd:
 // server/etcdserver/server.go adjustTicks.
 
 import type { Logger } from '../../../lib/base/logger.ts';

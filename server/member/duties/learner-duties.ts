@@ -1,6 +1,5 @@
-// Owns carrying out what the learner keeper decides: one promotion or removal at a time, on the
-// leader, with every check a person's request would pass. Off unless a --learner-... flag asks for
-// it.
+// Executes the learner keeper's decisions: one promotion or removal at a time, on the leader, with
+// every check of a client's request. Off unless a --learner-... flag asks for it.
 
 import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -29,7 +28,7 @@ export function startLearnerDuties(
     const decision = look(keeper, member, transport);
     if (decision === undefined) return;
     isBusy = true;
-    carryOut(member, decision, logger, () => {
+    execute(member, decision, logger, () => {
       isBusy = false;
     });
   });
@@ -50,7 +49,7 @@ function look(
   return keeper.decide(SYSTEM_CLOCK.monotonicMs(), lastIndex, views);
 }
 
-function carryOut(
+function execute(
   { changes }: MemberParts,
   decision: LearnerDecision,
   logger: Logger,

@@ -1,5 +1,5 @@
-// Owns what the archive of the raft log needs of a member: the committed entries from its start on,
-// its place among the others, and snapshots. Without --archive-url there is none of it.
+// What the archive of the raft log needs of a member: the committed entries from its start on, its
+// place among the others, and snapshots. Without --archive-url there is none of it.
 
 import { must } from '../../../lib/base/assert.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';

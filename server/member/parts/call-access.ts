@@ -1,5 +1,5 @@
-// Owns who may call this member, put together from the configuration: tokens, passwords and
-// certificates on one side, the rules of the replicated users and roles on the other.
+// Assembles access control from the configuration: authentication by tokens, passwords and
+// certificates, and authorization by the replicated users and roles.
 
 import { availableParallelism } from 'node:os';
 import type { Logger } from '../../../lib/base/logger.ts';

@@ -1,6 +1,6 @@
-// Owns changes of the membership that a client asks for: the checks that keep a cluster from losing
-// its quorum, then the log. etcd: server/etcdserver/server.go AddMember and its neighbours,
-// adapters in cluster_util.go.
+// Handles membership changes that clients request: checks that the quorum is kept, then proposes
+// them. etcd: server/etcdserver/server.go AddMember and its neighbours, adapters in
+// cluster_util.go.
 
 import { addressOf } from '../../../lib/base/address.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';

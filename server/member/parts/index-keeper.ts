@@ -1,7 +1,7 @@
-// Owns keeping an image of mvcc's index on the disk while the member serves and when it ends, so
-// that a start reads the image and the records after it instead of all records, whatever ended the
-// process: when one is due, and at which pace it is made. After a start from an image it also fills
-// the index's hash table, for which the start does not wait.
+// Schedules and paces the images of mvcc's index that a member writes while it serves and when it
+// stops, so that a start reads the image and the later records instead of all records, however the
+// process ended. After a start from an image it also fills the index's hash table, for which the
+// start does not wait.
 //
 // With a million keys of 40 bytes an image is 9 to 13 MB and holds the event loop for 0.2 to 0.4 s
 // in all; docs/adr/0009.

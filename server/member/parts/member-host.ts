@@ -1,5 +1,5 @@
-// Owns what a member needs of whatever runs it: the etcd command, a program that embeds it, or a
-// test. Signals, exits and all else that concerns the whole process are on the host's side.
+// What a member needs of whatever runs it: the etcd command, a program that embeds it, or a test.
+// Signals, exits and all else that concerns the whole process are on the host's side.
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';

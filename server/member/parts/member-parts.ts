@@ -1,5 +1,4 @@
-// Owns the list of what a member is put together from, for those who put it together and those who
-// use the parts.
+// The interfaces of the parts that a member consists of.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { AlarmStore } from '../../alarm/alarm-store.ts';

@@ -1,5 +1,5 @@
-// Owns joining the node's port for membership to the membership book and to the v2 store, which
-// counts every change of it, and telling the network what changed.
+// Connects the node's membership port to the membership book and to the v2 store, which counts
+// every change, and notifies the transport.
 
 import { assert } from '../../../lib/base/assert.ts';
 import type { EtcdError } from '../../../lib/base/errors.ts';

@@ -1,5 +1,4 @@
-// Owns what a member asks of the leader beside raft's messages, and how a leader that stops gives
-// leadership away.
+// Requests to the leader outside of raft, and the leadership transfer of a leader that stops.
 
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';

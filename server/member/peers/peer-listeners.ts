@@ -1,4 +1,4 @@
-// Owns the peer port: where it listens, and with which certificates.
+// The peer port: where it listens, and with which certificates.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';

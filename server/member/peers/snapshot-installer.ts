@@ -1,6 +1,6 @@
-// Owns taking over a snapshot that the leader sent: its file and record first, then its database in
-// place of the store, then everything that is read from the store at start. etcd:
-// server/etcdserver/server.go applySnapshot.
+// Installs a snapshot from the leader: first its file and record, then its database in place of the
+// store, then everything that is read from the store at start. etcd: server/etcdserver/server.go
+// applySnapshot.
 
 import { assert } from '../../../lib/base/assert.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';

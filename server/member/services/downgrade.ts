@@ -1,6 +1,6 @@
-// Owns what clients may ask about a downgrade of the cluster: whether it is possible, to begin it
-// and to cancel it. The leader does the rest, see server/node/version-monitor.ts. etcd:
-// server/etcdserver/version/version.go and v3_server.go Downgrade.
+// Validates, enables and cancels a downgrade of the cluster. The leader does the rest, see
+// server/node/version-monitor.ts. etcd: server/etcdserver/version/version.go and v3_server.go
+// Downgrade.
 
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';

@@ -1,4 +1,4 @@
-// Owns the place of the Top service among the others. Its code is loaded by the first call.
+// Registers the Top service. Its code is loaded by the first call.
 import { copyBytes } from '../../../lib/base/bytes.ts';
 import type { TopDeps, TopService } from '../../console/top-service.ts';
 import type { ServiceTable, UnaryMethod } from '../../rpc/grpc/types.ts';

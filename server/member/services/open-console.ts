@@ -1,4 +1,4 @@
-// Owns putting the console on top of a member that serves. Loaded only with --listen-console-urls.
+// Starts the console on a running member. Loaded only with --listen-console-urls.
 import type { Logger } from '../../../lib/base/logger.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { formatId, type Member } from '../../cluster/member.ts';

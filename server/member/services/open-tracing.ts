@@ -1,4 +1,4 @@
-// Owns loading the tracing of calls, and with it OpenTelemetry, for members that are told to trace.
+// Loads OpenTelemetry for members that have tracing enabled.
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { ServerConfig } from '../../config/config.ts';

@@ -1,5 +1,4 @@
-// Owns the network face of a member: the gRPC services, the HTTP handler and the metrics, on top of
-// its parts.
+// Assembles a member's gRPC services, HTTP handler and metrics.
 
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { shownArguments } from '../../../lib/base/safe-text.ts';

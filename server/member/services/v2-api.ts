@@ -1,4 +1,4 @@
-// Owns joining the v2 API to the member: its store, the log, the membership and the passwords.
+// Connects the v2 API to the member: its store, the log, the membership and the passwords.
 
 import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';

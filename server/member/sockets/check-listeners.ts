@@ -1,7 +1,7 @@
-// Owns finding out, before a member touches its disk or speaks to anybody, whether it could serve
-// at all: addresses that are taken or not this machine's, certificates that cannot be read. A
-// member that fails later has joined its cluster already, and counts there. etcd binds its
-// listeners first for the same reason (server/embed/etcd.go).
+// Checks that a member can serve, before it touches its disk or the network: finds addresses that
+// are in use or not local, and unreadable certificates. A member that fails later has joined its
+// cluster already, and counts there. etcd binds its listeners first for the same reason
+// (server/embed/etcd.go).
 
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';

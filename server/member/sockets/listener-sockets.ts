@@ -1,4 +1,4 @@
-// Owns how the sockets of all listeners are made: --socket-reuse-port.
+// How the sockets of all listeners are made: --socket-reuse-port.
 import { sharedPort } from '../../../lib/process/shared-port.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { ListenOptions } from '../../listen/types.ts';

@@ -1,4 +1,4 @@
-// Owns translating the TLS settings of one side, clients or peers, to what a listener takes.
+// Translates the TLS settings of one side, clients or peers, to what a listener takes.
 
 import type { ServerConfig, TlsConfig } from '../../config/config.ts';
 import type { TlsOptions } from '../../listen/types.ts';

@@ -1,5 +1,5 @@
-// Owns --feature-gates=SetMemberLocalAddr: the address from which this member calls its peers, on
-// machines that have several. etcd: server/embed/config.go InferLocalAddr.
+// Implements --feature-gates=SetMemberLocalAddr: the address from which this member calls its
+// peers, on machines that have several. etcd: server/embed/config.go InferLocalAddr.
 
 import { BlockList, isIP } from 'node:net';
 import type { Logger } from '../../../lib/base/logger.ts';

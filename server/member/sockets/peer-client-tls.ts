@@ -1,4 +1,4 @@
-// Owns with which certificates this member calls its peers.
+// Chooses the certificates with which this member calls its peers.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -35,7 +35,7 @@ export function peerClientTls(config: ServerConfig): PeerTls {
 }
 
 /** Shows in the metrics which certificate the next call to a peer is made with. */
-export function tellPeerCertificate(config: ServerConfig, registry: MetricRegistry): void {
+export function logPeerCertificate(config: ServerConfig, registry: MetricRegistry): void {
   const file = callingCertificate(config);
   if (file === '') return;
   const metrics = new TlsMetrics(registry, 'peer', SYSTEM_CLOCK);
