@@ -4,6 +4,7 @@
 // the next interval, and what does not fit into memory until then is lost to the archive, not to
 // the cluster.
 
+import { assert } from '../../lib/base/assert.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import { formatId } from '../cluster/member.ts';
 import { ArchiveError } from './archive-error.ts';
@@ -159,6 +160,7 @@ export class Archiver {
     const chain =
       'epoch' in known ? known : await this.#takeOver({ found: known, term, appliedIndex });
     if (chain === undefined) return;
+    assert(chain.term === term, `the chain of term ${chain.term} is written in term ${term}`);
     // A restore of a later time has to begin after the entries whose times are too high.
     if (recent.takeClockStep(clock.wallMs())) chain.isBaseDue = true;
     await this.#writeSegments(chain);
@@ -231,6 +233,7 @@ export class Archiver {
           `entries ${chain.last.index + 1} to ${after.index} are lost to the archive`,
         );
       }
+      assert(last.index > chain.last.index, `the segment up to ${last.index} extends no chain`);
       const firstIndex = after.index + 1;
       const name = segmentName(writer, chain.chain, firstIndex, last);
       await putBytes(bucket, name, bytes, (stored) => endsWith(stored, { name, firstIndex, last }));
@@ -242,6 +245,9 @@ export class Archiver {
 
   async #writeHead(chain: OpenChain, completeMs: number): Promise<void> {
     const { bucket, writer, recent } = this.#deps;
+    assert(chain.hasBase, `a head of chain ${chain.chain} before its first base`);
+    const claimedIndex = chain.claimed?.last.index ?? 0;
+    assert(chain.last.index >= claimedIndex, `the head goes back from entry ${claimedIndex}`);
     const name = headName(writer, chain.epoch, ++chain.round);
     const head = { ...chain, claimed: undefined, completeMs };
     // What does not fit is left to a survey.

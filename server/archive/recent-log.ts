@@ -2,6 +2,8 @@
 // so that whoever leads next goes on where the last one ended. They are kept as the segments that
 // would be written, in bounded memory: when the archive falls too far behind, the oldest go, and
 // its chain ends there.
+
+import { assert } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Entry } from '../raft/types.ts';
 import { isCommand, isMarked, isWrite } from './entry-mark.ts';
@@ -101,6 +103,8 @@ export class RecentLog {
     if (this.#command !== undefined) this.#commandCrc = crc32c(0, this.#command.data);
     this.#command = undefined;
     const last = { ...segment.last, commandCrc: this.#commandCrc };
+    const endIndex = this.lastFinished?.index ?? segment.after.index;
+    assert(segment.after.index === endIndex, `a gap in the recent log after entry ${endIndex}`);
     this.#segments.push({ ...segment, last, commandCrcBefore });
     this.#segmentBytes += segment.bytes.length;
     while (this.#segmentBytes > this.#limits.totalBytesMax) this.#dropFirst();
@@ -175,6 +179,7 @@ export class RecentLog {
 
   #dropFirst(): void {
     this.#segmentBytes -= this.#segments.shift()?.bytes.length ?? 0;
+    assert(this.#segments.length > 0 || this.#segmentBytes === 0, 'an empty recent log has bytes');
   }
 }
 

@@ -1,5 +1,7 @@
 // The leader's periodic look at the whole archive, beside its rounds: which times can be restored,
 // whether the end can, and what has expired. Deleting is optional: the bucket may forbid it.
+
+import { assert } from '../../lib/base/assert.ts';
 import { formatId } from '../cluster/member.ts';
 import type { BaseKeeperDeps } from './base-keeper.ts';
 import { isFailure } from './bucket-bytes.ts';
@@ -168,7 +170,17 @@ export class Surveyor {
     const timesMs = new Map(trusted.map(({ name, base }) => [name, base.timeMs]));
     const endsMs = new Map(stretches.map(({ chain, untilMs }) => [chain, untilMs]));
     const oldestMs = clock.wallMs() - retentionMs;
-    return expiredNames(listChains(names), timesMs, oldestMs, { live: head.chain, endsMs });
+    const expired = expiredNames(listChains(names), timesMs, oldestMs, {
+      live: head.chain,
+      endsMs,
+    });
+    const gone = new Set(expired);
+    const needed = stretches.filter(({ reachesHead }) => reachesHead).flatMap(({ bases }) => bases);
+    assert(
+      needed.some(({ name }) => !gone.has(name)),
+      'retention would delete every base that the head can be restored from',
+    );
+    return expired;
   }
 
   #publish(): void {

@@ -3,6 +3,7 @@
 // meanwhile waits in its order, and so does what is committed while the store is being replaced.
 // Raft, reads and health checks go on.
 
+import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -99,6 +100,8 @@ export class ApplyQueue {
   }
 
   #apply(entries: readonly Entry[]): void {
+    assert(!this.#isHeld, 'entries are applied while a snapshot is installed');
+    assert(!this.#entries.isBusy, 'entries are applied before the one in steps has ended');
     const { clock, metrics, slow } = this.#deps;
     const startMs = clock.monotonicMs();
     const next = this.#deps.watchHub.together(() => this.#applySlice(entries, startMs));

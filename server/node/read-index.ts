@@ -2,6 +2,7 @@
 // once the store has applied it. Raft thesis section 6.4. etcd: server/etcdserver/v3_server.go
 // linearizableReadLoop.
 
+import { assert, broken } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { ReadState } from '../raft/types.ts';
 import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
@@ -149,11 +150,15 @@ export class ReadIndexQueue {
 
   #finish(batch: ReadBatch, error: EtcdError | undefined): void {
     if (error !== undefined) this.#port.onFailed();
+    else if (batch.index < 0 || batch.index > this.#port.appliedIndex()) {
+      broken(`read of index ${batch.index} served at ${this.#port.appliedIndex()}`);
+    }
     const askedMs = batch.deadlineMs - this.#timeoutMs;
     for (const listener of batch.listeners) this.#end(listener, error, askedMs);
   }
 
   #end(listener: ReadListener, error: EtcdError | undefined, askedMs?: number): void {
+    assert(this.#pendingCount > 0, 'a read is answered twice');
     this.#pendingCount--;
     listener.onReadable(error, askedMs);
   }

@@ -3,6 +3,7 @@
 // on a timer. The order keeps every point on disk one that can be replayed from:
 //   store synced -> .snap file -> snapshot record in the WAL -> segments released.
 
+import { assert } from '../../lib/base/assert.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { MemoryBudget } from '../../lib/base/memory-budget.ts';
@@ -151,6 +152,7 @@ export class SnapshotKeeper {
   }
 
   release(): void {
+    assert(this.#holds > 0, 'the raft log is released more often than held');
     this.#holds--;
   }
 
@@ -188,6 +190,7 @@ export class SnapshotKeeper {
     const target = this.#sparing(Math.max(index - window, byBytes));
     const stepMin = isTooLarge ? 0 : this.#compactStep;
     if (target - firstIndex < Math.max(stepMin, (index - target) / LOG_COMPACT_COPIES_MAX)) return;
+    assert(target <= index, `raft log cut at ${target}, beyond the store's batch at ${index}`);
     this.#raft.compact(target);
     // `fitting` assumed entries of one size.
     if (isTooLarge) this.#compactLog(index);

@@ -4,6 +4,7 @@
 // cold, once per batch instead of once per put. etcd: server/storage/backend/backend.go, its batch
 // interval and limit.
 
+import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
@@ -81,6 +82,7 @@ export class StoreCommits {
     const startMs = this.#clock.monotonicMs();
     const { stagedBytes } = this.#entries;
     if (!this.#entries.commit()) return;
+    assert(!this.#entries.isBusy, 'a batch of the store holds half an entry');
     this.#metrics.backendCommitSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
     this.#snapshots.afterCommit(this.#entries.appliedIndex, this.#entries.appliedTerm, stagedBytes);
   }

@@ -5,6 +5,7 @@
 //   append B, append C (while 1 is in flight)      B, C wait for sync 2
 //   sync 1 done -> A called -> sync 2 starts
 //   sync 2 done -> B, C called
+import { assert } from '../../../lib/base/assert.ts';
 
 /** Called when what was appended with it is durable. */
 export type DurableDone = () => void;
@@ -52,6 +53,7 @@ export class SyncQueue {
 
   /** The sync in flight succeeded. */
   finishSync(): void {
+    assert(this.#isInFlight, 'a WAL sync ended that had not begun');
     this.#isInFlight = false;
     this.#isDelivering = true;
     const covered = this.#covered;
@@ -78,6 +80,7 @@ export class SyncQueue {
 
   #maybeStart(): void {
     if (this.#isInFlight || this.#isDelivering || !this.#isNeeded || this.#isStopped) return;
+    assert(this.#covered.length === 0, 'a WAL sync begins before the last one is acknowledged');
     const waiting = this.#next;
     this.#next = this.#covered;
     this.#covered = waiting;

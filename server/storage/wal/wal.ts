@@ -6,7 +6,7 @@
 // and a later one would report success for it. Nothing is acknowledged after that, `onFatal` is
 // called once and the process stops.
 
-import { assert, must } from '../../../lib/base/assert.ts';
+import { assert, broken, must } from '../../../lib/base/assert.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { ConfState, Entry, HardState } from '../../raft/types.ts';
@@ -241,6 +241,9 @@ export class Wal {
     const encoder = this.#encoder;
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i] as Entry;
+      if (i > 0 && entry.index !== this.#lastIndex + 1) {
+        broken(`WAL entry ${entry.index} follows ${this.#lastIndex} in one batch`);
+      }
       encoder.addEntry(entry);
       this.#lastIndex = entry.index;
       if (encoder.length >= WRITE_BYTES_MAX && !this.#write()) return;
@@ -286,6 +289,7 @@ export class Wal {
     if (oldest === undefined || this.#segments.length <= segmentCountMax) return;
     if (oldest.sequence >= this.#neededSequence) return;
     const path = `${this.#directory}/${oldest.name}`;
+    assert(this.#segments.length > 1, 'purge of the last WAL segment');
     this.#isPurging = true;
     this.#segments.shift();
     this.#fileSystem.removeLater(path, (error) => {
@@ -361,6 +365,7 @@ export class Wal {
 
   /** Writes what was encoded. False when the log has failed. */
   #write(): boolean {
+    assert(this.#failure === undefined, 'write to a WAL that has failed');
     const encoder = this.#encoder;
     const length = encoder.length;
     if (length === 0) return true;
@@ -387,6 +392,8 @@ export class Wal {
    * complete.
    */
   #startCut(): boolean {
+    assert(this.#cut === undefined, 'a WAL cut begins before the last one has ended');
+    assert(this.#encoder.length === 0, 'a WAL cut leaves records of the full segment unwritten');
     const full = this.#current;
     const last = must(this.#segments.at(-1), 'current segment');
     const name = segmentName(last.sequence + 1, this.#lastIndex + 1);
@@ -422,6 +429,7 @@ export class Wal {
    * Makes everything written so far durable: usually one file, four steps when a cut is pending.
    */
   #startSync(): void {
+    this.#assertSyncable();
     this.#syncStartMs = this.#monotonicMs();
     const cut = this.#cut;
     if (cut === undefined) this.#sync(this.#current.file, this.#finishSync);
@@ -430,6 +438,8 @@ export class Wal {
 
   /** The sync of somebody who waits alone; see SyncPace. */
   #syncOnLoop(done: DurableDone | undefined): void {
+    this.#assertSyncable();
+    assert(this.#cut === undefined, 'acknowledging records in a WAL segment without a name');
     const startMs = this.#monotonicMs();
     try {
       this.#current.file.syncNow();
@@ -443,7 +453,14 @@ export class Wal {
     done?.();
   }
 
+  #assertSyncable(): void {
+    assert(this.#failure === undefined, 'sync of a WAL that has failed');
+    assert(this.#encoder.length === 0, 'a WAL sync would not cover all records');
+  }
+
   #syncCut(cut: Cut): void {
+    const { sequence } = must(this.#segments.at(-1), 'full segment');
+    assert(cut.name.sequence === sequence + 1, `WAL segment ${cut.name.name} follows ${sequence}`);
     this.#sync(this.#current.file, () => {
       const path = `${this.#directory}/${cut.name.name}`;
       this.#attempt(() => this.#fileSystem.rename(cut.temporaryPath, path));
