@@ -35,7 +35,7 @@ export const CONCERNS: readonly ConcernEntry[] = [
   { run: recoverQuorum, does: 'on request: [recovers](recovery.md) a lost quorum from one member' },
   {
     run: advanceRestore,
-    does: 'a [restore in place](backup.md) that is stopping or replacing the members',
+    does: 'a [restore in place](restore.md) that is stopping or replacing the members',
   },
   { run: recreateBrokenPod, does: 'recreates a Pod that does not run, when spec has changed' },
   { run: bootstrapCluster, does: 'the first member and the cluster ID, empty or from a backup' },

@@ -16,13 +16,17 @@ import { runPartitions } from './partitions.ts';
 import { runQueues } from './queues.ts';
 import { runReads } from './reads.ts';
 import { runRecovery } from './recovery.ts';
+import { runService } from './service.ts';
 import { runUsers } from './users.ts';
 import { runV2 } from './v2.ts';
 
 type Part = readonly [name: string, run: (tally: Tally) => Promise<void>];
 
-/** Measures pauses of some milliseconds, so it is alone. */
-const ALONE: readonly Part[] = [['failover', runFailover]];
+/** One measures pauses of milliseconds, and the other's builds would disturb its neighbours. */
+const ALONE: readonly Part[] = [
+  ['failover', runFailover],
+  ['service', runService],
+];
 /** These mostly wait, for elections and leases: lanes of one part after the other, side by side. */
 const LANES: readonly (readonly Part[])[] = [
   [

@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
 import { loadConfig } from '../../server/config/config-load.ts';
+import { freePort } from '../support/free-ports.ts';
 import { ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
 import { commandsOf } from './typed-commands.ts';
@@ -19,7 +20,6 @@ const PAGES = [
   ['README.md', 10],
   ['README.zh-CN.md', 10],
   ['docs/monitoring.md', 2],
-  ['docs/upgrade.md', 1],
   ['docs/operations.md', 10],
   ['docs/users.md', 10],
   ['docs/zh-CN/first-hour.md', 10],
@@ -28,7 +28,7 @@ const PAGES = [
 /** Commands for another place, and who plays them there. */
 const ELSEWHERE: readonly (readonly [pattern: RegExp, place: string])[] = [
   [/^(?:kubectl|helm) /, 'Kubernetes: npm run test:slow -- kubernetes'],
-  [/^(?:systemctl|useradd|cp docs\/systemd)/, 'a machine with systemd, as its administrator'],
+  [/^(?:systemctl|useradd|cp docs\/systemd)/, 'npm run test:slow -- cluster service'],
 ];
 
 /**
@@ -89,7 +89,9 @@ async function otherMember(): Promise<string> {
   const { members } = await client.cluster.memberList();
   const known = members.find(({ isLearner }) => isLearner);
   if (known !== undefined) return known.id.toString(16);
-  const { member } = await client.cluster.memberAdd(['http://10.0.0.99:2380'], { isLearner: true });
+  const { member } = await client.cluster.memberAdd([`http://127.0.0.1:${await freePort()}`], {
+    isLearner: true,
+  });
   return (member?.id ?? 0n).toString(16);
 }
 
@@ -113,8 +115,13 @@ async function damagedDirectory(): Promise<string> {
 /** The command with what a reader would put in the places of addresses, IDs and directories. */
 async function filledIn(text: string): Promise<string> {
   if (/member add /.test(text)) await removeLearners();
+  const unused = await freePort();
   let typed = text
     .replace(/(?:10\.0\.0\.\d+|127\.0\.0\.1):2379/g, server.endpoint)
+    // The member would dial a peer's address.
+    .replace(/10\.0\.0\.\d+:2380/g, (address) =>
+      /member /.test(text) ? `127.0.0.1:${unused}` : address,
+    )
     .replaceAll('<leader>', server.endpoint)
     .replaceAll('694d...', leaseId)
     .replaceAll('/var/lib/etcd', join(directory, 'data'));
@@ -212,8 +219,8 @@ describe.each(PAGES)('%s', (page, fewest) => {
     expect(commands.length).toBeGreaterThan(fewest);
   });
 
-  it.each(commands.map(({ place, text }) => [place, text] as const))('%s: %s', async (_, text) => {
-    if (ELSEWHERE.some(([pattern]) => pattern.test(text))) return;
+  const here = commands.filter(({ text }) => !ELSEWHERE.some(([pattern]) => pattern.test(text)));
+  it.each(here.map(({ place, text }) => [place, text] as const))('%s: %s', async (_, text) => {
     const { status, output } = await play(text);
     const answer = ANSWERS.find(([pattern]) => pattern.test(text))?.[1];
     if (status !== 0 && answer !== undefined) expect(output).toMatch(answer);

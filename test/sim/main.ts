@@ -8,7 +8,7 @@ import type { SimOptions } from './scenario.ts';
 
 const DEFAULT_TICKS = 3000;
 
-const USAGE = `Plays clusters with simulated machines, network and disks, one per seed, each twice.
+const USAGE = `Runs clusters with simulated machines, network and disks, one per seed, each twice.
 
   npm run test:slow -- sim --seed 7 --ticks 3000 --members 3 --verbose
   npm run test:slow -- sim --seeds 1-500 --stop
@@ -18,8 +18,8 @@ const USAGE = `Plays clusters with simulated machines, network and disks, one pe
   --ticks N           length of a run (default: ${DEFAULT_TICKS})
   --members N         size of the cluster (default: chosen by the seed)
   --minutes N         begin no further seed after this time
-  --once              play each seed once, without comparing two runs
-  --repeat-every N    play only every Nth seed twice
+  --once              run each seed once, without comparing two runs
+  --repeat-every N    run only every Nth seed twice
   --stop              end at the first failure
   --plots             only faults that wait for their moment (plots.ts)
   --archive           members archive their log, and it is restored after every change
@@ -51,7 +51,7 @@ async function main(): Promise<number> {
   const repeatEvery = Number(values['repeat-every'] ?? '1');
   const endMs = Date.now() + Number(values.minutes ?? 'Infinity') * 60_000;
   let failures = 0;
-  let played = 0;
+  let run = 0;
   for (let seed = from; seed <= to; seed++) {
     const options: SimOptions = {
       seed,
@@ -67,9 +67,9 @@ async function main(): Promise<number> {
       echoLog: values.logs === true ? print : undefined,
     });
     const tookMs = (cpuUs() - startUs) / 1000;
-    const isOnce = values.once === true || played % repeatEvery !== 0;
+    const isOnce = values.once === true || run % repeatEvery !== 0;
     const repeated = isOnce ? undefined : await simulate(options);
-    played++;
+    run++;
     const problem = report(options, result, repeated);
     if (problem !== undefined) {
       failures++;
@@ -83,7 +83,7 @@ async function main(): Promise<number> {
   }
   if (to > from) {
     for (const [name, count] of [...crashPoints].sort()) printLine(`crashed ${name}: ${count}`);
-    printLine(`${played} seeds, ${failures} failed`);
+    printLine(`${run} seeds, ${failures} failed`);
   }
   return failures === 0 ? 0 : 1;
 }

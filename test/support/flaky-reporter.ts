@@ -1,4 +1,4 @@
-// Owns telling of tests that failed and passed when they were played again, in the words the other
+// Owns telling of tests that failed and passed when they were run again, in the words the other
 // suites use: `.ci/run` repeats these lines at its end.
 
 import { relative } from 'node:path';

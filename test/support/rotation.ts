@@ -1,6 +1,6 @@
-// Owns which part of a long list a run plays: the commit chooses one of several equal parts, and
+// Owns which part of a long list a run takes: the commit chooses one of several equal parts, and
 // what its last hours added or changed is in it whatever was chosen. A commit always has the same
-// part, every part is as likely as the others, and CI_FULL=1 plays the whole list.
+// part, every part is as likely as the others, and CI_FULL=1 runs the whole list.
 
 import { createHash } from 'node:crypto';
 import { printLine } from '../../lib/process/output.ts';
@@ -25,7 +25,7 @@ export interface List {
   readonly files: readonly string[];
 }
 
-/** The names of the items that this run plays. Says which part it is and how to play all. */
+/** The names of the items that this run takes. Says which part it is and how to run all. */
 export async function chooseToday(list: List): Promise<ReadonlySet<string>> {
   const { title, items, parts, files } = list;
   const names = items.map(({ name }) => name);
@@ -36,11 +36,11 @@ export async function chooseToday(list: List): Promise<ReadonlySet<string>> {
   const chosen = choosePart(names, { part, parts, fresh });
   const which = `part ${part + 1} of ${parts}, by commit ${commit.slice(0, 10)}`;
   const added = fresh.length === 0 ? '' : `, with ${fresh.length} new`;
-  printLine(`${title}: ${chosen.size} of ${names.length} (${which}${added}); CI_FULL=1 plays all`);
+  printLine(`${title}: ${chosen.size} of ${names.length} (${which}${added}); CI_FULL=1 runs all`);
   return chosen;
 }
 
-/** Which part a commit plays, from 0. The title keeps lists from always meeting the same part. */
+/** Which part a commit runs, from 0. The title keeps lists from always meeting the same part. */
 export function partOf(commit: string, title: string, parts: number): number {
   const digest = createHash('sha256').update(`${commit} ${title}`).digest();
   return Number(digest.readBigUInt64LE() % BigInt(parts));
@@ -83,7 +83,7 @@ async function textsBefore(files: readonly string[], hours: number): Promise<rea
   );
 }
 
-/** What git says, empty where it has no answer: a copy without history plays a part as well. */
+/** What git says, empty where it has no answer: a copy without history runs a part as well. */
 async function git(...args: readonly string[]): Promise<string> {
   // The repository may be somebody else's: a checkout made for root.
   const result = await run('git', ['-c', 'safe.directory=*', ...args], { cwd: ROOT }).catch(

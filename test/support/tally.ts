@@ -75,7 +75,7 @@ export class Tally {
   }
 
   /**
-   * Checks that build on each other: when one fails, all of them are played again from the
+   * Checks that build on each other: when one fails, all of them are run again from the
    * beginning.
    */
   async tell(name: string, story: Story): Promise<boolean> {
@@ -90,9 +90,9 @@ export class Tally {
     return isRight;
   }
 
-  /** Plays what failed beside others once more, one after the other. */
+  /** Runs what failed beside others once more, one after the other. */
   async runAgain(): Promise<void> {
-    for (const play of this.#waiting.splice(0)) await play();
+    for (const retry of this.#waiting.splice(0)) await retry();
   }
 
   /** Prints the closing lines. A suite that checked nothing has failed. */

@@ -86,7 +86,7 @@ async function note(stage: Stage): Promise<Moment> {
   return { time, revision, hash };
 }
 
-/** As docs/operator/backup.md says it; until the archive has come to the moment. */
+/** As docs/operator/restore.md says it; until the archive has come to the moment. */
 async function restore(server: S3Server, folder: string, moment: Moment): Promise<void> {
   const dataDir = join(folder, CLUSTER);
   const env = { ...process.env, ...server.credentials };

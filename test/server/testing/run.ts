@@ -58,7 +58,7 @@ async function chosenRuntimes(): Promise<readonly (readonly [string, Command])[]
   if (isFull) return all;
   const commit = await mustRun('git', ['rev-parse', 'HEAD'], { cwd: ROOT }).catch(() => '0');
   const part = Number.parseInt(commit.slice(0, 8), 16) % all.length;
-  printLine(`runtime ${part + 1} of ${all.length}, chosen by the commit; CI_FULL=1 plays all`);
+  printLine(`runtime ${part + 1} of ${all.length}, chosen by the commit; CI_FULL=1 runs all`);
   return all.slice(part, part + 1);
 }
 
