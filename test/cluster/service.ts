@@ -114,7 +114,7 @@ function block(name: string, words: string): string {
   return found;
 }
 
-/** Pages show the first member. Its name and address become another's, but not in the list of all. */
+/** Pages show the first member. It becomes member `n`, except in the list of all members. */
 function forMember(n: number, text: string): string {
   return text
     .replace(/infra1(?!=)/g, `infra${n}`)

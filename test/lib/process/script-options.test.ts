@@ -10,8 +10,8 @@ const ROOT = resolve(import.meta.dirname, '../../..');
 
 function sim(option: string): { readonly status: number | null; readonly text: string } {
   const manifest = readFileSync(resolve(ROOT, 'package.json'), 'utf8');
-  const command = /"sim": "node ([^"]+)"/.exec(manifest)?.[1]?.split(' ') ?? [];
-  const args = [...command, option];
+  const command = /"test:slow": "exec node ([^"]+)"/.exec(manifest)?.[1]?.split(' ') ?? [];
+  const args = [...command, 'sim', option];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: ROOT,
     encoding: 'utf8',
@@ -22,7 +22,7 @@ function sim(option: string): { readonly status: number | null; readonly text: s
 it('prints its usage with --help', () => {
   expect(sim('--help')).toMatchObject({
     status: 0,
-    text: expect.stringMatching(/^Plays clusters.*--seed N/s),
+    text: expect.stringMatching(/^Runs clusters.*--seed N/s),
   });
 });
 
