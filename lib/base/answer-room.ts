@@ -25,8 +25,8 @@ export interface RoomReader {
   gatheredBytes: number;
 }
 
-/** What is held, and by whom: of one connection, or of all together. */
-class Holdings {
+/** What is held, and by whom: of one connection, of one user, or of all together. */
+export class Holdings {
   readonly limitBytes: number;
   /** Answers and rows. */
   heldBytes = 0;
@@ -70,6 +70,9 @@ class Holdings {
 export class AnswerRoom {
   /** Of all connections. For ConnectionRoom alone. */
   readonly all: Holdings;
+  /** Users who hold anything. For ConnectionRoom alone. */
+  holderCount = 0;
+  #hasUsers = false;
   /** Connections with reads that wait, in the order of their turns. */
   readonly #waiting: ConnectionRoom[] = [];
 
@@ -92,10 +95,16 @@ export class AnswerRoom {
     return new ConnectionRoom(this);
   }
 
+  /** The part of all connections of one user. */
+  openUser(isRoot: boolean): Holdings {
+    this.#hasUsers = true;
+    return new Holdings(this.all.limitBytes / (isRoot ? 1 : 2));
+  }
+
   /** Lets reads begin that have waited, connection after connection, as far as there is room. */
   admit(): void {
     let inVain = 0;
-    for (let begun = 0; begun < ADMITTED_AT_ONCE_MAX && !this.all.isFull; ) {
+    for (let begun = 0; begun < ADMITTED_AT_ONCE_MAX && (this.#hasUsers || !this.all.isFull); ) {
       if (inVain >= this.#waiting.length) return;
       const connection = this.#waiting.shift() as ConnectionRoom;
       if (connection.admitOne()) {
@@ -119,6 +128,7 @@ export class ConnectionRoom {
   readonly #room: AnswerRoom;
   readonly #all: Holdings;
   readonly #own: Holdings;
+  #user: Holdings | undefined = undefined;
   #waiters: RoomWaiter[] = [];
   #nextWaiter = 0;
 
@@ -128,9 +138,19 @@ export class ConnectionRoom {
     this.#own = new Holdings(room.all.limitBytes / SHARES);
   }
 
+  /** A connection counts for the first user who calls on it. */
+  assign(user: Holdings): void {
+    if (this.#user !== undefined) return;
+    this.#user = user;
+    for (const reader of this.#own.readers) user.readers.add(reader);
+    user.gatheredBytes += this.#own.gatheredBytes;
+    this.#countHolder(this.#own.heldBytes);
+    user.heldBytes += this.#own.heldBytes;
+  }
+
   /** True when a read may begin at once. */
   get hasRoom(): boolean {
-    return !this.isWaiting && !this.#own.isFull && !this.#all.isFull;
+    return !this.isWaiting && !this.#own.isFull && !this.isFull;
   }
 
   get isWaiting(): boolean {
@@ -141,7 +161,7 @@ export class ConnectionRoom {
    * True when all connections together hold so much that streams are to send one message at a time.
    */
   get isFull(): boolean {
-    return this.#all.isFull;
+    return this.#user?.isFull === true || (this.#all.isFull && !this.#isModest());
   }
 
   /** True when a read waits for what others hold, whether it has begun or not. */
@@ -151,7 +171,7 @@ export class ConnectionRoom {
 
   /** True when even what cannot wait, answers to writes, takes too much. */
   get isOverfull(): boolean {
-    return this.#all.heldBytes >= 2 * this.#all.limitBytes;
+    return this.#all.heldBytes >= 2 * this.#all.limitBytes && !this.#isModest();
   }
 
   /** Calls back, in order, once there is room. */
@@ -164,6 +184,9 @@ export class ConnectionRoom {
   hold(sizeBytes: number): void {
     this.#own.heldBytes += sizeBytes;
     this.#all.heldBytes += sizeBytes;
+    if (this.#user === undefined) return;
+    this.#countHolder(sizeBytes);
+    this.#user.heldBytes += sizeBytes;
   }
 
   /** It was read, or dropped. */
@@ -177,15 +200,20 @@ export class ConnectionRoom {
     if (moreBytes > 0) {
       this.#own.gather(reader, moreBytes);
       this.#all.gather(reader, moreBytes);
+      this.#countHolder(moreBytes);
+      this.#user?.gather(reader, moreBytes);
       reader.gatheredBytes += moreBytes;
     }
-    return this.#own.mayGrow(reader) && this.#all.mayGrow(reader);
+    if (!this.#own.mayGrow(reader) || this.#user?.mayGrow(reader) === false) return false;
+    return this.#all.mayGrow(reader) || this.#isModest();
   }
 
   /** The rows of a read have become its answer, or are not wanted any more. */
   settle(reader: RoomReader): void {
     this.#own.settle(reader);
     this.#all.settle(reader);
+    this.#countHolder(-reader.gatheredBytes);
+    this.#user?.settle(reader);
     reader.gatheredBytes = 0;
   }
 
@@ -194,13 +222,26 @@ export class ConnectionRoom {
    * own.
    */
   admitOne(): boolean {
-    while (this.isWaiting && !this.#own.isFull) {
+    while (this.isWaiting && !this.#own.isFull && !this.isFull) {
       const waiter = this.#takeWaiter();
       if (waiter.finished) continue;
       waiter.onRoom();
       return true;
     }
     return false;
+  }
+
+  /** A user below an equal share of its limit does not wait for what others hold. */
+  #isModest(): boolean {
+    const user = this.#user;
+    return user !== undefined && user.heldBytes * (this.#room.holderCount + 1) < user.limitBytes;
+  }
+
+  /** To be called before the user's bytes change. */
+  #countHolder(moreBytes: number): void {
+    if (this.#user === undefined) return;
+    const { heldBytes } = this.#user;
+    this.#room.holderCount += Number(heldBytes + moreBytes > 0) - Number(heldBytes > 0);
   }
 
   #takeWaiter(): RoomWaiter {

@@ -71,6 +71,11 @@ export const ERROR_TABLE = {
   noSpaceForSnapshot: ['resourceExhausted', 'etcdserver: not enough disk space for a snapshot'],
   // etcd: grpc-go is handed the client-side error here, which carries no status, and sends Unknown.
   tooManyRequests: ['unknown', 'etcdserver: too many requests'],
+  // Ours. The limit or the reason follows the text.
+  limitExceeded: ['resourceExhausted', 'etcdserver: limit exceeded:'],
+  quotaExceeded: ['resourceExhausted', 'etcdserver: quota exceeded:'],
+  invalidLimit: ['invalidArgument', 'etcdserver: invalid limit or quota:'],
+  quotaUnsupported: ['failedPrecondition', 'etcdserver: quotas need the support of every member:'],
   leaseNotFound: ['notFound', 'etcdserver: requested lease not found'],
   memberNotFound: ['notFound', 'etcdserver: member not found'],
   leaseExist: ['failedPrecondition', 'etcdserver: lease already exists'],

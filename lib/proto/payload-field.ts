@@ -31,6 +31,7 @@ export const PayloadField = {
   clusterVersionSet: 1300,
   clusterMemberAttrSet: 1301,
   downgradeInfoSet: 1302,
+  tenantChange: 2000,
 } as const;
 
 export type PayloadFieldNumber = (typeof PayloadField)[keyof typeof PayloadField];

@@ -22,6 +22,7 @@ import {
   type LeaseCheckpointRequest,
   type PutRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import type { TenantChange } from '../../lib/proto/gen/tenants.ts';
 import type { AlarmStore } from '../alarm/alarm-store.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
@@ -40,7 +41,8 @@ import { executeRange } from './range.ts';
 import { RequestAccess } from './request-access.ts';
 import type { AlarmResult, ApplyOutcome, ApplyResult } from './result.ts';
 import { revokeInSteps } from './revoke-steps.ts';
-import { applyTxn, EMPTY_RANGE } from './txn.ts';
+import { TenantStore } from './tenant-store.ts';
+import { applyTxn, checkedChoice, EMPTY_RANGE } from './txn.ts';
 import { applyTxnInSteps, deleteRangeInSteps } from './txn-steps.ts';
 
 /** The membership's side of replicated commands. */
@@ -69,6 +71,8 @@ export interface ApplierDeps {
   readonly onCompaction: (job: CompactionJob) => void;
   /** A write went over the quota although it passed the check before it was proposed. */
   readonly onNoSpace: () => void;
+  /** The log has writes that were refused, and that a member without quotas would apply. */
+  readonly onLastQuotaRemoved?: () => void;
   /** Index of the last entry that is applied. */
   readonly appliedIndex: () => number;
 }
@@ -76,6 +80,7 @@ export interface ApplierDeps {
 export class Applier {
   /** Also for those who ask before they read, which does not go through the log. */
   readonly access: RequestAccess;
+  readonly tenants: TenantStore;
   readonly #deps: ApplierDeps;
   readonly #writer: KeyWriter;
   #hasNoSpace: boolean;
@@ -84,7 +89,8 @@ export class Applier {
   constructor(deps: ApplierDeps) {
     this.access = new RequestAccess(deps.auth, deps.lessor);
     this.#deps = deps;
-    this.#writer = new KeyWriter(deps.store, deps.lessor);
+    this.tenants = new TenantStore(deps.store, deps.lessor, deps.auth);
+    this.#writer = new KeyWriter(deps.store, deps.lessor, this.tenants.quotas);
     this.#hasNoSpace = false;
     this.#isCorrupt = false;
     this.restore();
@@ -95,8 +101,13 @@ export class Applier {
     return this.#hasNoSpace;
   }
 
-  /** The store was replaced: the alarms are those of the new one. */
+  /** The store was replaced: alarms, limits and quotas are those of the new one. */
   restore(): void {
+    this.tenants.restore();
+    this.#readAlarms();
+  }
+
+  #readAlarms(): void {
     this.#hasNoSpace = this.#deps.alarms.has(AlarmType.nospace);
     this.#isCorrupt = this.#deps.alarms.has(AlarmType.corrupt);
   }
@@ -120,6 +131,47 @@ export class Applier {
     return comparisonCost(this.#deps.store, command.request) > COMPARISON_COST_MAX;
   }
 
+  /** Whether a command writes under a quota whose usage is not known yet. */
+  needsMeasuring(command: Command): boolean {
+    return this.#writer.quotaCheck.unmeasured(command) !== undefined;
+  }
+
+  /**
+   * The alarm, permission or quota for which a command would be refused if it were applied now.
+   * Checks that would take long are left to the apply.
+   */
+  predictRefusal(command: Command, identity: Identity | undefined): EtcdError | undefined {
+    const { store, lessor, auth } = this.#deps;
+    const refusal = this.#refusal(command);
+    if (refusal !== undefined || !store.isReady || store.isAhead) return refusal;
+    try {
+      if (auth.isEnabled) {
+        const rows =
+          command.kind === 'leaseRevoke'
+            ? lessor.attachedTo(command.request.id)
+            : attachedRows(lessor, command);
+        if (rows > APPLY_ROWS_MAX) return undefined;
+        this.access.check(identity, command);
+      }
+      if (!this.tenants.quotas.isEmpty && !this.needsMeasuring(command)) this.#checkWrite(command);
+      return undefined;
+    } catch (error) {
+      if (isEtcdError(error)) return error;
+      throw error;
+    }
+  }
+
+  #checkWrite({ kind, request }: Command): void {
+    if (kind === 'put') this.#checkPut(request);
+    else if (kind === 'txn' && isPlainTxn(request))
+      checkedChoice(this.#deps.store, this.#writer, request);
+  }
+
+  #checkPut(request: PutRequest): void {
+    this.#writer.checkPut(request);
+    this.#writer.quotaCheck.put(request);
+  }
+
   /**
    * Applies a command in one go. When nobody waits for the answer, what only it needs is left out.
    * `identity`: who asked; it counts only while authentication is on.
@@ -140,7 +192,7 @@ export class Applier {
     const { store, lessor, auth } = this.#deps;
     // Rights over a lease are rights over all of its keys.
     const leaseRows = auth.isEnabled ? attachedRows(lessor, command) : 0;
-    if (leaseRows <= APPLY_ROWS_MAX) {
+    if (leaseRows <= APPLY_ROWS_MAX && !this.needsMeasuring(command)) {
       if (command.kind === 'put') return undefined;
       if (command.kind === 'txn' && isPlainTxn(command.request)) return undefined;
       if (commandRows(store, lessor, command, isAnswered) <= APPLY_ROWS_MAX) return undefined;
@@ -163,6 +215,9 @@ export class Applier {
     if (this.#deps.auth.isEnabled) this.access.check(identity, command);
     const fits = this.fits(command);
     const result = this.#run(command, isAnswered);
+    if (identity !== undefined && result.kind === 'leaseGrant') {
+      this.tenants.afterGrant(result.id, identity.name);
+    }
     return fits ? result : this.#overQuota();
   }
 
@@ -175,8 +230,10 @@ export class Applier {
     if (refusal !== undefined) return { outcome: refusal, answer: undefined };
     try {
       if (this.#deps.auth.isEnabled) yield* this.access.checkInSteps(identity, command);
+      yield* this.#measureInSteps(command);
       const fits = this.fits(command);
       const applied = yield* this.#runInSteps(command, isAnswered);
+      if (command.kind === 'leaseRevoke') this.tenants.leases.remove(command.request.id);
       return fits ? applied : { outcome: this.#overQuota(), answer: undefined };
     } catch (error) {
       if (isEtcdError(error)) return { outcome: error, answer: undefined };
@@ -209,7 +266,21 @@ export class Applier {
     }
   }
 
-  /** What took steps were its rights. */
+  *#measureInSteps(command: Command): Steps<void> {
+    const { quotaCheck } = this.#writer;
+    for (
+      let quota = quotaCheck.unmeasured(command);
+      quota;
+      quota = quotaCheck.unmeasured(command)
+    ) {
+      while (quota.cursor !== undefined) {
+        this.tenants.quotas.measure(quota);
+        yield;
+      }
+    }
+  }
+
+  /** Its permissions or its quota took the steps. */
   *#putInSteps(request: PutRequest): Steps<Applied> {
     yield;
     return { outcome: this.#put(request), answer: undefined };
@@ -239,6 +310,8 @@ export class Applier {
         return this.#revoke(command.request.id);
       case 'alarm':
         return this.#alarm(command.request);
+      case 'tenantChange':
+        return this.#changeTenants(command.request);
       default:
         return this.#runMembership(command);
     }
@@ -274,7 +347,7 @@ export class Applier {
   }
 
   #put(request: PutRequest): ApplyResult {
-    this.#writer.checkPut(request);
+    this.#checkPut(request);
     const txn = this.#deps.store.beginWrite();
     const result = this.#writer.put(txn, request);
     txn.end();
@@ -302,6 +375,7 @@ export class Applier {
   #revoke(id: bigint): ApplyResult {
     const keys = this.#deps.lessor.revoke(id);
     this.#writer.deleteKeys(keys);
+    this.tenants.leases.remove(id);
     return { kind: 'leaseRevoke', revision: this.#deps.store.revision };
   }
 
@@ -320,13 +394,21 @@ export class Applier {
       return { kind: 'alarm', alarms: alarms.list(request.alarm), revision };
     }
     const changed = this.#changeAlarm(request);
-    this.restore();
+    this.#readAlarms();
     return { kind: 'alarm', alarms: changed === undefined ? [] : [changed], revision };
+  }
+
+  #changeTenants(change: TenantChange): ApplyResult {
+    const hadQuotas = !this.tenants.quotas.isEmpty;
+    this.tenants.change(change);
+    if (hadQuotas && this.tenants.quotas.isEmpty) this.#deps.onLastQuotaRemoved?.();
+    return { kind: 'done' };
   }
 
   #auth(command: AuthCommand): ApplyResult {
     const { auth, store, appliedIndex } = this.#deps;
     const answer = applyAuth(auth, command, appliedIndex());
+    if (answer.kind === 'changed') this.tenants.afterAuthChange(command);
     return { kind: 'auth', answer, revision: store.revision };
   }
 

@@ -10,7 +10,8 @@ export function isAdminCommand({ kind }: Command): boolean {
   return ADMIN_KINDS.has(kind);
 }
 
-const ADMIN_KINDS: ReadonlySet<string> = new Set<AuthCommand['kind']>([
+const ADMIN_KINDS: ReadonlySet<string> = new Set<Command['kind']>([
+  'tenantChange',
   'authEnable',
   'authDisable',
   'authUserAdd',

@@ -2,7 +2,7 @@
 // pass and without the forty-field object of InternalRaftRequest; the rest goes through the general
 // decoder. Entries come from disk and from peers, so that malformed bytes end in a DecodeError.
 
-import { utf8Text } from '../../lib/base/bytes.ts';
+import { concatBytes, utf8Text } from '../../lib/base/bytes.ts';
 import { decodeRequest, type Request } from '../../lib/proto/gen/etcdserver.ts';
 import type {
   ClusterMemberAttrSetRequest,
@@ -34,6 +34,7 @@ import {
   readPutRequest,
   readTxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import type { TenantChange } from '../../lib/proto/gen/tenants.ts';
 import { DecodeError, Reader } from '../../lib/proto/reader.ts';
 import type { Identity } from '../auth/types.ts';
 
@@ -58,6 +59,7 @@ export type CommandBody =
    * this way.
    */
   | { readonly kind: 'v2'; readonly request: Request }
+  | { readonly kind: 'tenantChange'; readonly request: TenantChange }
   | AuthCommand
   /** A payload this server does not apply: one of a later version. */
   | { readonly kind: 'other'; readonly request: InternalRaftRequest };
@@ -116,6 +118,14 @@ export function decodeCommand(data: Uint8Array): Command {
  */
 export function changesOnlyKeys(data: Uint8Array): boolean {
   return HOT_TAGS.has(data[0] ?? 0);
+}
+
+/** An empty auth_status field. */
+const AUTH_STATUS: Uint8Array = Uint8Array.of(0xaa, 0x3f, 0);
+
+/** Go etcd stops at an entry in which it knows no payload. This adds one that changes nothing. */
+export function withEtcdPayload(data: Uint8Array): Uint8Array {
+  return concatBytes([AUTH_STATUS, data]);
 }
 
 /** Who asked, and under which id. Undefined when the entry carries none. */
@@ -187,6 +197,8 @@ const KINDS = [
   'clusterMemberAttrSet',
   'downgradeInfoSet',
   'downgradeVersionTest',
+  // Before authStatus, which its entry has too.
+  'tenantChange',
   ...AUTH_KINDS,
 ] as const;
 

@@ -8,13 +8,19 @@ import type { DeleteRangeRequest, PutRequest } from '../../lib/proto/gen/rpc.ts'
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
+import { PrefixQuotas } from './prefix-quotas.ts';
+import { QuotaCheck } from './quota-check.ts';
 import type { DeleteRangeResult, PutResult } from './result.ts';
 
 export class KeyWriter {
+  readonly quotaCheck: QuotaCheck;
+  readonly #quotas: PrefixQuotas;
   readonly #store: MvccStore;
   readonly #lessor: Lessor;
 
-  constructor(store: MvccStore, lessor: Lessor) {
+  constructor(store: MvccStore, lessor: Lessor, quotas: PrefixQuotas = new PrefixQuotas(store)) {
+    this.quotaCheck = new QuotaCheck(store, quotas);
+    this.#quotas = quotas;
     this.#store = store;
     this.#lessor = lessor;
   }
@@ -43,6 +49,7 @@ export class KeyWriter {
       }
     }
     txn.put(key, value, lease);
+    this.#quotas.countPut(txn, key, value.length);
     this.#moveLease(key, lease);
     return {
       kind: 'put',
@@ -89,6 +96,7 @@ export class KeyWriter {
   deleteKeys(keys: readonly Uint8Array[]): number {
     const txn = this.#store.beginWrite();
     for (const key of keys) txn.deleteRange(key, NO_END);
+    this.#quotas.countDeletions(txn, 0);
     return txn.end();
   }
 
@@ -102,6 +110,7 @@ export class KeyWriter {
   }
 
   #detachDeleted(txn: WriteTxn, first: number): void {
+    this.#quotas.countDeletions(txn, first);
     if (this.#lessor.attachedCount === 0) return;
     for (let i = first; i < txn.count; i++) {
       const key = txn.keyOf(i);

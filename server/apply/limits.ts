@@ -75,3 +75,21 @@ export const SPARE_ROWS_MAX = 4096;
 
 /** Keys that share one buffer: few enough to be copied in a step, however long they are. */
 export const PACKED_BLOCK_KEYS = 128;
+
+/** Quotas of a cluster. Setting one visits them all, and one response lists them. */
+export const QUOTAS_MAX = 10_000;
+
+/** A prefix appears in errors and in labels of metrics. */
+export const QUOTA_PREFIX_BYTES_MAX = 256;
+
+/**
+ * Deleted keys that count in favour of a transaction at its quota: 1 ms to visit. All members must
+ * use the same number.
+ */
+export const CREDITED_KEYS_MAX = 10_000;
+
+/** A slice of a user's large read. Other users wait for it several times in one request. */
+export const USER_SLICE_MS = 0.5;
+
+/** How often a write checks whether the usage of its quota is known. */
+export const MEASURE_RETRY_MS = 10;

@@ -30,6 +30,7 @@ export function* applyTxnInSteps(
 ): Steps<Applied> {
   const choice = yield* chooseInSteps(store, request);
   yield* checkInSteps(store, writer, choice);
+  writer.quotaCheck.txn(choice);
   const run = new TxnRun(store, writer, isAnswered);
   return run.end(choice, yield* run.ops(choice));
 }

@@ -40,13 +40,20 @@ export function applyTxn(
   request: TxnRequest,
   isAnswered: boolean = true,
 ): TxnResult {
-  const choice = choose(store, request);
-  checkChoice(store, writer, choice);
+  const choice = checkedChoice(store, writer, request);
   const txn = store.beginWrite();
   const reader = isAnswered ? store : undefined;
   const responses = withoutEtcdErrors(() => runOps(reader, writer, txn, choice));
   const revision = txn.end();
   return { kind: 'txn', revision, succeeded: choice.succeeded, responses };
+}
+
+/** The branches that would run now. Throws EtcdError if the transaction would be refused. */
+export function checkedChoice(store: MvccStore, writer: KeyWriter, request: TxnRequest): Choice {
+  const choice = choose(store, request);
+  checkChoice(store, writer, choice);
+  writer.quotaCheck.txn(choice);
+  return choice;
 }
 
 /** Runs a transaction that only reads. Throws EtcdError. */

@@ -60,6 +60,8 @@ export function configFields(config: ServerConfig): LogFields {
     'v2-deprecation': 'write-only',
     'downgrade-check-interval': duration(config.downgradeCheckTimeMs),
     'max-learners': config.maxLearners,
+    'audit-log-path': config.audit?.path ?? '',
+    'auth-end-revoked-streams': config.authEndRevokedStreams,
     'archive-url': config.archive?.url ?? '',
   };
 }

@@ -1,11 +1,12 @@
 // Owns turning flag values into the configuration object: completing, checking in etcd's order, and
 // refusing what is not supported. etcd: server/embed/config.go Validate.
+
 import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base/duration.ts';
 import type { AutoCompaction, FeatureGates, ServerConfig } from './config.ts';
 import { readArchive } from './config-archive.ts';
 import { readDiscovery } from './config-discovery.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
-import { buildLog } from './config-log.ts';
+import { buildLog, readAudit } from './config-log.ts';
 import { buildSecurity } from './config-security.ts';
 import { readTracing } from './config-tracing.ts';
 import { buildUrls, DEFAULT_NAME, type UrlSources } from './config-urls.ts';
@@ -54,6 +55,8 @@ export function buildConfig(sources: UrlSources): ServerConfig {
     log,
     tracing: readTracing(values),
     archive: readArchive(values),
+    audit: readAudit(values),
+    authEndRevokedStreams: values.isOn('auth-end-revoked-streams'),
     enableV2: values.isOn('enable-v2'),
     forceNewCluster: values.isOn('force-new-cluster'),
     unsafeNoFsync: values.isOn('unsafe-no-fsync'),

@@ -1,7 +1,9 @@
 // Owns the settings of the log: levels, outputs, and the rotation of a log file. etcd:
 // server/embed/config_logging.go, and lumberjack for the rotation.
+
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import type { LogConfig, LogLevel, LogRotation } from '../../lib/base/logger.ts';
+import type { AuditConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
 import { LOG_FILE_MEGABYTES_DEFAULT } from './limits.ts';
@@ -52,6 +54,22 @@ export function buildLog(values: FlagValues): LogConfig {
   };
 }
 
+/** Undefined without --audit-log-path. Throws ConfigError. */
+export function readAudit(values: FlagValues): AuditConfig | undefined {
+  const path = values.text('audit-log-path');
+  const policyFile = values.text('audit-policy-file');
+  const policy = values.text('audit-policy');
+  if (policyFile !== '' && policy !== '') {
+    throw new ConfigError('--audit-policy and --audit-policy-file are mutually exclusive');
+  }
+  if (path === '' && policyFile + policy !== '') {
+    throw new ConfigError('an audit policy needs --audit-log-path');
+  }
+  if (path === '') return undefined;
+  const rotation = parseRotation(values.text('audit-log-rotation-config-json'));
+  return { path: path === 'stdout' ? '-' : path, policyFile, policy, rotation };
+}
+
 function resolveOutput(output: string): string {
   if (output === 'default') return 'stderr';
   return output.includes('/') ? cleanPath(output) : output;
@@ -67,6 +85,10 @@ function readRotation(outputs: readonly string[], json: string): LogRotation {
       '--log-outputs requires a single file path when --log-rotate-config-json is defined',
     );
   }
+  return parseRotation(json);
+}
+
+function parseRotation(json: string): LogRotation {
   const fields = parseFields(json);
   const count = (name: string): number => {
     const value = fields.get(name) ?? 0;

@@ -2,7 +2,7 @@
 // are parsed, completed with defaults and validated. The rest of the server sees this one frozen
 // object and nothing of how it was written. Units are part of the names; addresses are parsed.
 
-import type { LogConfig } from '../../lib/base/logger.ts';
+import type { LogConfig, LogRotation } from '../../lib/base/logger.ts';
 
 /** An address a member listens on or advertises. */
 export interface EndpointUrl {
@@ -81,6 +81,14 @@ export interface LearnersConfig {
   readonly replaceAfterMs: number;
   readonly lagEntriesMax: number;
   readonly serveReads: boolean;
+}
+
+export interface AuditConfig {
+  readonly path: string;
+  /** At most one of these two is set. */
+  readonly policyFile: string;
+  readonly policy: string;
+  readonly rotation: LogRotation;
 }
 
 /** Where the raft log is archived for restoring the cluster to any moment; beyond etcd. */
@@ -225,6 +233,9 @@ export interface ServerConfig {
   readonly authToken: AuthTokenConfig;
   readonly bcryptCost: number;
   readonly authTokenTtlSeconds: number;
+  readonly authEndRevokedStreams: boolean;
+  /** Undefined without --audit-log-path. */
+  readonly audit: AuditConfig | undefined;
 
   // Monitoring and logging
   readonly enablePprof: boolean;

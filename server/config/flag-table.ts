@@ -471,6 +471,27 @@ const AUTH: readonly FlagRow[] = [
   ],
   ['bcrypt-cost', 'uint', '10', 'bcrypt cost of password hashes, 4 to 31.'],
   ['auth-token-ttl', 'uint', '300', 'Time to live of simple tokens in seconds.'],
+  // Not in etcd.
+  [
+    'auth-end-revoked-streams',
+    'bool',
+    'false',
+    'End watches and other streams when their user is deleted or loses the permission.',
+  ],
+  ['audit-log-path', 'path', '', "File for the audit log, or '-' for standard output."],
+  [
+    'audit-policy-file',
+    'path',
+    '',
+    'YAML file that selects the audited requests (default: writes, administration and logins).',
+  ],
+  ['audit-policy', 'string', '', 'The audit policy itself, as YAML or JSON, instead of a file.'],
+  [
+    'audit-log-rotation-config-json',
+    'string',
+    '{"maxsize": 100, "maxbackups": 10}',
+    'Rotation of the audit log, with the fields of --log-rotation-config-json.',
+  ],
 ];
 
 const MONITORING: readonly FlagRow[] = [

@@ -1,7 +1,9 @@
 // Owns walking the key index for a viewer, in slices. Scans take turns, so that many of them hold
 // the event loop no longer than one.
+
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import { FairShare, ROOT_OWNER } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Binary } from './api.ts';
@@ -26,7 +28,7 @@ export class Scanner {
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   #lastTurn: Promise<void> = Promise.resolve();
-  #scanCount = 0;
+  readonly #scans: FairShare = new FairShare(SCANS_MAX);
 
   constructor(store: MvccStore, clock: Clock, scheduler: Scheduler) {
     this.store = store;
@@ -35,9 +37,9 @@ export class Scanner {
   }
 
   /** Rejects with compacted, futureRev or tooManyRequests, and when the viewer is gone. */
-  async scan({ read, signal }: Viewer, scan: Scan): Promise<void> {
-    if (this.#scanCount >= SCANS_MAX) throw new EtcdError('tooManyRequests');
-    this.#scanCount++;
+  async scan({ read, signal, user, isAdmin }: Viewer, scan: Scan): Promise<void> {
+    const owner = user === '' ? undefined : isAdmin ? ROOT_OWNER : `user ${user}`;
+    if (!this.#scans.take(owner)) throw new EtcdError('tooManyRequests');
     try {
       let from = scan.from ?? '';
       for (const { begin, end } of withPrefix(read, scan.prefix)) {
@@ -49,7 +51,7 @@ export class Scanner {
         }
       }
     } finally {
-      this.#scanCount--;
+      this.#scans.release(owner);
     }
   }
 

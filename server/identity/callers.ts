@@ -47,6 +47,16 @@ export class Callers {
     throw new EtcdError('invalidAuthToken');
   }
 
+  /** The caller's name for accounting, or "". It neither throws nor grants anything. */
+  nameOf(call: IdentifiedCall): string {
+    const { rules, tokens } = this.#deps;
+    if (!rules.isEnabled) return '';
+    const token = tokenOf(call);
+    const identity =
+      token === undefined ? this.#ofCertificate(call) : tokens.holderOf(token, rules.revision);
+    return identity?.name ?? '';
+  }
+
   /**
    * The entry of the log that must be applied here before the token of this call can be judged; 0
    * when it can be now.

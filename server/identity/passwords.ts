@@ -3,6 +3,7 @@
 // them makes only that one wait. etcd hashes as many at once as are asked for.
 
 import { EtcdError } from '../../lib/base/errors.ts';
+import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
 import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 
@@ -10,6 +11,8 @@ import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 export interface PasswordClient {
   /** Clients with the same name share a turn. */
   readonly name: string;
+  /** Who logs in. Within one name, users take turns. */
+  readonly user?: string;
   /** True when nobody waits for the answer any more. */
   readonly finished: boolean;
 }
@@ -32,7 +35,7 @@ export class Passwords {
   readonly #options: PasswordOptions;
   readonly #load: () => Promise<Bcrypt>;
   /** The next turn is that of the first. */
-  readonly #jobsOf: Map<string, Job[]> = new Map();
+  readonly #jobsOf: Map<string, FairQueue<Job>> = new Map();
   #waitingCount = 0;
   #runningCount = 0;
 
@@ -81,15 +84,20 @@ export class Passwords {
   }
 
   #add(job: Job): void {
-    if (this.#waitingCount >= PASSWORDS_WAITING_MAX) {
-      job.fail(new EtcdError('tooManyRequests'));
-      return;
-    }
-    this.#waitingCount++;
-    const jobs = this.#jobsOf.get(job.client.name);
-    if (jobs === undefined) this.#jobsOf.set(job.client.name, [job]);
-    else jobs.push(job);
+    const { name, user } = job.client;
+    const jobs = this.#jobsOf.get(name) ?? new FairQueue();
+    this.#jobsOf.set(name, jobs);
+    jobs.push(user, job);
+    if (++this.#waitingCount > PASSWORDS_WAITING_MAX) this.#evict();
     this.#runNext();
+  }
+
+  /** A full queue refuses the client that fills it, not the one that comes next. */
+  #evict(): void {
+    const [name, jobs] = [...this.#jobsOf].reduce((a, b) => (b[1].size > a[1].size ? b : a));
+    if (jobs.size === 1) this.#jobsOf.delete(name);
+    this.#waitingCount--;
+    jobs.evict()?.fail(new EtcdError('tooManyRequests'));
   }
 
   #runNext(): void {
@@ -118,7 +126,7 @@ export class Passwords {
     const [name, jobs] = first;
     this.#jobsOf.delete(name);
     const job = jobs.shift();
-    if (jobs.length > 0) this.#jobsOf.set(name, jobs);
+    if (jobs.size > 0) this.#jobsOf.set(name, jobs);
     this.#waitingCount--;
     return job;
   }

@@ -2,6 +2,7 @@
 // and goes on with another, which is some milliseconds behind. etcd: simple_token.go
 // isValidSimpleToken, where they wait without bounds.
 
+import { FairShare, type Owner } from '../../lib/base/fair-share.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import {
   WAITING_BYTES_MAX,
@@ -13,6 +14,7 @@ import {
 export interface WaitingCall {
   /** Of the entry. */
   readonly index: number;
+  readonly owner?: Owner;
   /** What the call keeps in memory meanwhile. */
   readonly heldBytes: number;
   readonly proceed: () => void;
@@ -27,7 +29,8 @@ export class WaitingCalls {
   readonly #scheduler: Scheduler;
   readonly #nowMs: () => number;
   #calls: TimedCall[] = [];
-  #heldBytes = 0;
+  readonly #slots: FairShare = new FairShare(WAITING_CALLS_MAX);
+  readonly #bytes: FairShare = new FairShare(WAITING_BYTES_MAX);
   #cancel: Cancel | undefined = undefined;
 
   constructor(appliedIndex: () => number, scheduler: Scheduler, nowMs: () => number) {
@@ -39,9 +42,9 @@ export class WaitingCalls {
   /** False when there is nothing to wait for, and when too much waits already. */
   add(call: WaitingCall): boolean {
     if (call.index <= this.#appliedIndex()) return false;
-    if (this.#calls.length >= WAITING_CALLS_MAX) return false;
-    if (this.#heldBytes + call.heldBytes > WAITING_BYTES_MAX) return false;
-    this.#heldBytes += call.heldBytes;
+    if (!this.#bytes.fits(call.owner, call.heldBytes) || !this.#slots.take(call.owner))
+      return false;
+    this.#bytes.add(call.owner, call.heldBytes);
     this.#calls.push({ ...call, endMs: this.#nowMs() + WAITING_MS_MAX });
     this.#cancel ??= this.#scheduler.every(WAITING_CHECK_MS, () => this.#check());
     return true;
@@ -59,7 +62,8 @@ export class WaitingCalls {
       this.#cancel = undefined;
     }
     for (const call of due) {
-      this.#heldBytes -= call.heldBytes;
+      this.#slots.release(call.owner);
+      this.#bytes.release(call.owner, call.heldBytes);
       call.proceed();
     }
   }

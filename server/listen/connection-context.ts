@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import type { BodyBudget } from '../../lib/base/body-budget.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { GrpcPeer } from '../rpc/grpc/types.ts';
@@ -15,6 +16,7 @@ export interface ConnectionContext {
   readonly clock: Clock;
   readonly pump: SocketPump;
   readonly httpBodyBytesMax: number;
+  readonly bodies: BodyBudget;
 }
 
 /** The peer of one connection, as both the gRPC and the HTTP side see it. */

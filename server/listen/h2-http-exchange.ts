@@ -1,7 +1,9 @@
 // Owns one HTTP request that arrived over HTTP/2 without being gRPC (/health, /version, the JSON
 // gateway): gathers the body up to the limit, asks the handler once, sends its answer.
 
+import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
+import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { HttpExchange, HttpResponse, HttpSink, HttpStreamBody } from '../http/types.ts';
 import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../http2/types.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
@@ -9,6 +11,7 @@ import {
   askHandler,
   bodyBytes,
   buildHttpRequest,
+  EVICTED,
   hasNoBody,
   isStreamBody,
   TOO_LARGE,
@@ -30,6 +33,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   readonly #stream: ServerStream;
   readonly #head: RequestHead;
   readonly #body: ByteQueue = new ByteQueue();
+  readonly #held: HeldBody;
   #asked = false;
   #answered = false;
   #gone = false;
@@ -46,24 +50,33 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     this.#identity = identity;
     this.#stream = stream;
     this.#head = head;
+    const owner = addressOwner(identity.remoteAddress);
+    this.#held = new HeldBody(context.bodies, owner, () => this.#refuse(EVICTED));
   }
 
   onData(bytes: Uint8Array, endStream: boolean): void {
     this.#stream.consumed(bytes.length);
     if (this.#asked) return;
     if (this.#body.sizeBytes + bytes.length > this.#context.httpBodyBytesMax) {
-      this.#body.clear();
-      this.#asked = true;
-      this.#respond(TOO_LARGE);
+      this.#refuse(TOO_LARGE);
       return;
     }
     this.#body.push(bytes);
     if (endStream) this.onEnd();
+    else this.#held.resize(this.#body.sizeBytes);
+  }
+
+  #refuse(response: HttpResponse): void {
+    this.#body.clear();
+    this.#held.resize(0);
+    this.#asked = true;
+    this.#respond(response);
   }
 
   onEnd(): void {
     if (this.#asked) return;
     this.#asked = true;
+    this.#held.resize(0);
     const http = this.#context.handlers.http;
     if (http === undefined) return;
     const parts = {
@@ -78,6 +91,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   onAborted(): void {
+    this.#held.resize(0);
     this.#gone = true;
     if (this.#answered) this.#streamBody?.onAborted();
     else this.onGone?.();

@@ -3,6 +3,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { AssertionError } from '../../lib/base/assert.ts';
+import { BODY_EVICTED } from '../../lib/base/body-budget.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type {
@@ -102,6 +103,8 @@ export const TOO_LARGE: HttpResponse = {
   headers: { 'content-type': 'text/plain; charset=utf-8' },
   body: 'request body too large\n',
 };
+
+export const EVICTED: HttpResponse = { ...TOO_LARGE, status: 429, body: `${BODY_EVICTED}\n` };
 
 const INTERNAL_ERROR: HttpResponse = {
   status: 500,

@@ -2,7 +2,9 @@
 // connections the sniffer found to be HTTP/1.1, and its bridge to the one HTTP handler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
+import { addressOwner } from '../../lib/base/fair-share.ts';
 import type {
   HttpExchange,
   HttpHandler,
@@ -15,6 +17,7 @@ import {
   askHandler,
   bodyBytes,
   buildHttpRequest,
+  EVICTED,
   hasNoBody,
   isStreamBody,
   nodeHeaders,
@@ -26,6 +29,7 @@ import {
   HTTP1_LOOK_INTERVAL_MS,
   HTTP1_REQUEST_TIMEOUT_MS,
 } from './limits.ts';
+import { printAddress } from './listen-url.ts';
 import { titleCase } from './response-head.ts';
 import { takeUpgrades } from './upgrade.ts';
 
@@ -63,6 +67,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #body: ByteQueue = new ByteQueue();
+  readonly #held: HeldBody;
   #answered = false;
   #streamBody: HttpStreamBody | undefined = undefined;
   onGone: (() => void) | undefined = undefined;
@@ -77,6 +82,10 @@ class Http1Exchange implements HttpSink, HttpExchange {
     this.#handler = handler;
     this.#request = request;
     this.#response = response;
+    const owner = addressOwner(
+      printAddress(request.socket.remoteAddress, request.socket.remotePort),
+    );
+    this.#held = new HeldBody(context.bodies, owner, () => this.#refuse(EVICTED));
   }
 
   start(): void {
@@ -99,11 +108,17 @@ class Http1Exchange implements HttpSink, HttpExchange {
     if (this.#answered) return;
     if (this.#body.sizeBytes + chunk.length <= this.#context.httpBodyBytesMax) {
       this.#body.push(chunk);
-      return;
+      this.#held.resize(this.#body.sizeBytes);
+    } else {
+      this.#refuse(TOO_LARGE);
     }
+  }
+
+  #refuse(response: HttpResponse): void {
+    this.#held.resize(0);
     this.#body.clear();
     this.#response.setHeader('connection', 'close');
-    this.#respond(TOO_LARGE);
+    this.#respond(response);
   }
 
   /**
@@ -125,6 +140,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
       body: this.#body.view(),
     };
     this.#body.clear();
+    this.#held.resize(0);
     const request = buildHttpRequest(parts, identifyPeer(this.#request.socket), this);
     askHandler(this.#handler, request, this.#context.logger, (response) => this.#respond(response));
   }
@@ -150,6 +166,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   #closed(): void {
+    this.#held.resize(0);
     if (this.#response.writableFinished) return;
     if (this.#answered) this.#streamBody?.onAborted();
     else this.onGone?.();

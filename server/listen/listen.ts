@@ -5,6 +5,7 @@ import { lookup } from 'node:dns/promises';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
+import { BodyBudget } from '../../lib/base/body-budget.ts';
 import {
   clearInterval,
   clearTimeout,
@@ -20,6 +21,7 @@ import {
   CONNECTION_TICK_MS,
   DESTROY_MS,
   FIRST_BYTES_TIMEOUT_MS,
+  HTTP_BODIES_BYTES_MAX,
   HTTP_BODY_BYTES_MAX,
   LISTEN_BACKLOG,
   SERVER_OPTIONS,
@@ -91,6 +93,7 @@ class ListenerGroup implements Listeners {
       logger: options.logger,
       clock: options.clock,
       pump: new SocketPump(),
+      bodies: new BodyBudget(Math.max(HTTP_BODIES_BYTES_MAX, options.httpBodyBytesMax ?? 0)),
       httpBodyBytesMax: options.httpBodyBytesMax ?? HTTP_BODY_BYTES_MAX,
     };
     this.#http1 = handlers.nodeHttp ?? this.#createHttp1();
@@ -121,6 +124,7 @@ class ListenerGroup implements Listeners {
       : target.secure
         ? this.#createSecure()
         : this.#createPlain();
+    server.on('connection', (socket) => this.#options.onAccepted?.(socket));
     await bind(server, target, this.#options.tcpPlace);
     this.#servers.push(server);
     server.on('error', (error) => {

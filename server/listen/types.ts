@@ -74,6 +74,8 @@ export interface ListenOptions {
   /** What Node is to listen on for an address, when that is more than the address. */
   readonly tcpPlace?: (address: string, port: number) => object;
   readonly httpBodyBytesMax?: number;
+  /** Sees each accepted connection, and may destroy it. */
+  readonly onAccepted?: (socket: Socket) => void;
   readonly firstBytesTimeoutMs?: number;
   /**
    * HTTP/2 connections wait for this, HTTP/1.1 does not: a member that replays its log answers for

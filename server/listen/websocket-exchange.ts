@@ -7,7 +7,9 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
+import { addressOwner } from '../../lib/base/fair-share.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import type {
   HttpBodyParts,
@@ -60,6 +62,7 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   }
 
   start(): void {
+    this.#countUnfinished();
     this.#timer = setTimeout(() => this.#socket.terminate(), HTTP1_REQUEST_TIMEOUT_MS);
     // Messages are Buffers: nothing else was asked for.
     this.#socket.on('message', (message) => this.#take(message as Buffer));
@@ -77,6 +80,17 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
     this.#listener = listener;
     if (this.#waiting.sizeBytes === 0) this.#socket.resume();
     else this.#handOn();
+  }
+
+  /** The library gathers each message: what arrived since the last one is in its memory. */
+  #countUnfinished(): void {
+    const { connection, identity } = this.#upgraded;
+    const owner = addressOwner(identity.remoteAddress);
+    const held = new HeldBody(this.#context.bodies, owner, () => this.#socket.terminate());
+    connection.prependListener('data', (chunk: Buffer) =>
+      held.resize(held.sizeBytes + chunk.length),
+    );
+    for (const event of ['message', 'close']) this.#socket.on(event, () => held.resize(0));
   }
 
   #take(message: Buffer): void {

@@ -26,3 +26,18 @@ export const STEP_BACK_MS_MAX = 1000;
 
 /** Characters of one field: room for the text of a slow request. Clients choose names. */
 export const LOG_FIELD_LENGTH_MAX = 20_000;
+
+/** Audit lines that may wait for the disk: about 50,000. Requests in flight may double it. */
+export const AUDIT_BUFFER_BYTES: number = 8 * 1024 * 1024;
+
+/** Audit lines are collected for so long, and a killed member loses them. */
+export const AUDIT_FLUSH_MS = 10;
+
+/** Lines become bytes in pieces of this length, while they are still in the processor's cache. */
+export const AUDIT_PIECE_LENGTH: number = 16 * 1024;
+
+/** Between two attempts to write to a full disk. */
+export const AUDIT_RETRY_MS = 200;
+
+/** How long a stop waits for the audit log. */
+export const AUDIT_CLOSE_MS = 2000;

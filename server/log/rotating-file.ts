@@ -78,25 +78,12 @@ export class RotatingFile {
       this.#isTidyAgain = true;
       return;
     }
-    this.#tidying = this.#tidyUp().finally(() => {
+    this.#tidying = tidyBackups(this.#path, this.#rotation).finally(() => {
       this.#tidying = undefined;
       if (!this.#isTidyAgain) return;
       this.#isTidyAgain = false;
       this.#tidy();
     });
-  }
-
-  /** Never rejects: what fails is tried again after the next rotation. */
-  async #tidyUp(): Promise<void> {
-    const directory = dirname(this.#path);
-    try {
-      const beside = await readdir(directory);
-      const plan = planBackups(basename(this.#path), beside, this.#rotation, Date.now());
-      for (const name of plan.remove) await rm(join(directory, name), { force: true });
-      for (const name of plan.compress) await compressFile(join(directory, name));
-    } catch {
-      // As above.
-    }
   }
 }
 
@@ -127,4 +114,17 @@ async function compressFile(path: string): Promise<void> {
   await pipeline(createReadStream(path), createGzip(), createWriteStream(unfinished, { mode }));
   await rename(unfinished, compressedName(path));
   await rm(path);
+}
+
+/** Never rejects: what fails is tried again after the next rotation. */
+export async function tidyBackups(path: string, rotation: LogRotation): Promise<void> {
+  const directory = dirname(path);
+  try {
+    const beside = await readdir(directory);
+    const plan = planBackups(basename(path), beside, rotation, Date.now());
+    for (const name of plan.remove) await rm(join(directory, name), { force: true });
+    for (const name of plan.compress) await compressFile(join(directory, name));
+  } catch {
+    // As above.
+  }
 }

@@ -29,8 +29,11 @@ import type { MemberParts } from './parts/member-parts.ts';
 import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './peers/leader-links.ts';
 import { openPeerListeners } from './peers/peer-listeners.ts';
 import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
+import { QuotaSupport } from './peers/quota-support.ts';
+import { type OpenAudit, openAudit } from './services/open-audit.ts';
 import { openTracing } from './services/open-tracing.ts';
 import { createLeaseAccess, createServices, type Services } from './services/services.ts';
+import { limitConnections, warnOfBypasses } from './services/tenancy.ts';
 import { listenerSockets } from './sockets/listener-sockets.ts';
 import { listenerTls } from './sockets/listener-tls.ts';
 import { logPeerCertificate, peerClientTls } from './sockets/peer-client-tls.ts';
@@ -51,6 +54,8 @@ export class RunningServer {
   #member: MemberParts | undefined = undefined;
   #tracing: Tracing | undefined = undefined;
   #services: Services | undefined = undefined;
+  #audit: OpenAudit | undefined = undefined;
+  #quotaSupport: QuotaSupport | undefined = undefined;
   #network: PeerNetwork | undefined = undefined;
   #consoleListeners: Listeners | undefined = undefined;
   #peerListeners: Listeners | undefined = undefined;
@@ -84,6 +89,8 @@ export class RunningServer {
   /** Resolves once the member serves, which takes a quorum; rejects when it cannot start. */
   async start(): Promise<void> {
     const config = this.#config;
+    this.#audit =
+      config.audit && openAudit(config.audit, this.#logging.logger('log/audit-file.ts'));
     this.#tracing = await openTracing(config, this.#logging);
     const member = await createMember(config, this.#logging, this.#hooks());
     this.#member = member;
@@ -91,12 +98,19 @@ export class RunningServer {
       member,
       leaderLeases(member, () => this.#network),
     );
-    this.#services = createServices(member, leases, this.#logging, this.#tracing);
+    const support = new QuotaSupport(member, this.#logger);
+    this.#quotaSupport = support;
+    this.#services = createServices(member, leases, this.#logging, {
+      tracing: this.#tracing,
+      audit: this.#audit,
+      unsupportedMembers: () => support.unsupportedMembers(),
+    });
     const tls = peerClientTls(config);
     this.#network = createPeerNetwork(member, leases, this.#logging, {
       tls,
       onRemoved: (isTold) => this.#onRemoved(isTold),
     });
+    this.#network.server.prependListener('request', ({ headers }) => support.onRequest(headers));
     this.#host.onBuilt?.(member);
     try {
       const { registry } = member;
@@ -136,6 +150,7 @@ export class RunningServer {
       await this.stop();
       throw error;
     }
+    warnOfBypasses(member, this.#logger);
     announce(this.#open, this.#logger);
   }
 
@@ -183,7 +198,12 @@ export class RunningServer {
     member.node.halt();
     this.#services?.close();
     void this.#archiver?.stop();
-    await Promise.all([...closed, member.exports.stop(), this.#tracing?.stop()]);
+    await Promise.all([
+      ...closed,
+      member.exports.stop(),
+      this.#tracing?.stop(),
+      this.#audit?.file.close(),
+    ]);
     await this.#closeLog(member);
     await member.storage.backend.close();
   }
@@ -196,7 +216,7 @@ export class RunningServer {
 
   async #stop(): Promise<void> {
     const member = this.#member;
-    if (member === undefined) return;
+    if (member === undefined) return await this.#audit?.file.close();
     const fields = { name: this.#config.name, 'data-dir': this.#config.dataDir };
     this.#logger.info('closing etcd server', fields);
     this.#host.onStopping?.();
@@ -228,6 +248,7 @@ export class RunningServer {
     await member.indexKeeper.stop(startMs);
     await member.storage.backend.close();
     await traced;
+    await this.#audit?.file.close();
     this.#logger.info('closed etcd server', fields);
   }
 
@@ -246,10 +267,12 @@ export class RunningServer {
           this.#host.scheduler.soon(() => member?.duties.monitorVersion());
       },
       network: {
-        send: (messages) =>
+        send: (all) => {
+          const messages = this.#quotaSupport?.filter(all) ?? all;
           this.#network?.transport.send(
             reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)),
-          ),
+          );
+        },
         onChanged: (outcome) => this.#network?.onChanged(outcome),
         onRestored: () => this.#onRestored(),
         activeSinceMs: (id) => this.#network?.transport.activeSince(id),
@@ -321,11 +344,13 @@ function createChecks(
 }
 
 function listenOptions(
-  { config, registry }: MemberParts,
+  member: MemberParts,
   logging: Logging,
   servesHttp2: Promise<void>,
 ): ListenOptions {
+  const { config, registry } = member;
   return {
+    onAccepted: limitConnections(member, logging.logger(CALLER)),
     logger: logging.logger('listen/listen.ts'),
     clock: SYSTEM_CLOCK,
     registry,
@@ -357,7 +382,7 @@ async function openListeners(
   if (config.listenMetricsUrls.length > 0) {
     const handlers = { http: metricsHttp };
     // Probes and scrapers are no clients.
-    const { registry: _, ...others } = options;
+    const { registry: _, onAccepted: __, ...others } = options;
     open.push(await listen(textsOf(config.listenMetricsUrls), handlers, others));
   }
 }

@@ -3,7 +3,7 @@
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../lib/base/errors.ts';
-import { WATCHERS_PER_STREAM_MAX } from './limits.ts';
+import { SHORT_WATCHED_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from './limits.ts';
 import type { WatchBudget } from './watch-budget.ts';
 import {
   NO_WATCH_ID,
@@ -38,6 +38,9 @@ const NO_EVENTS: readonly WatchEvent[] = [];
 
 export class WatchStream implements WatcherOwner {
   syncedCount = 0;
+  /** Bytes of its watchers' keys and range ends, and the part of them that long keys have. */
+  keyBytes = 0;
+  longKeyBytes = 0;
   readonly #host: StreamHost;
   readonly #sink: WatchSink;
   readonly #watchers: Map<bigint, Watcher> = new Map();
@@ -55,6 +58,10 @@ export class WatchStream implements WatcherOwner {
   /** Watchers of the stream. */
   get watcherCount(): number {
     return this.#watchers.size;
+  }
+
+  ranges(): Iterable<Pick<Watcher, 'key' | 'end'>> {
+    return this.#watchers.values();
   }
 
   /** Creates a watcher and answers; the answer comes before any of its events. */
@@ -148,6 +155,8 @@ export class WatchStream implements WatcherOwner {
       if (watcher.state !== 'gone') this.#host.stop(watcher);
     }
     this.#watchers.clear();
+    this.keyBytes = 0;
+    this.longKeyBytes = 0;
     this.#early = undefined;
     this.#blocked = [];
     this.#host.forget(this);
@@ -193,12 +202,19 @@ export class WatchStream implements WatcherOwner {
     const id = request.watchId === 0n ? this.#chooseId() : request.watchId;
     const watcher = new Watcher(this, id, { ...request, key }, minRevision);
     this.#watchers.set(id, watcher);
+    this.#countKey(watcher, 1);
     if (startRevision > current) {
       this.#early ??= new Set();
       this.#early.add(watcher);
     }
     this.#control(id, true, false, 0, '');
     if (!this.#closed) this.#host.start(watcher);
+  }
+
+  #countKey({ key, end = '' }: Watcher, sign: number): void {
+    const sizeBytes = key.length + end.length;
+    this.keyBytes += sign * sizeBytes;
+    if (sizeBytes > SHORT_WATCHED_BYTES_MAX) this.longKeyBytes += sign * sizeBytes;
   }
 
   #chooseId(): bigint {
@@ -208,7 +224,7 @@ export class WatchStream implements WatcherOwner {
   }
 
   #remove(watcher: Watcher): void {
-    this.#watchers.delete(watcher.id);
+    if (this.#watchers.delete(watcher.id)) this.#countKey(watcher, -1);
     this.#early?.delete(watcher);
     this.#host.stop(watcher);
     // Watchers that ended while blocked are swept out when they are the greater part of the list.

@@ -220,7 +220,9 @@ export class EntryApplier {
     const proposal = this.#proposals.ofEntry(entry) ?? this.#forwardedProposal(entry);
     const command: Command = proposal?.command ?? this.#events.commandOf(entry.data);
     const isAnswered = proposal !== undefined && !proposal.settled;
-    const identity = this.#applier.access.isEnabled ? readIdentity(entry.data) : undefined;
+    const identity = this.#applier.access.isEnabled
+      ? (proposal?.identity ?? readIdentity(entry.data))
+      : undefined;
     const job = this.#applier.begin(command, isAnswered, identity);
     if (job !== undefined) {
       this.#begun = { job, entry, proposal };

@@ -73,8 +73,8 @@ export class KvReader {
   }
 
   /** Runs `read` in the slice of a turn that all large reads share: at once, if that is free. */
-  inTurn(read: () => void): void {
-    this.#sliced.begin({ heldBytes: 0, step: () => true, close: () => undefined }, read, undefined);
+  inTurn(read: () => void, caller?: ReadCaller): void {
+    this.#sliced.begin({ heldBytes: 0, step: () => true, close: () => undefined }, read, caller);
   }
 
   /** The same read as `range` without a total, for streams that count by themselves. */

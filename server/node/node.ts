@@ -9,10 +9,10 @@ import type { Logger } from '../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
 import { encodeRaftRequest } from '../../lib/proto/hot.ts';
-import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
+import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { AlarmStore } from '../alarm/alarm-store.ts';
 import { Applier } from '../apply/applier.ts';
-import { decodeCommand } from '../apply/command.ts';
+import { decodeCommand, withEtcdPayload } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
@@ -40,6 +40,7 @@ import { APPLY_LAG_MAX, PRIORITY_APPLY_LAG_MAX, REQUEST_TIMEOUT_BASE_MS } from '
 import type { NodeMetrics } from './metrics.ts';
 import { NoSpaceAlarm, proposeNoSpace } from './no-space-alarm.ts';
 import type { Membership, SnapshotInstaller } from './ports.ts';
+import { ProposalScreen } from './proposal-screen.ts';
 import { type Caller, Proposal, type ProposalListener, Proposals } from './proposals.ts';
 import { ReadIndexQueue, type ReadListener } from './read-index.ts';
 import { type LogWriter, ReadyLoop } from './ready-loop.ts';
@@ -105,6 +106,7 @@ export class Node implements Proposer {
   readonly #requestTimeoutMs: number;
   readonly #proposals: Proposals = new Proposals();
   readonly #foreign: ForeignProposals;
+  readonly #screen: ProposalScreen;
   readonly #reads: ReadIndexQueue;
   readonly #entries: EntryApplier;
   readonly #queue: ApplyQueue;
@@ -133,6 +135,13 @@ export class Node implements Proposer {
     this.applier = this.#createApplier();
     this.#foreign = new ForeignProposals({ ...deps, applier: this.applier });
     this.#reads = this.#createReads();
+    this.#screen = new ProposalScreen({
+      ...deps,
+      applier: this.applier,
+      isStopped: () => this.#isStopped,
+      readIndex: (listener) => this.readIndex(listener),
+      propose: (proposal, listener) => this.#propose(proposal, listener),
+    });
     this.#answers = new SlicedReads(deps.store, deps);
     this.#entries = this.#createEntryApplier();
     this.#commits = new StoreCommits(this.#entries, deps, options);
@@ -194,13 +203,14 @@ export class Node implements Proposer {
 
   prepare(field: PayloadFieldNumber, raw: Uint8Array, identity?: Identity): Proposal {
     const suffix = this.ids.nextSuffix();
-    const data = encodeRaftRequest(field, raw, {
+    const request = encodeRaftRequest(field, raw, {
       idHigh: this.ids.high32(suffix),
       idLow: suffix >>> 0,
       username: identity === undefined ? '' : identity.name,
       authRevision: identity === undefined ? 0 : identity.revision,
     });
-    return new Proposal(data, decodeCommand(data), suffix);
+    const data = field === PayloadField.tenantChange ? withEtcdPayload(request) : request;
+    return new Proposal(data, decodeCommand(data), suffix, identity);
   }
 
   submit(proposal: Proposal, listener: ProposalListener): void {
@@ -213,6 +223,10 @@ export class Node implements Proposer {
       this.#noSpace.refuse(listener);
       return;
     }
+    this.#screen.submit(proposal, listener);
+  }
+
+  #propose(proposal: Proposal, listener: ProposalListener): void {
     proposal.listener = listener;
     proposal.deadlineMs = this.#deps.clock.monotonicMs() + this.#requestTimeoutMs;
     if (this.#proposals.add(proposal)) this.#loop.wake();
@@ -330,6 +344,7 @@ export class Node implements Proposer {
     this.#deps.raft.tick();
     this.#proposals.expire(nowMs, (proposal) => this.#timeoutOf(proposal));
     this.#reads.tick(nowMs);
+    this.#screen.measure();
     this.#confChanges.expire(nowMs);
     this.#confChanges.proposeNext();
     this.#loop.wake();
@@ -430,6 +445,7 @@ export class Node implements Proposer {
       persistCheckpoints: this.#options.persistLeaseCheckpoints,
       onCompaction: () => this.background.compact(),
       onNoSpace: () => this.#noSpace.raise(),
+      onLastQuotaRemoved: () => this.#snapshots.forgetHistory(),
       appliedIndex: () => this.#entries.appliedIndex,
     });
   }

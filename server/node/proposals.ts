@@ -5,6 +5,7 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import { NumberMap } from '../../lib/base/number-map.ts';
 import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
+import type { Identity } from '../auth/types.ts';
 import type { Entry } from '../raft/types.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
 
@@ -31,6 +32,8 @@ export class Proposal {
   readonly command: Command;
   /** Lower 48 bits of the request id. */
   readonly idSuffix: number;
+  /** The user in the entry's header. */
+  readonly identity: Identity | undefined;
   listener: ProposalListener | undefined = undefined;
   deadlineMs = 0;
   /**
@@ -39,7 +42,8 @@ export class Proposal {
   index = 0;
   settled = false;
 
-  constructor(data: Uint8Array, command: Command, idSuffix: number) {
+  constructor(data: Uint8Array, command: Command, idSuffix: number, identity?: Identity) {
+    this.identity = identity;
     this.data = data;
     this.command = command;
     this.idSuffix = idSuffix;

@@ -1,9 +1,12 @@
 // Owns reads that take several turns of the event loop: all of them together get one slice of a
-// turn, in the order they are due. A read whose client is gone is dropped at its next slice.
+// turn, and users take turns. A read whose client is gone is dropped at its next slice.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import { FairQueue } from '../../lib/base/fair-queue.ts';
+import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
+import { USER_SLICE_MS } from '../apply/limits.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
 
@@ -11,6 +14,7 @@ import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
 export interface ReadCaller {
   /** True when nobody waits for the answer any more. */
   readonly finished: boolean;
+  readonly account?: { readonly owner: Owner } | undefined;
   /** Counts the bytes read for it so far; false when the read is to wait with what it has. */
   mayGrow?(gatheredBytes: number): boolean;
 }
@@ -41,6 +45,16 @@ class SlicedRead<R> {
     this.#epoch = epoch;
   }
 
+  get owner(): Owner {
+    return this.#caller?.account?.owner;
+  }
+
+  get sliceMs(): number {
+    return this.owner === undefined || this.owner === ROOT_OWNER
+      ? BACKGROUND_SLICE_MS
+      : USER_SLICE_MS;
+  }
+
   /** Counts the rows so far, also of a read that has only begun. */
   count(): boolean {
     return this.#caller?.mayGrow?.(this.#job.heldBytes) ?? true;
@@ -66,7 +80,7 @@ class SlicedRead<R> {
     if (this.#caller?.finished) return new EtcdError('canceled');
     // Rows found in a store that was replaced since mean nothing in the new one.
     if (!store.isReady || store.epoch !== this.#epoch) return new EtcdError('timeout');
-    const endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
+    const endMs = clock.monotonicMs() + this.sliceMs;
     try {
       do {
         const result = this.#job.step();
@@ -81,13 +95,15 @@ class SlicedRead<R> {
 }
 
 /** What the queue needs to know of a read, whatever its answer is. */
-type Waiting = Pick<SlicedRead<unknown>, 'count' | 'mayGoOn' | 'slice'>;
+type Waiting = Pick<SlicedRead<unknown>, 'count' | 'mayGoOn' | 'slice' | 'owner' | 'sliceMs'>;
 
 export class SlicedReads {
   readonly #store: MvccStore;
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
-  #waiting: Waiting[] = [];
+  readonly #waiting: FairQueue<Waiting> = new FairQueue();
+  /** Reads without room for more rows. They take no turns until the next retry. */
+  #blocked: Waiting[] = [];
   #isTurnTaken = false;
 
   constructor(store: MvccStore, time: { readonly clock: Clock; readonly scheduler: Scheduler }) {
@@ -101,7 +117,7 @@ export class SlicedReads {
     const read = new SlicedRead(job, done, caller, this.#store.epoch);
     if (this.#isTurnTaken) {
       read.count();
-      this.#waiting.push(read);
+      this.#waiting.push(read.owner, read);
     } else {
       this.#takeTurn();
       this.#slice(read);
@@ -115,25 +131,32 @@ export class SlicedReads {
 
   #onTurn(): void {
     this.#isTurnTaken = false;
-    if (this.#waiting.length === 0) return;
-    if (!this.#waiting.some((read) => read.mayGoOn)) {
-      this.#isTurnTaken = true;
-      this.#scheduler.after(ROOM_RETRY_MS, () => this.#onTurn());
-      return;
-    }
+    if (this.#waiting.size === 0) return;
     this.#takeTurn();
-    const endMs = this.#clock.monotonicMs() + BACKGROUND_SLICE_MS;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    let next = 0;
-    do {
-      this.#slice(waiting[next++] as Waiting);
-    } while (next < waiting.length && this.#clock.monotonicMs() < endMs);
-    // Who waited goes first; what was cut short goes on after them.
-    if (next < waiting.length) this.#waiting = [...waiting.slice(next), ...this.#waiting];
+    const startMs = this.#clock.monotonicMs();
+    for (let left = this.#waiting.size; left > 0; left--) {
+      const read = this.#waiting.shift() as Waiting;
+      this.#slice(read);
+      if (this.#clock.monotonicMs() >= startMs + read.sliceMs) return;
+    }
   }
 
   #slice(read: Waiting): void {
-    if (!read.mayGoOn || !read.slice(this.#store, this.#clock)) this.#waiting.push(read);
+    if (!read.mayGoOn) this.#block(read);
+    else if (!read.slice(this.#store, this.#clock)) this.#waiting.push(read.owner, read);
+  }
+
+  #block(read: Waiting): void {
+    if (this.#blocked.push(read) === 1) this.#scheduler.after(ROOM_RETRY_MS, () => this.#retry());
+  }
+
+  #retry(): void {
+    const blocked = this.#blocked;
+    this.#blocked = [];
+    for (const read of blocked) {
+      if (read.mayGoOn) this.#waiting.push(read.owner, read);
+      else this.#block(read);
+    }
+    if (!this.#isTurnTaken) this.#onTurn();
   }
 }

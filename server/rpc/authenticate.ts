@@ -2,8 +2,9 @@
 // member learns it. etcd: server/etcdserver/v3_server.go Authenticate.
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { Logger } from '../../lib/base/logger.ts';
-import { messageOf } from '../../lib/base/message-of.ts';
+import { messageOf, shorten } from '../../lib/base/message-of.ts';
 import { encodeInternalAuthenticateRequest } from '../../lib/proto/gen/raft-internal.ts';
 import { decodeAuthenticateRequest, encodeAuthenticateResponse } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
@@ -19,6 +20,7 @@ import { failCall } from './status.ts';
 /** Who waits for a password: those with one name share a turn. */
 export interface PasswordClient {
   readonly name: string;
+  readonly user?: string;
   readonly finished: boolean;
 }
 
@@ -87,7 +89,7 @@ class LoginCall {
     try {
       const stored = this.#deps.book.passwordOf(this.#name);
       const question = { password: this.#password, hash: stored.hash };
-      this.#deps.passwords.verify(passwordClient(this.#call), question, (result) => {
+      this.#deps.passwords.verify(passwordClient(this.#call, this.#name), question, (result) => {
         if (result === true) this.#propose(stored);
         else this.#refuse(result === false ? new EtcdError('authFailed') : result);
       });
@@ -98,7 +100,7 @@ class LoginCall {
 
   #refuse(error: unknown): void {
     if (!isEtcdError(error) || error.code !== 'authNotEnabled') {
-      const fields = { user: this.#name, error: messageOf(error) };
+      const fields = { user: shorten(this.#name), error: messageOf(error) };
       this.#deps.logger.warn('invalid authentication was requested', fields);
     }
     failCall(this.#call, error);
@@ -146,12 +148,10 @@ class LoginCall {
 }
 
 /** Clients behind one address take turns with those behind others. */
-export function passwordClient(call: UnaryCall): PasswordClient {
-  const { remoteAddress } = call.peer;
-  const portAt = remoteAddress.lastIndexOf(':');
-  const name = portAt < 0 ? remoteAddress : remoteAddress.slice(0, portAt);
+export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
-    name,
+    name: addressOwner(call.peer.remoteAddress),
+    user,
     get finished() {
       return call.finished;
     },

@@ -2,6 +2,7 @@
 // another may be faster than the log. Everything else about tokens is asked by the services.
 
 import { copyBytes } from '../../lib/base/bytes.ts';
+import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { GrpcCall, GrpcMethod, ServiceTable } from './grpc/types.ts';
 import { failCall } from './status.ts';
 
@@ -11,6 +12,7 @@ export interface TokenWait {
   /** False when there is nothing to wait for, or no room; otherwise `proceed` comes later, once. */
   add(wait: {
     readonly index: number;
+    readonly owner: string;
     readonly heldBytes: number;
     readonly proceed: () => void;
   }): boolean;
@@ -42,7 +44,8 @@ function awaitToken(method: GrpcMethod, wait: TokenWait): GrpcMethod {
           const listener = method.open(call);
           const index = wait.awaitedIndexOf(call);
           const proceed = (): void => call.resume();
-          if (index > 0 && wait.add({ index, heldBytes: 0, proceed })) call.pause();
+          const owner = addressOwner(call.peer.remoteAddress);
+          if (index > 0 && wait.add({ index, owner, heldBytes: 0, proceed })) call.pause();
           return listener;
         },
       };
@@ -76,5 +79,6 @@ function handleLater<Call extends GrpcCall & { message: Uint8Array }>(
       failCall(call, error);
     }
   };
-  return wait.add({ index, heldBytes: message.length, proceed });
+  const owner = addressOwner(call.peer.remoteAddress);
+  return wait.add({ index, owner, heldBytes: message.length, proceed });
 }

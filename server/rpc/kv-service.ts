@@ -69,7 +69,7 @@ export interface KvReader {
   /** Reads a small part of a range, without a total. */
   chunk(request: RangeRequest): RangeResult | EtcdError;
   /** Runs `read` when large reads have their turn. */
-  inTurn(read: () => void): void;
+  inTurn(read: () => void, caller?: ReadCaller): void;
 }
 
 /** Called back when a compaction asked for physically has deleted everything. */

@@ -90,6 +90,7 @@ export function createMaintenanceService(deps: MaintenanceServiceDeps): ServiceT
           failCall(call, error);
           return;
         }
+        call.checkAccess = (identity) => access.rules.checkAdmin(identity);
         const stream = new SnapshotStream(call, deps.port.storageVersion(), deps.scheduler);
         stream.start(deps.port.openSnapshot);
       },

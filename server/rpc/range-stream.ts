@@ -41,7 +41,7 @@ export interface RangeStreamDeps {
     ): void;
     /** Reads a small part of a range, without a total. */
     chunk(request: RangeRequest): RangeResult | EtcdError;
-    inTurn(read: () => void): void;
+    inTurn(read: () => void, caller?: ReadCaller): void;
   };
   readonly header: HeaderEncoder;
   readonly chunkBytes: number;
@@ -165,7 +165,7 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
       if (this.#call.finished) return;
       if (this.#call.hasRoom) this.onRoom();
       else this.#call.awaitRoom(this);
-    });
+    }, this.#call);
   }
 
   /** False when nothing more is to be sent now. */

@@ -9,6 +9,7 @@ import {
   FilterType,
   type WatchCreateRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import type { Identity } from '../auth/types.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
@@ -17,10 +18,19 @@ import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
 import { WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
+import type { WatchShare } from './tenants/watch-share.ts';
 import { EventSender } from './watch-events.ts';
 
 export interface WatchServiceDeps {
   readonly hub: WatchHub;
+  /** Counts a stream's watchers for its user. */
+  readonly openShare?: (call: BidiCall, stream: WatchStream) => WatchShare;
+  /** Told of each request for a watcher and why it is denied, if it is. May refuse it, too. */
+  readonly onCreate?: (
+    call: BidiCall,
+    request: WatchCreateRequest,
+    denial: EtcdError | undefined,
+  ) => EtcdError | undefined;
   readonly access: CallAccess;
   readonly header: ResponseHeaderWriter;
   /** Events the hub handed out and the streams have taken; counted down here. */
@@ -52,6 +62,7 @@ class WatchCall implements BidiListener, WatchSink {
   readonly #call: BidiCall;
   readonly #stream: WatchStream;
   readonly #stopProgress: () => void;
+  #share: WatchShare | undefined = undefined;
   #isFull = false;
   /** Answers to requests that were sent since the call is full. */
   #unreadCount = 0;
@@ -63,6 +74,7 @@ class WatchCall implements BidiListener, WatchSink {
     this.#sender = sender;
     this.#call = call;
     this.#stream = deps.hub.open(this);
+    call.checkAccess = (identity) => this.#checkWatchers(identity);
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());
   }
 
@@ -134,7 +146,8 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   #create(request: WatchCreateRequest): void {
-    const refusal = this.#deps.access.rules.isEnabled ? this.#refusalOf(request) : undefined;
+    const denial = this.#deps.access.rules.isEnabled ? this.#refusalOf(request) : undefined;
+    const refusal = this.#deps.onCreate?.(this.#call, request, denial) ?? denial;
     if (refusal !== undefined) {
       this.#stream.refuse(goStatusText(refusal));
       return;
@@ -161,10 +174,21 @@ class WatchCall implements BidiListener, WatchSink {
     if (startRevision < 0) return undefined;
     const from = key.length === 0 ? SMALLEST_KEY : key;
     const reader = rangeReaderOf(this.#deps.access, this.#call, { key: from, rangeEnd });
-    return isEtcdError(reader) ? reader : undefined;
+    if (isEtcdError(reader)) return reader;
+    this.#share ??= this.#deps.openShare?.(this.#call, this.#stream);
+    return this.#share?.refusal(from.length + rangeEnd.length);
+  }
+
+  #checkWatchers(identity: Identity): void {
+    const { rules } = this.#deps.access;
+    if (rules.isAdmin(identity)) return;
+    for (const { key, end = '\0' } of this.#stream.ranges()) {
+      rules.checkRead(identity, Buffer.from(key, 'latin1'), Buffer.from(end, 'latin1'));
+    }
   }
 
   #sendControl(response: WatchResponse): void {
+    this.#share?.update();
     const { watchId, created, canceled, compactRevision, cancelReason, revision } = response;
     const bytes = encodeWatchResponse({
       header: this.#deps.header.header(revision),
@@ -184,5 +208,6 @@ class WatchCall implements BidiListener, WatchSink {
   #close(): void {
     this.#stopProgress();
     this.#stream.close();
+    this.#share?.update();
   }
 }

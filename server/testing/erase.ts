@@ -1,5 +1,6 @@
 // Owns deleting everything that clients have stored. It goes through the raft log in root's name,
 // so it needs no password, reaches every member, and leaves connections and watches open.
+
 import { isEtcdError } from '../../lib/base/errors.ts';
 import {
   AlarmAction,
@@ -10,6 +11,7 @@ import {
   encodeDeleteRangeRequest,
   encodeLeaseRevokeRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import { encodeTenantChange } from '../../lib/proto/gen/tenants.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { MemberParts } from '../member/parts/member-parts.ts';
 
@@ -28,12 +30,16 @@ export async function erase(parts: MemberParts): Promise<boolean> {
   return true;
 }
 
-function* requestsOf({ auth, alarms, lessor, host }: MemberParts): Generator<Request> {
+function* requestsOf({ auth, alarms, lessor, host, node }: MemberParts): Generator<Request> {
   // First: an alarm refuses writes.
   for (const alarm of alarms.list()) {
     yield [PayloadField.alarm, encodeAlarmRequest({ ...alarm, action: AlarmAction.deactivate })];
   }
   if (auth.isEnabled) yield [PayloadField.authDisable, encodeAuthDisableRequest({})];
+  for (const { prefix } of [...node.applier.tenants.quotas.all]) {
+    const quota = { prefix, maxBytes: 0, maxKeys: 0 };
+    yield [PayloadField.tenantChange, encodeTenantChange({ limits: undefined, quota })];
+  }
   for (const name of auth.userNames()) {
     yield [PayloadField.authUserDelete, encodeAuthUserDeleteRequest({ name })];
   }

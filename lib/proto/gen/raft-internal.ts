@@ -134,6 +134,12 @@ import {
   sizeAuthRoleRevokePermissionRequest,
   writeAuthRoleRevokePermissionRequest,
 } from './rpc.ts';
+import {
+  type TenantChange,
+  readTenantChange,
+  sizeTenantChange,
+  writeTenantChange,
+} from './tenants.ts';
 
 export interface RequestHeader {
   readonly id: bigint;
@@ -330,6 +336,7 @@ export interface InternalRaftRequest {
   readonly clusterVersionSet: ClusterVersionSetRequest | undefined;
   readonly clusterMemberAttrSet: ClusterMemberAttrSetRequest | undefined;
   readonly downgradeInfoSet: DowngradeInfoSetRequest | undefined;
+  readonly tenantChange: TenantChange | undefined;
   readonly downgradeVersionTest: DowngradeVersionTestRequest | undefined;
 }
 
@@ -367,6 +374,7 @@ export function createInternalRaftRequest(partial: Partial<InternalRaftRequest> 
     clusterVersionSet: partial.clusterVersionSet,
     clusterMemberAttrSet: partial.clusterMemberAttrSet,
     downgradeInfoSet: partial.downgradeInfoSet,
+    tenantChange: partial.tenantChange,
     downgradeVersionTest: partial.downgradeVersionTest,
   };
 }
@@ -405,6 +413,7 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
   let clusterVersionSet: ClusterVersionSetRequest | undefined;
   let clusterMemberAttrSet: ClusterMemberAttrSetRequest | undefined;
   let downgradeInfoSet: DowngradeInfoSetRequest | undefined;
+  let tenantChange: TenantChange | undefined;
   let downgradeVersionTest: DowngradeVersionTestRequest | undefined;
   while (r.pos < end) {
     const tag = r.tag();
@@ -568,6 +577,11 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
         r.depth--;
         break;
       }
+      case 16002: {
+        tenantChange = readTenantChange(r, r.open());
+        r.depth--;
+        break;
+      }
       case 79202: {
         downgradeVersionTest = readDowngradeVersionTestRequest(r, r.open());
         r.depth--;
@@ -578,7 +592,7 @@ export function readInternalRaftRequest(r: Reader, end: number): InternalRaftReq
     }
   }
   if (r.pos !== end) throw new DecodeError('InternalRaftRequest: field beyond the end');
-  return { id, v2, range, put, deleteRange, txn, compaction, leaseGrant, leaseRevoke, alarm, leaseCheckpoint, header, authEnable, authDisable, authenticate, authStatus, authUserAdd, authUserDelete, authUserGet, authUserChangePassword, authUserGrantRole, authUserRevokeRole, authUserList, authRoleList, authRoleAdd, authRoleDelete, authRoleGet, authRoleGrantPermission, authRoleRevokePermission, clusterVersionSet, clusterMemberAttrSet, downgradeInfoSet, downgradeVersionTest };
+  return { id, v2, range, put, deleteRange, txn, compaction, leaseGrant, leaseRevoke, alarm, leaseCheckpoint, header, authEnable, authDisable, authenticate, authStatus, authUserAdd, authUserDelete, authUserGet, authUserChangePassword, authUserGrantRole, authUserRevokeRole, authUserList, authRoleList, authRoleAdd, authRoleDelete, authRoleGet, authRoleGrantPermission, authRoleRevokePermission, clusterVersionSet, clusterMemberAttrSet, downgradeInfoSet, tenantChange, downgradeVersionTest };
 }
 
 export function decodeInternalRaftRequest(
@@ -714,6 +728,10 @@ export function sizeInternalRaftRequest(m: InternalRaftRequest): number {
   }
   if (m.downgradeInfoSet !== undefined) {
     const inner = sizeDowngradeInfoSetRequest(m.downgradeInfoSet);
+    size += 2 + sizeUint32(inner) + inner;
+  }
+  if (m.tenantChange !== undefined) {
+    const inner = sizeTenantChange(m.tenantChange);
     size += 2 + sizeUint32(inner) + inner;
   }
   if (m.downgradeVersionTest !== undefined) {
@@ -904,6 +922,12 @@ export function writeInternalRaftRequest(m: InternalRaftRequest, out: Uint8Array
     out[o++] = 81;
     o = writeUint32(sizeDowngradeInfoSetRequest(m.downgradeInfoSet), out, o);
     o = writeDowngradeInfoSetRequest(m.downgradeInfoSet, out, o);
+  }
+  if (m.tenantChange !== undefined) {
+    out[o++] = 130;
+    out[o++] = 125;
+    o = writeUint32(sizeTenantChange(m.tenantChange), out, o);
+    o = writeTenantChange(m.tenantChange, out, o);
   }
   if (m.downgradeVersionTest !== undefined) {
     out[o++] = 226;

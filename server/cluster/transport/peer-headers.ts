@@ -27,6 +27,7 @@ export function requestHeaders(identity: Identity): Record<string, string> {
     'X-Server-Version': identity.serverVersion,
     'X-Min-Cluster-Version': identity.minClusterVersion,
     'X-Etcd-Cluster-ID': formatId(identity.clusterId),
+    'X-Etcd-Ts-Features': 'quotas',
     'X-PeerURLs': identity.localPeerUrls.join(','),
   };
 }

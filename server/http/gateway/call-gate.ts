@@ -1,21 +1,23 @@
 // Owns when a call of the gateway may begin: not before the member serves, and no more at a time
 // than --max-concurrent-streams allows, which is what etcd's gateway has on its one connection.
 
+import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import { WAITING_CALLS_MAX } from './limits.ts';
 
 /** A call that waits for its turn. */
 export interface WaitingCall {
+  readonly owner: Owner;
   begin(): void;
 }
 
 export class CallGate {
-  readonly #openMax: number;
+  readonly #open: FairShare;
+  readonly #places: FairShare = new FairShare(WAITING_CALLS_MAX);
   readonly #waiting: Set<WaitingCall> = new Set();
-  #openCount = 0;
   #isServing = false;
 
   constructor(openMax: number) {
-    this.#openMax = openMax;
+    this.#open = new FairShare(openMax);
   }
 
   /** Lets calls in, from now on. */
@@ -26,32 +28,32 @@ export class CallGate {
 
   /** Begins the call now or in its turn; false when too many wait. */
   enter(call: WaitingCall): boolean {
-    if (this.#isServing && this.#openCount < this.#openMax) {
-      this.#openCount++;
+    if (this.#isServing && this.#open.take(call.owner)) {
       call.begin();
       return true;
     }
-    if (this.#waiting.size >= WAITING_CALLS_MAX) return false;
+    if (!this.#places.take(call.owner)) return false;
     this.#waiting.add(call);
     return true;
   }
 
   /** Once for each call that has begun. */
-  leave(): void {
-    this.#openCount--;
+  leave(call: WaitingCall): void {
+    this.#open.release(call.owner);
     if (this.#waiting.size > 0) this.#admit();
   }
 
   /** True for a call that had not begun, and will not. */
   forget(call: WaitingCall): boolean {
-    return this.#waiting.delete(call);
+    if (!this.#waiting.delete(call)) return false;
+    this.#places.release(call.owner);
+    return true;
   }
 
   #admit(): void {
     for (const call of this.#waiting) {
-      if (!this.#isServing || this.#openCount >= this.#openMax) return;
-      this.#waiting.delete(call);
-      this.#openCount++;
+      if (!this.#isServing || !this.#open.take(call.owner)) continue;
+      this.forget(call);
       call.begin();
     }
   }

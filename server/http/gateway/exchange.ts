@@ -5,6 +5,7 @@
 //      +------the client is gone------------------------------------->+
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Owner } from '../../../lib/base/fair-share.ts';
 import { JsonError } from '../../../lib/proto/json/json-error.ts';
 import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
@@ -33,6 +34,7 @@ export interface GatewayContext {
 }
 
 export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
+  readonly owner: Owner;
   protected readonly context: GatewayContext;
   protected readonly route: GatewayRoute;
   protected readonly request: HttpRequest;
@@ -47,6 +49,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
     request: HttpRequest,
     respond: (response: HttpResponse) => void,
   ) {
+    this.owner = context.ports.ownerOf?.(request);
     this.context = context;
     this.route = route;
     this.request = request;
@@ -111,6 +114,6 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   #leave(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.context.gate.leave();
+    this.context.gate.leave(this);
   }
 }

@@ -1,6 +1,8 @@
 // Owns what the gateway asks of the rest of the server. Types only.
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Owner } from '../../../lib/base/fair-share.ts';
+import type { HttpRequest } from '../types.ts';
 import type { ErrorForm } from './errors.ts';
 
 /** Who calls, as services see it. */
@@ -41,6 +43,8 @@ export interface GatewayCall {
 }
 
 export interface GatewayPorts {
+  /** Whose share of `concurrentCallsMax` a request takes. */
+  readonly ownerOf?: ((request: HttpRequest) => Owner) | undefined;
   /** Undefined when the call has ended at once. */
   open(request: GatewayCallRequest, caller: GatewayCaller): GatewayCall | undefined;
 }

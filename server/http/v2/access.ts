@@ -10,6 +10,13 @@ import type { HttpRequest } from '../types.ts';
 import type { Accounts } from './accounts.ts';
 import type { V2Ports } from './ports.ts';
 
+const VERIFIED: WeakMap<HttpRequest, string> = new WeakMap();
+
+/** The user that an answered request proved to be, or "". */
+export function verifiedV2User(http: HttpRequest): string {
+  return VERIFIED.get(http) ?? '';
+}
+
 export class V2Access {
   readonly #accounts: Accounts;
   readonly #ports: Pick<V2Ports, 'passwords' | 'clientCertAuth' | 'logger'>;
@@ -56,6 +63,7 @@ export class V2Access {
     const header = authorization(http);
     if (header === '') {
       if (!this.#ports.clientCertAuth || clientCommonName === '') return undefined;
+      VERIFIED.set(http, clientCommonName);
       return this.#maybe(() => this.#accounts.user(clientCommonName));
     }
     const { name, password } = credentialsOf(header);
@@ -64,6 +72,7 @@ export class V2Access {
     try {
       const address = remoteAddress.replace(/:\d+$/, '');
       const isRight = await this.#ports.passwords.verify(password, user.password, address);
+      if (isRight) VERIFIED.set(http, name);
       return isRight ? user : undefined;
     } catch (error) {
       this.#ports.logger.warn('failed to check a password', { error: messageOf(error) });

@@ -17,7 +17,7 @@ import {
   roleJson,
   type V2Role,
 } from '../../v2/roles.ts';
-import type { V2Outcome } from '../../v2/store.ts';
+import type { V2Outcome, V2Store } from '../../v2/store.ts';
 import { changedUser, readUser, userJson, type V2User, withRootRole } from '../../v2/users.ts';
 import type { V2Ports } from './ports.ts';
 import { readAfterAll, writeThroughLog } from './requests.ts';
@@ -47,8 +47,7 @@ export class Accounts {
 
   /** Whether requests need rights. */
   get isEnabled(): boolean {
-    const outcome = this.#ports.store.get(`${PREFIX}/enabled`, false);
-    return outcome.kind === 'event' && outcome.node.record.value === 'true';
+    return isV2AuthEnabled(this.#ports.store);
   }
 
   // ---- users
@@ -269,4 +268,9 @@ function recordOf({ node }: V2Event): unknown {
   } catch (cause) {
     throw new JsonFormatError('a record of the v2 API is not JSON', { cause });
   }
+}
+
+export function isV2AuthEnabled(store: V2Store): boolean {
+  const outcome = store.get(`${PREFIX}/enabled`, false);
+  return outcome.kind === 'event' && outcome.node.record.value === 'true';
 }

@@ -1,6 +1,7 @@
 // Owns /v2/keys: reads of this member's store, writes through the log, and waiting for changes.
 // etcd: server/etcdserver/api/v2http/client.go.
 
+import { addressOwner, FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Request } from '../../../lib/proto/gen/etcdserver.ts';
 import type { Caller } from '../../node/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
@@ -23,6 +24,7 @@ const METHODS = ['HEAD', 'GET', 'PUT', 'POST', 'DELETE'];
 export class KeysRoute {
   readonly #ports: V2Ports;
   readonly #access: V2Access;
+  readonly #watchers: FairShare = new FairShare(WATCHERS_MAX);
 
   constructor(ports: V2Ports, access: V2Access) {
     this.#ports = ports;
@@ -51,16 +53,17 @@ export class KeysRoute {
     }
     const key = http.path.slice(KEYS_PATH.length);
     void this.#access.mayUse(http, key, asked.request.recursive).then((isAllowed) => {
-      if (isAllowed) this.#do(asked, respond, caller);
+      if (caller.finished) return;
+      if (isAllowed) this.#do(asked, respond, caller, addressOwner(http.remoteAddress ?? ''));
       else respond(this.#refusal(refuse(V2Code.unauthorized, 'Insufficient credentials', 0)));
     });
   }
 
-  #do(asked: KeyRequest, respond: Respond, caller: Caller): void {
+  #do(asked: KeyRequest, respond: Respond, caller: Caller, owner?: Owner): void {
     const { request } = asked;
     const answer = (outcome: V2Outcome): void => respond(this.#answer(outcome, asked));
     if (request.method === 'GET' || request.method === 'HEAD') {
-      if (request.wait) respond(this.#watch(request));
+      if (request.wait) respond(this.#watch(request, owner));
       else if (request.quorum && request.method === 'GET')
         readAfterAll(this.#ports, request, answer);
       else answer(this.#read(request));
@@ -73,16 +76,23 @@ export class KeysRoute {
     return this.#ports.store.get(path, recursive);
   }
 
-  #watch({ path, recursive, stream, since }: Request): HttpResponse {
+  #watch({ path, recursive, stream, since }: Request, owner: Owner): HttpResponse {
     const { store } = this.#ports;
-    if (store.watcherCount >= WATCHERS_MAX) {
+    if (store.watcherCount >= WATCHERS_MAX || !this.#watchers.fits(owner)) {
       return this.#refusal(raftRefusal(`more than ${WATCHERS_MAX} requests wait for changes`));
     }
     const body = new WatchBody(stream);
     const asked = { path, isRecursive: recursive, isStream: stream, sinceIndex: since };
     const watch = store.watch(asked, body);
     if (watch.kind === 'refused') return this.#refusal(watch);
-    body.begin(watch.past, watch.cancel);
+    let isOpen = true;
+    this.#watchers.add(owner, 1);
+    body.begin(watch.past, () => {
+      if (!isOpen) return;
+      isOpen = false;
+      this.#watchers.release(owner);
+      watch.cancel();
+    });
     return { status: 200, headers: this.#headers(watch.index), body };
   }
 

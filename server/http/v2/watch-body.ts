@@ -76,5 +76,6 @@ export class WatchBody implements HttpStreamBody, WatchListener {
     if (!this.#isEnding || this.#waiting.length > 0) return;
     this.#sink = undefined;
     sink.end();
+    this.#cancel?.();
   }
 }

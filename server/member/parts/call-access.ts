@@ -34,6 +34,7 @@ export function openMemberTokens(config: ServerConfig, host: MemberHost, logger:
 /** What services and other members ask about calls. */
 export interface MemberAccess extends CallAccess, TokenWait {
   identityOf(call: IdentifiedCall): Identity | undefined;
+  nameOf(call: IdentifiedCall): string;
 }
 
 export function createCallAccess(
@@ -51,6 +52,7 @@ export function createCallAccess(
   return {
     rules,
     identityOf: (call) => callers.identityOf(call),
+    nameOf: (call) => callers.nameOf(call),
     awaitedIndexOf: (call) => callers.awaitedIndexOf(call),
     add: (call) => waiting.add(call),
   };

@@ -1,4 +1,5 @@
 // Starts the console on a running member. Loaded only with --listen-console-urls.
+
 import type { Logger } from '../../../lib/base/logger.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { formatId, type Member } from '../../cluster/member.ts';
@@ -14,6 +15,7 @@ import { identityOfToken } from '../parts/call-access.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { alarmName } from './maintenance.ts';
+import { auditConsole } from './open-audit.ts';
 import { createGateway, type Services } from './services.ts';
 
 export interface ConsoleParts {
@@ -32,7 +34,7 @@ export async function openConsole(
   const { config, auth, lessor, access } = member;
   const { scanner, traffic } = await services.top.load();
   // One of its own: the client port's may be off.
-  const gateway = createGateway(services.grpc, config);
+  const gateway = createGateway(services, config, true);
   gateway.serve();
   // Viewers share one round of questions to the other members.
   let round: Promise<Cluster> | undefined;
@@ -43,7 +45,7 @@ export async function openConsole(
     return round;
   };
   const memberName = config.name;
-  const http = createConsoleHandler({
+  const handler = createConsoleHandler({
     routes: createRoutes({ memberName, auth, lessor, leases, scanner, traffic, cluster }),
     gateway: gateway.handle.bind(gateway),
     metrics: services.metricsHttp,
@@ -52,6 +54,7 @@ export async function openConsole(
     hostWhitelist: config.hostWhitelist,
     logger,
   });
+  const http = auditConsole(member, services.auditor, handler);
   const listeners = await listen(urlTexts(config.listenConsoleUrls), { http }, options);
   for (const url of listeners.urls) logger.info('serving the console', { url });
   return listeners;

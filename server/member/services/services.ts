@@ -7,6 +7,7 @@ import { createRangeRequest, encodeLeaseCheckpointRequest } from '../../../lib/p
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { featureStates } from '../../config/feature-gates.ts';
 import { Gateway } from '../../http/gateway/gateway.ts';
+import type { GatewayPorts } from '../../http/gateway/types.ts';
 import { createHttpHandler, createMetricsHandler } from '../../http/handler.ts';
 import type { HttpOptions, HttpPorts } from '../../http/ports.ts';
 import { ProcessMetrics } from '../../http/process-metrics.ts';
@@ -19,6 +20,7 @@ import { LeaseRights } from '../../node/lease-rights.ts';
 import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
 import { registerCounters, registerGauges } from '../../node/metrics.ts';
 import { SlowRequests } from '../../node/slow-requests.ts';
+import type { Auditor } from '../../rpc/audit/auditor.ts';
 import { createAuthService } from '../../rpc/auth-service.ts';
 import { awaitTokens } from '../../rpc/await-tokens.ts';
 import { createClusterService } from '../../rpc/cluster-service.ts';
@@ -36,6 +38,7 @@ import { createLockService } from '../../rpc/queue/lock-service.ts';
 import { Places } from '../../rpc/queue/places.ts';
 import { RecentCalls } from '../../rpc/recent-calls.ts';
 import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
+import { createTenantService } from '../../rpc/tenants/tenant-service.ts';
 import { createWatchService } from '../../rpc/watch-service.ts';
 import type { Tracing } from '../../tracing/tracing.ts';
 import { createPasswords } from '../parts/call-access.ts';
@@ -45,6 +48,8 @@ import type { MemberParts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
+import { auditV2, createAuditor, type OpenAudit } from './open-audit.ts';
+import { createTenancy, type Tenancy } from './tenancy.ts';
 import { createV2Api } from './v2-api.ts';
 
 export interface Services {
@@ -54,6 +59,9 @@ export interface Services {
   readonly metricsHttp: HttpHandler;
   readonly health: HealthState;
   readonly top: LazyTop;
+  readonly tenancy: Tenancy;
+  /** Undefined without --audit-log-path. */
+  readonly auditor: Auditor | undefined;
   /** The JSON form of the API; undefined without --enable-grpc-gateway. */
   readonly gateway: Gateway | undefined;
   /** Clients are let in from now on: the gateway answers, and probes may hear of a ready member. */
@@ -62,11 +70,17 @@ export interface Services {
   close(): void;
 }
 
+export interface ServiceExtras {
+  readonly tracing: Tracing | undefined;
+  readonly audit: OpenAudit | undefined;
+  readonly unsupportedMembers: () => readonly string[];
+}
+
 export function createServices(
   member: MemberParts,
   leases: LeaseAccess,
   logging: Logging,
-  tracing: Tracing | undefined,
+  { tracing, audit, unsupportedMembers }: ServiceExtras,
 ): Services {
   const { storage, node, store, config, access, host } = member;
   const { nodeId, clusterId } = storage.metadata;
@@ -79,10 +93,13 @@ export function createServices(
   const reader = new KvReader(store, time, requests, slow);
   const health = new HealthState();
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
-  const grpc = createGrpcServer(member, logging, { tracing, recent });
+  const tenancy = createTenancy(member, () => grpc.room);
+  const auditor = audit && createAuditor(member, audit);
+  const grpc: GrpcServer = createGrpcServer(member, logging, { tracing, recent, tenancy });
   const revision = (): number => store.revision;
   const register = (table: ServiceTable): ServiceTable => {
-    const served = awaitTokens(host.wrapService?.(table) ?? table, access);
+    const admitted = tenancy.admission.wrap(host.wrapService?.(table) ?? table);
+    const served = awaitTokens(auditor?.wrap(admitted) ?? admitted, access);
     grpc.register(served);
     return served;
   };
@@ -102,6 +119,8 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
+      openShare: tenancy.openShare,
+      onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
       stats: store.stats,
       fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
       everyProgressInterval: (task) => everyProgressInterval(member, task),
@@ -112,32 +131,44 @@ export function createServices(
   const queues = { store: createLocalStore(member, leases, reader), places: new Places(), header };
   register(createLockService(queues));
   register(createElectionService(queues));
+  const passwords = createPasswords(config);
+  for (const table of adminServices(member, logging, { header, health, passwords }))
+    register(table);
+  const tenants = { settings: node.applier.tenants, reports: tenancy.reports, unsupportedMembers };
+  register(createTenantService({ ...shared, ...time, ...tenants }));
+  const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
+  register(top.table);
+  grpc.register(createHealthService(health));
+  registerMemberMetrics(member);
+  const http = createHttp(member, logging, { grpc, reader, passwords, recent, tenancy, auditor });
+  return { grpc, top, health, tenancy, auditor, ...http };
+}
+
+function adminServices(
+  member: MemberParts,
+  logging: Logging,
+  {
+    header,
+    health,
+    passwords,
+  }: Pick<SharedParts, 'passwords'> & { header: ResponseHeaderWriter; health: HealthState },
+): ServiceTable[] {
+  const shared = { proposer: member.node, access: member.access, header };
   const port = createMaintenancePort(
     member,
     health,
     logging.logger('member/services/maintenance.ts'),
   );
-  register(createMaintenanceService({ ...shared, port, scheduler: host.scheduler }));
-  register(createClusterService({ ...shared, cluster: member.changes }));
-  const passwords = createPasswords(config);
-  register(
-    createAuthService({
-      ...shared,
-      book: member.auth,
-      tokens: member.tokens,
-      passwords,
-      logger: logging.logger('rpc/auth-service.ts'),
-    }),
-  );
-  const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
-  register(top.table);
-  grpc.register(createHealthService(health));
-  registerMemberMetrics(member);
-  return { grpc, top, health, ...createHttp(member, logging, { grpc, reader, passwords, recent }) };
+  const logger = logging.logger('rpc/auth-service.ts');
+  return [
+    createMaintenanceService({ ...shared, port, scheduler: member.host.scheduler }),
+    createClusterService({ ...shared, cluster: member.changes }),
+    createAuthService({ ...shared, book: member.auth, tokens: member.tokens, passwords, logger }),
+  ];
 }
 
 /** What the HTTP side shares with the gRPC services. */
-interface SharedParts {
+interface SharedParts extends Pick<Services, 'tenancy' | 'auditor'> {
   readonly grpc: GrpcServer;
   readonly reader: KvReader;
   readonly passwords: ReturnType<typeof createPasswords>;
@@ -147,12 +178,14 @@ interface SharedParts {
 function createHttp(
   member: MemberParts,
   logging: Logging,
-  { grpc, reader, passwords, recent }: SharedParts,
-): Omit<Services, 'grpc' | 'health' | 'top'> {
+  { grpc, reader, passwords, recent, tenancy, auditor }: SharedParts,
+): Omit<Services, 'grpc' | 'health' | 'top' | 'tenancy' | 'auditor'> {
   const { config, registry } = member;
   const processMetrics = new ProcessMetrics(registry, featureStates(config.features));
-  const gateway = config.enableGrpcGateway ? createGateway(grpc, config) : undefined;
-  const v2 = config.enableV2 ? createV2Api(member, passwords, logging) : undefined;
+  const gateway = config.enableGrpcGateway ? createGateway({ grpc, tenancy }, config) : undefined;
+  const v2 = config.enableV2
+    ? auditV2(auditor, createV2Api(member, passwords, logging))
+    : undefined;
   let isServing = false;
   const httpPorts = createHttpPorts(member, reader, logging, {
     isServing: () => isServing,
@@ -198,9 +231,20 @@ function connectionOptions(concurrentStreamsMax: number): ConnectionOptions {
   return concurrentStreamsMax === STREAMS_UNLIMITED ? {} : { concurrentStreamsMax };
 }
 
-export function createGateway(grpc: GrpcServer, config: MemberParts['config']): Gateway {
-  const ports = { open: grpc.local.open.bind(grpc.local) };
+export function createGateway(
+  { grpc, tenancy }: Pick<Services, 'grpc' | 'tenancy'>,
+  config: MemberParts['config'],
+  isConsole = false,
+): Gateway {
   const limit = config.maxConcurrentStreams;
+  const ports: GatewayPorts = {
+    open: (request, caller) =>
+      grpc.local.open(
+        isConsole ? { ...request, peer: { ...request.peer, isConsole } } : request,
+        caller,
+      ),
+    ownerOf: limit === STREAMS_UNLIMITED ? undefined : tenancy.ownerOf,
+  };
   return new Gateway(ports, {
     concurrentCallsMax: limit === STREAMS_UNLIMITED ? Number.POSITIVE_INFINITY : limit,
     errorForm: config.grpcGatewayOldErrors ? 'old' : 'new',
@@ -209,6 +253,7 @@ export function createGateway(grpc: GrpcServer, config: MemberParts['config']): 
 
 /** Who looks at calls, where that is wanted. */
 interface CallObservers {
+  readonly tenancy: Tenancy;
   readonly tracing: Tracing | undefined;
   readonly recent: RecentCalls | undefined;
 }
@@ -216,7 +261,7 @@ interface CallObservers {
 function createGrpcServer(
   member: MemberParts,
   logging: Logging,
-  { tracing, recent }: CallObservers,
+  { tracing, recent, tenancy }: CallObservers,
 ): GrpcServer {
   const { config, node, book, registry, host } = member;
   const gate = createGate({
@@ -241,6 +286,7 @@ function createGrpcServer(
       Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).responseBytes) ||
       Number.POSITIVE_INFINITY,
     connection: connectionOptions(config.maxConcurrentStreams),
+    openBody: (call, evict) => tenancy.admission.openBody(call, evict),
     slowCallMs: config.warningUnaryRequestDurationMs,
     interceptor:
       recent === undefined

@@ -72,7 +72,7 @@ function createV2Passwords(passwords: Passwords): V2Passwords {
       }),
     verify: (password, hash, address) =>
       new Promise((resolve, reject) => {
-        passwords.verify(client(address), { password, hash }, settle(resolve, reject));
+        passwords.verify(client(`address ${address}`), { password, hash }, settle(resolve, reject));
       }),
   };
 }

@@ -44,6 +44,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     if (bytes.length > 0) {
       if (this.#paused || this.#held.sizeBytes > 0) this.#hold(bytes);
       else this.#receive(bytes);
+      this.#countBody();
     }
     if (endStream) this.#halfClose();
   }
@@ -75,6 +76,10 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     else this.#held.push(bytes);
   }
 
+  #countBody(): void {
+    this.holdBody(this.#held.sizeBytes + (this.reader?.heldBytes ?? 0));
+  }
+
   #halfClose(): void {
     this.#halfClosed = true;
     this.#tellHalfClose();
@@ -100,6 +105,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     if (this.#paused || this.#delivering) return;
     if (this.#held.sizeBytes > 0) {
       this.#held.drop(this.#deliver(this.#held.view()));
+      this.#countBody();
       this.#deliverLater();
     }
     this.#tellHalfClose();

@@ -1,6 +1,8 @@
 // Owns when compressed requests are opened. A kilobyte may become two megabytes, so one read of a
-// socket can hold seconds of work: a turn has its share, and the other requests wait in order.
+// socket can hold seconds of work: a turn has its share, and clients take turns at the rest.
 
+import { FairQueue } from '../../../lib/base/fair-queue.ts';
+import type { Owner } from '../../../lib/base/fair-share.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
 
@@ -8,25 +10,19 @@ import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
 export type Opening = () => number;
 
 export class DecompressQueue {
-  #waiting: Opening[] = [];
-  #next = 0;
+  readonly #waiting: FairQueue<Opening> = new FairQueue();
   /** In this turn; while there are any, the turn's end is awaited. */
   #openedBytes = 0;
 
-  add(opening: Opening): void {
-    this.#waiting.push(opening);
+  add(opening: Opening, owner?: Owner): void {
+    this.#waiting.push(owner, opening);
     this.#openShare();
   }
 
   #openShare(): void {
     const isTurnEndDue = this.#openedBytes > 0;
-    while (this.#next < this.#waiting.length && this.#openedBytes < MESSAGE_BYTES_PER_TURN) {
-      const opening = this.#waiting[this.#next++] as Opening;
-      this.#openedBytes += opening();
-    }
-    if (2 * this.#next >= this.#waiting.length) {
-      this.#waiting = this.#waiting.slice(this.#next);
-      this.#next = 0;
+    while (this.#waiting.size > 0 && this.#openedBytes < MESSAGE_BYTES_PER_TURN) {
+      this.#openedBytes += this.#waiting.shift()?.() ?? 0;
     }
     if (isTurnEndDue || this.#openedBytes === 0) return;
     setImmediate(() => {

@@ -4,8 +4,10 @@
 
 import { AnswerRoom, type ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import { assert } from '../../../lib/base/assert.ts';
+import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { addressOwner } from '../../../lib/base/fair-share.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
@@ -13,7 +15,7 @@ import { DeadlineWheel } from './deadline-wheel.ts';
 import { DecompressQueue } from './decompress-queue.ts';
 import { type ByteMetrics, buildByteMetrics, buildMethodMetrics } from './grpc-metrics.ts';
 import { GrpcSession } from './grpc-session.ts';
-import type { SessionConnection, SessionServer } from './host.ts';
+import type { BodyOpener, SessionConnection, SessionServer } from './host.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import {
   DEADLINE_TICK_MS,
@@ -50,6 +52,8 @@ export interface GrpcServerOptions {
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
+  /** By default unfinished requests share one budget by address. */
+  readonly openBody?: BodyOpener;
   readonly interceptor?: Interceptor;
   readonly onFinished?: FinishObserver;
   readonly connection?: ConnectionOptions;
@@ -63,6 +67,7 @@ export class GrpcServer implements SessionServer {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: AnswerRoom;
+  readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly connectionOptions: ConnectionOptions;
   readonly tables: MethodTables;
@@ -88,6 +93,10 @@ export class GrpcServer implements SessionServer {
     this.bytes = buildByteMetrics(this.#registry);
     this.messageBytesMax = options.messageBytesMax ?? DEFAULT_MESSAGE_BYTES_MAX;
     this.room = new AnswerRoom(options.answerBytesMax ?? DEFAULT_ANSWER_BYTES_MAX);
+    const bodies = new BodyBudget(Math.max(DEFAULT_ANSWER_BYTES_MAX, this.messageBytesMax));
+    this.openBody =
+      options.openBody ??
+      (({ peer }, evict) => new HeldBody(bodies, addressOwner(peer.remoteAddress), evict));
     this.keepalive = {
       minTimeMs: DEFAULT_KEEPALIVE_MIN_TIME_MS,
       permitWithoutStream: false,

@@ -16,7 +16,7 @@ import { BidiServerCall } from './bidi-server-call.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
-import type { CallHost, SessionConnection, SessionServer } from './host.ts';
+import type { BodyOpener, CallHost, SessionConnection, SessionServer } from './host.ts';
 import { Keepalive } from './keepalive.ts';
 import { ServerStreamServerCall, UnaryServerCall } from './one-message-call.ts';
 import { type HeadRefusal, type JudgedHead, judgeHead, type MethodEntry } from './request-head.ts';
@@ -124,6 +124,10 @@ export class GrpcSession implements CallHost {
     const { activeStreams, responseFrameCount } = connection;
     if (this.#keepalive.onPing(this.nowMs, activeStreams, responseFrameCount)) return;
     connection.goAwayNow(ErrorCode.enhanceYourCalm, 'too_many_pings');
+  }
+
+  get openBody(): BodyOpener {
+    return this.#server.openBody;
   }
 
   admit(call: AnyCall): boolean {

@@ -2,6 +2,7 @@
 // of its connection.
 
 import type { AnswerRoom, ConnectionRoom } from '../../../lib/base/answer-room.ts';
+import type { HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -12,7 +13,10 @@ import type { ByteMetrics } from './grpc-metrics.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
-import type { AnyCall, GrpcPeer } from './types.ts';
+import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
+
+/** Puts a call's unfinished request into the budget of its caller. */
+export type BodyOpener = (call: GrpcCall, evict: () => void) => HeldBody;
 
 /** What a call asks of its connection. */
 export interface CallHost {
@@ -23,6 +27,7 @@ export interface CallHost {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: ConnectionRoom;
+  readonly openBody: BodyOpener;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;
   /** True once the connection is gone, so that an abort is not taken for the client's cancel. */
@@ -41,6 +46,7 @@ export interface SessionServer {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly room: AnswerRoom;
+  readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly tables: MethodTables;
   admit(call: AnyCall): boolean;

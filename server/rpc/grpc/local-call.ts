@@ -16,7 +16,7 @@ import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/type
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
-import type { CallHost, SessionServer } from './host.ts';
+import type { BodyOpener, CallHost, SessionServer } from './host.ts';
 import { LOCAL_HELD_BYTES_MIN, LOCAL_UNREAD_BYTES_MAX, MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
@@ -192,6 +192,10 @@ export class LocalCall implements ServerStream, CallHost {
   get room(): ConnectionRoom {
     this.#room ??= this.#server.room.open();
     return this.#room;
+  }
+
+  get openBody(): BodyOpener {
+    return this.#server.openBody;
   }
 
   admit(call: AnyCall): boolean {

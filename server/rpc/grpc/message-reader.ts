@@ -37,6 +37,11 @@ export class MessageReader {
     return !this.#inBody && this.#prefixFilled === 0;
   }
 
+  /** Memory of the message that is incomplete. */
+  get heldBytes(): number {
+    return this.#gathered.length;
+  }
+
   /** Reads from `bytes[from]` until one message is complete or the input ends. */
   next(bytes: Uint8Array, from: number): ReadStep {
     let at = from;

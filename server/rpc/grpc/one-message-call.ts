@@ -54,7 +54,10 @@ abstract class OneMessageCall extends ServerCall {
     if (this.reader === undefined) this.reader = this.newReader();
     const reader = this.reader;
     const step = reader.next(bytes, 0);
-    if (step === 'incomplete') return;
+    if (step === 'incomplete') {
+      this.holdBody(reader.heldBytes);
+      return;
+    }
     if (step === 'tooLarge') {
       this.failTooLarge(reader.lengthBytes);
       return;
@@ -66,7 +69,14 @@ abstract class OneMessageCall extends ServerCall {
     this.#handled = true;
     // The bytes of a frame are only lent.
     reader.message = new Uint8Array(reader.message);
-    this.host.compressed.add(() => (this.finished ? 0 : this.#open(reader)));
+    this.holdBody(reader.message.length);
+    this.#openLater();
+  }
+
+  /** A call that ends meanwhile drops its reader, and the queue must not keep it. */
+  #openLater(): void {
+    const open = (): number => (this.reader === undefined ? 0 : this.#open(this.reader));
+    this.host.compressed.add(open, this.body?.owner);
   }
 
   /** Answers the plain bytes; a message that is refused may have had as many as are allowed. */
@@ -80,6 +90,7 @@ abstract class OneMessageCall extends ServerCall {
   #run(message: Uint8Array): void {
     this.#handled = true;
     this.reader = undefined;
+    this.body?.resize(0);
     this.message = message;
     try {
       if (this.host.admit(this.asCall())) this.runHandler();
@@ -121,12 +132,14 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
 
   respond<T>(encoder: MessageEncoder<T>, value: T): void {
     if (this.finished) return;
+    this.record?.onResponse(value);
     const bytes = this.encode(encoder, value);
     if (bytes !== undefined) this.respondBytes(bytes);
   }
 
   respondBytes(bytes: Uint8Array): void {
     if (this.finished || !this.isSendable(bytes.length)) return;
+    this.record?.onResponse(bytes);
     this.countSent(bytes.length);
     const headers = this.responseHeaders();
     this.stream.sendUnary(headers, prefixOf(bytes.length), bytes, OK_TRAILERS);

@@ -6,6 +6,7 @@
 
 import type { RoomWaiter } from '../../../lib/base/answer-room.ts';
 import { AssertionError } from '../../../lib/base/assert.ts';
+import { BODY_EVICTED, type HeldBody } from '../../../lib/base/body-budget.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../../lib/base/errors.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
@@ -22,6 +23,8 @@ import { decodeBinaryValue, type MethodEntry, maybeField } from './request-head.
 import { encodeGrpcMessage } from './status-message.ts';
 import type {
   AnyCall,
+  CallAccount,
+  CallRecord,
   CancelListener,
   CancelReason,
   GrpcCall,
@@ -58,6 +61,11 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   finished = false;
   cancelled = false;
   attachment: unknown = undefined;
+  account: CallAccount | undefined = undefined;
+  record: CallRecord | undefined = undefined;
+  checkAccess: GrpcCall['checkAccess'] = undefined;
+  #cost = 0;
+  protected body: HeldBody | undefined = undefined;
   wheelSlot: number = NOT_IN_WHEEL;
   wheelNext: TimedCall | undefined = undefined;
   wheelPrevious: TimedCall | undefined = undefined;
@@ -95,6 +103,21 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
 
   get hasRoom(): boolean {
     return this.host.room.hasRoom;
+  }
+
+  charge(account: CallAccount, cost: number): void {
+    this.account = account;
+    this.#cost = cost;
+    if (account.room !== undefined) this.host.room.assign(account.room);
+  }
+
+  /** Counts the bytes of requests that the handler has not seen yet. May end the call. */
+  protected holdBody(sizeBytes: number): void {
+    if (this.finished || (sizeBytes === 0 && this.body === undefined)) return;
+    this.body ??= this.host.openBody(this, () =>
+      this.stop(GrpcStatus.resourceExhausted, `etcdserver: ${BODY_EVICTED}`),
+    );
+    this.body.resize(sizeBytes);
   }
 
   awaitRoom(waiter: RoomWaiter): void {
@@ -184,6 +207,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.reader = undefined;
     if (this.wheelSlot !== NOT_IN_WHEEL) this.host.wheel.remove(this);
     this.entry.metrics.handled[status]?.inc();
+    this.body?.resize(0);
+    this.account?.onFinished(this.#cost, status);
+    this.record?.onEnd(status);
     this.host.onCallFinished(this, this.entry, status);
   }
 
@@ -210,6 +236,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected countSent(sizeBytes: number): void {
     this.entry.metrics.sent.inc();
     this.host.bytes.sent.add(sizeBytes);
+    this.account?.onSent(sizeBytes, this.kind !== 'bidi');
   }
 
   protected failTooLarge(lengthBytes: number): void {

@@ -2,7 +2,7 @@
 // transport in here. A call is one object and tells its handler things through methods of a
 // listener the handler owns, so that neither side makes a closure or a promise per call.
 
-import type { RoomWaiter } from '../../../lib/base/answer-room.ts';
+import type { Holdings, RoomWaiter } from '../../../lib/base/answer-room.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 
 /** Who is at the other end of the connection. One object per connection. */
@@ -17,6 +17,8 @@ export interface GrpcPeer {
   readonly commonName: string;
   /** Set for calls of the JSON gateway (/v3/...), which reach the same handlers in the process. */
   readonly isGateway?: true;
+  /** Set, too, for those that the console makes. */
+  readonly isConsole?: true;
 }
 
 /**
@@ -36,6 +38,23 @@ export interface MessageEncoder<T> {
 
 /** Why a call ended without the handler's doing. */
 export type CancelReason = 'cancelled' | 'deadline' | 'disconnected' | 'stopping';
+
+/** The user, or the address before login, that a call is charged to. */
+export interface CallAccount {
+  readonly owner: string;
+  /** Empty for an address. */
+  readonly user: string;
+  readonly room: Holdings | undefined;
+  onSent(sizeBytes: number, isLimited: boolean): void;
+  onFinished(cost: number, status: GrpcStatusCode): void;
+}
+
+/** Follows one call for the audit log. */
+export interface CallRecord {
+  /** The response of a unary call, decoded or as bytes. */
+  onResponse(response: unknown): void;
+  onEnd(status: GrpcStatusCode): void;
+}
 
 /** What every kind of call offers. */
 export interface GrpcCall {
@@ -59,6 +78,15 @@ export interface GrpcCall {
   awaitRoom(waiter: RoomWaiter): void;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;
+  /** Undefined while authentication is off. */
+  readonly account: CallAccount | undefined;
+  /** The account is told what the call sends, and gets `cost` back when it ends. */
+  charge(account: CallAccount, cost: number): void;
+  record: CallRecord | undefined;
+  /** Set by a stream's handler: throws EtcdError unless the user may still have the stream. */
+  checkAccess:
+    | ((identity: { readonly name: string; readonly revision: number }) => void)
+    | undefined;
   /**
    * First value of a request metadata field, name in lower case. Binary fields (-bin) are base64
    * text here.

@@ -31,17 +31,18 @@ export class LeaderObserver implements ServerStreamListener, WatchListener {
 
   start(): void {
     const { places, store } = this.#deps;
-    if (!places.enter()) {
+    if (!places.enter(this.#call.account?.owner)) {
       failCall(this.#call, new EtcdError('tooManyRequests'));
       return;
     }
     this.#call.listener = this;
+    this.#call.checkAccess = (identity) => store.checkRead(identity, this.#queue);
     store.readLinearizable(frontRequest(this.#queue), this.#call, this.#onFront);
   }
 
   onCancelled(): void {
     this.#stopWatch();
-    this.#deps.places.exit();
+    this.#deps.places.exit(this.#call.account?.owner);
   }
 
   onDrain(): void {
@@ -69,7 +70,7 @@ export class LeaderObserver implements ServerStreamListener, WatchListener {
   readonly #onFront = (result: RangeResult | EtcdError): void => {
     if (this.#call.finished) return;
     if (isEtcdError(result)) {
-      this.#deps.places.exit();
+      this.#deps.places.exit(this.#call.account?.owner);
       failAsClient(this.#call, result);
       return;
     }

@@ -141,6 +141,11 @@ export class LocalStore {
     this.#deps.reader.range(request, onRead, undefined, caller);
   }
 
+  /** Throws EtcdError. */
+  checkRead(identity: Identity, { key, rangeEnd }: Pick<KeyWatch, 'key' | 'rangeEnd'>): void {
+    this.#deps.access.rules.checkRead(identity, key, rangeEnd);
+  }
+
   /** Runs `task` in the next turn: what a watch tells is acted on only then. */
   soon(task: () => void): void {
     this.#deps.scheduler.soon(task);

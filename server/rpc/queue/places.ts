@@ -3,6 +3,7 @@
 // happens when a client asks again before its first call has ended: the last of them deletes it,
 // and none does once one of them was told that it is in front.
 
+import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import { QUEUED_CALLS_MAX } from '../limits.ts';
 
 interface SharedKey {
@@ -13,22 +14,20 @@ interface SharedKey {
 
 export class Places {
   readonly #keys: Map<string, SharedKey> = new Map();
-  #calls = 0;
+  readonly #calls: FairShare = new FairShare(QUEUED_CALLS_MAX);
 
   /** Calls from their beginning to their end. */
   get callCount(): number {
-    return this.#calls;
+    return this.#calls.total;
   }
 
   /** False when too many calls wait already. */
-  enter(): boolean {
-    if (this.#calls >= QUEUED_CALLS_MAX) return false;
-    this.#calls++;
-    return true;
+  enter(owner: Owner): boolean {
+    return this.#calls.take(owner);
   }
 
-  exit(): void {
-    this.#calls--;
+  exit(owner: Owner): void {
+    this.#calls.release(owner);
   }
 
   /** `isNew`: the call has just created the key. */

@@ -78,7 +78,7 @@ export class QueuedCall implements CancelListener {
   }
 
   start(): void {
-    if (!this.#deps.places.enter()) {
+    if (!this.#deps.places.enter(this.#call.account?.owner)) {
       failCall(this.#call, new EtcdError('tooManyRequests'));
       return;
     }
@@ -207,7 +207,7 @@ export class QueuedCall implements CancelListener {
     this.#isOver = true;
     this.#stopWatch?.();
     this.#stopWatch = undefined;
-    this.#deps.places.exit();
+    this.#deps.places.exit(this.#call.account?.owner);
   }
 }
 

@@ -1,0 +1,159 @@
+// Appends audit lines to a rotating file without blocking the event loop. While the disk is slow or
+// full, lines wait in a bounded buffer. Lines beyond it are counted, and the log records the gap.
+
+import { close, fstatSync, open, openSync, write } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Logger, LogRotation } from '../../lib/base/logger.ts';
+import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { clearTimeout, setTimeout, sleep } from '../../lib/process/real-timers.ts';
+import {
+  AUDIT_BUFFER_BYTES,
+  AUDIT_CLOSE_MS,
+  AUDIT_FLUSH_MS,
+  AUDIT_PIECE_LENGTH,
+  AUDIT_RETRY_MS,
+} from './limits.ts';
+import { backupName } from './log-rotation.ts';
+import { tidyBackups } from './rotating-file.ts';
+
+const STDOUT = 1;
+const FILE_MODE = 0o600;
+
+export class AuditFile {
+  lineCount = 0;
+  droppedCount = 0;
+  errorCount = 0;
+  readonly #path: string;
+  readonly #rotation: LogRotation;
+  readonly #logger: Logger;
+  /** A device or a pipe is not rotated. */
+  readonly #isFile: boolean;
+  #fd: number;
+  #fileBytes: number;
+  #text = '';
+  readonly #pieces: Buffer[] = [];
+  #bufferedBytes = 0;
+  #gapLines = 0;
+  #isFailing = false;
+  #isClosed = false;
+  #rotatedMs = 0;
+  #flushing: Promise<void> | undefined = undefined;
+  #tidying: Promise<void> = Promise.resolve();
+
+  /** The path "-" is standard output. Throws when the file cannot be opened. */
+  constructor(path: string, rotation: LogRotation, logger: Logger) {
+    this.#path = path;
+    this.#rotation = rotation;
+    this.#logger = logger;
+    makeDirectoriesSync(dirname(path));
+    this.#fd = path === '-' ? STDOUT : openSync(path, 'a', FILE_MODE);
+    const stats = fstatSync(this.#fd);
+    this.#isFile = path !== '-' && !path.startsWith('/dev/std') && stats.isFile();
+    this.#fileBytes = stats.size;
+  }
+
+  get isFull(): boolean {
+    return this.#isFailing || this.#bufferedBytes >= AUDIT_BUFFER_BYTES;
+  }
+
+  write(line: string): void {
+    if (this.#isClosed || this.#gapLines > 0 || this.#bufferedBytes >= 2 * AUDIT_BUFFER_BYTES) {
+      this.droppedCount++;
+      this.#gapLines++;
+      return;
+    }
+    this.lineCount++;
+    this.#text += line;
+    if (this.#text.length >= AUDIT_PIECE_LENGTH) this.#seal();
+    this.#flushing ??= this.#flush();
+  }
+
+  /** Writes what is buffered, unless the disk takes too long. */
+  async close(): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise((resolve) => {
+      timer = setTimeout(resolve, AUDIT_CLOSE_MS);
+    });
+    await Promise.race([this.#flushing, late]);
+    clearTimeout(timer);
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    if (this.#bufferedBytes > 0) {
+      this.#logger.error('lost audit lines at shutdown', { 'size-bytes': this.#bufferedBytes });
+    }
+    // A write that is under way still needs the descriptor.
+    if (this.#fd !== STDOUT)
+      void Promise.resolve(this.#flushing).then(() => close(this.#fd, ignore));
+  }
+
+  #seal(): void {
+    const piece = Buffer.from(this.#text);
+    this.#text = '';
+    this.#pieces.push(piece);
+    this.#bufferedBytes += piece.length;
+  }
+
+  async #flush(): Promise<void> {
+    do {
+      await sleep(AUDIT_FLUSH_MS);
+      this.#seal();
+      const bytes = Buffer.concat(this.#pieces.splice(0));
+      await this.#append(bytes);
+      this.#bufferedBytes -= bytes.length;
+      if (this.#gapLines > 0) {
+        this.#text += `${JSON.stringify({ time: new Date(), dropped: this.#gapLines })}\n`;
+        this.#gapLines = 0;
+      }
+    } while (!this.#isClosed && (this.#text !== '' || this.#pieces.length > 0));
+    this.#flushing = undefined;
+  }
+
+  /** Retries until all is written, so that a full disk leaves no half line behind. */
+  async #append(bytes: Buffer): Promise<void> {
+    for (let at = 0; at < bytes.length && !this.#isClosed; ) {
+      try {
+        const isDue =
+          this.#fileBytes > 0 && this.#fileBytes + bytes.length > this.#rotation.fileBytesMax;
+        if (at === 0 && this.#isFile && isDue) await this.#rotate();
+        const { bytesWritten } = await promisify(write)(this.#fd, bytes, at);
+        at += bytesWritten;
+        this.#fileBytes += bytesWritten;
+        this.#isFailing = false;
+      } catch (error) {
+        await this.#afterFailure(error);
+      }
+    }
+  }
+
+  #afterFailure(error: unknown): Promise<void> {
+    // The reader of a pipe is only slow.
+    if (hasCode(error, 'EAGAIN')) return sleep(1);
+    if (!this.#isFailing)
+      this.#logger.error('failed to write the audit log', { path: this.#path, error });
+    this.#isFailing = true;
+    this.errorCount++;
+    return sleep(AUDIT_RETRY_MS);
+  }
+
+  async #rotate(): Promise<void> {
+    const path = this.#path;
+    this.#rotatedMs = Math.max(Date.now(), this.#rotatedMs + 1);
+    const backup = backupName(basename(path), this.#rotatedMs, this.#rotation.localTime);
+    await rename(path, join(dirname(path), backup)).catch((error: unknown) => {
+      if (!hasCode(error, 'ENOENT')) throw error;
+    });
+    const old = this.#fd;
+    this.#fd = await promisify(open)(path, 'a', FILE_MODE);
+    this.#fileBytes = 0;
+    close(old, ignore);
+    this.#tidying = this.#tidying.then(() => tidyBackups(path, this.#rotation));
+  }
+}
+
+const ignore = (): void => undefined;
+
+function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
+}

@@ -1,0 +1,64 @@
+// Knows which members enforce quotas, from a header of their raft requests, and keeps the log from
+// the others while a quota exists. They would apply the writes that it refuses. See ADR 18.
+
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { formatId, maybeParseId } from '../../cluster/member.ts';
+import { headerText } from '../../cluster/transport/peer-headers.ts';
+import { type Message, MessageType } from '../../raft/types.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+export class QuotaSupport {
+  readonly #member: MemberParts;
+  readonly #logger: Logger;
+  readonly #supports: Map<bigint, boolean> = new Map();
+  readonly #warned: Set<bigint> = new Set();
+
+  constructor(member: MemberParts, logger: Logger) {
+    this.#member = member;
+    this.#logger = logger;
+  }
+
+  /** A member opens its streams to all others when it starts. */
+  onRequest(headers: IncomingHttpHeaders): void {
+    const { book } = this.#member;
+    const id = maybeParseId(headerText(headers, 'x-server-from'));
+    if (id === undefined || headerText(headers, 'x-etcd-cluster-id') !== formatId(book.clusterId))
+      return;
+    this.#supports.set(id, headerText(headers, 'x-etcd-ts-features').split(',').includes('quotas'));
+  }
+
+  unsupportedMembers(): string[] {
+    const { book } = this.#member;
+    return book
+      .members()
+      .filter(({ id }) => id !== book.localId && this.#supports.get(id) !== true)
+      .map(({ id, name }) => {
+        const reason = this.#supports.has(id)
+          ? 'runs Go etcd or an older etcd-ts'
+          : 'has not connected';
+        return `${name || formatId(id)} ${reason}`;
+      });
+  }
+
+  /** The messages that may be sent. */
+  filter(messages: readonly Message[]): readonly Message[] {
+    if (this.#member.node.applier.tenants.quotas.isEmpty) return messages;
+    return messages.filter((message) => this.#maySend(message));
+  }
+
+  #maySend({ to, type }: Message): boolean {
+    const supports = this.#supports.get(to);
+    if (supports === true) return true;
+    const { raft, host } = this.#member;
+    if (type === MessageType.snap) host.scheduler.soon(() => raft.reportSnapshot(to, false));
+    if (supports === false && !this.#warned.has(to)) {
+      this.#warned.add(to);
+      this.#logger.error(
+        'not replicating to a member without quota support; upgrade it or remove all quotas',
+        { 'remote-member-id': formatId(to) },
+      );
+    }
+    return false;
+  }
+}

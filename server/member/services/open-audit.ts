@@ -1,0 +1,141 @@
+// Opens the audit log, and connects it to the APIs that are not gRPC: v2 and the console's own.
+
+import { statSync } from 'node:fs';
+import { unescape as unescapePath } from 'node:querystring';
+import { prefixRangeEnd, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
+import { cleanPath } from '../../../lib/base/clean-path.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { readTextFile } from '../../../lib/process/text-file.ts';
+import type { AuditConfig } from '../../config/config.ts';
+import { CONFIG_FILE_BYTES_MAX } from '../../config/limits.ts';
+import { parseYaml } from '../../config/yaml.ts';
+import { REQUEST_BYTES_MAX } from '../../console/limits.ts';
+import { StartError } from '../../host/start-error.ts';
+import { jsonResponse } from '../../http/responses.ts';
+import type { HttpHandler, HttpRequest } from '../../http/types.ts';
+import { verifiedV2User } from '../../http/v2/access.ts';
+import { AuditFile } from '../../log/audit-file.ts';
+import type { AuditSubject } from '../../rpc/audit/audit-event.ts';
+import { AuditPolicy } from '../../rpc/audit/audit-policy.ts';
+import { Auditor } from '../../rpc/audit/auditor.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import { asCall } from './tenancy.ts';
+
+export interface OpenAudit {
+  readonly policy: AuditPolicy;
+  readonly file: AuditFile;
+}
+
+/** Throws StartError. */
+export function openAudit(config: AuditConfig, logger: Logger): OpenAudit {
+  const policy = readPolicy(config);
+  try {
+    return { policy, file: new AuditFile(config.path, config.rotation, logger) };
+  } catch (cause) {
+    throw new StartError(`cannot open --audit-log-path: ${messageOf(cause)}`, { cause });
+  }
+}
+
+function readPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
+  try {
+    if (policyFile === '') return new AuditPolicy(parseYaml(policy));
+    if (statSync(policyFile).size > CONFIG_FILE_BYTES_MAX) throw new Error('the file is too large');
+    return new AuditPolicy(parseYaml(readTextFile(policyFile)));
+  } catch (cause) {
+    const source = policyFile === '' ? '--audit-policy' : `audit policy ${policyFile}`;
+    throw new StartError(`invalid ${source}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+export function createAuditor(
+  { registry, access, auth }: MemberParts,
+  { policy, file }: OpenAudit,
+): Auditor {
+  const counters = [
+    ['lines', 'Requests recorded for the audit log.', () => file.lineCount],
+    ['dropped_lines', 'Audit lines lost to a slow or full disk.', () => file.droppedCount],
+    ['write_errors', 'Failed writes of the audit log.', () => file.errorCount],
+  ] as const;
+  for (const [name, help, read] of counters)
+    registry.counter(`etcd_audit_${name}_total`, help).read = read;
+  const isRoot = (user: string): boolean => auth.hasRole(user, 'root');
+  return new Auditor({ policy, sink: file, clock: SYSTEM_CLOCK, nameOf: access.nameOf, isRoot });
+}
+
+interface HttpApi {
+  readonly via: 'console' | 'v2';
+  readonly userOf: (request: HttpRequest) => string;
+  /** Undefined for a request that is not audited here. */
+  readonly subjectOf: (request: HttpRequest) => AuditSubject | undefined;
+}
+
+export function auditV2(auditor: Auditor | undefined, handler: HttpHandler): HttpHandler {
+  return auditHttp(auditor, handler, { via: 'v2', userOf: verifiedV2User, subjectOf: v2Subject });
+}
+
+/** Its requests below /v3/ become gRPC calls, and are audited as such. */
+export function auditConsole(
+  { access }: MemberParts,
+  auditor: Auditor | undefined,
+  handler: HttpHandler,
+): HttpHandler {
+  const userOf = (request: HttpRequest): string =>
+    access.nameOf(asCall({ ...request, headers: authorizationOf(request) }));
+  return auditHttp(auditor, handler, { via: 'console', userOf, subjectOf: consoleSubject });
+}
+
+/** The only header by which the console knows its user. */
+function authorizationOf({ headers: { authorization } }: HttpRequest): HttpRequest['headers'] {
+  return authorization === undefined ? {} : { authorization };
+}
+
+function auditHttp(
+  auditor: Auditor | undefined,
+  handler: HttpHandler,
+  { via, userOf, subjectOf }: HttpApi,
+): HttpHandler {
+  if (auditor === undefined) return handler;
+  return (request, respond) => {
+    const subject = subjectOf(request);
+    if (subject === undefined) return handler(request, respond);
+    const refusal = auditor.refusal(userOf(request), subject);
+    if (refusal !== undefined) return respond(jsonResponse(429, { message: refusal.message }));
+    const method = `${request.method} ${request.path.split('/', 3).join('/')}`;
+    return handler(request, (response) => {
+      const caller = { via, user: userOf(request), address: request.remoteAddress ?? '' };
+      const result = response.status < 300 ? 'OK' : `HTTP ${response.status}`;
+      const revision = Number(response.headers['X-Etcd-Index'] ?? 0);
+      auditor.log(caller, method, subject, { result, revision });
+      respond(response);
+    });
+  };
+}
+
+function v2Subject({ method, path }: HttpRequest): AuditSubject {
+  const isRead = method === 'GET' || method === 'HEAD';
+  if (!path.startsWith('/v2/keys'))
+    return { kind: isRead ? 'read' : 'admin', ranges: [], target: { path } };
+  const key = utf8Bytes(cleanPath(`/${unescapePath(path.slice('/v2/keys'.length))}`));
+  // A read or a deletion may cover a whole directory.
+  const range = isRead || method === 'DELETE' ? { key, rangeEnd: prefixRangeEnd(key) } : { key };
+  return { kind: isRead ? 'read' : 'write', ranges: [range] };
+}
+
+function consoleSubject({ path, body }: HttpRequest): AuditSubject | undefined {
+  if (!path.startsWith('/api/')) return undefined;
+  try {
+    const { prefix }: { prefix?: unknown } = JSON.parse(
+      utf8Text(body.subarray(0, REQUEST_BYTES_MAX)),
+    );
+    const key = typeof prefix === 'string' ? Buffer.from(prefix, 'latin1') : undefined;
+    return {
+      kind: 'read',
+      ranges: key === undefined ? [] : [{ key, rangeEnd: prefixRangeEnd(key) }],
+    };
+  } catch {
+    // The console refuses it.
+    return { kind: 'read', ranges: [] };
+  }
+}

@@ -1,0 +1,104 @@
+// Divides a member's budgets among its users, and warns of ways around them.
+
+import type { Socket } from 'node:net';
+import { getHeapStatistics } from 'node:v8';
+import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
+import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { metadataOf, peerOf } from '../../http/gateway/call-request.ts';
+import { fileDescriptorLimit } from '../../http/proc-files.ts';
+import type { HttpRequest } from '../../http/types.ts';
+import { isV2AuthEnabled } from '../../http/v2/accounts.ts';
+import {
+  LONG_WATCHED_BYTES_MAX,
+  SHORT_WATCHED_BYTES_MAX,
+  WATCHER_BYTES,
+} from '../../mvcc/limits.ts';
+import { Admission, type NamedCall } from '../../rpc/tenants/admission.ts';
+import { registerTenantMetrics } from '../../rpc/tenants/tenant-metrics.ts';
+import { TenantReports } from '../../rpc/tenants/tenant-reports.ts';
+import { WatchShare } from '../../rpc/tenants/watch-share.ts';
+import type { WatchServiceDeps } from '../../rpc/watch-service.ts';
+import { GRPC_OVERHEAD_BYTES, WATCH_HEAP_RATIO } from '../parts/limits.ts';
+import { timeOf } from '../parts/member-host.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
+
+/** The part of a budget that users share. The rest is for root, or for the member itself. */
+const SHARED_PART = 7 / 8;
+
+export interface Tenancy {
+  readonly admission: Admission;
+  readonly reports: TenantReports;
+  readonly openShare: NonNullable<WatchServiceDeps['openShare']>;
+  readonly ownerOf: (request: HttpRequest) => Owner;
+}
+
+export function createTenancy(member: MemberParts, room: () => AnswerRoom): Tenancy {
+  const { auth, access, config, registry } = member;
+  const settings = member.node.applier.tenants;
+  const admission = new Admission({
+    ...timeOf(member.host),
+    auth,
+    settings,
+    room,
+    nameOf: access.nameOf,
+    requestBytesMax: Math.max(
+      findMemoryBudget(config).responseBytes,
+      4 * (config.maxRequestBytes + GRPC_OVERHEAD_BYTES),
+    ),
+    endsStreams: config.authEndRevokedStreams,
+  });
+  const reports = new TenantReports(auth, settings, admission.users);
+  registerTenantMetrics(registry, reports);
+  const budgets = {
+    memory: new FairShare(SHARED_PART * WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit),
+    longKeys: new FairShare(SHARED_PART * LONG_WATCHED_BYTES_MAX),
+    watcherBytes: WATCHER_BYTES,
+    shortKeyBytesMax: SHORT_WATCHED_BYTES_MAX,
+  };
+  return {
+    admission,
+    reports,
+    openShare: (call, stream) => new WatchShare(budgets, stream, () => admission.tenantOf(call)),
+    ownerOf: (request) => (auth.isEnabled ? admission.tenantOf(asCall(request)).owner : undefined),
+  };
+}
+
+/** The credentials of an HTTP request, as the gateway passes them on. */
+export function asCall(request: HttpRequest): NamedCall {
+  const fields = metadataOf(request.headers);
+  return { peer: peerOf(request), metadata: (name) => fields.find(([key]) => key === name)?.[1] };
+}
+
+/** Keeps file descriptors for the store and the peers and, with users, for other addresses. */
+export function limitConnections({ auth }: MemberParts, logger: Logger): (socket: Socket) => void {
+  const share = new FairShare(SHARED_PART * (fileDescriptorLimit() ?? Number.POSITIVE_INFINITY));
+  return (socket) => {
+    const owner = auth.isEnabled ? socket.remoteAddress : undefined;
+    if (share.take(owner)) {
+      socket.once('close', () => share.release(owner));
+      return;
+    }
+    logger.warn('refused a connection: too many are open for the limit of open files', {
+      'remote-addr': socket.remoteAddress,
+    });
+    socket.destroy();
+  };
+}
+
+export function warnOfBypasses({ auth, config, v2 }: MemberParts, logger: Logger): void {
+  if (!auth.isEnabled) return;
+  const { clientCertAuth, trustedCaFile } = config.peerTls;
+  const isEncrypted = config.listenPeerUrls.every(({ text }) => /^(?:https|unixs):/.test(text));
+  if (!isEncrypted || !(clientCertAuth || trustedCaFile !== '')) {
+    logger.warn(
+      'authentication is enabled, but the peer port requires no client certificate; anyone who reaches it bypasses all users',
+    );
+  }
+  if (config.enableV2 && !isV2AuthEnabled(v2)) {
+    logger.warn(
+      'authentication is enabled, but the v2 API has no users of its own; anyone can read and write v2 keys',
+    );
+  }
+}

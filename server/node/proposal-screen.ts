@@ -1,0 +1,110 @@
+// Keeps requests out of the log that would be refused anyway, and enforces lease limits. Also
+// measures quotas in the background, so that the apply rarely has to.
+
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
+import type { Scheduler } from '../../lib/process/scheduler.ts';
+import type { Applier } from '../apply/applier.ts';
+import { MEASURE_RETRY_MS } from '../apply/limits.ts';
+import type { MvccStore } from '../mvcc/store.ts';
+import { HOUSEWORK_SLICE_MS } from './limits.ts';
+import type { Proposal, ProposalListener } from './proposals.ts';
+import type { ReadListener } from './read-index.ts';
+
+export interface ScreenDeps {
+  readonly applier: Applier;
+  readonly store: MvccStore;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  readonly isStopped: () => boolean;
+  readonly readIndex: (listener: ReadListener) => void;
+  readonly propose: (proposal: Proposal, listener: ProposalListener) => void;
+}
+
+export class ProposalScreen {
+  readonly #deps: ScreenDeps;
+  /** Grants that are proposed and not yet applied, by user. */
+  readonly #granting: Map<string, number> = new Map();
+  #isMeasuring = false;
+
+  constructor(deps: ScreenDeps) {
+    this.#deps = deps;
+  }
+
+  submit(proposal: Proposal, listener: ProposalListener): void {
+    if (this.#deps.applier.needsMeasuring(proposal.command)) this.#awaitUsage(proposal, listener);
+    else if (this.#refusal(proposal) === undefined) this.#propose(proposal, listener);
+    else this.#confirm(proposal, listener);
+  }
+
+  /** Starts measuring the quotas whose usage is unknown. */
+  measure(): void {
+    const { applier, store, clock, scheduler, isStopped } = this.#deps;
+    const { quotas } = applier.tenants;
+    if (this.#isMeasuring || quotas.isMeasured || isStopped() || !store.isReady || store.isAhead)
+      return;
+    const endMs = clock.monotonicMs() + HOUSEWORK_SLICE_MS;
+    do quotas.measure();
+    while (!quotas.isMeasured && clock.monotonicMs() < endMs);
+    this.#isMeasuring = true;
+    scheduler.soon(() => {
+      this.#isMeasuring = false;
+      this.measure();
+    });
+  }
+
+  /** In the log, this write would make all others wait with it. */
+  #awaitUsage(proposal: Proposal, listener: ProposalListener): void {
+    const { scheduler, isStopped } = this.#deps;
+    scheduler.after(MEASURE_RETRY_MS, () => {
+      this.measure();
+      if (isStopped()) listener.onOutcome(new EtcdError('stopped'));
+      else if (listener.caller?.finished === true) listener.onOutcome(new EtcdError('canceled'));
+      else this.submit(proposal, listener);
+    });
+  }
+
+  /** This member may be behind: a permission may have been granted, or space freed. */
+  #confirm(proposal: Proposal, listener: ProposalListener): void {
+    this.#deps.readIndex({
+      onReadable: (error) => {
+        const refusal = error ?? this.#refusal(proposal);
+        if (refusal === undefined) this.#propose(proposal, listener);
+        else if (refusal.code === 'leaderChanged') this.#confirm(proposal, listener);
+        else listener.onOutcome(refusal);
+      },
+    });
+  }
+
+  #refusal({ command, identity }: Proposal): EtcdError | undefined {
+    const { applier } = this.#deps;
+    const refusal = applier.predictRefusal(command, identity);
+    if (refusal !== undefined || identity === undefined || command.kind !== 'leaseGrant')
+      return refusal;
+    const { name } = identity;
+    const { leases } = applier.tenants.limitsOf(name);
+    const count = applier.tenants.leases.countOf(name) + (this.#granting.get(name) ?? 0);
+    if (leases === 0 || count < leases) return undefined;
+    const detail = `user ${JSON.stringify(name)} is limited to ${leases} leases`;
+    return new EtcdError('limitExceeded', { detail });
+  }
+
+  #propose(proposal: Proposal, listener: ProposalListener): void {
+    const { command, identity } = proposal;
+    const isCounted = identity !== undefined && command.kind === 'leaseGrant';
+    this.#deps.propose(proposal, isCounted ? this.#countGrant(identity.name, listener) : listener);
+  }
+
+  #countGrant(user: string, listener: ProposalListener): ProposalListener {
+    this.#granting.set(user, (this.#granting.get(user) ?? 0) + 1);
+    return {
+      caller: listener.caller,
+      onOutcome: (outcome) => {
+        const count = (this.#granting.get(user) ?? 0) - 1;
+        if (count > 0) this.#granting.set(user, count);
+        else this.#granting.delete(user);
+        listener.onOutcome(outcome);
+      },
+    };
+  }
+}

@@ -1,0 +1,80 @@
+// What the audit log knows of a request, and its form as JSON.
+
+import { maybeUtf8Text } from '../../../lib/base/bytes.ts';
+import { escapeControls } from '../../../lib/base/safe-text.ts';
+import { AUDIT_RANGES_MAX, AUDIT_TEXT_BYTES_MAX } from './limits.ts';
+
+export const AUDIT_KINDS = ['read', 'write', 'admin', 'login'] as const;
+
+export type AuditKind = (typeof AUDIT_KINDS)[number];
+
+export interface AuditRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd?: Uint8Array;
+  /** In a transaction: the branch and the operation, such as "success put". */
+  readonly op?: string;
+}
+
+/** What a request is about. It has no place for a value or a password. */
+export interface AuditSubject {
+  readonly kind: AuditKind;
+  readonly ranges: readonly AuditRange[];
+  readonly target?: Readonly<Record<string, string | number>> | undefined;
+}
+
+export interface AuditCaller {
+  readonly user: string;
+  readonly address: string;
+  readonly via: 'grpc' | 'gateway' | 'console' | 'v2';
+}
+
+export function callerJson({ user, address, via }: AuditCaller): string {
+  return `"user":${textJson(user)},"address":${textJson(address)},"via":"${via}"`;
+}
+
+/** Fields, each with a leading comma. */
+export function subjectJson({ ranges, target }: AuditSubject): string {
+  if (target === undefined) return rangesJson(ranges);
+  const fields = Object.entries(target).map(
+    ([name, value]) => `"${name}":${typeof value === 'string' ? textJson(value) : value}`,
+  );
+  return `${rangesJson(ranges)},"target":{${fields.join(',')}}`;
+}
+
+export function textJson(text: string): string {
+  return escapeControls(JSON.stringify(text.slice(0, AUDIT_TEXT_BYTES_MAX)));
+}
+
+function rangesJson(ranges: readonly AuditRange[]): string {
+  const first = ranges[0];
+  if (first === undefined) return '';
+  if (first.op === undefined) return rangeJson(first);
+  const shown = ranges
+    .slice(0, AUDIT_RANGES_MAX)
+    .map((range) => `{"op":"${range.op}"${rangeJson(range)}}`);
+  return `,"ranges":[${shown.join(',')}]${shown.length < ranges.length ? ',"truncated":true' : ''}`;
+}
+
+function rangeJson({ key, rangeEnd }: AuditRange): string {
+  const endBytes = rangeEnd?.length ?? 0;
+  const end = rangeEnd === undefined || endBytes === 0 ? '' : keyJson('rangeEnd', rangeEnd);
+  const isCut = Math.max(key.length, endBytes) > AUDIT_TEXT_BYTES_MAX;
+  return keyJson('key', key) + end + (isCut ? ',"truncated":true' : '');
+}
+
+function keyJson(name: string, whole: Uint8Array): string {
+  const key = whole.length > AUDIT_TEXT_BYTES_MAX ? whole.subarray(0, AUDIT_TEXT_BYTES_MAX) : whole;
+  if (isPlainKey(key)) return `,"${name}":"${Reflect.apply(String.fromCharCode, undefined, key)}"`;
+  const text = maybeUtf8Text(key);
+  if (text !== undefined) return `,"${name}":${textJson(text)}`;
+  return `,"${name}Base64":"${Buffer.from(key).toString('base64')}"`;
+}
+
+/** Printable ASCII that needs no escape. */
+function isPlainKey(key: Uint8Array): boolean {
+  for (let i = 0; i < key.length; i++) {
+    const byte = key[i] as number;
+    if (byte < 0x20 || byte > 0x7e || byte === 0x22 || byte === 0x5c) return false;
+  }
+  return true;
+}

@@ -1,0 +1,116 @@
+// Validates an audit policy and decides which requests it selects. The first matching rule wins.
+
+import { compareBytes, prefixRangeEnd, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { hasPrefix } from '../../../lib/base/has-prefix.ts';
+import { AUDIT_KINDS, type AuditKind, type AuditRange, type AuditSubject } from './audit-event.ts';
+import { AUDIT_RULES_MAX } from './limits.ts';
+
+/** A condition that is undefined matches every request. */
+interface AuditRule {
+  readonly log: boolean;
+  readonly kinds: readonly string[] | undefined;
+  readonly users: readonly string[] | undefined;
+  readonly prefixes: readonly Uint8Array[] | undefined;
+}
+
+const DEFAULT_RULES = [{ kinds: ['write', 'admin', 'login'] }];
+
+export class AuditPolicy {
+  readonly whenFull: 'drop' | 'refuse';
+  readonly #rules: readonly AuditRule[];
+
+  /** Takes the parsed document. Throws an Error that names the wrong field. */
+  constructor(document: unknown) {
+    const { rules = DEFAULT_RULES, whenFull = 'drop' } = fieldsOf(document ?? {}, 'the policy', [
+      'rules',
+      'whenFull',
+    ]);
+    if (whenFull !== 'drop' && whenFull !== 'refuse')
+      throw new Error('whenFull must be drop or refuse');
+    if (!Array.isArray(rules) || rules.length === 0 || rules.length > AUDIT_RULES_MAX) {
+      throw new Error(`rules must be a list of 1 to ${AUDIT_RULES_MAX} rules`);
+    }
+    this.whenFull = whenFull;
+    this.#rules = rules.map((rule, index) => readRule(rule, `rules[${index}]`));
+  }
+
+  /** False when requests of this kind need not be looked at. */
+  maySelect(kind: AuditKind): boolean {
+    return this.#rules.some(({ log, kinds }) => log && kinds?.includes(kind) !== false);
+  }
+
+  selects(user: string, { kind, ranges }: AuditSubject): boolean {
+    for (const { log, kinds, users, prefixes } of this.#rules) {
+      if (kinds?.includes(kind) === false || users?.includes(user) === false) continue;
+      if (prefixes === undefined || matches(ranges, prefixes, log)) return log;
+    }
+    return false;
+  }
+}
+
+/** One key selects a request, but only all keys exclude it: no write can hide behind another. */
+function matches(
+  ranges: readonly AuditRange[],
+  prefixes: readonly Uint8Array[],
+  log: boolean,
+): boolean {
+  if (log) return ranges.some((range) => prefixes.some((prefix) => touches(range, prefix)));
+  return (
+    ranges.length > 0 && ranges.every((range) => prefixes.some((prefix) => isWithin(range, prefix)))
+  );
+}
+
+function touches({ key, rangeEnd }: AuditRange, prefix: Uint8Array): boolean {
+  if (hasPrefix(key, prefix)) return true;
+  if (rangeEnd === undefined || compareBytes(key, prefix) > 0) return false;
+  return isOpenEnd(rangeEnd) || compareBytes(rangeEnd, prefix) > 0;
+}
+
+function isWithin({ key, rangeEnd }: AuditRange, prefix: Uint8Array): boolean {
+  if (!hasPrefix(key, prefix)) return false;
+  return (
+    rangeEnd === undefined ||
+    (!isOpenEnd(rangeEnd) && compareBytes(rangeEnd, prefixRangeEnd(prefix)) <= 0)
+  );
+}
+
+function isOpenEnd(rangeEnd: Uint8Array): boolean {
+  return rangeEnd.length === 1 && rangeEnd[0] === 0;
+}
+
+function readRule(value: unknown, place: string): AuditRule {
+  const { log = true, ...lists } = fieldsOf(value, place, ['log', 'kinds', 'users', 'prefixes']);
+  if (typeof log !== 'boolean') throw new Error(`${place}.log must be true or false`);
+  const [kinds, users, prefixes] = ['kinds', 'users', 'prefixes'].map((name) =>
+    textsOf(lists[name], `${place}.${name}`),
+  );
+  const unknown = kinds?.find((kind) => !AUDIT_KINDS.some((known) => known === kind));
+  if (unknown !== undefined) {
+    throw new Error(`${place}.kinds has ${JSON.stringify(unknown)}; use ${AUDIT_KINDS.join(', ')}`);
+  }
+  return { log, kinds, users, prefixes: prefixes?.map(utf8Bytes) };
+}
+
+function fieldsOf(
+  value: unknown,
+  place: string,
+  names: readonly string[],
+): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw new Error(`${place} must be a mapping with the fields ${names.join(', ')}`);
+  }
+  const unknown = Object.keys(value).find((name) => !names.includes(name));
+  if (unknown === undefined) return { ...value };
+  throw new Error(
+    `${place} has the unknown field ${JSON.stringify(unknown)}; use ${names.join(', ')}`,
+  );
+}
+
+/** An empty list is no condition, as in Kubernetes' audit policy. */
+function textsOf(value: unknown, place: string): readonly string[] | undefined {
+  if (value === undefined) return undefined;
+  if (!Array.isArray(value) || !value.every((item) => typeof item === 'string')) {
+    throw new Error(`${place} must be a list of strings`);
+  }
+  return value.length === 0 ? undefined : value;
+}

@@ -1,0 +1,156 @@
+// Finds the tenant of each call and puts its requests through the fair scheduler. While
+// authentication is off, a call pays one check for this.
+
+import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
+import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
+import { addressOwner, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import type { TenantStore } from '../../apply/tenant-store.ts';
+import type { AuthStore } from '../../auth/auth-store.ts';
+import type { BidiMethod, GrpcCall, GrpcMethod, ServiceTable } from '../grpc/types.ts';
+import { FairScheduler } from './fair-scheduler.ts';
+import { ANONYMOUS_BODY_BYTES_MAX, SWEEP_INTERVAL_MS } from './limits.ts';
+import { StreamGuard } from './stream-guard.ts';
+import { type RequestCall, Tenant } from './tenant.ts';
+
+export type NamedCall = Pick<GrpcCall, 'metadata' | 'peer'>;
+
+export interface AdmissionDeps {
+  readonly auth: AuthStore;
+  readonly settings: TenantStore;
+  readonly nameOf: (call: NamedCall) => string;
+  readonly room: () => AnswerRoom;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  /** For unfinished requests, and as much again for queued ones. */
+  readonly requestBytesMax: number;
+  readonly endsStreams: boolean;
+}
+
+const LOGIN = '/etcdserverpb.Auth/Authenticate';
+
+/** These wait in queues of their own. */
+const IDLE_METHODS = /\/(?:Authenticate|Lock|Campaign|Observe|HotKeys)$/;
+
+export class Admission {
+  readonly users: Map<string, Tenant> = new Map();
+  readonly #addresses: Map<string, Tenant> = new Map();
+  readonly #deps: AdmissionDeps;
+  readonly #fair: FairScheduler;
+  readonly #guard: StreamGuard | undefined;
+  readonly #bodies: BodyBudget;
+  readonly #anonymousBodies: BodyBudget = new BodyBudget(ANONYMOUS_BODY_BYTES_MAX);
+  #generation = 0;
+
+  constructor(deps: AdmissionDeps) {
+    this.#deps = deps;
+    this.#fair = new FairScheduler(deps.scheduler, deps.requestBytesMax);
+    this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
+    this.#bodies = new BodyBudget(deps.requestBytesMax);
+    deps.settings.onAccountsChanged = () => {
+      this.#generation++;
+      this.#guard?.check();
+    };
+    deps.scheduler.every(SWEEP_INTERVAL_MS, () => this.#sweep());
+  }
+
+  wrap(table: ServiceTable): ServiceTable {
+    return Object.fromEntries(
+      Object.entries(table).map(([path, method]) => [path, this.#wrapMethod(path, method)]),
+    );
+  }
+
+  /** To be called while authentication is on. */
+  tenantOf(call: NamedCall): Tenant {
+    return this.ofUser(this.#deps.nameOf(call)) ?? this.#ofAddress(call);
+  }
+
+  /** With its current limits; undefined for a user that does not exist. */
+  ofUser(user: string): Tenant | undefined {
+    let tenant = this.users.get(user);
+    if (tenant?.generation === this.#generation) return tenant;
+    const { auth, settings, room } = this.#deps;
+    const isRoot = auth.rightsOf(user)?.isRoot;
+    if (isRoot === undefined) return undefined;
+    if (tenant?.isRoot !== isRoot) {
+      const owner = isRoot ? ROOT_OWNER : `user ${user}`;
+      tenant = new Tenant({ owner, user, room: room().openUser(isRoot) }, this.#fair.release);
+      this.users.set(user, tenant);
+    }
+    tenant.limits = settings.limitsOf(user);
+    tenant.generation = this.#generation;
+    return tenant;
+  }
+
+  openBody(call: GrpcCall, evict: () => void): HeldBody {
+    if (!this.#deps.auth.isEnabled) {
+      return new HeldBody(this.#bodies, addressOwner(call.peer.remoteAddress), evict);
+    }
+    const { user, owner } = this.tenantOf(call);
+    return new HeldBody(user === '' ? this.#anonymousBodies : this.#bodies, owner, evict);
+  }
+
+  #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
+    if (method.kind === 'bidi') return this.#wrapBidi(method);
+    const { auth } = this.#deps;
+    // A method is only given calls of its own kind.
+    const run = method.handle as (call: RequestCall) => void;
+    const guard = method.kind === 'serverStream' ? this.#guard : undefined;
+    const isIdle = IDLE_METHODS.test(path);
+    const isLogin = path === LOGIN;
+    const handle = (call: RequestCall): void => {
+      guard?.add(call);
+      if (!auth.isEnabled) run(call);
+      else
+        this.#fair.submit(isLogin ? this.#ofAddress(call) : this.tenantOf(call), call, run, isIdle);
+    };
+    return { kind: method.kind, handle };
+  }
+
+  /** Messages of streams are counted, and never queued or refused: they include lease renewals. */
+  #wrapBidi(method: BidiMethod): BidiMethod {
+    const { auth, nameOf, clock } = this.#deps;
+    const open: BidiMethod['open'] = (call) => {
+      const listener = method.open(call);
+      this.#guard?.add(call);
+      let tenant: Tenant | undefined;
+      return {
+        onMessage: (_, message) => {
+          // Not when the stream opens: this member may learn the token later.
+          if (auth.isEnabled) tenant ??= this.ofUser(nameOf(call));
+          if (tenant !== undefined) {
+            call.charge(tenant, 0);
+            tenant.requests++;
+            tenant.receivedBytes += message.length;
+            this.#fair.markActive(tenant, clock.monotonicMs());
+          }
+          listener.onMessage(call, message);
+        },
+        onHalfClosed: () => listener.onHalfClosed(call),
+        onDrain: () => listener.onDrain(call),
+        onCancelled: (_, reason) => listener.onCancelled(call, reason),
+      };
+    };
+    return { kind: 'bidi', open };
+  }
+
+  #ofAddress({ peer }: NamedCall): Tenant {
+    const owner = addressOwner(peer.remoteAddress);
+    const tenant =
+      this.#addresses.get(owner) ??
+      new Tenant({ owner, user: '', room: undefined }, this.#fair.release);
+    this.#addresses.set(owner, tenant);
+    return tenant;
+  }
+
+  #sweep(): void {
+    for (const [owner, { runningCost, queue }] of this.#addresses) {
+      if (runningCost === 0 && queue.length === 0) this.#addresses.delete(owner);
+    }
+    for (const [user, { watchers }] of this.users) {
+      if (watchers === 0 && this.#deps.auth.rightsOf(user) === undefined) this.users.delete(user);
+    }
+    this.#guard?.sweep();
+  }
+}

@@ -1,0 +1,177 @@
+// Decides when a user's request starts. While several users are active, each may start the same
+// amount in a turn of the event loop, and the rest waits in the user's own queue. Turns stay short,
+// so a quiet user never waits behind another's backlog, and no capacity is left unused.
+
+import { AssertionError } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { ERROR_TABLE, GrpcStatus } from '../../../lib/base/errors.ts';
+import { FairShare } from '../../../lib/base/fair-share.ts';
+import { copyToSlab } from '../../../lib/base/slab.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import { failCall } from '../status.ts';
+import {
+  ACTIVE_MS,
+  COST_UNIT_BYTES,
+  LONE_RUNNING_COST_MAX,
+  QUEUED_CALL_BYTES,
+  REFUSAL_DELAY_MS,
+  REFUSAL_INTERVAL_MS,
+  RUNNING_COST_MAX,
+  TURN_COST,
+} from './limits.ts';
+import type { QueuedRequest, RequestCall, Tenant } from './tenant.ts';
+
+interface DelayedRefusal {
+  readonly call: RequestCall;
+  readonly limit: string;
+}
+
+export class FairScheduler {
+  readonly #scheduler: Scheduler;
+  readonly #memory: FairShare;
+  readonly #backlogged: Set<Tenant> = new Set();
+  readonly #refusals: Map<Tenant, DelayedRefusal[]> = new Map();
+  #runningCost = 0;
+  #turn = 0;
+  #isTurnPlanned = false;
+  /** The user of the last request, its time, and the time of the last request of another user. */
+  #lastUser: Tenant | undefined = undefined;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #otherMs = Number.NEGATIVE_INFINITY;
+
+  constructor(scheduler: Scheduler, queuedBytesMax: number) {
+    this.#scheduler = scheduler;
+    this.#memory = new FairShare(queuedBytesMax);
+  }
+
+  /** Others yield to this tenant for a while. Nobody yields to a caller who has not logged in. */
+  markActive(tenant: Tenant, nowMs: number): void {
+    if (tenant.user === '') return;
+    if (tenant !== this.#lastUser) this.#otherMs = this.#lastMs;
+    this.#lastUser = tenant;
+    this.#lastMs = nowMs;
+  }
+
+  /** Runs the request now or later, or refuses it. */
+  submit(tenant: Tenant, call: RequestCall, run: QueuedRequest['run'], isIdle: boolean): void {
+    const sizeBytes = call.message.length;
+    this.markActive(tenant, call.startedMs);
+    call.charge(tenant, 0);
+    const limit = tenant.receive(sizeBytes, call.startedMs);
+    if (limit !== undefined) {
+      this.#refuse(tenant, { call, limit });
+    } else if (tenant.isRoot) {
+      run(call);
+    } else if (tenant.queue.length === 0 && this.#mayStart(tenant)) {
+      this.#start(tenant, call, isIdle);
+      run(call);
+    } else if (this.#memory.take(tenant.owner, sizeBytes + QUEUED_CALL_BYTES)) {
+      tenant.queue.push({ call, message: copyToSlab(call.message), run, isIdle });
+      this.#backlogged.add(tenant);
+      this.#planTurn();
+    } else {
+      fail({ call, limit: tenant.describe('its share of the request queue') });
+    }
+  }
+
+  /** A request has ended. */
+  readonly release = (tenant: Tenant, cost: number): void => {
+    tenant.runningCost -= cost;
+    this.#runningCost -= cost;
+    if (this.#backlogged.size > 0) this.#planTurn();
+  };
+
+  #isAlone(tenant: Tenant): boolean {
+    return tenant === this.#lastUser && this.#lastMs - this.#otherMs > ACTIVE_MS;
+  }
+
+  #hasSlot(tenant: Tenant): boolean {
+    const { runningCost } = tenant;
+    if (this.#isAlone(tenant)) return runningCost < LONE_RUNNING_COST_MAX;
+    // The rule of FairShare, with a minimum that no backlog of others takes away.
+    return runningCost < Math.max(TURN_COST, RUNNING_COST_MAX - this.#runningCost);
+  }
+
+  #mayStart(tenant: Tenant): boolean {
+    if (!this.#hasSlot(tenant)) return false;
+    // A large request is paid off over several turns.
+    const paid = this.#isAlone(tenant) ? tenant.turnCost : (this.#turn - tenant.turn) * TURN_COST;
+    tenant.turnCost = Math.max(0, tenant.turnCost - paid);
+    tenant.turn = this.#turn;
+    return tenant.turnCost < TURN_COST;
+  }
+
+  #start(tenant: Tenant, call: RequestCall, isIdle: boolean): void {
+    const cost = 1 + Math.floor(call.message.length / COST_UNIT_BYTES);
+    tenant.turnCost += cost;
+    // Turns are counted only when they matter, which saves a quiet member the callback.
+    if (tenant.turnCost >= TURN_COST) this.#planTurn();
+    if (isIdle) return;
+    tenant.runningCost += cost;
+    this.#runningCost += cost;
+    call.charge(tenant, cost);
+  }
+
+  #planTurn(): void {
+    if (this.#isTurnPlanned) return;
+    this.#isTurnPlanned = true;
+    this.#scheduler.soon(this.#onTurn);
+  }
+
+  readonly #onTurn = (): void => {
+    this.#isTurnPlanned = false;
+    this.#turn++;
+    for (const tenant of this.#backlogged) {
+      while (tenant.queue.length > 0 && this.#mayStart(tenant)) this.#startQueued(tenant);
+      if (tenant.queue.length === 0) this.#backlogged.delete(tenant);
+      else if (this.#hasSlot(tenant)) this.#planTurn();
+    }
+  };
+
+  #startQueued(tenant: Tenant): void {
+    const { call, message, run, isIdle } = tenant.queue.shift() as QueuedRequest;
+    this.#memory.release(tenant.owner, message.length + QUEUED_CALL_BYTES);
+    if (call.finished) return;
+    call.message = message;
+    this.#start(tenant, call, isIdle);
+    try {
+      run(call);
+    } catch (error) {
+      if (error instanceof AssertionError) throw error;
+      failCall(call, error);
+    }
+    call.message = EMPTY_BYTES;
+  }
+
+  /** Refusing a client that retries at once would take as much processor time as serving it. */
+  #refuse(tenant: Tenant, refusal: DelayedRefusal): void {
+    if (
+      tenant.takePromptRefusal(refusal.call.startedMs) ||
+      !this.#memory.take(tenant.owner, QUEUED_CALL_BYTES)
+    ) {
+      fail(refusal);
+      return;
+    }
+    if (this.#refusals.size === 0) this.#scheduler.after(REFUSAL_INTERVAL_MS, this.#sendRefusals);
+    const waiting = this.#refusals.get(tenant) ?? [];
+    waiting.push(refusal);
+    this.#refusals.set(tenant, waiting);
+  }
+
+  readonly #sendRefusals = (): void => {
+    const due: DelayedRefusal[][] = [];
+    for (const [tenant, waiting] of this.#refusals) {
+      const count = Math.ceil((waiting.length * REFUSAL_INTERVAL_MS) / REFUSAL_DELAY_MS);
+      due.push(waiting.splice(0, count));
+      this.#memory.release(tenant.owner, count * QUEUED_CALL_BYTES);
+      if (waiting.length === 0) this.#refusals.delete(tenant);
+    }
+    if (this.#refusals.size > 0) this.#scheduler.after(REFUSAL_INTERVAL_MS, this.#sendRefusals);
+    for (const refusal of due.flat()) fail(refusal);
+  };
+}
+
+/** Without an Error, whose stack trace costs more than a put. */
+function fail({ call, limit }: DelayedRefusal): void {
+  call.fail(GrpcStatus.resourceExhausted, `${ERROR_TABLE.limitExceeded[1]} ${limit}`);
+}

@@ -1,0 +1,43 @@
+// The numbers behind fairness between users, each with its reason.
+
+/** A request costs 1, and 1 more for so many bytes: they take as long as a small put. */
+export const COST_UNIT_BYTES = 4096;
+
+/** What one user may start in a turn of the event loop while others are active: about 0.1 ms. */
+export const TURN_COST = 8;
+
+/** What all users may have in progress; below the apply lag at which writes are refused. */
+export const RUNNING_COST_MAX = 4096;
+
+/** The same for a user who is alone: half of the proposals that may wait. */
+export const LONE_RUNNING_COST_MAX = 50_000;
+
+/** A user counts as active for so long after a request. Covers clients that poll. */
+export const ACTIVE_MS = 10_000;
+
+/** Memory of a queued call beside its message. */
+export const QUEUED_CALL_BYTES = 1024;
+
+/** Refusals of one user that are sent at once. A client that retries in a loop gets more later. */
+export const PROMPT_REFUSALS_PER_SECOND = 100;
+
+/** Between two delayed refusals of a user. */
+export const REFUSAL_INTERVAL_MS = 5;
+
+/** The delay that refusals settle at, however many wait: within any usual timeout. */
+export const REFUSAL_DELAY_MS = 1000;
+
+/** Between two removals of idle addresses, deleted users and ended streams. */
+export const SWEEP_INTERVAL_MS = 1000;
+
+/** Unfinished gRPC requests of callers who have not logged in. A login has a hundred bytes. */
+export const ANONYMOUS_BODY_BYTES_MAX: number = 16 * 1024 * 1024;
+
+/** Users and prefixes with series of their own: about a thousand series in all. */
+export const LABELS_MAX = 100;
+
+/** A longer user name does not become a label. */
+export const LABEL_LENGTH_MAX = 256;
+
+/** How often a listing checks whether all quotas are measured. */
+export const MEASURED_POLL_MS = 20;

@@ -1,0 +1,111 @@
+// The Tenants service: root sets limits and quotas, and every user can see its own.
+
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import type { Scheduler } from '../../../lib/process/scheduler.ts';
+import {
+  decodeAccountLimits,
+  decodePrefixQuota,
+  decodeTenantQuery,
+  encodeTenantChange,
+  encodeTenantSettingsResponse,
+  encodeTenantUsageResponse,
+  type TenantChange,
+} from '../../../lib/proto/gen/tenants.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import type { TenantStore } from '../../apply/tenant-store.ts';
+import type { Proposer } from '../../node/api.ts';
+import { type CallAccess, requireAdmin, requireUser } from '../access.ts';
+import type { ServiceTable, UnaryCall, UnaryMethod } from '../grpc/types.ts';
+import { failCall } from '../status.ts';
+import { MEASURED_POLL_MS } from './limits.ts';
+import type { TenantReports } from './tenant-reports.ts';
+
+export interface TenantServiceDeps {
+  readonly proposer: Proposer;
+  readonly access: CallAccess;
+  readonly settings: TenantStore;
+  readonly reports: TenantReports;
+  readonly scheduler: Scheduler;
+  /** Describes the members that are not known to support quotas. */
+  readonly unsupportedMembers: () => readonly string[];
+}
+
+export function createTenantService(deps: TenantServiceDeps): ServiceTable {
+  return {
+    '/etcdtspb.Tenants/SetLimits': unary((call) =>
+      change(deps, call, { limits: decodeAccountLimits(call.message), quota: undefined }),
+    ),
+    '/etcdtspb.Tenants/SetQuota': unary((call) =>
+      change(deps, call, { limits: undefined, quota: decodePrefixQuota(call.message) }),
+    ),
+    '/etcdtspb.Tenants/Settings': unary((call) => {
+      const user = queriedUser(deps, call);
+      whenCurrent(deps, call, () => listSettings(deps, call, user));
+    }),
+    '/etcdtspb.Tenants/Usage': unary((call) => {
+      const users = deps.reports.usage(queriedUser(deps, call));
+      call.respondBytes(encodeTenantUsageResponse({ users }));
+    }),
+  };
+}
+
+function unary(handle: (call: UnaryCall) => void): UnaryMethod {
+  return { kind: 'unary', handle: (call) => attempt(call, handle) };
+}
+
+function attempt(call: UnaryCall, act: (call: UnaryCall) => void): void {
+  try {
+    act(call);
+  } catch (error) {
+    failCall(call, error);
+  }
+}
+
+function whenCurrent({ proposer }: TenantServiceDeps, call: UnaryCall, act: () => void): void {
+  proposer.readIndex({
+    onReadable: (error) => (error === undefined ? attempt(call, act) : failCall(call, error)),
+  });
+}
+
+function change(deps: TenantServiceDeps, call: UnaryCall, request: TenantChange): void {
+  const { proposer, access, settings } = deps;
+  const raw = encodeTenantChange(request);
+  const setsQuota =
+    request.quota !== undefined && request.quota.maxBytes + request.quota.maxKeys > 0;
+  // The membership must be current, too.
+  whenCurrent(deps, call, () => {
+    requireAdmin(access, call);
+    const unsupported = setsQuota && settings.quotas.isEmpty ? deps.unsupportedMembers() : [];
+    if (unsupported.length > 0) {
+      throw new EtcdError('quotaUnsupported', { detail: unsupported.join(', ') });
+    }
+    proposer.submit(proposer.prepare(PayloadField.tenantChange, raw, access.identityOf(call)), {
+      caller: call,
+      onOutcome: (outcome) =>
+        isEtcdError(outcome) ? failCall(call, outcome) : call.respondBytes(EMPTY_BYTES),
+    });
+  });
+}
+
+/** The user whose data the caller gets; empty for all. */
+function queriedUser({ access }: TenantServiceDeps, call: UnaryCall): string {
+  const { user } = decodeTenantQuery(call.message);
+  const identity = requireUser(access, call);
+  if (identity === undefined) return user;
+  if (identity.revision < access.rules.revision) throw new EtcdError('authOldRevision');
+  if (access.rules.isAdmin(identity)) return user;
+  if (identity.name === '' || (user !== '' && user !== identity.name)) {
+    throw new EtcdError('permissionDenied');
+  }
+  return identity.name;
+}
+
+function listSettings(deps: TenantServiceDeps, call: UnaryCall, user: string): void {
+  if (call.finished) return;
+  if (deps.settings.quotas.isMeasured) {
+    call.respondBytes(encodeTenantSettingsResponse(deps.reports.settings(user)));
+  } else {
+    deps.scheduler.after(MEASURED_POLL_MS, () => listSettings(deps, call, user));
+  }
+}
