@@ -2,7 +2,7 @@
 // ended with or without an error. What was pushed before the end is still delivered.
 
 export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
-  readonly #onDrained: () => void;
+  readonly #onTaken: (value: Value) => void;
   readonly #values: Value[];
   #waiting:
     | {
@@ -13,9 +13,9 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
   #ended: boolean;
   #error: unknown;
 
-  /** `onDrained` is called when the last value was taken. */
-  constructor(onDrained: () => void = ignore) {
-    this.#onDrained = onDrained;
+  /** `onTaken` is called with each value that the consumer gets. */
+  constructor(onTaken: (value: Value) => void = ignore) {
+    this.#onTaken = onTaken;
     this.#values = [];
     this.#waiting = undefined;
     this.#ended = false;
@@ -34,6 +34,7 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
       return;
     }
     this.#waiting = undefined;
+    this.#onTaken(value);
     waiting.resolve({ done: false, value });
   }
 
@@ -52,7 +53,7 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
   next(): Promise<IteratorResult<Value, undefined>> {
     const value = this.#values.shift();
     if (value !== undefined) {
-      if (this.#values.length === 0) this.#onDrained();
+      this.#onTaken(value);
       return Promise.resolve({ done: false, value });
     }
     if (this.#ended) {

@@ -50,9 +50,11 @@ import {
   encodeAuthUserListRequest,
   encodeAuthUserRevokeRoleRequest,
 } from '../lib/proto/gen/rpc.ts';
+import { check, checkOptions, oneOf, STRING } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { type KeyRangeOptions, keyRange } from './key-range.ts';
 import { type BytesLike, type CallOptions, reading, writing } from './method.ts';
+import { RANGE_OPTIONS } from './option-shapes.ts';
 
 const SERVICE = '/etcdserverpb.Auth';
 const ENABLE = writing(`${SERVICE}/AuthEnable`, encodeAuthEnableRequest, decodeAuthEnableResponse);
@@ -171,11 +173,13 @@ export class Auth {
    * await client.auth.userAdd('app', password);
    * ```
    */
-  userAdd(
+  async userAdd(
     name: string,
     password: string | undefined,
     options: CallOptions = {},
   ): Promise<AuthUserAddResponse> {
+    if (password !== undefined) check('password', password, STRING);
+    check('name', name, STRING);
     return this.#caller.unary(
       USER_ADD,
       {
@@ -196,7 +200,8 @@ export class Auth {
    * const { roles } = await client.auth.userGet('app');
    * ```
    */
-  userGet(name: string, options: CallOptions = {}): Promise<AuthUserGetResponse> {
+  async userGet(name: string, options: CallOptions = {}): Promise<AuthUserGetResponse> {
+    check('name', name, STRING);
     return this.#caller.unary(USER_GET, { name }, options);
   }
 
@@ -219,7 +224,8 @@ export class Auth {
    * await client.auth.userDelete('app');
    * ```
    */
-  userDelete(name: string, options: CallOptions = {}): Promise<AuthUserDeleteResponse> {
+  async userDelete(name: string, options: CallOptions = {}): Promise<AuthUserDeleteResponse> {
+    check('name', name, STRING);
     return this.#caller.unary(USER_DELETE, { name }, options);
   }
 
@@ -231,11 +237,13 @@ export class Auth {
    * await client.auth.userChangePassword('app', password);
    * ```
    */
-  userChangePassword(
+  async userChangePassword(
     name: string,
     password: string,
     options: CallOptions = {},
   ): Promise<AuthUserChangePasswordResponse> {
+    check('name', name, STRING);
+    check('password', password, STRING);
     return this.#caller.unary(USER_PASSWORD, { name, password, hashedPassword: '' }, options);
   }
 
@@ -247,11 +255,13 @@ export class Auth {
    * await client.auth.userGrantRole('app', 'reader');
    * ```
    */
-  userGrantRole(
+  async userGrantRole(
     user: string,
     role: string,
     options: CallOptions = {},
   ): Promise<AuthUserGrantRoleResponse> {
+    check('user', user, STRING);
+    check('role', role, STRING);
     return this.#caller.unary(USER_GRANT, { user, role }, options);
   }
 
@@ -263,11 +273,13 @@ export class Auth {
    * await client.auth.userRevokeRole('app', 'reader');
    * ```
    */
-  userRevokeRole(
+  async userRevokeRole(
     name: string,
     role: string,
     options: CallOptions = {},
   ): Promise<AuthUserRevokeRoleResponse> {
+    check('name', name, STRING);
+    check('role', role, STRING);
     return this.#caller.unary(USER_REVOKE, { name, role }, options);
   }
 
@@ -279,7 +291,8 @@ export class Auth {
    * await client.auth.roleAdd('reader');
    * ```
    */
-  roleAdd(name: string, options: CallOptions = {}): Promise<AuthRoleAddResponse> {
+  async roleAdd(name: string, options: CallOptions = {}): Promise<AuthRoleAddResponse> {
+    check('name', name, STRING);
     return this.#caller.unary(ROLE_ADD, { name }, options);
   }
 
@@ -291,7 +304,8 @@ export class Auth {
    * const { perm } = await client.auth.roleGet('reader');
    * ```
    */
-  roleGet(role: string, options: CallOptions = {}): Promise<AuthRoleGetResponse> {
+  async roleGet(role: string, options: CallOptions = {}): Promise<AuthRoleGetResponse> {
+    check('role', role, STRING);
     return this.#caller.unary(ROLE_GET, { role }, options);
   }
 
@@ -314,7 +328,8 @@ export class Auth {
    * await client.auth.roleDelete('reader');
    * ```
    */
-  roleDelete(role: string, options: CallOptions = {}): Promise<AuthRoleDeleteResponse> {
+  async roleDelete(role: string, options: CallOptions = {}): Promise<AuthRoleDeleteResponse> {
+    check('role', role, STRING);
     return this.#caller.unary(ROLE_DELETE, { role }, options);
   }
 
@@ -326,11 +341,14 @@ export class Auth {
    * await client.auth.roleGrantPermission('reader', { key: 'a/', prefix: true, type: 'read' });
    * ```
    */
-  roleGrantPermission(
+  async roleGrantPermission(
     name: string,
     permission: RolePermission,
     options: CallOptions = {},
   ): Promise<AuthRoleGrantPermissionResponse> {
+    check('name', name, STRING);
+    checkOptions(permission, RANGE_OPTIONS, 'permission');
+    check('permission.type', permission.type, oneOf(Object.keys(PermissionType)));
     return this.#caller.unary(ROLE_GRANT, { name, perm: permissionOf(permission) }, options);
   }
 
@@ -342,11 +360,13 @@ export class Auth {
    * await client.auth.roleRevokePermission('reader', { key: 'a/', prefix: true });
    * ```
    */
-  roleRevokePermission(
+  async roleRevokePermission(
     role: string,
     permission: KeyRangeOptions & { readonly key: BytesLike },
     options: CallOptions = {},
   ): Promise<AuthRoleRevokePermissionResponse> {
+    check('role', role, STRING);
+    checkOptions(permission, RANGE_OPTIONS, 'permission');
     return this.#caller.unary(
       ROLE_REVOKE,
       { role, ...keyRange(permission.key, permission) },

@@ -7,6 +7,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
 import { ERROR_TABLE, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
 import { API_VERSION } from './api-version.ts';
+import { checkOptions } from './arguments.ts';
 import {
   type CallFailure,
   ClientError,
@@ -18,8 +19,11 @@ import type { CallContext, Connection } from './connection.ts';
 import type { ConnectionPool } from './connection-pool.ts';
 import { countAttempt, publishConnection, traced } from './diagnostics.ts';
 import type { DialFailure } from './dial-failure.ts';
+import { LeaderSearch } from './leader-search.ts';
 import { RETRY_COUNT_MAX, RETRY_JITTER_RATIO, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
+import { CALL_OPTIONS } from './option-shapes.ts';
+import type { MonitoredCall } from './stall-monitor.ts';
 import type { TokenSource } from './token.ts';
 import { within } from './within.ts';
 
@@ -37,8 +41,6 @@ export interface OpenStream<Stream> {
 }
 
 export interface StreamOptions extends CallOptions {
-  /** Ends the stream when the member loses its leader. */
-  readonly requireLeader?: boolean;
   /** The member to ask; any of the client's when missing. */
   readonly endpoint?: string;
 }
@@ -74,9 +76,9 @@ export class Caller {
     options: CallOptions = {},
   ): Promise<Response> {
     return traced(method.path, (trace) =>
-      this.#repeat(method, options, (connection, context) => {
+      this.#repeat(method, options, (connection, context, monitored) => {
         countAttempt(trace, connection.endpoint.text);
-        return connection.unary(method, request, context);
+        return connection.unary(method, request, context, monitored);
       }),
     );
   }
@@ -135,18 +137,25 @@ export class Caller {
 
   /**
    * The answers of a stream that only reads. Until the first one it is opened again: with a new
-   * token, and once for each endpoint while members are unavailable.
+   * token, and once for each endpoint while members are unavailable. With `search`, members that have
+   * a leader are tried first.
    */
   async *responses<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
     options: StreamOptions,
+    search?: LeaderSearch,
   ): AsyncGenerator<Response, void, undefined> {
     const deadlineMs = Date.now() + (options.timeoutMs ?? Number.POSITIVE_INFINITY);
     let hasBegun = false;
     for (let count = 1; ; count++) {
       const timeoutMs = deadlineMs - Date.now();
-      const stream = await this.serverStream(method, request, { ...options, timeoutMs });
+      const requireLeader = (search ?? options).requireLeader === true;
+      const stream = await this.serverStream(method, request, {
+        ...options,
+        timeoutMs,
+        requireLeader,
+      });
       try {
         for await (const response of stream.call) {
           hasBegun = true;
@@ -156,7 +165,12 @@ export class Caller {
       } catch (error) {
         const failure = toCallFailure(error);
         const isStale = this.reportStreamFailure(stream.connection, failure, options);
-        if (hasBegun || !this.#mayReopen(failure, isStale, count)) throw failure;
+        if (hasBegun) throw failure;
+        if (
+          !search?.retries(failure, stream.connection) &&
+          !this.#mayReopen(failure, isStale, count)
+        )
+          throw failure;
       } finally {
         stream.release();
       }
@@ -209,18 +223,31 @@ export class Caller {
   async #repeat<Response>(
     method: { readonly repeatable: boolean },
     options: CallOptions,
-    attempt: (connection: Connection, context: CallContext) => Promise<Response>,
+    attempt: (
+      connection: Connection,
+      context: CallContext,
+      monitored: MonitoredCall,
+    ) => Promise<Response>,
   ): Promise<Response> {
     const deadlineMs = this.deadlineMs(options);
     const dialTimeoutMs = this.#timeouts.dialTimeoutMs;
     const { signal } = options;
     const repeatable = method.repeatable || options.idempotent === true;
+    const search = new LeaderSearch(this.pool, options);
     let tokenRenewed = false;
     for (let count = 1; ; count++) {
-      const context = await this.#context(deadlineMs, options);
+      const context = await this.#context(deadlineMs, options, search.requireLeader);
       const connection = await this.pool.pick({ deadlineMs, dialTimeoutMs, signal });
+      // A response so large that it delays the probes must not be abandoned on every member.
+      const forRead = count === 1 ? 'silent' : 'leaderless';
+      const monitored: MonitoredCall = {
+        connection,
+        abandonWhen: repeatable ? forRead : 'partitioned',
+        waited: 0,
+      };
+      this.pool.stalls.add(monitored);
       try {
-        return await attempt(connection, context);
+        return await attempt(connection, context, monitored);
       } catch (error) {
         const failure = toCallFailure(error);
         if (signal?.aborted === true) throw canceled(signal.reason);
@@ -232,6 +259,7 @@ export class Caller {
         const needsVoter = this.#needsVoter(failure);
         if (isUnavailable(failure) || needsVoter) this.pool.suspect(connection);
         const again =
+          search.retries(failure, connection) ||
           // While users and roles change all the time, a new token may be old already.
           (isStale && failure.message !== USER_EMPTY) ||
           (repeatable && isUnavailable(failure)) ||
@@ -239,6 +267,8 @@ export class Caller {
           wasNotSeen(failure);
         if (!again || count >= RETRY_COUNT_MAX) throw explained(failure, connection);
         if (Date.now() >= deadlineMs) throw deadlineExceeded(failure, dialFailuresOf(connection));
+      } finally {
+        this.pool.stalls.delete(monitored);
       }
       await this.#pause(count, deadlineMs, signal);
     }
@@ -266,10 +296,14 @@ export class Caller {
     });
   }
 
-  async #context(deadlineMs: number, options: StreamOptions): Promise<CallContext> {
+  async #context(
+    deadlineMs: number,
+    options: StreamOptions,
+    requireLeader: boolean = options.requireLeader === true,
+  ): Promise<CallContext> {
     const metadata = new Metadata();
     metadata.set('client-api-version', API_VERSION);
-    if (options.requireLeader === true) metadata.set('hasleader', 'true');
+    if (requireLeader) metadata.set('hasleader', 'true');
     const token =
       options.token ??
       (this.tokens && (await within(this.tokens.token(), options.signal, deadlineMs - Date.now())));
@@ -292,6 +326,7 @@ export class Caller {
 
   /** When a call that begins now must end, in milliseconds since the epoch. */
   deadlineMs(options: CallOptions): number {
+    checkOptions(options, CALL_OPTIONS);
     return Date.now() + (options.timeoutMs ?? this.#timeouts.requestTimeoutMs);
   }
 }

@@ -1,6 +1,7 @@
 // Owns putting the client together: one pool of connections, and one object per part of etcd's API
 // over it.
 
+import { check, checkOptions, having, STRING, STRINGS } from './arguments.ts';
 import { Auth } from './auth.ts';
 import { Caller } from './caller.ts';
 import { Cluster } from './cluster.ts';
@@ -13,11 +14,14 @@ import { Leases } from './lease.ts';
 import { DIAL_TIMEOUT_MS, REQUEST_TIMEOUT_MS, SEND_BYTES_MAX } from './limits.ts';
 import { Maintenance } from './maintenance.ts';
 import type { BytesLike, CallOptions } from './method.ts';
+import { CALL_OPTIONS, CLIENT_OPTIONS } from './option-shapes.ts';
 import type { TlsSource } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
 import { Top } from './top.ts';
 import { Watches } from './watch.ts';
 import { within } from './within.ts';
+
+const DEFAULT_ENDPOINT = '127.0.0.1:2379';
 
 /** Where and how an `EtcdClient` connects. Times are in milliseconds. */
 export interface ClientOptions {
@@ -85,12 +89,22 @@ export class EtcdClient implements AsyncDisposable {
   readonly #pool: ConnectionPool;
   readonly #tokens: TokenSource | undefined;
 
-  /** Connects when first used. Throws ClientError for bad endpoints. */
-  constructor(options: ClientOptions) {
+  /**
+   * Connects when first used, to 127.0.0.1:2379 if `endpoints` is left out.
+   * @throws TypeError for a wrong option; ClientError for bad endpoints.
+   */
+  constructor(options?: Partial<ClientOptions>);
+  /** Connects to the given endpoints when first used. */
+  constructor(options: ClientOptions);
+  constructor(options: Partial<ClientOptions> = {}) {
+    checkOptions(options, CLIENT_OPTIONS);
+    // An explicit undefined is usually a missing setting, and must not select another cluster.
+    if ('endpoints' in options) check('options.endpoints', options.endpoints, STRINGS);
+    const { endpoints = [DEFAULT_ENDPOINT] } = options;
     const { tls, keepAliveTimeMs, keepAliveTimeoutMs, receiveBytesMax, onDialFailure } = options;
     const { keepAliveWithoutCalls } = options;
     const sendBytesMax = options.sendBytesMax ?? SEND_BYTES_MAX;
-    this.#pool = new ConnectionPool(options.endpoints, {
+    this.#pool = new ConnectionPool(endpoints, {
       tls,
       keepAliveTimeMs,
       keepAliveTimeoutMs,
@@ -111,9 +125,9 @@ export class EtcdClient implements AsyncDisposable {
     this.caller = caller;
     const prefix = toBytes(options.namespace ?? '');
     const space = prefix.length === 0 ? undefined : new KeySpace(prefix);
-    this.kv = new Kv(caller, space);
-    this.watches = new Watches(caller, this.closed, space);
     this.leases = new Leases(caller, space);
+    this.kv = new Kv(caller, this.leases, space);
+    this.watches = new Watches(caller, this.closed, space);
     this.cluster = new Cluster(caller);
     this.maintenance = new Maintenance(caller);
     this.top = new Top(caller);
@@ -168,6 +182,7 @@ export class EtcdClient implements AsyncDisposable {
    * ```
    */
   async authenticate(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, CALL_OPTIONS);
     // Other calls wait for the same login, so the signal ends only this wait.
     const { signal, ...login } = options;
     if (this.#tokens !== undefined) await within(this.#tokens.token(login), signal);
@@ -198,9 +213,17 @@ function tokenSource(
   nobody: Caller,
 ): TokenSource | undefined {
   if (credentials === undefined) return undefined;
-  if ('token' in credentials) return new FixedToken(credentials.token);
-  if ('source' in credentials) return credentials.source;
+  if ('token' in credentials) {
+    check('credentials.token', credentials.token, STRING);
+    return new FixedToken(credentials.token);
+  }
+  if ('source' in credentials) {
+    check('credentials.source', credentials.source, having('a token source', 'token', 'forget'));
+    return credentials.source;
+  }
   const { user: name, password } = credentials;
+  check('credentials.user', name, STRING);
+  check('credentials.password', password, STRING);
   return new PasswordTokens({ name, password }, (method, request, callOptions) =>
     nobody.unary(method, request, callOptions),
   );

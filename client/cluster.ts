@@ -16,6 +16,7 @@ import {
   type MemberRemoveResponse,
   type MemberUpdateResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { BOOLEAN, check, checkOptions, ID, STRINGS } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { type CallOptions, reading, writing } from './method.ts';
 
@@ -53,9 +54,10 @@ export class Cluster {
    * const { members } = await client.cluster.memberList();
    * ```
    */
-  memberList(
+  async memberList(
     options: CallOptions & { readonly linearizable?: boolean } = {},
   ): Promise<MemberListResponse> {
+    checkOptions(options, { linearizable: BOOLEAN });
     return this.#caller.unary(LIST, { linearizable: options.linearizable ?? true }, options);
   }
 
@@ -67,10 +69,12 @@ export class Cluster {
    * await client.cluster.memberAdd(['http://10.0.0.4:2380'], { isLearner: true });
    * ```
    */
-  memberAdd(
+  async memberAdd(
     peerUrls: readonly string[],
     options: CallOptions & { readonly isLearner?: boolean } = {},
   ): Promise<MemberAddResponse> {
+    check('peerUrls', peerUrls, STRINGS);
+    checkOptions(options, { isLearner: BOOLEAN });
     const request = { peerUrls, isLearner: options.isLearner ?? false };
     return this.#caller.unary(ADD, request, options);
   }
@@ -83,7 +87,8 @@ export class Cluster {
    * await client.cluster.memberRemove(member.id);
    * ```
    */
-  memberRemove(id: bigint, options: CallOptions = {}): Promise<MemberRemoveResponse> {
+  async memberRemove(id: bigint, options: CallOptions = {}): Promise<MemberRemoveResponse> {
+    check('id', id, ID);
     return this.#caller.unary(REMOVE, { id }, options);
   }
 
@@ -95,11 +100,13 @@ export class Cluster {
    * await client.cluster.memberUpdate(member.id, ['http://10.0.0.5:2380']);
    * ```
    */
-  memberUpdate(
+  async memberUpdate(
     id: bigint,
     peerUrls: readonly string[],
     options: CallOptions = {},
   ): Promise<MemberUpdateResponse> {
+    check('id', id, ID);
+    check('peerUrls', peerUrls, STRINGS);
     return this.#caller.unary(UPDATE, { id, peerUrls }, options);
   }
 
@@ -111,7 +118,8 @@ export class Cluster {
    * await client.cluster.memberPromote(member.id);
    * ```
    */
-  memberPromote(id: bigint, options: CallOptions = {}): Promise<MemberPromoteResponse> {
+  async memberPromote(id: bigint, options: CallOptions = {}): Promise<MemberPromoteResponse> {
+    check('id', id, ID);
     return this.#caller.unary(PROMOTE, { id }, options);
   }
 }

@@ -2,10 +2,12 @@
 // those that are connected, passing over members at which a call has just failed. A member that
 // goes away is left, and used again when it is back, without anybody saying so.
 import { GrpcStatus } from '../lib/base/errors.ts';
+import { check, STRING, STRINGS } from './arguments.ts';
 import { ClientError, canceled, deadlineExceeded } from './client-error.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { type DialFailure, dialTimeout } from './dial-failure.ts';
 import { SUSPECT_MS, TIMER_MS_MAX } from './limits.ts';
+import { StallMonitor } from './stall-monitor.ts';
 
 export interface PickOptions {
   /** Milliseconds since the epoch; Infinity waits for ever. */
@@ -21,6 +23,10 @@ export interface BorrowedConnection {
 }
 
 export class ConnectionPool {
+  readonly stalls: StallMonitor = new StallMonitor({
+    all: () => this.#connections,
+    suspect: (connection) => this.suspect(connection),
+  });
   readonly #options: ConnectionOptions;
   readonly #waiters: Set<() => void>;
   #connections: readonly Connection[];
@@ -36,12 +42,17 @@ export class ConnectionPool {
     this.setEndpoints(endpoints);
   }
 
+  get connections(): readonly Connection[] {
+    return this.#connections;
+  }
+
   get endpoints(): readonly string[] {
     return this.#connections.map((connection) => connection.endpoint.text);
   }
 
   /** Connections to endpoints that stay are kept; calls on those that go are cut. */
   setEndpoints(endpoints: readonly string[]): void {
+    check('endpoints', endpoints, STRINGS);
     if (endpoints.length === 0) {
       throw new ClientError(GrpcStatus.invalidArgument, 'etcdclient: no available endpoints');
     }
@@ -61,6 +72,7 @@ export class ConnectionPool {
    * pool.
    */
   borrow(endpoint: string): BorrowedConnection {
+    check('endpoint', endpoint, STRING);
     if (this.#closed) throw closed();
     const known = this.#connections.find((one) => one.endpoint.text === endpoint);
     if (known !== undefined) return { connection: known, giveBack: nothing };
@@ -101,10 +113,13 @@ export class ConnectionPool {
   /** Says that a call failed at this member: others go first for a while. */
   suspect(connection: Connection): void {
     connection.suspectUntilMs = Date.now() + SUSPECT_MS;
+    // Endpoints that were added later may not have been needed yet.
+    for (const other of this.#connections) other.connect();
   }
 
   close(): void {
     this.#closed = true;
+    this.stalls.stop();
     for (const connection of this.#connections) connection.close();
     this.#wake();
   }

@@ -14,11 +14,13 @@ import {
 } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';
 import { setImmediate } from '../lib/process/real-timers.ts';
+import { checkOptions } from './arguments.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
 import { publishConnection } from './diagnostics.ts';
 import { badAddress, type DialFailure, findDialFailure } from './dial-failure.ts';
 import { type Endpoint, isSecure, parseEndpoint } from './endpoint.ts';
+import { findProxyFailure, type HttpProxy, proxyFor, proxyOptions } from './http-proxy.ts';
 import {
   KEEP_ALIVE_TIME_MS,
   KEEP_ALIVE_TIMEOUT_MS,
@@ -28,7 +30,10 @@ import {
   RECONNECT_WAIT_MS,
 } from './limits.ts';
 import type { Method } from './method.ts';
+import { TLS_OPTIONS } from './option-shapes.ts';
+import { asBuffer } from './printable.ts';
 import { withoutAddressInSni } from './server-name.ts';
+import type { MonitoredCall } from './stall-monitor.ts';
 import type { TlsOptions, TlsSource } from './tls.ts';
 
 export interface ConnectionOptions {
@@ -66,6 +71,7 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #onReady: () => void;
   readonly #closing: AbortController;
+  readonly #proxy: HttpProxy | undefined;
   #tls: TlsOptions | undefined;
   #credentials: ChannelCredentials;
   #watching: boolean;
@@ -79,11 +85,16 @@ export class Connection {
     this.suspectUntilMs = 0;
     this.#closing = new AbortController();
     this.#tls = typeof options.tls === 'function' ? options.tls() : options.tls;
+    checkOptions(this.#tls ?? {}, TLS_OPTIONS, 'tls');
     this.#credentials = credentialsOf(this.endpoint, this.#tls);
+    const channel = channelOptions(this.endpoint, options, this.#tls);
+    const proxy =
+      channel['grpc.enable_http_proxy'] === 0 ? undefined : proxyFor(this.endpoint, process.env);
+    this.#proxy = proxy;
     this.#client = new Client(
-      this.endpoint.target,
+      (proxy === undefined ? this.endpoint : parseEndpoint(`${proxy.host}:${proxy.port}`)).target,
       new ClosableCredentials(this.#credentials, () => this.#reloadTls(), this.#closing.signal),
-      channelOptions(this.endpoint, options, this.#tls),
+      { ...channel, ...proxyOptions(this.endpoint, proxy) },
     );
     this.#sendBytesMax = options.sendBytesMax;
     this.#options = options;
@@ -129,6 +140,7 @@ export class Connection {
     method: Method<Request, Response>,
     request: Request,
     context: CallContext,
+    monitored?: MonitoredCall,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       if (context.signal?.aborted === true) throw canceled(context.signal.reason);
@@ -151,6 +163,11 @@ export class Connection {
       );
       const onAbort = (): void => call.cancel();
       context.signal?.addEventListener('abort', onAbort, { once: true });
+      if (monitored === undefined) return;
+      monitored.abandon = (failure) => {
+        reject(failure);
+        call.cancel();
+      };
     });
   }
 
@@ -239,7 +256,12 @@ export class Connection {
     if (nowMs < this.#probedMs + PROBE_INTERVAL_MS) return;
     this.#probedMs = nowMs;
     const { onDialFailure } = this.#options;
-    void findDialFailure(this.endpoint, this.#tls, this.#closing.signal).then((failure) => {
+    const { signal } = this.#closing;
+    const finding =
+      this.#proxy === undefined
+        ? findDialFailure(this.endpoint, this.#tls, signal)
+        : findProxyFailure(this.endpoint, this.#proxy, signal);
+    void finding.then((failure) => {
       if (this.#closing.signal.aborted) return;
       this.#dialFailure = failure;
       if (failure !== undefined) onDialFailure?.(failure);
@@ -257,11 +279,6 @@ function cancelOnAbort(
   else signal.addEventListener('abort', onAbort, { once: true });
   // Unlike 'close', it also comes for a stream that nobody reads to its end.
   call.once('status', () => signal.removeEventListener('abort', onAbort));
-}
-
-/** The transport asks for a Buffer: the same memory under that name. */
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
 function channelOptions(

@@ -5,14 +5,19 @@ import { utf8Text } from '../lib/base/bytes.ts';
 import { GrpcStatus } from '../lib/base/errors.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type { RangeResponse, ResponseHeader } from '../lib/proto/gen/rpc.ts';
+import { BYTES, check, checkOptions, FUNCTION, SESSION, STRING } from './arguments.ts';
 import { ClientError } from './client-error.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate, putOp } from './op.ts';
+import { CALL_OPTIONS, WAIT_OPTIONS } from './option-shapes.ts';
+import { Ownership, sessionExpired } from './ownership.ts';
 import {
   abandonPlace,
   isInFront,
   leavePlace,
+  type TimedWaitOptions,
   takePlace,
+  timedWait,
   type WaitOptions,
   waitForFront,
 } from './queue-key.ts';
@@ -23,6 +28,14 @@ import { isCompaction } from './watch.ts';
 export interface LeaderKey {
   readonly key: string;
   readonly createRevision: number;
+}
+
+/** What a leader's work is given. */
+export interface Leading {
+  /** Aborted when the leadership ends: stop working then. */
+  readonly signal: AbortSignal;
+  /** Larger for each later leader. */
+  readonly fencingToken: number;
 }
 
 /**
@@ -38,8 +51,11 @@ export class Election {
   readonly #prefix: string;
   #leader: LeaderKey | undefined;
   #header: ResponseHeader | undefined;
+  #ownership: Ownership | undefined;
 
   constructor(session: Session, name: string) {
+    check('session', session, SESSION);
+    check('name', name, STRING);
     this.#session = session;
     this.#prefix = `${name}/`;
     this.#leader = undefined;
@@ -49,6 +65,14 @@ export class Election {
   /** This session's candidacy while it stands; undefined otherwise. */
   get leaderKey(): LeaderKey | undefined {
     return this.#leader;
+  }
+
+  /**
+   * Aborted when this session no longer leads: its key was deleted, it was lost, or it resigned.
+   * Each term has a new signal, so read it after `campaign`.
+   */
+  get lost(): AbortSignal {
+    return this.#ownership?.lost ?? AbortSignal.abort();
   }
 
   /** The header of the last answer that changed something. */
@@ -64,31 +88,53 @@ export class Election {
    * await election.campaign('10.0.0.1:80', { signal });
    * ```
    */
-  async campaign(value: string, options: WaitOptions = {}): Promise<void> {
-    const waiting = this.#session.until(options);
+  async campaign(value: string, options: TimedWaitOptions = {}): Promise<void> {
+    check('value', value, BYTES);
+    const waiting = this.#session.until(timedWait(options));
+    await this.#campaign(value, waiting).catch((error: unknown) => this.#explain(error));
+  }
+
+  #explain(error: unknown): never {
+    throw this.#session.lost.aborted ? sessionExpired('election', error) : error;
+  }
+
+  async #campaign(value: string, waiting: WaitOptions): Promise<void> {
     const place = await takePlace(this.#session, this.#prefix, value, waiting);
     const { key, createRevision, existing } = place;
+    if (this.#leader?.createRevision !== createRevision) this.#ownership?.end();
     this.#leader = { key, createRevision };
     this.#header = place.header;
     try {
       if (existing !== undefined && utf8Text(existing.value) !== value) {
         await this.proclaim(value, waiting);
       }
-      if (isInFront(place)) return;
-      await waitForFront(this.#session.client, this.#prefix, createRevision - 1, waiting);
-      // The session may have ended meanwhile. etcd: such a candidate believes that it leads.
-      const mine = await this.#session.client.kv.get(key, waiting);
-      if (mine.kvs[0]?.createRevision !== createRevision) throw notLeader();
+      const header = isInFront(place) ? place.header : await this.#wait(place, waiting);
+      this.#session.lost.throwIfAborted();
+      if (this.lost.aborted)
+        this.#ownership = new Ownership(this.#session, place, header?.revision);
     } catch (error) {
       await this.#withdraw();
       throw error;
     }
   }
 
+  async #wait(
+    { key, createRevision }: LeaderKey,
+    waiting: WaitOptions,
+  ): Promise<ResponseHeader | undefined> {
+    const { client, leaseId } = this.#session;
+    await waitForFront(client, this.#prefix, createRevision - 1, waiting);
+    // The session may have ended meanwhile. etcd: such a candidate believes that it leads.
+    const { kvs, header } = await client.kv.get(key, waiting);
+    if (kvs[0]?.createRevision === createRevision) return header;
+    const { ttl } = await client.leases.timeToLive(leaseId, waiting);
+    throw ttl < 0 ? sessionExpired('election') : notLeader();
+  }
+
   /**
    * Campaigns, runs `work` as the leader, and resigns only after `work` has ended. Its signal is
-   * aborted when the session is lost or `options.signal` is; its fencing token is larger for each
-   * later leader.
+   * aborted when the leader's key is deleted, the session is lost or `options.signal` is aborted.
+   * `timeoutMs` limits only the campaign. To campaign again after a loss, use `runForLeader`.
    * @throws What `campaign` or `work` throws.
    * @example
    * ```ts
@@ -97,16 +143,17 @@ export class Election {
    */
   async lead<Result>(
     value: string,
-    work: (leading: {
-      readonly signal: AbortSignal;
-      readonly fencingToken: number;
-    }) => Promise<Result>,
-    options: WaitOptions = {},
+    work: (leading: Leading) => Promise<Result>,
+    options: TimedWaitOptions = {},
   ): Promise<Result> {
-    const { signal } = this.#session.until(options);
-    const endTurn = await this.#session.turns.take(this.#prefix, signal);
+    check('work', work, FUNCTION);
+    const waiting = this.#session.until(timedWait(options));
+    const endTurn = await this.#session.turns
+      .take(this.#prefix, waiting.signal)
+      .catch((error: unknown) => this.#explain(error));
     try {
-      await this.campaign(value, { signal });
+      await this.campaign(value, waiting);
+      const signal = options.signal ? AbortSignal.any([this.lost, options.signal]) : this.lost;
       signal.throwIfAborted();
       return await work({ signal, fencingToken: this.#leader?.createRevision ?? 0 });
     } finally {
@@ -132,6 +179,7 @@ export class Election {
     const response = await this.#session.client.kv.txn(txn, options);
     if (!response.succeeded) {
       this.#leader = undefined;
+      this.#ownership?.end();
       throw notLeader();
     }
     this.#header = response.header;
@@ -146,8 +194,10 @@ export class Election {
    * ```
    */
   async resign(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, CALL_OPTIONS);
     const leader = this.#leader;
     this.#leader = undefined;
+    this.#ownership?.end();
     if (leader === undefined) return;
     this.#header = (await leavePlace(this.#session, leader, options)).header;
   }
@@ -155,6 +205,7 @@ export class Election {
   #withdraw(): Promise<void> {
     const leader = this.#leader;
     this.#leader = undefined;
+    this.#ownership?.end();
     return abandonPlace(this.#session, leader);
   }
 
@@ -167,6 +218,7 @@ export class Election {
    * ```
    */
   async leader(options: CallOptions = {}): Promise<RangeResponse> {
+    checkOptions(options, CALL_OPTIONS);
     const response = await this.#front(options);
     if (response.kvs.length === 0) {
       throw new ClientError(GrpcStatus.notFound, 'election: no leader');
@@ -183,6 +235,7 @@ export class Election {
    * ```
    */
   async *observe(options: WaitOptions = {}): AsyncGenerator<RangeResponse, void, undefined> {
+    checkOptions(options, WAIT_OPTIONS);
     while (options.signal?.aborted !== true) {
       const current = await this.#front(options);
       try {

@@ -12,9 +12,10 @@ export { type CallFailure, ClientError } from './client-error.ts';
 export { type Codec, jsonCodec, textCodec } from './codec.ts';
 export { type CallTrace, type ConnectionEvent, callChannel } from './diagnostics.ts';
 export type { DialFailure, DialFailureKind } from './dial-failure.ts';
-export { Election, type LeaderKey } from './election.ts';
+export { Election, type LeaderKey, type Leading } from './election.ts';
 export type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 export type { KeyRangeOptions } from './key-range.ts';
+export type { Entry, ReadOptions, ScanOptions, WriteOptions } from './kv.ts';
 export { Mutex } from './lock.ts';
 export type { BytesLike, CallOptions } from './method.ts';
 export {
@@ -34,7 +35,7 @@ export {
   type TxnOptions,
   txnOp,
 } from './op.ts';
-export type { WaitOptions } from './queue-key.ts';
+export type { TimedWaitOptions, WaitOptions } from './queue-key.ts';
 export { Barrier, DoubleBarrier } from './recipes/barrier.ts';
 export type { Indexes } from './recipes/indexed-map.ts';
 export { Informer, type InformerOptions } from './recipes/informer.ts';
@@ -42,6 +43,7 @@ export { Queue } from './recipes/queue.ts';
 export { type RateLimit, RateLimiter } from './recipes/rate-limiter.ts';
 export { type HeldLock, ReadWriteLock } from './recipes/read-write-lock.ts';
 export { type RegisterOptions, type Registration, register } from './recipes/registration.ts';
+export { type RunForLeaderOptions, runForLeader } from './recipes/run-for-leader.ts';
 export { type Transaction, type TransactOptions, transact } from './recipes/stm.ts';
 export { type WatchValueOptions, watchValue } from './recipes/watch-value.ts';
 export { Session, type SessionOptions } from './session.ts';

@@ -14,15 +14,18 @@ import {
 } from '../lib/proto/gen/rpc.ts';
 import { type Caller, isUnavailable, type OpenStream } from './caller.ts';
 import { type CallFailure, ClientError, toCallFailure } from './client-error.ts';
+import { LeaderSearch } from './leader-search.ts';
 import {
   KEEP_ALIVE_PARTS,
   KEEP_ALIVE_PAUSE_MS_MIN,
   KEEP_ALIVE_RECONNECT_MS,
   LEASE_TRUSTED_RATIO,
+  RETRY_WAIT_MS,
   TIMER_MS_MAX,
   UNKNOWN_TTL_SECONDS,
 } from './limits.ts';
 import { type CallOptions, reading } from './method.ts';
+import type { MonitoredCall } from './stall-monitor.ts';
 import { within } from './within.ts';
 
 const KEEP_ALIVE = reading(
@@ -183,19 +186,33 @@ export class KeepAliveStream {
   /** One renewal on a stream of its own, retried as a read is. */
   async once(id: bigint, options: CallOptions): Promise<LeaseKeepAliveResponse> {
     const deadlineMs = this.#caller.deadlineMs(options);
+    const search = new LeaderSearch(this.#caller.pool, options);
     for (;;) {
       const timeoutMs = deadlineMs - Date.now();
-      const stream = await this.#caller.bidiStream(KEEP_ALIVE, { ...options, timeoutMs });
+      const stream = await this.#caller.bidiStream(KEEP_ALIVE, {
+        ...options,
+        timeoutMs,
+        requireLeader: search.requireLeader,
+      });
+      const monitored: MonitoredCall = {
+        connection: stream.connection,
+        abandonWhen: 'silent',
+        waited: 0,
+      };
+      this.#caller.pool.stalls.add(monitored);
+      let waitMs = KEEP_ALIVE_RECONNECT_MS;
       try {
-        return await firstAnswer(stream.call, id);
+        return await firstAnswer(stream.call, id, monitored);
       } catch (error) {
         const failure = toCallFailure(error);
         const isStale = this.#caller.reportStreamFailure(stream.connection, failure, options);
         if (!(isStale || isUnavailable(failure)) || options.signal?.aborted === true) throw failure;
+        if (search.retries(failure, stream.connection)) waitMs = RETRY_WAIT_MS;
       } finally {
+        this.#caller.pool.stalls.delete(monitored);
         stream.release();
       }
-      await within(wait(KEEP_ALIVE_RECONNECT_MS), options.signal, deadlineMs - Date.now());
+      await within(wait(waitMs), options.signal, deadlineMs - Date.now());
     }
   }
 
@@ -245,31 +262,38 @@ export class KeepAliveStream {
     } catch (error) {
       return toCallFailure(error);
     }
-    const failure = await this.#pump(stream.call);
+    const failure = await this.#pump(stream);
     stream.release();
     return this.#caller.reportStreamFailure(stream.connection, failure) ? undefined : failure;
   }
 
-  async #pump(call: KeepAliveCall): Promise<CallFailure> {
+  async #pump({ call, connection }: OpenStream<KeepAliveCall>): Promise<CallFailure> {
+    const { stalls } = this.#caller.pool;
+    const monitored: MonitoredCall = { connection, abandonWhen: 'silent', waited: undefined };
     /** When the renewals without an answer were sent, by lease, the oldest first. */
     const asked = new Map<bigint, number[]>();
     const write = (id: bigint): void => {
       asked.set(id, [...(asked.get(id) ?? []), performance.now()]);
+      monitored.waited ??= 0;
+      stalls.add(monitored);
       call.write({ id });
     };
     this.#write = write;
     const failure = await new Promise<CallFailure>((resolve) => {
+      monitored.abandon = resolve;
       call.on('data', (response: LeaseKeepAliveResponse) => {
         const { id } = response;
         const askedMs = asked.get(id)?.shift();
         if (askedMs === undefined) return;
         if (asked.get(id)?.length === 0) asked.delete(id);
+        monitored.waited = asked.size === 0 ? undefined : 0;
         for (const keeper of [...(this.#keepers.get(id) ?? [])]) keeper.take(response, askedMs);
       });
       call.on('error', (error: unknown) => resolve(toCallFailure(error)));
       call.on('end', () => resolve(new ClientError(GrpcStatus.unavailable, 'the stream ended')));
       for (const id of this.#keepers.keys()) write(id);
     });
+    stalls.delete(monitored);
     // A stream that was canceled may end after the next one was opened.
     if (this.#write === write) this.#write = undefined;
     return failure;
@@ -287,8 +311,13 @@ function deadlineOf({ ttl, askedMs }: LeasePromise): number {
   return askedMs + ttl * 1000 * LEASE_TRUSTED_RATIO;
 }
 
-function firstAnswer(call: KeepAliveCall, id: bigint): Promise<LeaseKeepAliveResponse> {
+function firstAnswer(
+  call: KeepAliveCall,
+  id: bigint,
+  monitored: MonitoredCall,
+): Promise<LeaseKeepAliveResponse> {
   return new Promise((resolve, reject) => {
+    monitored.abandon = reject;
     call.once('data', resolve);
     call.on('error', (error: unknown) => reject(toCallFailure(error)));
     call.on('end', () => reject(new ClientError(GrpcStatus.unavailable, 'the stream ended')));

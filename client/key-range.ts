@@ -1,6 +1,7 @@
 // Owns how callers say which keys they mean: one key, an interval, a prefix, or all keys from one
 // on.
 import { EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../lib/base/bytes.ts';
+import { BYTES, check } from './arguments.ts';
 import type { BytesLike } from './method.ts';
 
 /** At most one of these; none means the single key. */
@@ -21,13 +22,20 @@ export interface KeyRange {
 /** How the protocol says "no upper end", and, as a key, "the first key there can be". */
 const ZERO_BYTE: Uint8Array = new Uint8Array(1);
 
-export function toBytes(text: BytesLike): Uint8Array {
+export function toBytes(text: BytesLike, name: string = 'key'): Uint8Array {
+  check(name, text, BYTES);
   return typeof text === 'string' ? utf8Bytes(text) : text;
 }
 
 export function keyRange(keyLike: BytesLike, options: KeyRangeOptions): KeyRange {
   const key = toBytes(keyLike);
-  if (options.rangeEnd !== undefined) return { key, rangeEnd: toBytes(options.rangeEnd) };
+  const ways = [options.rangeEnd !== undefined, options.prefix, options.fromKey];
+  if (ways.filter(Boolean).length > 1) {
+    throw new TypeError('options rangeEnd, prefix and fromKey are mutually exclusive');
+  }
+  if (options.rangeEnd !== undefined) {
+    return { key, rangeEnd: toBytes(options.rangeEnd, 'options.rangeEnd') };
+  }
   if (options.prefix === true && key.length > 0) return { key, rangeEnd: prefixRangeEnd(key) };
   if (options.prefix === true || options.fromKey === true) {
     return { key: key.length === 0 ? ZERO_BYTE : key, rangeEnd: ZERO_BYTE };

@@ -16,10 +16,12 @@ import {
   type LeaseRevokeResponse,
   type LeaseTimeToLiveResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { BOOLEAN, check, checkOptions, ID, INTEGER, NUMBER } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { KeepAliveStream, type LeaseKeeper, type LeasePromise } from './keep-alive.ts';
 import type { KeySpace } from './key-space.ts';
 import { type CallOptions, reading, writing } from './method.ts';
+import { printable } from './printable.ts';
 
 const SERVICE = '/etcdserverpb.Lease';
 const GRANT = writing(`${SERVICE}/LeaseGrant`, encodeLeaseGrantRequest, decodeLeaseGrantResponse);
@@ -59,10 +61,12 @@ export class Leases {
    * const { id } = await client.leases.grant(60);
    * ```
    */
-  grant(
+  async grant(
     ttlSeconds: number,
     options: CallOptions & { readonly id?: bigint } = {},
   ): Promise<LeaseGrantResponse> {
+    check('ttlSeconds', ttlSeconds, INTEGER);
+    checkOptions(options, { id: ID });
     const { id = 0n } = options;
     // A second lease that nobody knows of has no keys, and expires.
     return this.#caller.unary(
@@ -80,7 +84,8 @@ export class Leases {
    * await client.leases.revoke(id);
    * ```
    */
-  revoke(id: bigint, options: CallOptions = {}): Promise<LeaseRevokeResponse> {
+  async revoke(id: bigint, options: CallOptions = {}): Promise<LeaseRevokeResponse> {
+    check('id', id, ID);
     return this.#caller.unary(REVOKE, { id }, options);
   }
 
@@ -95,9 +100,14 @@ export class Leases {
     id: bigint,
     options: CallOptions & { readonly keys?: boolean } = {},
   ): Promise<LeaseTimeToLiveResponse> {
+    check('id', id, ID);
+    checkOptions(options, { keys: BOOLEAN });
     const request = { id, keys: options.keys ?? false };
     const response = await this.#caller.unary(TIME_TO_LIVE, request, options);
-    return { ...response, keys: this.#space?.visibleKeys(response.keys) ?? response.keys };
+    return printable({
+      ...response,
+      keys: this.#space?.visibleKeys(response.keys) ?? response.keys,
+    });
   }
 
   /**
@@ -119,6 +129,7 @@ export class Leases {
    * ```
    */
   async keepAliveOnce(id: bigint, options: CallOptions = {}): Promise<LeaseKeepAliveResponse> {
+    check('id', id, ID);
     const response = await this.#keepAlives.once(id, options);
     if (response.ttl <= 0) throw new EtcdError('leaseNotFound');
     return response;
@@ -133,6 +144,11 @@ export class Leases {
    * ```
    */
   keepAlive(id: bigint, granted?: LeasePromise): LeaseKeeper {
+    check('id', id, ID);
+    if (granted) {
+      check('granted.ttl', granted.ttl, NUMBER);
+      check('granted.askedMs', granted.askedMs, NUMBER);
+    }
     return this.#keepAlives.keep(id, granted);
   }
 

@@ -53,10 +53,19 @@ export const RECONNECT_WAIT_MS = 100;
 export const RECONNECT_WAIT_MAX_MS = 1_000;
 
 /**
- * Batches a watcher holds for a slow consumer before it stops reading; flow control then stops the
- * server.
+ * What a watcher holds for a slow consumer before it suspends its watch: two of the largest batches
+ * that a member sends while it catches up.
  */
-export const WATCH_QUEUE_MAX = 16;
+export const WATCH_QUEUE_BYTES_MAX: number = 8 * 1024 * 1024;
+
+/** Roughly the heap that a decoded event or batch takes beside its keys and values. */
+export const WATCH_OBJECT_BYTES = 512;
+
+/** etcd lets watches catch up every 100 ms, and drops progress requests until they have. */
+export const PROGRESS_RETRY_MS = 100;
+
+/** Streams kept open with an expired token. Few, because proxies limit a connection's streams. */
+export const RETIRED_WATCH_STREAMS_MAX = 2;
 
 /** A batch split in fragments that is larger than this is a server gone wrong. */
 export const FRAGMENT_EVENTS_MAX = 1_000_000;
@@ -93,3 +102,13 @@ export const LIST_PAGE_KEYS = 500;
 
 /** etcd: the priority queue of clientv3's recipes has 16 bits. */
 export const QUEUE_PRIORITY_MAX = 65_535;
+
+/** A call counts as stalled after half a second: far above a commit, below an election timeout. */
+export const STALL_CHECK_MS = 100;
+export const STALL_CHECKS = 5;
+
+/** With the half second above, a member that answers nothing is left within two seconds. */
+export const STALL_PROBE_TIMEOUT_MS = 1_000;
+
+/** How long a call that leaderless members refuse waits for the other endpoints to connect. */
+export const LEADER_SEARCH_MS = 1_000;

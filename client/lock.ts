@@ -2,18 +2,21 @@
 // whose session is done must stop what it does, and a store that is changed under the lock should
 // compare the key's revision in its transactions. etcd: client/v3/concurrency/mutex.go.
 
-import { GrpcStatus } from '../lib/base/errors.ts';
 import type { Compare, ResponseHeader } from '../lib/proto/gen/rpc.ts';
-import { ClientError } from './client-error.ts';
+import { check, checkOptions, SESSION, STRING } from './arguments.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate } from './op.ts';
+import { CALL_OPTIONS } from './option-shapes.ts';
+import { Ownership, sessionExpired } from './ownership.ts';
 import {
   abandonPlace,
   contenderKey,
   isInFront,
   leavePlace,
   type Place,
+  type TimedWaitOptions,
   takePlace,
+  timedWait,
   type WaitOptions,
   waitForFront,
 } from './queue-key.ts';
@@ -35,8 +38,11 @@ export class Mutex implements AsyncDisposable {
   /** Only while the lock is held: a waiter must not pass for the owner. */
   #place: (Place & { readonly endTurn: () => void }) | undefined;
   #header: ResponseHeader | undefined;
+  #ownership: Ownership | undefined;
 
   constructor(session: Session, name: string) {
+    check('session', session, SESSION);
+    check('name', name, STRING);
     this.#session = session;
     this.#prefix = `${name}/`;
     this.#place = undefined;
@@ -46,6 +52,14 @@ export class Mutex implements AsyncDisposable {
   /** The key that stands for the ownership; empty when the lock is not held. */
   get key(): string {
     return this.#place?.key ?? '';
+  }
+
+  /**
+   * Aborted when the lock is no longer held: its key was deleted, its session was lost, or it was
+   * unlocked. Each acquisition has a new signal, so read it after `lock`.
+   */
+  get lost(): AbortSignal {
+    return this.#ownership?.lost ?? AbortSignal.abort();
   }
 
   /** The header of the answer that made this the owner. */
@@ -84,8 +98,8 @@ export class Mutex implements AsyncDisposable {
    * await mutex.lock({ signal: AbortSignal.timeout(5000) });
    * ```
    */
-  async lock(options: WaitOptions = {}): Promise<void> {
-    await this.#acquire('wait', this.#session.until(options));
+  async lock(options: TimedWaitOptions = {}): Promise<void> {
+    await this.#acquire('wait', this.#session.until(timedWait(options)));
   }
 
   /**
@@ -95,9 +109,9 @@ export class Mutex implements AsyncDisposable {
    * if (await mutex.tryLock()) await report().finally(() => mutex.unlock());
    * ```
    */
-  async tryLock(options: WaitOptions = {}): Promise<boolean> {
+  async tryLock(options: TimedWaitOptions = {}): Promise<boolean> {
     if (this.#session.turns.isTaken(this.#prefix)) return false;
-    return await this.#acquire('leave', this.#session.until(options));
+    return await this.#acquire('leave', this.#session.until(timedWait(options)));
   }
 
   /**
@@ -108,9 +122,11 @@ export class Mutex implements AsyncDisposable {
    * ```
    */
   async unlock(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, CALL_OPTIONS);
     const place = this.#place;
     this.#place = undefined;
     if (place === undefined) return;
+    this.#ownership?.end();
     await leavePlace(this.#session, place, options).finally(place.endTurn);
   }
 
@@ -127,11 +143,12 @@ export class Mutex implements AsyncDisposable {
       place = await takePlace(session, this.#prefix, '', options);
       if (!isInFront(place) && whenHeld === 'leave') return false;
       this.#header = isInFront(place) ? place.header : await this.#wait(place, options);
-      if (session.lost.aborted) throw expired();
+      if (session.lost.aborted) throw sessionExpired('mutex');
       this.#place = { ...place, endTurn };
+      this.#ownership = new Ownership(session, place, this.#header?.revision);
       return true;
     } catch (error) {
-      throw session.lost.aborted ? expired(error) : error;
+      throw session.lost.aborted ? sessionExpired('mutex', error) : error;
     } finally {
       if (this.#place === undefined) await abandonPlace(session, place).finally(endTurn);
     }
@@ -141,11 +158,7 @@ export class Mutex implements AsyncDisposable {
     const { client } = this.#session;
     await waitForFront(client, this.#prefix, place.createRevision - 1, options);
     const { kvs, header } = await client.kv.get(place.key, options);
-    if (kvs[0]?.createRevision !== place.createRevision) throw expired();
+    if (kvs[0]?.createRevision !== place.createRevision) throw sessionExpired('mutex');
     return header;
   }
-}
-
-function expired(cause?: unknown): ClientError {
-  return new ClientError(GrpcStatus.failedPrecondition, 'mutex: session is expired', { cause });
 }

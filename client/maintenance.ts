@@ -30,9 +30,11 @@ import {
   type SnapshotResponse,
   type StatusResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { check, checkOptions, ID, INTEGER, OBJECT, oneOf, STRING } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { ClientError } from './client-error.ts';
 import { type CallOptions, reading, writing } from './method.ts';
+import { CALL_OPTIONS, MEMBER_OPTIONS } from './option-shapes.ts';
 
 const SERVICE = '/etcdserverpb.Maintenance';
 const ALARM = writing(`${SERVICE}/Alarm`, encodeAlarmRequest, decodeAlarmResponse);
@@ -85,7 +87,10 @@ export class Maintenance {
    * await client.maintenance.activateAlarm(alarm);
    * ```
    */
-  activateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
+  async activateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
+    check('alarm', alarm, OBJECT);
+    check('alarm.memberId', alarm.memberId, ID);
+    check('alarm.alarm', alarm.alarm, INTEGER);
     return this.#caller.unary(ALARM, { action: AlarmAction.activate, ...alarm }, options);
   }
 
@@ -96,7 +101,10 @@ export class Maintenance {
    * for (const alarm of alarms) await client.maintenance.deactivateAlarm(alarm);
    * ```
    */
-  deactivateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
+  async deactivateAlarm(alarm: AlarmMember, options: CallOptions = {}): Promise<AlarmResponse> {
+    check('alarm', alarm, OBJECT);
+    check('alarm.memberId', alarm.memberId, ID);
+    check('alarm.alarm', alarm.alarm, INTEGER);
     return this.#caller.unary(ALARM, { action: AlarmAction.deactivate, ...alarm }, options);
   }
 
@@ -107,7 +115,8 @@ export class Maintenance {
    * const { leader, dbSize } = await client.maintenance.status({ endpoint });
    * ```
    */
-  status(options: MemberCallOptions = {}): Promise<StatusResponse> {
+  async status(options: MemberCallOptions = {}): Promise<StatusResponse> {
+    checkOptions(options, MEMBER_OPTIONS);
     if (options.endpoint === undefined) return this.#caller.unary(STATUS, {}, options);
     return this.#caller.unaryAt(options.endpoint, STATUS, {}, options);
   }
@@ -119,7 +128,8 @@ export class Maintenance {
    * await client.maintenance.defragment(endpoint);
    * ```
    */
-  defragment(endpoint: string, options: CallOptions = {}): Promise<DefragmentResponse> {
+  async defragment(endpoint: string, options: CallOptions = {}): Promise<DefragmentResponse> {
+    checkOptions(options, CALL_OPTIONS);
     const patient = { timeoutMs: Number.POSITIVE_INFINITY, ...options };
     return this.#caller.unaryAt(endpoint, DEFRAGMENT, {}, patient);
   }
@@ -143,11 +153,12 @@ export class Maintenance {
    * const { hash } = await client.maintenance.hashKv(endpoint, revision);
    * ```
    */
-  hashKv(
+  async hashKv(
     endpoint: string,
     revision: number = 0,
     options: CallOptions = {},
   ): Promise<HashKVResponse> {
+    check('revision', revision, INTEGER);
     return this.#caller.unaryAt(endpoint, HASH_KV, { revision }, options);
   }
 
@@ -159,7 +170,9 @@ export class Maintenance {
    * await client.maintenance.moveLeader(member.id, { endpoint });
    * ```
    */
-  moveLeader(targetId: bigint, options: MemberCallOptions = {}): Promise<MoveLeaderResponse> {
+  async moveLeader(targetId: bigint, options: MemberCallOptions = {}): Promise<MoveLeaderResponse> {
+    check('targetId', targetId, ID);
+    checkOptions(options, MEMBER_OPTIONS);
     if (options.endpoint === undefined) {
       return this.#caller.unary(MOVE_LEADER, { targetId }, options);
     }
@@ -173,11 +186,13 @@ export class Maintenance {
    * await client.maintenance.downgrade('validate', '3.6');
    * ```
    */
-  downgrade(
+  async downgrade(
     action: keyof typeof DowngradeAction,
     version: string,
     options: CallOptions = {},
   ): Promise<DowngradeResponse> {
+    check('action', action, oneOf(Object.keys(DowngradeAction)));
+    check('version', version, STRING);
     return this.#caller.unary(DOWNGRADE, { action: DowngradeAction[action], version }, options);
   }
 
@@ -192,6 +207,7 @@ export class Maintenance {
   async *snapshot(
     options: MemberCallOptions = {},
   ): AsyncGenerator<SnapshotResponse, void, undefined> {
+    checkOptions(options, MEMBER_OPTIONS);
     let remainingBytes = -1;
     for await (const part of this.#caller.responses(SNAPSHOT, {}, options)) {
       remainingBytes = part.remainingBytes;

@@ -1,5 +1,6 @@
 // Owns what the transport must know of an RPC: its path, its codecs, and whether losing its answer
 // allows another try.
+import { printable } from './printable.ts';
 
 export interface Method<Request, Response> {
   readonly path: string;
@@ -22,6 +23,11 @@ export interface CallOptions {
    * as a transaction that compares a revision (default: false).
    */
   readonly idempotent?: boolean;
+  /**
+   * Fails with EtcdError `noLeader` if no member has a leader, instead of waiting for an election.
+   * A stream also ends when its member loses the leader (default: false).
+   */
+  readonly requireLeader?: boolean;
   /** The token of another user, for whom the call is made; the client's own is not sent. */
   readonly token?: string;
   /** Call options of @grpc/grpc-js other than the deadline, such as `interceptors`. */
@@ -37,7 +43,7 @@ export function reading<Request, Response>(
   encode: (message: Request) => Uint8Array,
   decode: (bytes: Uint8Array) => Response,
 ): Method<Request, Response> {
-  return { path, encode, decode, repeatable: true };
+  return { path, encode, decode: (bytes) => printable(decode(bytes)), repeatable: true };
 }
 
 /** A call that is sent once. */
@@ -46,7 +52,7 @@ export function writing<Request, Response>(
   encode: (message: Request) => Uint8Array,
   decode: (bytes: Uint8Array) => Response,
 ): Method<Request, Response> {
-  return { path, encode, decode, repeatable: false };
+  return { path, encode, decode: (bytes) => printable(decode(bytes)), repeatable: false };
 }
 
 /** The same call, with each request and each response passed through a function. */
@@ -58,6 +64,6 @@ export function mapped<Request, Response>(
   return {
     ...method,
     encode: (message) => method.encode(request(message)),
-    decode: (bytes) => response(method.decode(bytes)),
+    decode: (bytes) => printable(response(method.decode(bytes))),
   };
 }

@@ -19,8 +19,18 @@ import {
   SortTarget,
   type TxnRequest,
 } from '../lib/proto/gen/rpc.ts';
+import { check, checkOptions, ID, INTEGER, oneOf } from './arguments.ts';
 import { type KeyRangeOptions, keyRange, toBytes } from './key-range.ts';
 import type { BytesLike } from './method.ts';
+import {
+  COMPARISON,
+  DELETE_OPTIONS,
+  GET_OPTIONS,
+  PUT_OP_OPTIONS,
+  PUT_OPTIONS,
+  RANGE_OPTIONS,
+  TXN_OPTIONS,
+} from './option-shapes.ts';
 
 /** Which keys a read returns, at which revision and in which order. */
 export interface GetOptions extends KeyRangeOptions {
@@ -81,7 +91,10 @@ const RESULTS: Readonly<Record<CompareSign, number>> = {
   '<': CompareResult.less,
 };
 
+const SIGN = oneOf(Object.keys(RESULTS));
+
 export function rangeRequest(key: BytesLike, options: GetOptions = {}): RangeRequest {
+  checkOptions(options, GET_OPTIONS);
   const sortTarget = SortTarget[options.sortTarget ?? 'key'];
   const sortOrder = SortOrder[options.sortOrder ?? 'none'];
   return createRangeRequest({
@@ -102,9 +115,10 @@ export function rangeRequest(key: BytesLike, options: GetOptions = {}): RangeReq
 }
 
 export function putRequest(key: BytesLike, value: BytesLike, options: PutOptions = {}): PutRequest {
+  checkOptions(options, PUT_OPTIONS);
   return createPutRequest({
     key: toBytes(key),
-    value: options.ignoreValue === true ? EMPTY_BYTES : toBytes(value),
+    value: options.ignoreValue === true ? EMPTY_BYTES : toBytes(value, 'value'),
     lease: options.lease ?? 0n,
     prevKv: options.prevKv ?? false,
     ignoreValue: options.ignoreValue ?? false,
@@ -113,10 +127,12 @@ export function putRequest(key: BytesLike, value: BytesLike, options: PutOptions
 }
 
 export function deleteRequest(key: BytesLike, options: DeleteOptions = {}): DeleteRangeRequest {
+  checkOptions(options, DELETE_OPTIONS);
   return createDeleteRangeRequest({ ...keyRange(key, options), prevKv: options.prevKv ?? false });
 }
 
 export function txnRequest(options: TxnOptions): TxnRequest {
+  checkOptions(options, TXN_OPTIONS, 'txn');
   return createTxnRequest({
     compare: options.compare ?? [],
     success: options.success ?? [],
@@ -143,6 +159,7 @@ export function getOp(key: BytesLike, options: GetOptions = {}): RequestOp {
  * ```
  */
 export function putOp(key: BytesLike, value: BytesLike, options: PutOptions = {}): RequestOp {
+  checkOptions(options, PUT_OP_OPTIONS);
   return createRequestOp({ requestPut: putRequest(key, value, options) });
 }
 
@@ -176,6 +193,7 @@ export function txnOp(options: TxnOptions): RequestOp {
  * ```
  */
 export function compareVersion(key: BytesLike, sign: CompareSign, version: number): Compare {
+  check('version', version, INTEGER);
   return comparison(key, sign, { target: CompareTarget.version, version });
 }
 
@@ -187,6 +205,7 @@ export function compareVersion(key: BytesLike, sign: CompareSign, version: numbe
  * ```
  */
 export function compareCreate(key: BytesLike, sign: CompareSign, createRevision: number): Compare {
+  check('createRevision', createRevision, INTEGER);
   return comparison(key, sign, { target: CompareTarget.create, createRevision });
 }
 
@@ -198,6 +217,7 @@ export function compareCreate(key: BytesLike, sign: CompareSign, createRevision:
  * ```
  */
 export function compareMod(key: BytesLike, sign: CompareSign, modRevision: number): Compare {
+  check('modRevision', modRevision, INTEGER);
   return comparison(key, sign, { target: CompareTarget.mod, modRevision });
 }
 
@@ -209,7 +229,7 @@ export function compareMod(key: BytesLike, sign: CompareSign, modRevision: numbe
  * ```
  */
 export function compareValue(key: BytesLike, sign: CompareSign, value: BytesLike): Compare {
-  return comparison(key, sign, { target: CompareTarget.value, value: toBytes(value) });
+  return comparison(key, sign, { target: CompareTarget.value, value: toBytes(value, 'value') });
 }
 
 /**
@@ -220,6 +240,7 @@ export function compareValue(key: BytesLike, sign: CompareSign, value: BytesLike
  * ```
  */
 export function compareLease(key: BytesLike, sign: CompareSign, lease: bigint): Compare {
+  check('lease', lease, ID);
   return comparison(key, sign, { target: CompareTarget.lease, lease });
 }
 
@@ -231,9 +252,12 @@ export function compareLease(key: BytesLike, sign: CompareSign, lease: bigint): 
  * ```
  */
 export function compareRange(compare: Compare, options: KeyRangeOptions): Compare {
+  check('compare', compare, COMPARISON);
+  checkOptions(options, RANGE_OPTIONS);
   return { ...compare, ...keyRange(compare.key, options) };
 }
 
 function comparison(key: BytesLike, sign: CompareSign, rest: Partial<Compare>): Compare {
+  check('sign', sign, SIGN);
   return createCompare({ key: toBytes(key), result: RESULTS[sign], ...rest });
 }

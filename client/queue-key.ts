@@ -9,16 +9,39 @@ import type {
   ResponseHeader,
   TxnResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { checkOptions } from './arguments.ts';
 import { awaitChange } from './await-change.ts';
 import type { EtcdClient } from './client.ts';
-import { canceled, toCallFailure } from './client-error.ts';
+import { canceled, deadlineExceeded, toCallFailure } from './client-error.ts';
+import { TIMER_MS_MAX } from './limits.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate, deleteOp, getOp, putOp } from './op.ts';
+import { WAIT_OPTIONS } from './option-shapes.ts';
 import type { Session } from './session.ts';
 
-/** Ends a wait with ClientError (canceled). For a deadline, pass `AbortSignal.timeout(ms)`. */
+/** Ends a wait with ClientError (canceled). */
 export interface WaitOptions {
   readonly signal?: AbortSignal;
+}
+
+/** The options of a wait for a lock, a leadership, a barrier, an item or a permit. */
+export interface TimedWaitOptions extends WaitOptions {
+  /** Ends the wait after this time, as `AbortSignal.timeout` would (default: never). */
+  readonly timeoutMs?: number;
+}
+
+/** Validates the options of a wait, and folds the timeout into the signal. */
+export function timedWait(options: TimedWaitOptions): WaitOptions {
+  checkOptions(options, WAIT_OPTIONS);
+  const { timeoutMs, ...rest } = options;
+  if (typeof timeoutMs !== 'number' || timeoutMs > TIMER_MS_MAX) return options;
+  // The timer keeps this signal alive; AbortSignal.any alone would let it be collected.
+  const late = new AbortController();
+  setTimeout(() => late.abort(deadlineExceeded()), timeoutMs).unref();
+  return {
+    ...rest,
+    signal: rest.signal ? AbortSignal.any([rest.signal, late.signal]) : late.signal,
+  };
 }
 
 /** A contender's place in the queue. */

@@ -3,11 +3,13 @@
 
 import { setMaxListeners } from 'node:events';
 import { isEtcdError } from '../lib/base/errors.ts';
+import { BYTES, CLIENT, check, checkOptions } from './arguments.ts';
 import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './client-error.ts';
 import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 import { SESSION_TTL_SECONDS } from './limits.ts';
 import type { CallOptions } from './method.ts';
+import { CALL_OPTIONS, SESSION_OPTIONS, WAIT_OPTIONS } from './option-shapes.ts';
 import { Turns } from './turns.ts';
 
 /** The lease of a session (default: a new one). `signal` and `timeoutMs` apply to its grant. */
@@ -62,6 +64,8 @@ export class Session implements AsyncDisposable {
    * ```
    */
   static async open(client: EtcdClient, options: SessionOptions = {}): Promise<Session> {
+    check('client', client, CLIENT);
+    checkOptions(options, SESSION_OPTIONS);
     if (options.leaseId !== undefined) return new Session(client, options.leaseId);
     const ttlSeconds = options.ttlSeconds ?? SESSION_TTL_SECONDS;
     const askedMs = performance.now();
@@ -76,19 +80,23 @@ export class Session implements AsyncDisposable {
    * const job = await jobs.pop(session.until({ signal }));
    * ```
    */
-  until({ signal }: { readonly signal?: AbortSignal }): { readonly signal: AbortSignal } {
+  until(options: { readonly signal?: AbortSignal }): { readonly signal: AbortSignal } {
+    checkOptions(options, WAIT_OPTIONS);
+    const { signal } = options;
     return { signal: signal === undefined ? this.lost : AbortSignal.any([this.lost, signal]) };
   }
 
   /**
    * Deletes a key of this session. If that fails the session is orphaned, so that the key expires
-   * and does not block others for ever. Never throws.
+   * and does not block others for ever. Throws only for a wrong argument.
    * @example
    * ```ts
    * await session.release('workers/a');
    * ```
    */
   async release(key: string, options: CallOptions = {}): Promise<void> {
+    check('key', key, BYTES);
+    checkOptions(options, CALL_OPTIONS);
     if (!this.lost.aborted) await this.client.kv.delete(key, options).catch(() => this.orphan());
   }
 
@@ -112,6 +120,7 @@ export class Session implements AsyncDisposable {
    * ```
    */
   async close(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, CALL_OPTIONS);
     this.orphan();
     await this.client.leases.revoke(this.leaseId, { ...options, idempotent: true });
   }

@@ -1,5 +1,6 @@
 // Owns what a client may say about TLS, and reading it from files.
 import { readPemFile } from '../lib/process/text-file.ts';
+import { checkOptions, kind } from './arguments.ts';
 
 /**
  * PEM texts. Everything is optional: an empty object asks for TLS with the system's authorities.
@@ -25,6 +26,8 @@ export interface TlsOptions {
  */
 export type TlsSource = TlsOptions | (() => TlsOptions);
 
+const PATH = kind('a path', (value) => typeof value === 'string' || value instanceof URL);
+
 /** Paths of PEM files. */
 export interface TlsFiles {
   readonly ca?: string;
@@ -40,6 +43,7 @@ export interface TlsFiles {
  * ```
  */
 export function readTlsFiles(files: TlsFiles): TlsOptions {
+  checkOptions(files, { ca: PATH, cert: PATH, key: PATH }, 'files');
   return {
     ...(files.ca === undefined ? {} : { ca: readPemFile(files.ca) }),
     ...(files.cert === undefined ? {} : { cert: readPemFile(files.cert) }),

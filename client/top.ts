@@ -7,6 +7,7 @@ import {
   type HotKeysResponse,
   type PrefixSizesResponse,
 } from '../lib/proto/gen/top.ts';
+import { BYTES, check, checkOptions, INTEGER, NUMBER } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { toBytes } from './key-range.ts';
 import { type BytesLike, type CallOptions, reading } from './method.ts';
@@ -65,7 +66,10 @@ export class Top {
    * await client.top.hotKeys('10.0.0.1:2379', { durationMs: 5000, limit: 10 });
    * ```
    */
-  hotKeys(endpoint: string, options: HotKeysOptions): Promise<HotKeysResponse> {
+  async hotKeys(endpoint: string, options: HotKeysOptions): Promise<HotKeysResponse> {
+    checkOptions(options, { prefix: BYTES });
+    check('options.durationMs', options.durationMs, NUMBER);
+    check('options.limit', options.limit, INTEGER);
     const { prefix = '', durationMs, limit } = options;
     const request = { prefix: toBytes(prefix), durationMs, limit };
     return this.#caller.unaryAt(endpoint, HOT_KEYS, request, patient(options));
@@ -78,7 +82,9 @@ export class Top {
    * const { prefixes } = await client.top.prefixSizes({ depth: 2, limit: 10 });
    * ```
    */
-  prefixSizes(options: PrefixSizesOptions): Promise<PrefixSizesResponse> {
+  async prefixSizes(options: PrefixSizesOptions): Promise<PrefixSizesResponse> {
+    checkOptions(options, { prefix: BYTES, separator: BYTES, depth: INTEGER });
+    check('options.limit', options.limit, INTEGER);
     const { prefix = '', separator = '/', depth = 1, limit } = options;
     const request = { prefix: toBytes(prefix), separator: toBytes(separator), depth, limit };
     return this.#caller.unary(PREFIX_SIZES, request, patient(options));

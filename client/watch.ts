@@ -1,25 +1,20 @@
-// Owns watching keys: one stream per watcher, opened again on another member at the revision after
-// the last one delivered, so that the consumer sees every event once, in order. A consumer that
-// does not keep up stops its own stream alone. etcd: client/v3/watch.go multiplexes watchers over
-// one stream and buffers without bound instead.
+// Owns a watcher: it subscribes to a shared stream, and again at the revision after the last one
+// delivered, so that the consumer sees every event once, in order. While its consumer is behind it
+// is unsubscribed. etcd: client/v3/watch.go buffers without bound instead.
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
 import type { Event } from '../lib/proto/gen/kv.ts';
 import {
   createWatchCreateRequest,
-  createWatchRequest,
-  decodeWatchResponse,
-  encodeWatchRequest,
   FilterType,
   type WatchCreateRequest,
-  type WatchRequest,
   type WatchResponse,
 } from '../lib/proto/gen/rpc.ts';
+import { checkOptions } from './arguments.ts';
 import { AsyncQueue } from './async-queue.ts';
-import type { Caller, OpenStream, StreamOptions } from './caller.ts';
+import type { Caller, StreamOptions } from './caller.ts';
 import {
   type CallFailure,
   ClientError,
@@ -33,10 +28,15 @@ import {
   FRAGMENT_EVENTS_MAX,
   RETRY_WAIT_MAX_MS,
   RETRY_WAIT_MS,
-  WATCH_QUEUE_MAX,
+  WATCH_OBJECT_BYTES,
+  WATCH_QUEUE_BYTES_MAX,
 } from './limits.ts';
-import { type BytesLike, type CallOptions, reading } from './method.ts';
+import type { BytesLike, CallOptions } from './method.ts';
+import { WAIT_OPTIONS, WATCH_OPTIONS } from './option-shapes.ts';
+import { printable } from './printable.ts';
 import { FixedToken } from './token.ts';
+import type { Subscription } from './watch-stream.ts';
+import { WatchStreams } from './watch-streams.ts';
 import { within } from './within.ts';
 
 /** Which events a watch delivers, and from which revision. */
@@ -113,13 +113,10 @@ export function isCompaction(error: unknown): boolean {
 /** What the watchers of a client share. */
 interface WatchSource {
   readonly caller: Caller;
+  readonly streams: WatchStreams;
   readonly closed: AbortSignal;
   readonly space: KeySpace | undefined;
 }
-
-type WatchCall = ClientDuplexStream<WatchRequest, WatchResponse>;
-
-const WATCH = reading('/etcdserverpb.Watch/Watch', encodeWatchRequest, decodeWatchResponse);
 
 /** Failures after which another member, or the same one later, may serve the watch. */
 const PASSING_STATUSES: ReadonlySet<number> = new Set([
@@ -149,7 +146,11 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   readonly #abort: AbortController;
   readonly #created: Set<() => void>;
   readonly #finished: Promise<void>;
-  #call: WatchCall | undefined;
+  readonly #streams: WatchStreams;
+  #requestProgress: (() => void) | undefined;
+  #onDrained: (() => void) | undefined;
+  #queuedBytes = 0;
+  #needsOwnStream = false;
   /** Where to go on after the stream breaks; 0 until the server said where it began. */
   #nextRevision: number;
   /** The first answer, which says that the server has the watch. */
@@ -157,22 +158,29 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   #failure: CallFailure | undefined;
   #fragments: Event[];
 
-  constructor({ caller, closed, space }: WatchSource, key: BytesLike, options: WatchOptions) {
+  constructor(
+    { caller, streams, closed, space }: WatchSource,
+    key: BytesLike,
+    options: WatchOptions,
+  ) {
     this.#space = space;
     this.#caller = caller;
     const request = createRequest(key, options);
     this.#request = space?.range(request) ?? request;
     const { requireLeader = true, token } = options;
     this.#streamOptions = { requireLeader, ...(token === undefined ? {} : { token }) };
-    this.#queue = new AsyncQueue(() => this.#call?.resume());
+    this.#queue = new AsyncQueue((batch) => {
+      this.#queuedBytes -= sizeOf(batch);
+      if (this.#queue.length === 0) this.#onDrained?.();
+    });
     this.#abort = new AbortController();
     this.#created = new Set();
-    this.#call = undefined;
+    this.#streams = streams;
     this.#nextRevision = this.#request.startRevision;
     this.#createdBy = undefined;
     this.#failure = undefined;
     this.#fragments = [];
-    this.#finished = this.#run(options.signal === undefined ? [closed] : [closed, options.signal]);
+    this.#finished = this.#run(options.signal ? [closed, options.signal] : [closed]);
   }
 
   /** The first revision that was not delivered yet; 0 before the watch began. */
@@ -192,6 +200,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   async whenCreated(
     options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {},
   ): Promise<WatchResponse> {
+    checkOptions(options, WAIT_OPTIONS);
     if (
       this.#createdBy === undefined &&
       this.#failure === undefined &&
@@ -216,7 +225,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
    * ```
    */
   requestProgress(): void {
-    this.#call?.write(createWatchRequest({ progressRequest: {} }));
+    this.#requestProgress?.();
   }
 
   /**
@@ -277,6 +286,15 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
         waitMs = RETRY_WAIT_MS;
       });
       if (signal.aborted) return;
+      if (failure === undefined) {
+        await this.#whenDrained();
+        continue;
+      }
+      // An oversized message ends a whole stream. Apart, only the watcher that caused it fails.
+      if (!this.#needsOwnStream && failure.message.includes('larger than max')) {
+        this.#needsOwnStream = true;
+        continue;
+      }
       const renewsToken =
         this.#streamOptions.token === undefined && !(this.#caller.tokens instanceof FixedToken);
       if (!isPassing(failure, { renewsToken, hasUser: this.#caller.tokens !== undefined })) {
@@ -287,49 +305,50 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     }
   }
 
-  /** Serves one stream until it breaks, and tells why it did. */
-  async #serveOnce(onCreated: () => void): Promise<CallFailure> {
-    const options = { ...this.#streamOptions, signal: this.#abort.signal };
-    let stream: OpenStream<WatchCall>;
-    try {
-      stream = await this.#caller.bidiStream(WATCH, options);
-    } catch (error) {
-      return toCallFailure(error);
-    }
-    this.#call = stream.call;
-    this.#fragments = [];
-    const failure = await this.#pump(stream.call, onCreated);
-    this.#call = undefined;
-    stream.release();
-    const reason = failure instanceof WatchCanceledError ? failure.reason : undefined;
-    this.#caller.reportStreamFailure(stream.connection, reason ?? failure);
-    return failure;
+  async #whenDrained(): Promise<void> {
+    if (this.#queue.length === 0) return;
+    const drained = new Promise<void>((resolve) => {
+      this.#onDrained = resolve;
+    });
+    await within(drained, this.#abort.signal);
   }
 
-  #pump(call: WatchCall, onCreated: () => void): Promise<CallFailure> {
+  /** Subscribes until a failure, which it returns, or until it is canceled or its queue is full. */
+  #serveOnce(onCreated: () => void): Promise<CallFailure | undefined> {
+    const { signal } = this.#abort;
+    const stream = this.#needsOwnStream
+      ? this.#streams.exclusive(this.#streamOptions)
+      : this.#streams.shared(this.#streamOptions);
+    this.#fragments = [];
     return new Promise((resolve) => {
-      call.on('data', (response: WatchResponse) => {
+      const onAbort = (): void => end(undefined);
+      const end = (failure: CallFailure | undefined, revision?: number): void => {
+        if (revision !== undefined) this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
+        this.#requestProgress = undefined;
+        signal.removeEventListener('abort', onAbort);
+        stream.remove(subscription);
+        resolve(failure);
+      };
+      const take = (response: WatchResponse): void => {
         if (response.created && !response.canceled) onCreated();
-        const failure = this.#take(response);
-        if (failure !== undefined) resolve(failure);
-        else if (this.#queue.length >= WATCH_QUEUE_MAX) call.pause();
-      });
-      // What the stream still held is asked for again: only delivered batches move the next
-      // revision.
-      call.on('error', (error: unknown) => resolve(toCallFailure(error)));
-      call.on('end', () => resolve(new ClientError(GrpcStatus.unavailable, 'the stream ended')));
-      const createRequest = { ...this.#request, startRevision: this.#nextRevision };
-      call.write(createWatchRequest({ createRequest }));
+        const failure = this.#take(response, request.startRevision);
+        if (failure !== undefined || this.#queuedBytes >= WATCH_QUEUE_BYTES_MAX) end(failure);
+      };
+      const request = { ...this.#request, startRevision: this.#nextRevision };
+      const subscription: Subscription = { request, take, end };
+      signal.addEventListener('abort', onAbort);
+      this.#requestProgress = () => stream.requestProgress(subscription);
+      stream.add(subscription);
     });
   }
 
   /** Delivers one answer; returns the failure that it tells. */
-  #take(response: WatchResponse): CallFailure | undefined {
-    if (response.canceled) return new WatchCanceledError(response);
+  #take(response: WatchResponse, startRevision: number): CallFailure | undefined {
+    if (response.canceled) return new WatchCanceledError(printable(response));
     const revision = response.header?.revision ?? 0;
     if (response.created) {
       if (this.#nextRevision === 0) this.#nextRevision = revision + 1;
-      this.#createdBy ??= response;
+      this.#createdBy ??= printable(response);
       this.#announce();
       return undefined;
     }
@@ -340,15 +359,20 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
       for (const event of response.events) this.#fragments.push(event);
       return undefined;
     }
-    const events = [...this.#fragments, ...response.events];
+    const received = [...this.#fragments, ...response.events];
     this.#fragments = [];
+    // The stream may have started this watch before its start revision.
+    const events = received.filter(({ kv }) => (kv?.modRevision ?? 0) >= startRevision);
+    if (events.length === 0 && received.length > 0) return undefined;
     const reached = events.at(-1)?.kv?.modRevision ?? revision;
     this.#nextRevision = Math.max(this.#nextRevision, reached + 1);
     const space = this.#space;
-    this.#queue.push({
+    const batch = printable({
       ...response,
       events: space === undefined ? events : events.map((event) => space.event(event)),
     });
+    this.#queuedBytes += sizeOf(batch);
+    this.#queue.push(batch);
     return undefined;
   }
 
@@ -365,7 +389,7 @@ export class Watches {
 
   /** All watches end when `closed` is aborted. */
   constructor(caller: Caller, closed: AbortSignal, space?: KeySpace) {
-    this.#source = { caller, closed, space };
+    this.#source = { caller, streams: new WatchStreams(caller), closed, space };
     setMaxListeners(0, closed);
   }
 
@@ -377,8 +401,17 @@ export class Watches {
    * ```
    */
   open(key: BytesLike, options: WatchOptions = {}): Watcher {
+    checkOptions(options, WATCH_OPTIONS);
     return new Watcher(this.#source, key, options);
   }
+}
+
+function sizeOf({ events }: WatchResponse): number {
+  let bytes = WATCH_OBJECT_BYTES * (1 + events.length);
+  for (const { kv, prevKv } of events) {
+    bytes += (kv?.key.length ?? 0) + (kv?.value.length ?? 0) + (prevKv?.value.length ?? 0);
+  }
+  return bytes;
 }
 
 function createRequest(key: BytesLike, options: WatchOptions): WatchCreateRequest {

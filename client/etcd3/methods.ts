@@ -6,7 +6,7 @@ import { METHODS } from '../../lib/proto/gen/json-table.ts';
 import { type JsonMessage, jsonMessage } from '../../lib/proto/json/descriptor.ts';
 import type { MethodText } from '../../lib/proto/json/table-types.ts';
 import { ClientError } from '../client-error.ts';
-import { type Method, writing } from '../method.ts';
+import type { Method } from '../method.ts';
 import { decodeMessage, encodeMessage } from './wire.ts';
 
 export interface Rpc {
@@ -41,11 +41,12 @@ function rpcOf(text: MethodText): Rpc {
     request,
     response,
     isRepeatable: REPEATABLE.test(name),
-    method: writing(
-      text.path,
-      (message) => encodeRequest(request, message),
-      (bytes) => decodeMessage(response, bytes),
-    ),
+    method: {
+      path: text.path,
+      encode: (message) => encodeRequest(request, message),
+      decode: (bytes) => decodeMessage(response, bytes),
+      repeatable: false,
+    },
   };
 }
 

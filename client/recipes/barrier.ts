@@ -1,12 +1,20 @@
 // Owns barriers: one that holds processes until it is released, and one that lets a group begin and
 // end together. After ZooKeeper's recipes.
 import { EventType } from '../../lib/proto/gen/kv.ts';
+import { BYTES, CLIENT, check, INTEGER, SESSION, STRING } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled } from '../client-error.ts';
 import type { CallOptions } from '../method.ts';
 import { compareCreate, getOp, putOp } from '../op.ts';
-import { contenderKey, type WaitOptions, waitForFront } from '../queue-key.ts';
+import { sessionExpired } from '../ownership.ts';
+import {
+  contenderKey,
+  type TimedWaitOptions,
+  timedWait,
+  type WaitOptions,
+  waitForFront,
+} from '../queue-key.ts';
 import type { Session } from '../session.ts';
 
 /**
@@ -21,6 +29,8 @@ export class Barrier {
   readonly #key: string;
 
   constructor(client: EtcdClient, key: string) {
+    check('client', client, CLIENT);
+    check('key', key, BYTES);
     this.#client = client;
     this.#key = key;
   }
@@ -33,6 +43,7 @@ export class Barrier {
    * ```
    */
   async hold(session?: Session, options: CallOptions = {}): Promise<boolean> {
+    if (session) check('session', session, SESSION);
     const txn = {
       compare: [compareCreate(this.#key, '=', 0)],
       success: [putOp(this.#key, '', { lease: session?.leaseId ?? 0n })],
@@ -58,7 +69,8 @@ export class Barrier {
    * await barrier.wait({ signal: AbortSignal.timeout(60_000) });
    * ```
    */
-  async wait(options: WaitOptions = {}): Promise<void> {
+  async wait(waiting: TimedWaitOptions = {}): Promise<void> {
+    const options = timedWait(waiting);
     let heldSince: number | undefined;
     for (;;) {
       const { kvs, header } = await this.#client.kv.get(this.#key, options);
@@ -86,6 +98,9 @@ export class DoubleBarrier {
   readonly #count: number;
 
   constructor(session: Session, name: string, count: number) {
+    check('session', session, SESSION);
+    check('name', name, STRING);
+    check('count', count, INTEGER);
     this.#session = session;
     this.#prefix = `${name}/`;
     this.#key = contenderKey(this.#prefix, session);
@@ -100,12 +115,14 @@ export class DoubleBarrier {
    * await barrier.enter({ signal });
    * ```
    */
-  async enter(options: WaitOptions = {}): Promise<void> {
+  async enter(waiting: TimedWaitOptions = {}): Promise<void> {
+    const options = timedWait(waiting);
     try {
       await this.#enter(this.#session.until(options));
     } catch (error) {
+      const isLost = this.#session.lost.aborted;
       await this.#session.release(this.#key);
-      throw error;
+      throw isLost ? sessionExpired('barrier', error) : error;
     }
   }
 
@@ -117,7 +134,8 @@ export class DoubleBarrier {
    * await barrier.leave({ signal });
    * ```
    */
-  async leave(options: WaitOptions = {}): Promise<void> {
+  async leave(waiting: TimedWaitOptions = {}): Promise<void> {
+    const options = timedWait(waiting);
     const { client } = this.#session;
     const { header } = await client.kv.delete(this.#key, options);
     await waitForFront(client, this.#prefix, header?.revision ?? 0, options);

@@ -4,13 +4,24 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { EventType, type KeyValue } from '../../lib/proto/gen/kv.ts';
-import type { RangeResponse } from '../../lib/proto/gen/rpc.ts';
+import {
+  BYTES,
+  CLIENT,
+  CODEC,
+  check,
+  checkOptions,
+  FUNCTION,
+  NUMBER,
+  OBJECT,
+} from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled, deadlineExceeded } from '../client-error.ts';
-import type { Codec } from '../codec.ts';
+import { type Codec, invalidValue } from '../codec.ts';
 import { keyRange } from '../key-range.ts';
 import { LIST_PAGE_KEYS, REQUEST_TIMEOUT_MS, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from '../limits.ts';
 import type { CallOptions } from '../method.ts';
+import { CALL_OPTIONS, WAIT_OPTIONS } from '../option-shapes.ts';
+import { rangePages } from '../range-pages.ts';
 import { isCompaction, type Watcher } from '../watch.ts';
 import { within } from '../within.ts';
 import { IndexedMap, type Indexes } from './indexed-map.ts';
@@ -26,9 +37,11 @@ export interface InformerOptions<Value> extends Pick<CallOptions, 'signal' | 'ti
    */
   readonly onChange?: (key: string, value: Value | undefined) => void;
   /**
-   * Called for a value that the codec refuses, which counts as deleted; for what onChange throws;
-   * and for a failed list or watch, which is retried.
+   * Called for a value that the codec or an index refuses. The key keeps its last good value
+   * (default: `onError`, or a process warning without that).
    */
+  readonly onInvalid?: (error: unknown, key: string) => void;
+  /** Called for what the other callbacks throw, and for a failed list or watch, which is retried. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -78,6 +91,19 @@ export class Informer<Value> implements AsyncDisposable {
     prefix: string,
     options: InformerOptions<Value>,
   ): Promise<Informer<Value>> {
+    check('client', client, CLIENT);
+    check('prefix', prefix, BYTES);
+    checkOptions(options, {
+      ...WAIT_OPTIONS,
+      indexes: OBJECT,
+      onChange: FUNCTION,
+      onInvalid: FUNCTION,
+      onError: FUNCTION,
+    });
+    check('options.codec', options.codec, CODEC);
+    for (const [name, index] of Object.entries(options.indexes ?? {})) {
+      check(`options.indexes.${name}`, index, FUNCTION);
+    }
     const informer = new Informer(client, prefix, options);
     await informer.#start();
     return informer;
@@ -113,6 +139,7 @@ export class Informer<Value> implements AsyncDisposable {
    * ```
    */
   async sync(options: CallOptions & { readonly maxAgeMs?: number } = {}): Promise<void> {
+    checkOptions(options, { ...CALL_OPTIONS, maxAgeMs: NUMBER });
     const { maxAgeMs = 0, timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
     const askedMs = performance.now();
     if (askedMs - this.#currentMs < maxAgeMs) return;
@@ -171,20 +198,14 @@ export class Informer<Value> implements AsyncDisposable {
 
   async #list(): Promise<void> {
     const askedMs = performance.now();
-    const { key: first, rangeEnd } = keyRange(this.#prefix, { prefix: true });
-    const paging = { rangeEnd, limit: LIST_PAGE_KEYS, signal: this.#signal };
+    const paging = { limit: LIST_PAGE_KEYS, signal: this.#signal };
     const listed = new Map<string, KeyValue>();
     let revision = 0;
-    for (let from: Uint8Array | undefined = first; from !== undefined; ) {
-      const { header, kvs, more }: RangeResponse = await this.#client.kv.get(from, {
-        ...paging,
-        revision,
-      });
+    for await (const { header, kvs } of rangePages(this.#client.kv, this.#prefix, paging)) {
       revision ||= header?.revision ?? 0;
       for (const kv of kvs) listed.set(utf8Text(kv.key), kv);
-      from = more ? Uint8Array.of(...(kvs.at(-1)?.key ?? []), 0) : undefined;
     }
-    const deleted = [...this.values.keys()].filter((key) => !listed.has(key));
+    const deleted = [...this.#modRevisions.keys()].filter((key) => !listed.has(key));
     // Key by key: after a restore of the cluster a record may be older than the one here.
     const changed = [...listed].filter(
       ([key, kv]) => this.#modRevisions.get(key) !== kv.modRevision,
@@ -212,29 +233,36 @@ export class Informer<Value> implements AsyncDisposable {
 
   /** Callbacks come last, when the copy is that of `revision`. */
   #apply(changes: readonly Change[], revision: number): void {
-    const { codec, onChange, onError } = this.#options;
-    const errors: unknown[] = [];
-    const applied = changes.map(([key, kv]) => {
-      this.#map.delete(key);
-      this.#modRevisions.delete(key);
-      try {
-        if (kv !== undefined) {
-          this.#map.set(key, codec.decode(kv.value));
-          this.#modRevisions.set(key, kv.modRevision);
-        }
-      } catch (cause) {
-        errors.push(new Error(`invalid value of key ${key}`, { cause }));
-      }
-      return [key, this.values.get(key)] as const;
-    });
+    const reports = changes.map((change) => this.#store(change));
     this.#revision = revision;
-    for (const [key, value] of applied) {
+    for (const report of reports) {
       try {
-        onChange?.(key, value);
+        report();
       } catch (error) {
-        errors.push(error);
+        this.#options.onError?.(error);
       }
     }
-    for (const error of errors) onError?.(error);
   }
+
+  /** Applies one change, and returns the function that reports it. */
+  #store([key, kv]: Change): () => void {
+    const { codec, onChange, onInvalid, onError = warn } = this.#options;
+    if (kv === undefined) {
+      this.#map.delete(key);
+      this.#modRevisions.delete(key);
+      return () => onChange?.(key, undefined);
+    }
+    this.#modRevisions.set(key, kv.modRevision);
+    try {
+      const value = codec.decode(kv.value);
+      this.#map.set(key, value);
+      return () => onChange?.(key, value);
+    } catch (cause) {
+      return () => (onInvalid ? onInvalid(cause, key) : onError(invalidValue(key, cause)));
+    }
+  }
+}
+
+function warn(error: Error): void {
+  process.emitWarning(error.message, { code: 'ETCD_INVALID_VALUE' });
 }

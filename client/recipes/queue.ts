@@ -3,12 +3,13 @@
 import { randomUUID } from 'node:crypto';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import type { KeyValue } from '../../lib/proto/gen/kv.ts';
+import { CLIENT, CODEC, check, checkOptions, kind, STRING } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
 import { QUEUE_PRIORITY_MAX } from '../limits.ts';
 import type { CallOptions } from '../method.ts';
-import { frontOp, type WaitOptions } from '../queue-key.ts';
+import { frontOp, type TimedWaitOptions, timedWait, type WaitOptions } from '../queue-key.ts';
 
 /**
  * A queue with priorities. For thousands of items, not millions: the server looks at all of a
@@ -26,6 +27,9 @@ export class Queue<Value> {
   readonly #codec: Codec<Value>;
 
   constructor(client: EtcdClient, name: string, codec: Codec<Value>) {
+    check('client', client, CLIENT);
+    check('name', name, STRING);
+    check('codec', codec, CODEC);
     this.#client = client;
     this.#prefix = `${name}/`;
     this.#codec = codec;
@@ -42,6 +46,7 @@ export class Queue<Value> {
     value: Value,
     options: CallOptions & { readonly priority?: number } = {},
   ): Promise<void> {
+    checkOptions(options, { priority: kind('a number', (given) => typeof given === 'number') });
     const { priority = 0 } = options;
     if (!Number.isInteger(priority) || priority < 0 || priority > QUEUE_PRIORITY_MAX) {
       throw new RangeError(
@@ -66,7 +71,8 @@ export class Queue<Value> {
    * const job = await jobs.pop({ signal });
    * ```
    */
-  async pop(options: WaitOptions = {}): Promise<Value> {
+  async pop(waiting: TimedWaitOptions = {}): Promise<Value> {
+    const options = timedWait(waiting);
     for (;;) {
       const item = await this.#front(options);
       // Not canceled: the item would be gone, and nobody would have it.

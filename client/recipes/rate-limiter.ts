@@ -1,9 +1,11 @@
 // Owns a limit that many processes share, in fixed windows. The version of one key counts the
 // permits, and its lease ends the window: no process has to trust its clock, or that of another.
+
+import { BYTES, CLIENT, check, OBJECT } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import { compareVersion, getOp, putOp } from '../op.ts';
-import type { WaitOptions } from '../queue-key.ts';
+import { type TimedWaitOptions, timedWait, type WaitOptions } from '../queue-key.ts';
 
 /** How many permits there are in how many seconds. */
 export interface RateLimit {
@@ -27,6 +29,9 @@ export class RateLimiter {
 
   /** Throws RangeError for a limit that is not made of positive integers. */
   constructor(client: EtcdClient, key: string, limit: RateLimit) {
+    check('client', client, CLIENT);
+    check('key', key, BYTES);
+    check('limit', limit, OBJECT);
     if (![limit.permits, limit.windowSeconds].every((each) => Number.isInteger(each) && each > 0)) {
       throw new RangeError('permits and windowSeconds must be positive integers');
     }
@@ -53,7 +58,8 @@ export class RateLimiter {
    * await limiter.acquire({ signal: AbortSignal.timeout(5000) });
    * ```
    */
-  async acquire(options: WaitOptions = {}): Promise<void> {
+  async acquire(waiting: TimedWaitOptions = {}): Promise<void> {
+    const options = timedWait(waiting);
     for (;;) {
       const refusedAt = await this.#take(options);
       if (refusedAt === undefined) return;

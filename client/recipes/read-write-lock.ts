@@ -3,15 +3,19 @@
 import { randomUUID } from 'node:crypto';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Compare } from '../../lib/proto/gen/rpc.ts';
+import { check, SESSION, STRING } from '../arguments.ts';
 import type { CallOptions } from '../method.ts';
 import { compareCreate } from '../op.ts';
-import { type WaitOptions, waitForFront } from '../queue-key.ts';
+import { Ownership, sessionExpired } from '../ownership.ts';
+import { type TimedWaitOptions, timedWait, waitForFront } from '../queue-key.ts';
 import type { Session } from '../session.ts';
 
 /** A lock that is held until it is released or its session is lost. */
 export interface HeldLock extends AsyncDisposable {
   /** Larger than that of every holder that this one waited for. */
   readonly fencingToken: number;
+  /** Aborted when the lock's key is deleted, its session is lost, or it is released. */
+  readonly lost: AbortSignal;
   /** Holds in transactions as long as the lock is held. */
   isOwner(): Compare;
   /** Releases the lock. Never throws: after a failure the session is orphaned. */
@@ -31,6 +35,8 @@ export class ReadWriteLock {
   readonly #prefix: string;
 
   constructor(session: Session, name: string) {
+    check('session', session, SESSION);
+    check('name', name, STRING);
     this.#session = session;
     this.#prefix = `${name}/`;
   }
@@ -42,7 +48,7 @@ export class ReadWriteLock {
    * await using held = await lock.read({ signal });
    * ```
    */
-  read(options: WaitOptions = {}): Promise<HeldLock> {
+  read(options: TimedWaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('read', options);
   }
 
@@ -53,27 +59,44 @@ export class ReadWriteLock {
    * await using held = await lock.write({ signal });
    * ```
    */
-  write(options: WaitOptions = {}): Promise<HeldLock> {
+  write(options: TimedWaitOptions = {}): Promise<HeldLock> {
     return this.#acquire('write', options);
   }
 
-  async #acquire(kind: 'read' | 'write', options: WaitOptions): Promise<HeldLock> {
+  async #acquire(kind: 'read' | 'write', options: TimedWaitOptions): Promise<HeldLock> {
     const { client, leaseId } = this.#session;
     const key = `${this.#prefix}${kind}/${randomUUID()}`;
-    const release = (call?: CallOptions): Promise<void> => this.#session.release(key, call);
+    const waiting = this.#session.until(timedWait(options));
+    let ownership: Ownership | undefined;
+    const release = (call?: CallOptions): Promise<void> => {
+      ownership?.end();
+      return this.#session.release(key, call);
+    };
     try {
       // Not canceled: a put that arrived after the release would block the lock.
       const { header } = await client.kv.put(key, '', { lease: leaseId });
       const fencingToken = header?.revision ?? 0;
-      const waiting = this.#session.until(options);
       const rivals = kind === 'read' ? `${this.#prefix}write/` : this.#prefix;
       await waitForFront(client, rivals, fencingToken - 1, waiting);
-      if ((await client.kv.get(key, waiting)).count === 0) throw new EtcdError('leaseNotFound');
+      const mine = await client.kv.get(key, waiting);
+      if (mine.count === 0) throw new EtcdError('leaseNotFound');
+      ownership = new Ownership(
+        this.#session,
+        { key, createRevision: fencingToken },
+        mine.header?.revision,
+      );
       const isOwner = (): Compare => compareCreate(key, '=', fencingToken);
-      return { fencingToken, isOwner, release, [Symbol.asyncDispose]: release };
+      return {
+        fencingToken,
+        lost: ownership.lost,
+        isOwner,
+        release,
+        [Symbol.asyncDispose]: release,
+      };
     } catch (error) {
+      const isLost = this.#session.lost.aborted && !(error instanceof EtcdError);
       await release();
-      throw error;
+      throw isLost ? sessionExpired('lock', error) : error;
     }
   }
 }

@@ -1,9 +1,11 @@
 // Owns a key that exists while its process lives: tied to a session, and written again under a new
 // one when that was lost. Others find such keys with an Informer.
 import { setTimeout as wait } from 'node:timers/promises';
+import { BYTES, CLIENT, check, checkOptions, FUNCTION } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import { RETRY_WAIT_MAX_MS } from '../limits.ts';
 import type { BytesLike, CallOptions } from '../method.ts';
+import { SESSION_OPTIONS } from '../option-shapes.ts';
 import { Session, type SessionOptions } from '../session.ts';
 import { within } from '../within.ts';
 
@@ -41,6 +43,10 @@ export async function register(
   value: BytesLike,
   options: RegisterOptions = {},
 ): Promise<Registration> {
+  check('client', client, CLIENT);
+  check('key', key, BYTES);
+  check('value', value, BYTES);
+  checkOptions(options, { ...SESSION_OPTIONS, onError: FUNCTION });
   const { signal: starting, timeoutMs, onError, ...lease } = options;
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, client.closed]);

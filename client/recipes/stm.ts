@@ -2,10 +2,12 @@
 // are committed together if nothing that it read has changed; otherwise it runs again. etcd:
 // client/v3/concurrency/stm.go.
 import type { Compare, RangeResponse } from '../../lib/proto/gen/rpc.ts';
+import { CLIENT, CODEC, check, checkOptions, FUNCTION, oneOf } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
 import { toBytes } from '../key-range.ts';
 import { compareMod, deleteOp, putOp } from '../op.ts';
+import { WAIT_OPTIONS } from '../option-shapes.ts';
 import type { WaitOptions } from '../queue-key.ts';
 import { isCompaction } from '../watch.ts';
 
@@ -43,6 +45,13 @@ export async function transact<Value, Result>(
   options: TransactOptions<Value>,
   apply: (transaction: Transaction<Value>) => Result | Promise<Result>,
 ): Promise<Result> {
+  check('client', client, CLIENT);
+  checkOptions(options, {
+    ...WAIT_OPTIONS,
+    isolation: oneOf(['serializable', 'serializable-snapshot']),
+  });
+  check('options.codec', options.codec, CODEC);
+  check('apply', apply, FUNCTION);
   for (;;) {
     const attempt = new Attempt(client, options);
     try {
@@ -74,7 +83,7 @@ class Attempt<Value> implements Transaction<Value> {
   }
 
   put(key: string, value: Value): void {
-    this.#writes.set(key, toBytes(this.#options.codec.encode(value)));
+    this.#writes.set(key, toBytes(this.#options.codec.encode(value), 'value'));
   }
 
   delete(key: string): void {

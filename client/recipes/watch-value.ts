@@ -1,14 +1,17 @@
 // Owns following the value of one key, as a program follows its configuration.
+
+import { CLIENT, CODEC, check, checkOptions, FUNCTION } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
+import { WAIT_OPTIONS } from '../option-shapes.ts';
 import type { WaitOptions } from '../queue-key.ts';
 
 /** How `watchValue` decodes values. */
 export interface WatchValueOptions<Value> extends WaitOptions {
   readonly codec: Codec<Value>;
   /** Called in place of a value that the codec refuses (default: the iteration throws). */
-  readonly onInvalid?: (error: unknown) => void;
+  readonly onInvalid?: (error: unknown, key: string) => void;
 }
 
 /**
@@ -23,14 +26,18 @@ export interface WatchValueOptions<Value> extends WaitOptions {
 export async function* watchValue<Value>(
   client: EtcdClient,
   key: string,
-  { codec, onInvalid, ...waiting }: WatchValueOptions<Value>,
+  options: WatchValueOptions<Value>,
 ): AsyncGenerator<Value | undefined, void, undefined> {
+  check('client', client, CLIENT);
+  checkOptions(options, { ...WAIT_OPTIONS, onInvalid: FUNCTION });
+  check('options.codec', options.codec, CODEC);
+  const { codec, onInvalid, ...waiting } = options;
   const decoded = (bytes: Uint8Array | undefined): readonly (Value | undefined)[] => {
     try {
       return [bytes && codec.decode(bytes)];
     } catch (error) {
       if (onInvalid === undefined) throw error;
-      onInvalid(error);
+      onInvalid(error, key);
       return [];
     }
   };
