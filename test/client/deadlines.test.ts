@@ -43,7 +43,8 @@ const CASES: Case[] = [
     ({ client }, options) => Informer.open(client, 'a', { codec: textCodec, ...options }),
   ],
   ['syncEndpoints', 'MemberList', ({ client }, options) => client.syncEndpoints(options)],
-  ['whenCreated', 'Watch', ({ client }, options) => client.watches.open('a').whenCreated(options)],
+  // Only a new stream is delayed, and the holders have opened that of their client.
+  ['whenCreated', 'Watch', (_, options) => connect().watches.open('a').whenCreated(options)],
   [
     'keepAliveOnce',
     'LeaseKeepAlive',
