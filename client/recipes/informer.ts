@@ -41,7 +41,7 @@ export interface InformerOptions<Value> extends Pick<CallOptions, 'signal' | 'ti
    * (default: `onError`, or a process warning without that).
    */
   readonly onInvalid?: (error: unknown, key: string) => void;
-  /** Called for what the other callbacks throw, and for a failed list or watch, which is retried. */
+  /** Called for what other callbacks throw, and for a failed list or watch, which is retried. */
   readonly onError?: (error: unknown) => void;
 }
 

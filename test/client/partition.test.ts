@@ -1,5 +1,5 @@
-// Calls avoid a member that is cut off from its peers or from the client. Uses three members in this
-// process. A call that stays on such a member fails with its deadline.
+// Calls avoid a member that is cut off from its peers or from the client. Uses three members in
+// this process. A call that stays on such a member fails with its deadline.
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';

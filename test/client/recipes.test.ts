@@ -318,7 +318,7 @@ describe('an informer', () => {
     expect(informer.find('size', 'small')).toEqual([2]);
   });
 
-  it('shows transactions whole, drops invalid values, and syncs past writes elsewhere', async () => {
+  it('shows transactions whole, reports invalid values, and syncs past writes elsewhere', async () => {
     const [name, sizes, onError] = [newName(), [] as number[], vi.fn()];
     const onChange = (): unknown => sizes.push(informer.values.size);
     const informer: Informer<number> = await Informer.open(client, name, {
@@ -330,7 +330,7 @@ describe('an informer', () => {
     const { header } = await client.kv.put('elsewhere', '');
     await informer.sync(SLOW);
     expect(informer.revision).toBeGreaterThanOrEqual(header?.revision ?? Number.NaN);
-    expect(sizes).toEqual([2, 2, 2]);
+    expect(sizes).toEqual([2, 2]);
     expect(onError).toHaveBeenCalledOnce();
     await informer.close();
   });
