@@ -159,6 +159,7 @@ const FREE = ['scripts', 'bench', 'test'];
 
 /** Where a package may be imported; everything else is not imported at all. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  '@node-rs/crc32': ['server/storage'],
   '@nxtedition/rocksdb': ['server/storage'],
   '@aws-sdk/client-s3': ['lib/bucket'],
   '@aws-sdk/lib-storage': ['lib/bucket'],

@@ -1,5 +1,6 @@
 // Owns work on the store of a member that does not run: defragmentation, and the version its
 // storage is marked with. etcd: etcdutl/etcdutl/defrag_command.go and migrate_command.go.
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -12,6 +13,7 @@ import { logLine } from '../../lib/command-line/log-line.ts';
 import { FIRST_WITH_STORAGE_VERSION, markStorage } from '../../server/cluster/storage-version.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
+import { recordFormat } from '../../server/storage/rocks/store-format.ts';
 import { LOCK_LOOK_MS } from './limits.ts';
 import { MetaKey } from './revision-record.ts';
 
@@ -23,6 +25,7 @@ export async function defragmentOffline(dataDir: string, timeoutMs: number): Pro
   try {
     await withStore(dataDir, timeoutMs, async (store) => {
       const beforeBytes = store.sizeBytes();
+      await recordFormat(join(dataDir, 'member/rocks'), SILENT_LOGGER);
       await store.defragment();
       logLine('info', 'finished defragmenting directory', {
         path: dataDir,

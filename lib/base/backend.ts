@@ -29,6 +29,32 @@ export interface RevisionRecord {
 }
 
 /**
+ * A walk over the records up to `revision`. It hashes those that are kept or are newer than
+ * `compactRevision`; a compaction also deletes those that are not kept.
+ */
+export interface SweepRule {
+  readonly revision: number;
+  readonly compactRevision: number;
+  readonly isCompaction: boolean;
+  /** The checksum to continue. */
+  readonly crc: number;
+}
+
+/** A walk that a backend does by itself, off the event loop. It commits its own deletions. */
+export interface Sweep {
+  /** Where it is. One that has failed ends early, and its owner goes on from there. */
+  readonly position: { readonly main: number; readonly sub: number };
+  readonly crc: number;
+  readonly deletedRecords: number;
+  /** Takes over a list of kept revisions, main and sub in turn. All come before the first step. */
+  keep(revisions: Float64Array): void;
+  step(): 'working' | 'pending' | 'done';
+  /** After a step that was 'pending': calls back when another is worth it. */
+  whenReady(wake: () => void): void;
+  close(): void;
+}
+
+/**
  * Staged writes are visible to every read at once and become durable together at `commit`: after a
  * crash the store holds exactly the batches committed before some point, never a part of one. All
  * byte strings handed in must stay unchanged until commit; the ones handed out must not be changed
@@ -45,6 +71,8 @@ export interface Backend {
   getRevisions(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[];
   /** At most `limit` records with {fromMain, fromSub} <= revision and main <= toMain, ascending. */
   scanRevisions(fromMain: number, fromSub: number, toMain: number, limit: number): RevisionRecord[];
+  /** 'busy' while writes are staged or other bulk work runs; undefined where it cannot sweep. */
+  openSweep?(rule: SweepRule): Sweep | 'busy' | undefined;
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void;
   delete(bucket: MetaBucket, key: Uint8Array): void;

@@ -9,6 +9,18 @@ const SHORT_BYTES = 32;
 /** Stays in the processor's first cache, beside the tables. */
 const BLOCK_BYTES = 8192;
 
+/** From this length on a call of native code costs less than the tables. */
+const NATIVE_BYTES = 768;
+const POLYNOMIAL = 0x82f63b78;
+
+type NativeCrc = (bytes: Uint8Array, crc: number) => number;
+let native: NativeCrc | undefined;
+
+/** Gives long inputs to a faster implementation. */
+export function accelerateCrc32c(implementation: NativeCrc): void {
+  native = implementation;
+}
+
 /** At 256 * k + n: the checksum of the byte n followed by k zero bytes. */
 const TABLES: Int32Array = buildTables();
 const block = new Uint8Array(BLOCK_BYTES);
@@ -18,7 +30,7 @@ function buildTables(): Int32Array {
   const tables = new Int32Array(256 * SLICES);
   for (let n = 0; n < 256; n++) {
     let c = n;
-    for (let bit = 0; bit < 8; bit++) c = (c & 1) !== 0 ? (c >>> 1) ^ 0x82f63b78 : c >>> 1;
+    for (let bit = 0; bit < 8; bit++) c = (c & 1) !== 0 ? (c >>> 1) ^ POLYNOMIAL : c >>> 1;
     tables[n] = c;
   }
   for (let n = 256; n < tables.length; n++) {
@@ -38,6 +50,9 @@ export function crc32c(
   start: number = 0,
   end: number = bytes.length,
 ): number {
+  if (end - start >= NATIVE_BYTES && native !== undefined) {
+    return native(bytes.subarray(start, end), crc >>> 0);
+  }
   let c = ~crc;
   let i = start;
   while (end - i >= SHORT_BYTES) {
@@ -72,4 +87,32 @@ function wordTerm(word: number, followingBytes: number): number {
     (TABLES[at + 256 + ((word >>> 16) & 0xff)] as number) ^
     (TABLES[at + (word >>> 24)] as number)
   );
+}
+
+/** At n: x^(8 n) modulo the polynomial, or 0 while it is not known. */
+const shifts = new Int32Array(1 << 15);
+
+/** The checksum of a followed by b, from the checksum of each and the length of b. */
+export function combineCrc32c(aCrc: number, bCrc: number, bLength: number): number {
+  return (multiply(aCrc, shiftOf(bLength)) ^ bCrc) >>> 0;
+}
+
+/** The highest bit is x^0. */
+function shiftOf(length: number): number {
+  if (length <= 1) return 1 << (31 - 8 * length);
+  const isKept = length < shifts.length;
+  if (isKept && shifts[length] !== 0) return shifts[length] as number;
+  const half = shiftOf(length >>> 1);
+  const shift = multiply(multiply(half, half), shiftOf(length & 1));
+  if (isKept) shifts[length] = shift;
+  return shift;
+}
+
+function multiply(a: number, b: number): number {
+  let product = 0;
+  for (let rest = a | 0, term = b | 0; rest !== 0; rest <<= 1) {
+    product ^= term & (rest >> 31);
+    term = (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
+  }
+  return product;
 }

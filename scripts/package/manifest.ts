@@ -19,7 +19,7 @@ export interface PublicModule {
 const SOURCE: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
 /** Native code: npm installs it where it can. */
-const OPTIONAL = /^(?:@nxtedition\/rocksdb|bcrypt|koffi)$/;
+const OPTIONAL = /^(?:@nxtedition\/rocksdb|@node-rs\/crc32|bcrypt|koffi)$/;
 
 /** Tens of megabytes for one feature each: installed by those who use it. */
 export const PEERS: RegExp = /^@(?:kubernetes|aws-sdk|opentelemetry)\//;

@@ -573,9 +573,14 @@ const FEATURES: readonly FlagRow[] = [
     'compaction-batch-limit',
     'int',
     '0',
-    'Number of revisions deleted in one compaction batch (0: 1000).',
+    'Number of revisions deleted in one compaction batch (0: 1000); another value turns on the pauses.',
   ],
-  ['compaction-sleep-interval', 'duration', '0s', 'Pause between compaction batches (0: 10ms).'],
+  [
+    'compaction-sleep-interval',
+    'duration',
+    '0s',
+    'Pause between compaction batches (0: 10ms); none while both flags have their defaults.',
+  ],
   [
     'watch-progress-notify-interval',
     'duration',

@@ -13,6 +13,10 @@ import { AuthStore } from '../auth/auth-store.ts';
 import { MembershipBook } from '../cluster/membership-book.ts';
 import { MembershipMetrics } from '../cluster/membership-metrics.ts';
 import type { AutoCompaction, ServerConfig } from '../config/config.ts';
+import {
+  COMPACTION_BATCH_LIMIT_DEFAULT,
+  COMPACTION_SLEEP_INTERVAL_MS_DEFAULT,
+} from '../config/limits.ts';
 import { StartError } from '../host/start-error.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../lease/lessor.ts';
 import { LeaseMetrics } from '../lease/metrics.ts';
@@ -330,6 +334,9 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       warningApplyMs: config.warningApplyDurationMs,
       compactionBatchLimit: config.compactionBatchLimit,
       compactionPauseMs: config.compactionSleepIntervalMs,
+      isCompactionPaced:
+        config.compactionBatchLimit !== COMPACTION_BATCH_LIMIT_DEFAULT ||
+        config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT,
       commitIntervalMs: config.backendBatchIntervalMs,
       commitEntriesMax: config.backendBatchLimit,
     },

@@ -138,6 +138,7 @@ export class RunningServer {
       this.#checks.start();
       await this.#checks.whenRecovered();
       member.indexKeeper.start();
+      member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));
       this.#archiver = await this.#startArchive(member);
       if (config.listenConsoleUrls.length > 0) {
         const { openConsole } = await import('./services/open-console.ts');

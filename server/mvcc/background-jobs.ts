@@ -8,6 +8,7 @@ import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import { type KeyValueHash, KeyValueHasher } from './kv-hasher.ts';
+import { SweepRun } from './sweep-run.ts';
 
 /**
  * Index rows visited for each record a slice may handle: a thousand records' slice then stays below
@@ -57,10 +58,39 @@ class KeepProbe {
   }
 }
 
+/** A walk over the records, of which a sweep may do the first part, as a rule all. */
+export abstract class RecordWalk {
+  /** To be set before the first step, by an owner that can wait for a thread. */
+  maySweep = false;
+  sweepRun: SweepRun | undefined = undefined;
+  protected main = 0;
+  protected sub = 0;
+  protected deletedRecords = 0;
+
+  /** Not for an empty keep set, whose rules only the walk by records knows. */
+  protected beginSweep(host: JobHost, hasher: KeyValueHasher, isCompaction: boolean): void {
+    if (!this.maySweep) return;
+    const { hash: crc, revision, compactRevision } = hasher.result();
+    this.sweepRun = new SweepRun(host, { revision, compactRevision, isCompaction, crc });
+  }
+
+  /** False when there is no sweep to advance. */
+  protected stepSweep(hasher: KeyValueHasher | undefined): boolean {
+    const run = this.sweepRun;
+    if (run === undefined || !run.step()) return run !== undefined;
+    this.sweepRun = undefined;
+    if (run.sweep === undefined) return false;
+    ({ main: this.main, sub: this.sub } = run.sweep.position);
+    this.deletedRecords = run.sweep.deletedRecords;
+    hasher?.resume(run.sweep.crc);
+    return true;
+  }
+}
+
 type CompactionPhase = 'probe' | 'records' | 'rows' | 'done';
 
 /** One compaction. Void, and done, once the store was restored. */
-export class CompactionJob {
+export class CompactionJob extends RecordWalk {
   readonly revision: number;
   readonly previousRevision: number;
   /** False when a former life deleted some of what it covers: its hash can then not be compared. */
@@ -71,12 +101,10 @@ export class CompactionJob {
   readonly #reader: KeyValueReader = new KeyValueReader();
   #hasher: KeyValueHasher | undefined = undefined;
   #phase: CompactionPhase = 'probe';
-  #main = 0;
-  #sub = 0;
   #row = 1;
-  #deletedRecords = 0;
 
   constructor(host: JobHost, revision: number, previousRevision: number, hashIsComplete: boolean) {
+    super();
     this.revision = revision;
     this.previousRevision = previousRevision;
     this.hashIsComplete = hashIsComplete;
@@ -104,6 +132,7 @@ export class CompactionJob {
     if (this.#phase === 'probe') {
       if (this.#probe.step(records * ROWS_PER_RECORD)) this.#startRecords();
     } else if (this.#phase === 'records') {
+      if (this.stepSweep(this.#hasher)) return 'working';
       this.#stepRecords(records);
       if (this.#phase === 'records') return 'batch';
     } else {
@@ -115,11 +144,12 @@ export class CompactionJob {
   #startRecords(): void {
     this.#hasher = new KeyValueHasher(this.previousRevision, this.revision, this.#probe.isEmpty);
     this.#phase = 'records';
+    if (!this.#probe.isEmpty) this.beginSweep(this.#host, this.#hasher, true);
   }
 
   #stepRecords(limit: number): void {
     const { backend, index } = this.#host;
-    const records = backend.scanRevisions(this.#main, this.#sub, this.revision, limit);
+    const records = backend.scanRevisions(this.main, this.sub, this.revision, limit);
     for (let i = 0; i < records.length; i++) {
       const record = records[i] as RevisionRecord;
       const row = index.find(storedKey(record.value, this.#reader));
@@ -127,10 +157,10 @@ export class CompactionJob {
       this.#hasher?.add(record, kept);
       if (!kept) {
         backend.deleteRevision(record.main, record.sub, record.tombstone);
-        this.#deletedRecords++;
+        this.deletedRecords++;
       }
-      this.#main = record.main;
-      this.#sub = record.sub + 1;
+      this.main = record.main;
+      this.sub = record.sub + 1;
     }
     if (records.length < limit) this.#phase = 'rows';
   }
@@ -143,12 +173,12 @@ export class CompactionJob {
     }
     if (this.#row < index.endId || this.#hasher === undefined) return;
     this.#phase = 'done';
-    this.#host.finishCompaction(this, this.#hasher.result(), this.#deletedRecords);
+    this.#host.finishCompaction(this, this.#hasher.result(), this.deletedRecords);
   }
 }
 
 /** One HashKV. Its owner steps it to the end or cancels it: until then no compaction advances. */
-export class HashKvJob {
+export class HashKvJob extends RecordWalk {
   readonly #host: JobHost;
   readonly #epoch: number;
   readonly #revision: number;
@@ -156,8 +186,6 @@ export class HashKvJob {
   readonly #probe: KeepProbe;
   readonly #reader: KeyValueReader = new KeyValueReader();
   #hasher: KeyValueHasher | undefined = undefined;
-  #main = 0;
-  #sub = 0;
   #result: KeyValueHash | undefined;
   #canceled = false;
 
@@ -167,6 +195,7 @@ export class HashKvJob {
     compactRevision: number,
     known: KeyValueHash | undefined,
   ) {
+    super();
     this.#host = host;
     this.#epoch = host.epoch;
     this.#revision = revision;
@@ -195,15 +224,17 @@ export class HashKvJob {
       if (this.#probe.step(records * ROWS_PER_RECORD)) {
         const { isEmpty } = this.#probe;
         this.#hasher = new KeyValueHasher(this.#compactRevision, this.#revision, isEmpty);
+        if (!isEmpty) this.beginSweep(this.#host, this.#hasher, false);
       }
       return false;
     }
-    this.#stepRecords(this.#hasher, records);
+    if (!this.stepSweep(this.#hasher)) this.#stepRecords(this.#hasher, records);
     return this.done;
   }
 
   /** Gives up, so that compactions may go on. */
   cancel(): void {
+    this.sweepRun?.sweep?.close();
     if (this.done) return;
     this.#canceled = true;
     this.#host.finishHash(this);
@@ -211,14 +242,14 @@ export class HashKvJob {
 
   #stepRecords(hasher: KeyValueHasher, limit: number): void {
     const { backend, index } = this.#host;
-    const records = backend.scanRevisions(this.#main, this.#sub, this.#revision, limit);
+    const records = backend.scanRevisions(this.main, this.sub, this.#revision, limit);
     for (let i = 0; i < records.length; i++) {
       const record = records[i] as RevisionRecord;
       if (record.main > this.#compactRevision) hasher.add(record, true);
       else if (this.#outlivesCompaction(record, index))
         hasher.add(record, this.#isKept(record, index));
-      this.#main = record.main;
-      this.#sub = record.sub + 1;
+      this.main = record.main;
+      this.sub = record.sub + 1;
     }
     if (records.length < limit) {
       this.#result = hasher.result();

@@ -268,7 +268,7 @@ export class KeyIndex {
     return this.version !== 0 || (tombstoneAt && main === revision);
   }
 
-  /** True when the row keeps any record up to `revision`; see isKept. */
+  /** True when the row keeps any record up to `revision`, which the fields name; see isKept. */
   keepsAny(id: number, revision: number, tombstoneAt: boolean): boolean {
     if (!this.#newestAt(id, revision)) return false;
     return this.version !== 0 || (tombstoneAt && this.main === revision);

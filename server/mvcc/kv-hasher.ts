@@ -53,6 +53,11 @@ export class KeyValueHasher {
     this.#crc = crc32c(this.#crc, record.value);
   }
 
+  /** Continues after records that were hashed elsewhere. */
+  resume(crc: number): void {
+    this.#crc = crc;
+  }
+
   result(): KeyValueHash {
     return {
       hash: this.#crc,

@@ -129,3 +129,6 @@ export const HASH_DEPTH_MAX = 20;
 
 /** Levels of the key tree: 64^7 keys do not exist. */
 export const TREE_HEIGHT_MAX = 8;
+
+/** Rows of the index whose kept revisions go to a sweep at once: about 0.2 ms. */
+export const KEEP_SLICE_ROWS = 8192;

@@ -6,7 +6,7 @@ import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import type { CompactionJob, HashKvJob } from '../mvcc/background-jobs.ts';
+import type { CompactionJob, HashKvJob, RecordWalk } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import {
@@ -15,6 +15,7 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
+  SWEEP_RETRY_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 
@@ -25,6 +26,8 @@ export interface BackgroundOptions {
    */
   readonly compactionBatchLimit: number;
   readonly compactionPauseMs: number;
+  /** The user has chosen that pace, so a compaction does not sweep at the speed of the disk. */
+  readonly isCompactionPaced?: boolean;
 }
 
 type StepOutcome = 'working' | 'batch' | 'waiting' | 'done';
@@ -102,10 +105,15 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
-    this.#hashSlice(job, (result) => {
-      this.#metrics.hashKvSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
-      done(result);
-    });
+    const slice = (): void =>
+      this.#hashSlice(job, (result) => {
+        this.#metrics.hashKvSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
+        done(result);
+      });
+    job.maySweep = this.#store.backend.openSweep !== undefined && !job.done;
+    // A sweep begins with a commit, which the caller may not expect.
+    if (job.maySweep) this.#scheduler.soon(slice);
+    else slice();
   }
 
   stop(): void {
@@ -130,6 +138,8 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
+    job.maySweep = this.#store.backend.openSweep !== undefined && !this.#options.isCompactionPaced;
+    if (job.maySweep) this.#commit();
     const state = this.#compactSteps(job, startMs);
     FAILPOINTS.compactBeforeCommitBatch.hit();
     this.#commit();
@@ -139,9 +149,16 @@ export class Background {
     if (state === 'done') this.#finishCompaction(job.revision, nowMs);
     // etcd: pauses after each full batch; a small compaction is over at once.
     const isPausing = state === 'batch' || state === 'waiting';
-    this.#scheduler.after(isPausing ? this.#options.compactionPauseMs : 0, () =>
-      this.#compactSlice(),
-    );
+    const slice = (): void => this.#compactSlice();
+    if (job.maySweep && !isPausing) this.#resume(job, slice);
+    else this.#scheduler.after(isPausing ? this.#options.compactionPauseMs : 0, slice);
+  }
+
+  /** Runs the next slice of a job as soon as it can advance. */
+  #resume({ sweepRun: run }: RecordWalk, slice: () => void): void {
+    if (run?.isBlocked !== true) this.#scheduler.soon(slice);
+    else if (run.sweep === undefined) this.#scheduler.after(SWEEP_RETRY_MS, slice);
+    else run.sweep.whenReady(() => this.#scheduler.soon(slice));
   }
 
   /** The steps of one slice: more of them when much was written since the last one. */
@@ -152,8 +169,9 @@ export class Background {
     this.#sliceRevision = revision;
     for (;;) {
       const state = this.#compactStep(job);
-      const sliceMs =
-        this.#batchRecords < dueRecords ? COMPACTION_SLICE_MS_MAX : HOUSEWORK_SLICE_MS;
+      if (job.sweepRun?.isBlocked === true) return state;
+      const isBehind = !job.maySweep && this.#batchRecords < dueRecords;
+      const sliceMs = isBehind ? COMPACTION_SLICE_MS_MAX : HOUSEWORK_SLICE_MS;
       if (state !== 'working' || this.#clock.monotonicMs() >= startMs + sliceMs) return state;
     }
   }
@@ -203,12 +221,14 @@ export class Background {
       job.cancel();
       return;
     }
+    if (job.maySweep && job.sweepRun?.sweep === undefined) this.#commit();
     const endMs = this.#clock.monotonicMs() + HOUSEWORK_SLICE_MS;
     while (!job.step(HASH_STEP_RECORDS)) {
-      if (this.#clock.monotonicMs() < endMs) continue;
-      this.#scheduler.soon(() => this.#hashSlice(job, done));
+      if (this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true) continue;
+      this.#resume(job, () => this.#hashSlice(job, done));
       return;
     }
+    job.sweepRun?.sweep?.close();
     if (job.result !== undefined) done(job.result);
     // The store was replaced under the job: the new one has a hash of its own.
     else this.hashKv(0, done);

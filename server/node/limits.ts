@@ -179,3 +179,6 @@ export const LEADER_RETRY_MS = 50;
 
 /** How often auto-compaction by revisions looks at their count. etcd: revision.go revInterval. */
 export const REVISION_SAMPLE_INTERVAL_MS = 300_000;
+
+/** How often a sweep that waits for other bulk work asks the store again. */
+export const SWEEP_RETRY_MS = 20;

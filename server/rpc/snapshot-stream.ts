@@ -23,6 +23,8 @@ export interface SnapshotSource {
    * The next bytes, up to `sizeBytes` of them, none at the end. They are valid until the next read.
    */
   read(sizeBytes: number, done: (result: Uint8Array | Error) => void): void;
+  /** The SHA-256 of all that was read, where the source computes it off the event loop. */
+  readonly digest?: (() => Promise<Uint8Array>) | undefined;
   close(): void;
 }
 
@@ -93,25 +95,39 @@ export class SnapshotStream implements ServerStreamListener {
     source.read(SNAPSHOT_READ_BYTES, (result) => {
       this.#reading = false;
       if (result instanceof Error) {
-        this.#close();
-        failCall(this.#call, result);
+        this.#fail(result);
       } else if (!this.#call.finished) {
-        this.#take(result);
+        this.#take(source, result);
       }
     });
   }
 
-  #take(bytes: Uint8Array): void {
-    if (bytes.length === 0) {
-      const blob = this.#hash.digest();
-      this.#call.sendBytes(this.#response(0, blob));
-      this.#call.end();
-      this.#close();
-      return;
+  #take({ digest }: SnapshotSource, bytes: Uint8Array): void {
+    if (bytes.length > 0) {
+      if (digest === undefined) this.#hash.update(bytes);
+      this.#unsent = bytes;
+      this.#next();
+    } else if (digest === undefined) {
+      this.#end(this.#hash.digest());
+    } else {
+      this.#reading = true;
+      digest().then(
+        (blob) => this.#end(blob),
+        (error: unknown) => this.#fail(error),
+      );
     }
-    this.#hash.update(bytes);
-    this.#unsent = bytes;
-    this.#next();
+  }
+
+  #end(digest: Uint8Array): void {
+    if (this.#call.finished) return;
+    this.#call.sendBytes(this.#response(0, digest));
+    this.#call.end();
+    this.#close();
+  }
+
+  #fail(error: unknown): void {
+    this.#close();
+    failCall(this.#call, error);
   }
 
   /** False when the client has enough for now. */

@@ -1,9 +1,8 @@
-// Owns the database as a file to be sent: exported beside the store, read in pieces, removed after
-// the last one or as soon as nobody wants it. It is a file of the database's size on the disk that
-// the log needs, so only a few exist at once, none is made where there is no room, and all end
-// before the server does.
+// Exports the database to be sent. A large one is streamed from a thread. Otherwise it is written
+// to a file beside the store, which is removed once it is read or nobody wants it, and is not made
+// where there is no room. Only a few exports exist at once, and all end before the server does.
 
-import { type FileHandle, open, rm, stat, statfs } from 'node:fs/promises';
+import { open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -21,11 +20,11 @@ import {
 import { PlaceQueue } from './place-queue.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { exportSnapshot } from './rocks/snapshot-file.ts';
+import { SnapshotReader } from './rocks/snapshot-thread.ts';
+import { isWorthThread } from './rocks/store-thread.ts';
 
-/** A finished export. */
-export interface ExportedSnapshot {
-  /** The file, until it is closed. */
-  readonly path: string;
+/** An export that is ready to be read. */
+export interface SnapshotBytes {
   readonly totalBytes: number;
   /** How long it took to make, without the time in the queue. */
   readonly madeMs: number;
@@ -35,17 +34,27 @@ export interface ExportedSnapshot {
   read(sizeBytes: number): Promise<Uint8Array>;
   /** Everything, in pieces, as fast as it is taken. Each is valid until the next is asked for. */
   chunks(): AsyncIterable<Uint8Array>;
+  /** The SHA-256 of all that was read, where a thread computes it. */
+  readonly digest?: (() => Promise<Uint8Array>) | undefined;
   /** Removes the file and gives its place to the next. Safe to call twice. */
   close(): Promise<void>;
 }
 
+export interface ExportedSnapshot extends SnapshotBytes {
+  /** The file, until it is closed. */
+  readonly path: string;
+}
+
+/** A stream, or a file that `close` removes. */
+type ExportSource = Pick<SnapshotBytes, 'totalBytes' | 'read' | 'digest' | 'close'>;
+
 /** An export that was asked for. */
-export interface OpeningExport {
+export interface OpeningExport<T = ExportedSnapshot> {
   /**
    * Rejects with EtcdError where it was not made for a reason of ours, otherwise with what the disk
    * threw.
    */
-  readonly opened: Promise<ExportedSnapshot>;
+  readonly opened: Promise<T>;
   /** Nobody wants it any more: whatever it has come to, it ends, and its file goes. */
   abandon(): void;
 }
@@ -77,6 +86,8 @@ interface MakingExport {
   readonly expectedBytes: number;
 }
 
+type SourceOpener = (path: string, abort: AbortController) => Promise<ExportSource>;
+
 let exportCount = 0;
 
 export class SnapshotExports {
@@ -101,9 +112,24 @@ export class SnapshotExports {
    * is called at the moment whose state is exported.
    */
   open(lane: ExportLane, onView: () => void = nothing): OpeningExport {
+    return this.#begin(lane, (path, abort) => this.#openFile(path, abort, onView));
+  }
+
+  /** The same for a reader that needs no file. */
+  stream(lane: ExportLane, onView: () => void = nothing): OpeningExport<SnapshotBytes> {
+    const { store } = this.#deps;
+    return this.#begin(lane, async (path, abort) => {
+      const reader = isWorthThread(store.sizeInUseBytes())
+        ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
+        : undefined;
+      return reader ?? this.#openFile(path, abort, onView);
+    });
+  }
+
+  #begin(lane: ExportLane, openSource: SourceOpener): OpeningExport {
     const abort = new AbortController();
     if (this.#isStopped) abort.abort(new EtcdError('stopped'));
-    const opened = this.#open(lane, abort, onView);
+    const opened = this.#open(lane, abort, openSource);
     const whenOver = opened.then(({ whenClosed }) => whenClosed, nothing);
     const live: LiveExport = { abort, whenOver };
     this.#live.add(live);
@@ -122,22 +148,43 @@ export class SnapshotExports {
     await Promise.all(live.map(({ whenOver }) => whenOver));
   }
 
-  async #open(lane: ExportLane, abort: AbortController, onView: () => void): Promise<OpenExport> {
+  async #open(
+    lane: ExportLane,
+    abort: AbortController,
+    openSource: SourceOpener,
+  ): Promise<OpenExport> {
     const { signal } = abort;
     const release = await this.#lanes[lane].take(signal);
     const path = join(this.#deps.directory, `tmp-snapshot-${process.pid}-${exportCount++}.db`);
     try {
       const startMs = performance.now();
-      const totalBytes = await this.#make(path, abort, onView);
-      const madeMs = performance.now() - startMs;
-      const exported = await OpenExport.open(path, { totalBytes, madeMs }, signal);
+      const source = await openSource(path, abort);
+      if (signal.aborted) await source.close();
+      signal.throwIfAborted();
+      const exported = new OpenExport(path, source, performance.now() - startMs, signal);
       void exported.whenClosed.then(release);
       return exported;
     } catch (error) {
       await rm(path, { force: true }).catch(nothing);
       release();
+      signal.throwIfAborted();
       throw error;
     }
+  }
+
+  async #openFile(path: string, abort: AbortController, onView: () => void): Promise<ExportSource> {
+    const totalBytes = await this.#make(path, abort, onView);
+    const file = await open(path, 'r');
+    // Reused: V8 answers megabytes of new buffers with collections of its whole heap.
+    let piece = EMPTY_BYTES;
+    return {
+      totalBytes,
+      read: async (sizeBytes) => {
+        if (piece.length < sizeBytes) piece = new Uint8Array(sizeBytes);
+        return piece.subarray(0, (await file.read(piece, 0, sizeBytes)).bytesRead);
+      },
+      close: () => file.close().finally(() => rm(path, { force: true })),
+    };
   }
 
   /** Returns the size of the file. */
@@ -209,26 +256,19 @@ class OpenExport implements ExportedSnapshot {
   readonly madeMs: number;
   /** Nothing is left of it. */
   readonly whenClosed: Promise<void>;
-  readonly #file: FileHandle;
+  readonly digest: ExportSource['digest'];
+  readonly #source: ExportSource;
   readonly #signal: AbortSignal;
-  /**
-   * Read into again and again: V8 answers megabytes of new buffers with collections of its whole
-   * heap.
-   */
-  #piece: Uint8Array = EMPTY_BYTES;
   #resolveClosed: () => void = nothing;
   #closing: Promise<void> | undefined = undefined;
 
-  private constructor(
-    path: string,
-    file: FileHandle,
-    { totalBytes, madeMs }: Pick<ExportedSnapshot, 'totalBytes' | 'madeMs'>,
-    signal: AbortSignal,
-  ) {
-    this.totalBytes = totalBytes;
+  /** An abort closes it, and what is read after that throws the reason. */
+  constructor(path: string, source: ExportSource, madeMs: number, signal: AbortSignal) {
+    this.totalBytes = source.totalBytes;
+    this.digest = source.digest?.bind(source);
     this.madeMs = madeMs;
     this.path = path;
-    this.#file = file;
+    this.#source = source;
     this.#signal = signal;
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
@@ -237,21 +277,12 @@ class OpenExport implements ExportedSnapshot {
     signal.addEventListener('abort', () => void this.close().catch(nothing), { once: true });
   }
 
-  /** An abort closes it, and what is read after that throws the reason. */
-  static async open(
-    path: string,
-    made: Pick<ExportedSnapshot, 'totalBytes' | 'madeMs'>,
-    signal: AbortSignal,
-  ): Promise<OpenExport> {
-    const file = await open(path, 'r');
-    if (signal.aborted) await file.close();
-    signal.throwIfAborted();
-    return new OpenExport(path, file, made, signal);
-  }
-
   async read(sizeBytes: number): Promise<Uint8Array> {
-    if (this.#piece.length < sizeBytes) this.#piece = new Uint8Array(sizeBytes);
-    return await this.#readInto(this.#piece, sizeBytes);
+    this.#signal.throwIfAborted();
+    return this.#source.read(sizeBytes).catch((error: unknown) => {
+      this.#signal.throwIfAborted();
+      throw error;
+    });
   }
 
   async *chunks(): AsyncGenerator<Uint8Array> {
@@ -263,22 +294,8 @@ class OpenExport implements ExportedSnapshot {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#close();
+    this.#closing ??= this.#source.close().finally(this.#resolveClosed);
     return this.#closing;
-  }
-
-  async #readInto(piece: Uint8Array, sizeBytes: number): Promise<Uint8Array> {
-    this.#signal.throwIfAborted();
-    const { bytesRead } = await this.#file.read(piece, 0, sizeBytes);
-    return piece.subarray(0, bytesRead);
-  }
-
-  async #close(): Promise<void> {
-    try {
-      await this.#file.close();
-    } finally {
-      await rm(this.path, { force: true }).finally(this.#resolveClosed);
-    }
   }
 }
 

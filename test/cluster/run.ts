@@ -7,6 +7,7 @@ import { ROOT } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { Tally } from '../support/tally.ts';
 import { runArchive } from './archive.ts';
+import { runBulk } from './bulk.ts';
 import { runFailover } from './failover.ts';
 import { runLeases } from './leases.ts';
 import { runManual } from './manual.ts';
@@ -33,7 +34,10 @@ const LANES: readonly (readonly Part[])[] = [
     ['membership', runMembership],
     ['swap', runSwap],
   ],
-  [['mixed', runMixed]],
+  [
+    ['mixed', runMixed],
+    ['bulk', runBulk],
+  ],
   [
     ['leases', runLeases],
     ['reads', runReads],

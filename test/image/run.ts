@@ -78,7 +78,6 @@ async function checkImage(archive: string): Promise<void> {
     await checkRunning(root, config);
     await checkLazyFeatures(steps, {
       directory: config.config.WorkingDir,
-      hostDirectory: `${root}.data`,
       command: (program, variables) => [
         'unshare',
         ...inside(root, withVariables(config, variables), [`/usr/local/bin/${program}`]),

@@ -228,7 +228,6 @@ async function checkFeatures(steps: Tally, archive: string): Promise<void> {
   await run(project, 'npm', [...INSTALL, ...peers]);
   await checkLazyFeatures(steps, {
     directory: project,
-    hostDirectory: project,
     command: (program, variables) => [
       'env',
       ...Object.entries(variables).map(([name, value]) => `${name}=${value}`),

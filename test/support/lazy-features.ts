@@ -2,14 +2,11 @@
 // child processes) in one member, from an artifact alone: the image, or the installed package.
 import { match, ok, strictEqual } from 'node:assert';
 import { once } from 'node:events';
-import { readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { EtcdClient } from '../../client/client.ts';
-import { putOp } from '../../client/index.ts';
-import { PREFETCH_RECORDS_MIN } from '../../server/storage/rocks/limits.ts';
+import { THREAD_WORK_BYTES_MIN } from '../../server/storage/rocks/limits.ts';
 import { until } from '../kubernetes/until.ts';
 import { freePorts } from './free-ports.ts';
 import { type MemberOptions, MemberProcess } from './member-process.ts';
@@ -23,14 +20,12 @@ type Environment = Readonly<Record<string, string>>;
 export interface Artifact {
   /** A directory that its programs may write, by the path that they see. */
   readonly directory: string;
-  /** The same directory, by the path that this process sees. */
-  readonly hostDirectory: string;
   /** The command line that starts a program with these variables; arguments are appended. */
   readonly command: (program: Program, environment: Environment) => readonly string[];
 }
 
 const USER = ['--user=root:secret', '--dial-timeout=60s', '--command-timeout=60s'];
-const PUTS_PER_TXN = 100;
+const VALUE = 'v'.repeat(200_000);
 const WITHIN_MS = 180_000;
 
 interface Setting {
@@ -38,13 +33,12 @@ interface Setting {
   readonly s3: S3Server;
   readonly consoleUrl: string;
   readonly directory: string;
-  readonly hostDirectory: string;
   readonly traces: readonly Buffer[];
   readonly run: (program: Program, ...args: readonly string[]) => Promise<string>;
 }
 
 export async function checkLazyFeatures(steps: Tally, artifact: Artifact): Promise<void> {
-  const { directory, hostDirectory, command } = artifact;
+  const { directory, command } = artifact;
   const traces: Buffer[] = [];
   const collector = createServer((request, response) => {
     buffer(request).then(
@@ -77,7 +71,7 @@ export async function checkLazyFeatures(steps: Tally, artifact: Artifact): Promi
       const [file = '', ...rest] = command(program, s3.credentials);
       return (await mustRun(file, [...rest, ...args], { timeoutMs: WITHIN_MS })).trim();
     };
-    await checkAll(steps, { options, s3, consoleUrl, directory, hostDirectory, traces, run });
+    await checkAll(steps, { options, s3, consoleUrl, directory, traces, run });
   } finally {
     collector.close();
     await s3.stop();
@@ -86,7 +80,7 @@ export async function checkLazyFeatures(steps: Tally, artifact: Artifact): Promi
 
 async function checkAll(steps: Tally, setting: Setting): Promise<void> {
   const { options, s3, consoleUrl, directory, traces, run } = setting;
-  let member = await MemberProcess.start(options);
+  const member = await MemberProcess.start(options);
   const endpoints = `--endpoints=${member.endpoint}`;
   const ctl = (...args: readonly string[]) => run('etcdctl', endpoints, ...USER, ...args);
   const bucket = [`--s3-endpoint=${s3.url}`];
@@ -114,7 +108,7 @@ async function checkAll(steps: Tally, setting: Setting): Promise<void> {
         `--scratch=${directory}`,
       );
       match(await run('etcd-ts-backup', 'list', ...place), /a\.db/);
-      checkThread(member, 'snapshot-worker');
+      checkThread(member, 'store-worker');
     },
     'the archive in S3, verified by a child process and restored': async () => {
       const since = Date.now();
@@ -135,12 +129,15 @@ async function checkAll(steps: Tally, setting: Setting): Promise<void> {
       const { hash } = JSON.parse(await run('etcdutl', 'hashkv', restored, '--write-out=json'));
       strictEqual(hash, live.HashKV.hash);
     },
-    'the threads that read a large store at a start': async () => {
-      await fill(member);
-      await member.stop();
-      removeIndexImage(setting.hostDirectory);
-      member = await MemberProcess.start(options);
-      checkThread(member, 'prefetch-worker');
+    'the threads that compact, hash, defragment and stream a large store': async () => {
+      await ctl('compaction', '--physical', `${await fill(member)}`);
+      await ctl('defrag');
+      const file = `${directory}/large.db`;
+      await ctl('snapshot', 'save', file);
+      const [live] = JSON.parse(await ctl('endpoint', 'hashkv', '--write-out=json'));
+      const { hash } = JSON.parse(await run('etcdutl', 'hashkv', file, '--write-out=json'));
+      strictEqual(hash, live.HashKV.hash);
+      checkThread(member, 'store-worker');
     },
     'the proxies': async () => {
       for (const proxy of ['gateway', 'grpc-proxy']) await run('etcd', proxy, 'start', '--help');
@@ -168,23 +165,16 @@ function checkThread({ log }: MemberProcess, name: string): void {
   ok(!/gets (?:fatal|uncaught) exception/.test(log), `a thread failed:\n${log.slice(-2_000)}`);
 }
 
-/** With it a start would not read the store. */
-function removeIndexImage(directory: string): void {
-  const rocks = join(directory, 'features.etcd/member/rocks');
-  for (const file of readdirSync(rocks, { recursive: true, encoding: 'utf8' })) {
-    if (file.endsWith('.image')) rmSync(join(rocks, file));
-  }
-}
-
-/** Enough revisions for the threads. */
-async function fill({ endpoint }: MemberProcess): Promise<void> {
+/** Writes enough for the threads, and returns the revision. */
+async function fill({ endpoint }: MemberProcess): Promise<number> {
   const credentials = { user: 'root', password: 'secret' };
   const client = new EtcdClient({ endpoints: [endpoint], credentials });
   try {
-    const success = Array.from({ length: PUTS_PER_TXN }, (_, index) => putOp(`k${index}`, 'v'));
-    for (let count = 0; count < 1.5 * PREFETCH_RECORDS_MIN; count += PUTS_PER_TXN) {
-      await client.kv.txn({ success });
+    let revision = 0;
+    for (let key = 0; key * VALUE.length < 1.5 * THREAD_WORK_BYTES_MIN; key++) {
+      revision = (await client.kv.put(`k${key}`, VALUE)).header.revision;
     }
+    return revision;
   } finally {
     client.close();
   }

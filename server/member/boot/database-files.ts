@@ -1,19 +1,33 @@
 // Owns where databases in transit are on a member's disk: as files beside its raft snapshots.
 import { rm } from 'node:fs/promises';
+import { setTimeout } from '../../../lib/process/real-timers.ts';
+import { readPosition } from '../../node/entry-applier.ts';
+import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
-import { importSnapshot } from '../../storage/rocks/snapshot-file.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { SnapshotExports } from '../../storage/snapshot-export.ts';
-import { receiveDatabase } from '../../storage/snapshot-receive.ts';
+import { RECEIVED_LOOK_MS } from '../parts/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
 
 export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Databases {
+  const received = new ReceivedDatabases(store, (index) => snapshots.databasePath(index));
+  // Raft may ignore a snapshot, and its open database takes memory.
+  const releaseOnceBehind = (index: number): void => {
+    if (!received.has(index)) return;
+    const look = (): void => {
+      if (readPosition(store).index < index) releaseOnceBehind(index);
+      // The next start removes what is left.
+      else received.release(index).catch(() => undefined);
+    };
+    setTimeout(look, RECEIVED_LOOK_MS).unref();
+  };
   return {
     openExports: (logger) => new SnapshotExports({ store, directory: snapshots.path, logger }),
     receive: (body, index, mayRest, onSynced) =>
-      receiveDatabase(body, snapshots.databasePath(index), mayRest, onSynced),
-    install: (index) => importSnapshot(store, snapshots.databasePath(index)),
-    release: (index) => {
+      received.receive(body, index, mayRest, onSynced).finally(() => releaseOnceBehind(index)),
+    install: (index) => received.install(index),
+    release: async (index) => {
+      await received.release(index);
       snapshots.releaseDatabases(index);
       return rm(snapshots.databasePath(index), { force: true });
     },

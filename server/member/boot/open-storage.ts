@@ -27,7 +27,6 @@ import {
   type StoreCheck,
 } from '../../storage/rocks/generation-directory.ts';
 import { RocksBackend, type RocksBackendOptions } from '../../storage/rocks/rocks-backend.ts';
-import { importSnapshot } from '../../storage/rocks/snapshot-file.ts';
 import { recordFormat } from '../../storage/rocks/store-format.ts';
 import { SnapDirectory, type SnapMetrics } from '../../storage/snap/snap-directory.ts';
 import { releaseReserve } from '../../storage/wal/reserve-names.ts';
@@ -47,6 +46,7 @@ import {
   ownDatabaseIndex,
 } from './prepare-database.ts';
 import { type FoundLog, findBeforeSnapshot, findLog } from './raft-log.ts';
+import { upgradeStore } from './store-upgrade.ts';
 
 /** A member's disk, open and locked, with what it says. */
 export interface OpenStorage extends MemberStorage {
@@ -259,6 +259,7 @@ async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
   return {
     isTakenOver,
     finishTakeover: (told) => finishTakeover(paths.member, told),
+    upgrade: () => upgradeStore(backend, logger),
     databases: databaseFiles(backend, snapshots),
     readBeforeSnapshot: (keptBytes) =>
       findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
@@ -386,7 +387,7 @@ async function finishInstall(
   const path = snapshots.databasePath(snapshotIndex);
   if (readPosition(backend).index >= snapshotIndex || !existsSync(path)) return;
   options.logger.info('Recovering from snapshot backend', { 'snapshot-index': snapshotIndex });
-  await importSnapshot(backend, path);
+  await databaseFiles(backend, snapshots).install(snapshotIndex);
 }
 
 /**

@@ -16,6 +16,8 @@ import { StoreFatalError } from '../../storage/rocks/errors.ts';
 import type { PendingImage, RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import {
   HASHED_KEYS_PER_TURN,
+  IDLE_REQUESTS_MAX,
+  IMAGE_AT_STOP_MS_MAX,
   IMAGE_AT_STOP_WITHIN_MS,
   IMAGE_BUSY_PARTS,
   IMAGE_LOOK_MS,
@@ -48,11 +50,15 @@ export class IndexKeeper {
   readonly #deps: IndexKeeperDeps;
   #kept: Kept | undefined;
   #making: Promise<void> | undefined = undefined;
-  #restUntilMs = Number.NEGATIVE_INFINITY;
+  /** When the last image was begun, and how long it held the event loop. */
+  #last = { startMs: Number.NEGATIVE_INFINITY, busyMs: 0 };
   #cancel: Cancel = () => undefined;
   #isStopping = false;
-  /** The stop has taken too long to wait for an image. */
-  #isLate = false;
+  /** When a stop no longer waits for an image. */
+  #giveUpAtMs = Number.POSITIVE_INFINITY;
+  /** Reads and writes up to the last look, and whether there were few since the one before. */
+  #requests = 0;
+  #isIdle = false;
 
   /** `restored` is how the store came to life: the image it used stays. */
   constructor(deps: IndexKeeperDeps, restored: Pick<RestoreJob, 'imageRevision' | 'recordCount'>) {
@@ -73,11 +79,17 @@ export class IndexKeeper {
   async stop(stoppingSinceMs: number): Promise<void> {
     this.#cancel();
     this.#isStopping = true;
-    this.#isLate = this.#deps.clock.monotonicMs() - stoppingSinceMs > IMAGE_AT_STOP_WITHIN_MS;
+    const nowMs = this.#deps.clock.monotonicMs();
+    const isQuick = nowMs - stoppingSinceMs <= IMAGE_AT_STOP_WITHIN_MS;
+    this.#giveUpAtMs = isQuick ? nowMs + IMAGE_AT_STOP_MS_MAX : nowMs;
     await this.#making;
     if (!this.#isDue()) return;
     if (this.#isLate) this.#deps.logger.info('skipped saving the key-index image');
     else await this.#make();
+  }
+
+  get #isLate(): boolean {
+    return this.#deps.clock.monotonicMs() >= this.#giveUpAtMs;
   }
 
   #hashKeys(): void {
@@ -90,7 +102,14 @@ export class IndexKeeper {
   }
 
   #look(): void {
-    const isResting = this.#deps.clock.monotonicMs() < this.#restUntilMs;
+    const requests = this.#changes() + this.#deps.store.stats.ranges;
+    this.#isIdle = requests - this.#requests <= IDLE_REQUESTS_MAX;
+    this.#requests = requests;
+    const restMs = Math.max(
+      IMAGE_REST_MS_MIN,
+      this.#isIdle ? 0 : this.#last.busyMs * IMAGE_REST_PARTS,
+    );
+    const isResting = this.#deps.clock.monotonicMs() < this.#last.startMs + restMs;
     if (this.#making !== undefined || isResting || !this.#isDue()) return;
     this.#making = this.#make().finally(() => {
       this.#making = undefined;
@@ -139,7 +158,7 @@ export class IndexKeeper {
       logger.warn('failed to save the key-index image', { error });
       if (error instanceof StoreFatalError) onFatal(error);
     }
-    this.#restUntilMs = startMs + Math.max(IMAGE_REST_MS_MIN, busyMs * IMAGE_REST_PARTS);
+    this.#last = { startMs, busyMs };
   }
 
   /** Returns the time it held the event loop. */
@@ -159,7 +178,7 @@ export class IndexKeeper {
         busyMs += tookMs;
         if (piece === undefined || this.#isGivenUp(changes)) break;
         await file.write(piece);
-        if (!this.#isStopping) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
+        if (!this.#isStopping && !this.#isIdle) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
       }
     } catch (error) {
       await file.abandon().catch(() => undefined);

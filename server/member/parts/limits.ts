@@ -60,12 +60,18 @@ export const IMAGE_LOOK_MS = 1000;
 export const IMAGE_BUSY_PARTS = 25;
 export const IMAGE_REST_PARTS = 50;
 
+/** With so few reads and writes between two looks, an image takes no pauses. */
+export const IDLE_REQUESTS_MAX = 100;
+
 /**
  * No image is made at the end of a stop that has taken so long: one of millions of keys takes
  * seconds, and many who stop a member kill it after ten. Without it the next start reads more, that
  * is all.
  */
 export const IMAGE_AT_STOP_WITHIN_MS = 3000;
+
+/** A stop gives up an image after this long, so that it ends within two seconds at any size. */
+export const IMAGE_AT_STOP_MS_MAX = 1200;
 
 /**
  * Two images are begun this far apart at least, however small they are: a sync of the store comes
@@ -133,3 +139,6 @@ export const PEER_URL_LENGTH_MAX = 1024;
 
 /** Of /proc/cpuinfo: its first processor, for a machine may have hundreds. */
 export const CPU_INFO_BYTES: number = 8 * 1024;
+
+/** How often it is checked whether the log has overtaken a received snapshot. */
+export const RECEIVED_LOOK_MS = 10_000;

@@ -32,6 +32,8 @@ export interface MemberStorage {
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;
+  /** Converts a store of an older format, while the member serves. A rejection is fatal. */
+  upgrade?(): Promise<void>;
   readonly metadata: WalMetadata;
   readonly hardState: HardState;
   readonly log: MemoryLog;
@@ -47,7 +49,7 @@ export interface MemberStorage {
   readonly others: readonly Member[];
 }
 
-export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stop'>;
+export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'>;
 
 /** The store as a bbolt database, on its way out or in. `index` is that of the raft snapshot. */
 export interface Databases {

@@ -214,7 +214,7 @@ async function openForSend(
   };
   try {
     let state: { metadata: SnapshotMetadata; data: Promise<Uint8Array> } | undefined;
-    const opening = member.exports.open('peer', () => {
+    const opening = member.exports.stream('peer', () => {
       const { appliedIndex: index, appliedTerm: term } = node;
       const metadata = { index, term, confState: raft.confState() };
       state = { metadata, data: v2SnapshotData(v2, book.v2View()) };

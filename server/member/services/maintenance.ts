@@ -12,7 +12,7 @@ import type { HealthState } from '../../rpc/health-service.ts';
 import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
 import { hashStore } from '../../storage/rocks/store-hash.ts';
-import type { ExportedSnapshot } from '../../storage/snapshot-export.ts';
+import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { requestDowngrade } from './downgrade.ts';
 
@@ -58,7 +58,7 @@ export function createMaintenancePort(
     moveLeader: (targetId, done) => moveLeader(member, targetId, done),
     downgrade: (request, done) => requestDowngrade(member, logger, request, done),
     openSnapshot: (done) => {
-      const opening = exports.open('client');
+      const opening = exports.stream('client');
       opening.opened.then(
         (exported) => {
           metrics.snapshotSeconds.observe(exported.madeMs / 1000);
@@ -173,16 +173,20 @@ function hashKv(
 
 /** The exported database, as the snapshot stream reads it. */
 class SnapshotFile implements SnapshotSource {
-  readonly #exported: ExportedSnapshot;
+  readonly #exported: SnapshotBytes;
   readonly #logger: Logger;
 
-  constructor(exported: ExportedSnapshot, logger: Logger) {
+  constructor(exported: SnapshotBytes, logger: Logger) {
     this.#exported = exported;
     this.#logger = logger;
   }
 
   get totalBytes(): number {
     return this.#exported.totalBytes;
+  }
+
+  get digest(): SnapshotBytes['digest'] {
+    return this.#exported.digest;
   }
 
   read(sizeBytes: number, done: (result: Uint8Array | Error) => void): void {

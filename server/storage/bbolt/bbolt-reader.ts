@@ -24,6 +24,8 @@ import {
 /** A key and its value: views that stay valid, and keep the block they were read with alive. */
 export type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
+type ReadableFile = Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>;
+
 /** One page, or the page inside the value of a small bucket. */
 interface Page {
   readonly bytes: Uint8Array;
@@ -41,14 +43,14 @@ interface Element {
 
 export class BboltReader {
   readonly meta: Meta;
-  readonly #file: DiskFile;
+  readonly #file: ReadableFile;
   readonly #fileBytes: number;
   /** The last block read, and the page it begins with. */
   #block: Uint8Array = new Uint8Array(0);
   #blockPage = 0;
 
   /** The file stays open while the reader is used; the caller closes it. */
-  constructor(file: DiskFile) {
+  constructor(file: ReadableFile) {
     this.#file = file;
     this.#fileBytes = file.sizeBytes();
     this.meta = readMeta(file);
@@ -79,14 +81,21 @@ export class BboltReader {
     }
   }
 
-  /** The same in lists of `countMax`, for consumers that work in batches. */
-  *batches(bucketName: Uint8Array, countMax: number): Generator<Pair[], void, void> {
+  /** The same in lists of `countMax` or about `bytesMax`, for consumers that work in batches. */
+  *batches(
+    bucketName: Uint8Array,
+    countMax: number,
+    bytesMax: number = Number.POSITIVE_INFINITY,
+  ): Generator<Pair[], void, void> {
     let batch: Pair[] = [];
+    let sizeBytes = 0;
     for (const pair of this.pairs(bucketName)) {
       batch.push(pair);
-      if (batch.length < countMax) continue;
+      sizeBytes += pair[1].length;
+      if (batch.length < countMax && sizeBytes < bytesMax) continue;
       yield batch;
       batch = [];
+      sizeBytes = 0;
     }
     if (batch.length > 0) yield batch;
   }
@@ -186,7 +195,7 @@ export class BboltReader {
 }
 
 /** The valid meta page of the newer transaction. */
-function readMeta(file: DiskFile): Meta {
+function readMeta(file: ReadableFile): Meta {
   const first = maybeReadMetaAt(file, 0);
   if (first !== undefined) {
     const second = maybeReadMetaAt(file, first.pageSize);
@@ -200,7 +209,7 @@ function readMeta(file: DiskFile): Meta {
   throw new BboltError(`${file.path}: invalid database`);
 }
 
-function maybeReadMetaAt(file: DiskFile, position: number): Meta | undefined {
+function maybeReadMetaAt(file: ReadableFile, position: number): Meta | undefined {
   const bytes = new Uint8Array(META_BYTES);
   if (file.read(bytes, position) < META_BYTES) return undefined;
   const meta = maybeReadMeta(bytes);
@@ -211,7 +220,7 @@ function maybeReadMetaAt(file: DiskFile, position: number): Meta | undefined {
   return meta;
 }
 
-function parsePage(bytes: Uint8Array, id: number): Page {
+export function parsePage(bytes: Uint8Array, id: number): Page {
   if (bytes.length < PAGE_HEADER_BYTES) throw new BboltError(`page ${id}: too short`);
   const view = viewOf(bytes);
   const flags = view.getUint16(8, true);
@@ -226,7 +235,7 @@ function parsePage(bytes: Uint8Array, id: number): Page {
   return { bytes, view, isLeaf, count, id };
 }
 
-function leafElement(page: Page, index: number): Element {
+export function leafElement(page: Page, index: number): Element {
   const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
   const start = at + page.view.getUint32(at + 4, true);
   const middle = start + page.view.getUint32(at + 8, true);

@@ -58,7 +58,10 @@ export async function writeBboltFile(
     }
     const built = root.finish(0);
     await flush(file, pages);
-    if (built.kind === 'page') writeMetas(file, built.rootPage, pages.pageCount);
+    if (built.kind === 'page') {
+      const metas = encodeMetas(built.rootPage, pages.pageCount);
+      file.write(metas, metas.length, 0);
+    }
     if (options.durable !== false) await sync(file);
     return { sizeBytes: pages.pageCount * PAGE_BYTES, pairCount };
   } finally {
@@ -70,7 +73,7 @@ export async function writeBboltFile(
  * What the bucket of buckets holds for one: root page and sequence, and for a small one its only
  * page.
  */
-function bucketValue(tree: BuiltTree): Uint8Array {
+export function bucketValue(tree: BuiltTree): Uint8Array {
   const inline = tree.kind === 'inline' ? tree.page : new Uint8Array(0);
   const value = new Uint8Array(BUCKET_HEADER_BYTES + inline.length);
   if (tree.kind === 'page') writeU64(viewOf(value), 0, tree.rootPage);
@@ -78,12 +81,12 @@ function bucketValue(tree: BuiltTree): Uint8Array {
   return value;
 }
 
-function writeMetas(file: DiskFile, rootPage: number, pageCount: number): void {
+export function encodeMetas(rootPage: number, pageCount: number): Uint8Array {
   const bytes = new Uint8Array(2 * PAGE_BYTES);
   const meta = { pageSize: PAGE_BYTES, rootPage, pageCount };
   writeMeta(bytes, 0, { ...meta, txid: 2 });
   writeMeta(bytes.subarray(PAGE_BYTES), 1, { ...meta, txid: 1 });
-  file.write(bytes, bytes.length, 0);
+  return bytes;
 }
 
 function flush(file: DiskFile, pages: PageBuffer): Promise<void> {

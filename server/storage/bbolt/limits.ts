@@ -25,3 +25,15 @@ export const DEPTH_MAX: number = 32;
 /** Bytes gathered before a write, and read ahead when pages follow each other. */
 export const BLOCK_BYTES: number = 1 << 20;
 export const READ_AHEAD_BYTES: number = 256 << 10;
+
+/** Blocks share a leaf up to this size, so that about 6 % of a streamed database is padding. */
+export const STREAM_LEAF_BYTES: number = 32 << 10;
+
+/** Bytes of a streamed database that go from thread to thread at once. */
+export const STREAM_CHUNK_BYTES: number = 512 << 10;
+
+/** One leaf, or the small buckets and branches, of a streamed database: ten million leases fit. */
+export const STREAM_KEPT_BYTES_MAX: number = 1 << 30;
+
+/** Leaves for each branch page over all levels, at least: a page holds 120 revisions as keys. */
+export const BRANCH_CHILDREN_MIN: number = 100;

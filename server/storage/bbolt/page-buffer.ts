@@ -1,5 +1,7 @@
 // Owns the pages of a file being written: hands out page ids in order and keeps the bytes until
 // they are taken to the file. Page 0 and 1, the metas, are not among them.
+import { assert } from '../../../lib/base/assert.ts';
+import type { Block } from '../blocks/block.ts';
 import {
   ELEMENT_BYTES,
   PAGE_HEADER_BYTES,
@@ -49,24 +51,56 @@ export class PageBuffer {
 
   /** Appends a leaf page; returns its id. */
   writeLeaf(elements: LeafElements, sizeBytes: number): number {
-    const start = this.#reserve(sizeBytes);
     const id = this.pageCount;
-    const overflow = (this.length - start) / this.pageSize - 1;
-    const count = elements.keys.length;
-    writePageHeader(this.#view, start, { id, flags: PageFlag.leaf, count, overflow });
+    const start = this.#beginPage(PageFlag.leaf, elements.keys.length, sizeBytes);
     fillLeaf(this.bytes, this.#view, start, elements);
-    this.pageCount += 1 + overflow;
+    return id;
+  }
+
+  /** Like `clear`, when the caller keeps the old buffer. */
+  continueIn(bytes: Uint8Array): void {
+    this.clear();
+    this.bytes = bytes;
+    this.#view = viewOf(bytes);
+  }
+
+  /** Appends free pages up to a page id. */
+  skipTo(page: number): void {
+    assert(page >= this.pageCount, 'pages ascend');
+    const start = this.#reserve((page - this.pageCount) * this.pageSize);
+    this.bytes.fill(0, start, this.length);
+    this.pageCount = page;
+  }
+
+  /** Appends a leaf page with the records of some blocks; returns its id. */
+  writeBlocks(blocks: readonly Block[]): number {
+    const count = blocks.reduce((sum, block) => sum + block.count, 0);
+    const headBytes = PAGE_HEADER_BYTES + count * ELEMENT_BYTES;
+    const id = this.pageCount;
+    const sizeBytes = blocks.reduce((sum, block) => sum + block.payloadBytes, headBytes);
+    const start = this.#beginPage(PageFlag.leaf, count, sizeBytes);
+    let at = start + PAGE_HEADER_BYTES;
+    let data = start + headBytes;
+    for (const block of blocks) {
+      for (let i = 0; i < block.count; i++, at += ELEMENT_BYTES) {
+        const keyBytes = block.keyBytes(i);
+        this.#view.setUint32(at, 0, true);
+        this.#view.setUint32(at + 4, data + block.start(i) - at, true);
+        this.#view.setUint32(at + 8, keyBytes, true);
+        this.#view.setUint32(at + 12, block.start(i + 1) - block.start(i) - keyBytes, true);
+      }
+      this.bytes.set(block.payload(), data);
+      data += block.payloadBytes;
+    }
     return id;
   }
 
   /** Appends a branch page; returns its id. */
   writeBranch(elements: BranchElements, sizeBytes: number): number {
-    const start = this.#reserve(sizeBytes);
     const id = this.pageCount;
-    const overflow = (this.length - start) / this.pageSize - 1;
     const { keys, children } = elements;
     const count = keys.length;
-    writePageHeader(this.#view, start, { id, flags: PageFlag.branch, count, overflow });
+    const start = this.#beginPage(PageFlag.branch, count, sizeBytes);
     let at = start + PAGE_HEADER_BYTES;
     let data = at + count * ELEMENT_BYTES;
     for (let i = 0; i < count; i++) {
@@ -78,11 +112,20 @@ export class PageBuffer {
       at += ELEMENT_BYTES;
       data += key.length;
     }
-    this.pageCount += 1 + overflow;
     return id;
   }
 
-  /** Makes room for whole pages of zeros; returns where they begin in the buffer. */
+  /** Returns where the page begins in the buffer. The caller writes the rest of its `sizeBytes`. */
+  #beginPage(flags: number, count: number, sizeBytes: number): number {
+    const start = this.#reserve(sizeBytes);
+    const overflow = (this.length - start) / this.pageSize - 1;
+    writePageHeader(this.#view, start, { id: this.pageCount, flags, count, overflow });
+    this.bytes.fill(0, start + sizeBytes, this.length);
+    this.pageCount += 1 + overflow;
+    return start;
+  }
+
+  /** Makes room for whole pages; returns where they begin in the buffer. */
   #reserve(sizeBytes: number): number {
     const start = this.length;
     const end = start + Math.ceil(sizeBytes / this.pageSize) * this.pageSize;
@@ -92,7 +135,6 @@ export class PageBuffer {
       this.bytes = grown;
       this.#view = viewOf(grown);
     }
-    this.bytes.fill(0, start, end);
     this.length = end;
     return start;
   }

@@ -81,6 +81,11 @@ export class TreeBuilder {
     this.#lastKey = key;
   }
 
+  /** Adds a leaf that the caller has written, in place of its pairs. */
+  addLeaf(firstKey: Uint8Array, page: number): void {
+    this.#addChild(0, firstKey, page);
+  }
+
   /**
    * Writes what is left. A single leaf of at most `inlineBytesMax` is handed back instead of
    * written.
@@ -93,7 +98,7 @@ export class TreeBuilder {
       }
       return { kind: 'page', rootPage: this.#pages.writeLeaf(elements, this.#leafBytes) };
     }
-    this.#flushLeaf();
+    if (this.#keys.length > 0) this.#flushLeaf();
     // Closing a level may add the one above it.
     for (let i = 0; ; i++) {
       const level = must(this.#levels[i], 'level of a branch');
@@ -106,6 +111,7 @@ export class TreeBuilder {
   #maybeFinishLevel(level: Level, i: number): number | undefined {
     const { held, current } = level;
     if (held === undefined) {
+      if (current.children.length === 1) return current.children[0];
       return this.#pages.writeBranch(current, current.sizeBytes);
     }
     const hasOneChild = current.children.length < 2;

@@ -20,9 +20,14 @@ export class MemoryDatabases {
   }
 
   /** An export that nobody wants any more is left to the garbage collector. */
-  openExports(): Pick<SnapshotExports, 'open' | 'stop'> {
+  openExports(): Pick<SnapshotExports, 'open' | 'stream' | 'stop'> {
+    const open: SnapshotExports['open'] = (_lane, onView) => ({
+      opened: this.#export(onView),
+      abandon: () => undefined,
+    });
     return {
-      open: (_lane, onView) => ({ opened: this.#export(onView), abandon: () => undefined }),
+      open,
+      stream: open,
       stop: () => Promise.resolve(),
     };
   }

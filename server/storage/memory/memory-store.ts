@@ -9,8 +9,6 @@ import {
 import { copyBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
 import { BboltError } from '../bbolt/page.ts';
-import { Accounting } from '../rocks/accounting.ts';
-import { MetaBuckets } from '../rocks/meta-buckets.ts';
 import {
   isRevisionKey,
   isTombstoneKey,
@@ -19,7 +17,9 @@ import {
   RevisionKeyScratch,
   subOf,
   TOMBSTONE_KEY_BYTES,
-} from '../rocks/revision-key.ts';
+} from '../blocks/revision-key.ts';
+import { Accounting } from '../rocks/accounting.ts';
+import { MetaBuckets } from '../rocks/meta-buckets.ts';
 import type { ViewedStore } from '../rocks/store-hash.ts';
 import { BUCKET_NAMES, type BucketName } from '../rocks/view.ts';
 import { RevisionList } from './revision-list.ts';

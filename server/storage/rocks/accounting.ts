@@ -51,6 +51,10 @@ export class Accounting {
     this.#inUseBytes -= keyBytes + valueBytes + RECORD_OVERHEAD_BYTES;
   }
 
+  removeRecords(count: number, keyAndValueBytes: number): void {
+    this.#inUseBytes -= keyAndValueBytes + count * RECORD_OVERHEAD_BYTES;
+  }
+
   /** Takes over what is in use from the accounting of a generation with the same records. */
   follow(inUseBytes: number): void {
     this.#inUseBytes = inUseBytes;

@@ -1,97 +1,70 @@
-// Owns copying the live records into a successor while writes go on. Every write since the start
-// went to both generations, so only what is older has to be copied, in slices:
+// Copies the live records into a successor while writes go on:
 //
-// 1. revisions never change. They are read through a stream that keeps the state of the start; one
-// that is deleted
-//    after the start and before its copy is left out by the successor, one deleted later is deleted from both.
-// 2. the small buckets are copied from memory, which holds their newest values, at a moment without
-// staged writes.
+// 1. A thread copies the revisions. They are only appended, so it can catch up.
+// 2. The event loop copies the last few, and repeats the deletions made since the start.
+// 3. From then on every write goes to both generations, and the small buckets are copied from
+//    memory, which holds their newest values.
 
-import { statfsSync } from 'node:fs';
-import { at } from '../../../lib/base/assert.ts';
-import { GenerationBuildError } from './errors.ts';
-import { COPY_FREE_BYTES_MIN, SLICE_BYTES, SLICE_ROWS } from './limits.ts';
-import { type MetaBuckets, MetaKeyScratch } from './meta-buckets.ts';
+import type { Generation } from './generation.ts';
+import { endOf, type Layout, scanFrom } from './layout.ts';
+import { CATCH_UP_RECORDS, SLICE_ROWS } from './limits.ts';
+import { MetaKeyScratch } from './meta-buckets.ts';
 import { Pacer } from './pacer.ts';
-import { isTombstoneKey } from './revision-key.ts';
-import type { RowStream } from './row-stream.ts';
+import { StoreThread } from './store-thread.ts';
+import { loadState, type StoredState } from './stored-state.ts';
 import type { Successor } from './successor.ts';
 
 export interface CopyJob {
+  readonly live: Generation;
+  readonly state: StoredState;
   readonly successor: Successor;
-  /** The revisions of the live generation, as they were when the successor got its first write. */
-  readonly revisions: RowStream;
-  readonly meta: MetaBuckets;
-  /** Resolves in a moment without staged writes. */
+  /** Resolves in a moment without staged writes. Rejects when the copy must not go on. */
   whenCommitted(): Promise<void>;
-  /** Throws when the copy must not go on. */
-  check(): void;
 }
 
-/**
- * A check that throws before the copy fills the disk, on which the member goes on writing its log.
- * On a disk that is nearly full already, the copy may take half of the rest.
- */
-export function roomCheck(directory: string): () => void {
-  const freeBytes = (): number => {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
-  };
-  const keptBytes = Math.min(COPY_FREE_BYTES_MIN, freeBytes() / 2);
-  return () => {
-    if (freeBytes() >= keptBytes) return;
-    throw new GenerationBuildError(
-      'no space left on device: defragmentation needs room for a second copy of the data in use',
-    );
-  };
-}
-
-export async function copyLiveRecords(job: CopyJob): Promise<void> {
+/** Returns the layout of the successor, which is complete but not synced. */
+export async function copyLiveRecords(job: CopyJob): Promise<Layout> {
+  const { live, state, successor } = job;
+  const thread = await StoreThread.open(live, successor.generation, state.accounting.inUseBytes);
+  await thread.call('copyRevisions', state.layout.first()).finally(() => thread.close());
+  // Most of it is on the disk before the member's own syncs have to wait for it.
+  await successor.generation.sync();
+  const { layout } = await loadState(successor.generation);
   const pacer = new Pacer();
-  await copyRevisions(job, pacer);
+  await catchUp(job, layout, pacer);
   await copyMeta(job, pacer);
+  return layout;
 }
 
-async function copyRevisions(job: CopyJob, pacer: Pacer): Promise<void> {
-  for (let finished = false; !finished; ) {
-    const batch = await job.revisions.next(SLICE_ROWS);
-    finished = batch.finished;
-    let sizeBytes = 0;
-    for (let i = 0; i < batch.rows.length; i += 2) {
-      const key = at(batch.rows, i);
-      const value = at(batch.rows, i + 1);
-      job.successor.copyRevision(key, value, isTombstoneKey(key));
-      sizeBytes += value.length;
-      if (sizeBytes < SLICE_BYTES) continue;
-      await endSlice(job, pacer);
-      sizeBytes = 0;
-    }
-    await endSlice(job, pacer);
+async function catchUp(job: CopyJob, layout: Layout, pacer: Pacer): Promise<void> {
+  const { state, successor } = job;
+  // Slices grow, so that no rate of writes stays ahead.
+  for (let limit = CATCH_UP_RECORDS; ; limit += CATCH_UP_RECORDS) {
+    await pacer.pauseFor(successor.generation);
+    await job.whenCommitted();
+    const records = scanFrom(state.layout, endOf(layout), limit);
+    layout.remove(successor.deletions.splice(-limit));
+    for (const { main, sub, tombstone, value } of records)
+      layout.append(main, sub, tombstone, value);
+    layout.write();
+    if (records.length < limit && successor.deletions.length === 0) break;
   }
+  successor.follow(layout);
 }
 
+/** Without staged writes the batch of the successor is empty, so the copies can use it. */
 async function copyMeta(job: CopyJob, pacer: Pacer): Promise<void> {
+  const { generation } = job.successor;
   const scratch = new MetaKeyScratch();
   let rowCount = 0;
   await job.whenCommitted();
-  for (const [bucket, key, value] of job.meta.all()) {
-    job.successor.generation.copyMeta(scratch.encode(bucket, key), value);
-    rowCount += 1;
-    if (rowCount < SLICE_ROWS) continue;
-    await endSlice(job, pacer);
+  for (const [bucket, key, value] of job.state.meta.all()) {
+    generation.putMeta(scratch.encode(bucket, key), value);
+    if (++rowCount % SLICE_ROWS !== 0) continue;
+    generation.write();
+    await pacer.pauseFor(generation);
     await job.whenCommitted();
-    rowCount = 0;
   }
-  await endSlice(job, pacer);
-}
-
-/** Writes the copies before anything else runs: a later deletion must find them in the database. */
-async function endSlice(job: CopyJob, pacer: Pacer): Promise<void> {
-  try {
-    job.successor.generation.writeCopies();
-  } catch (cause) {
-    throw new GenerationBuildError('cannot write the copy', { cause });
-  }
-  await pacer.pauseFor(job.successor.generation);
-  job.check();
+  job.successor.putSizes(job.state.accounting.inUseBytes);
+  generation.write();
 }

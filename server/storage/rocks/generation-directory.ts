@@ -9,7 +9,7 @@
 // Opening reads first (look, inspect-generation.ts) and changes nothing unless all of it fits
 // together.
 
-import { copyFile, readdir, readFile, rm, truncate } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
@@ -19,7 +19,13 @@ import { syncFile } from './files.ts';
 import { Generation } from './generation.ts';
 import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
 import type { LastWrites } from './last-writes.ts';
-import { GENERATION_NAME, generationName, parsePointer, writePointer } from './pointer.ts';
+import {
+  GENERATION_NAME,
+  generationName,
+  generationNumber,
+  parsePointer,
+  writePointer,
+} from './pointer.ts';
 import { makeAsideFolder, setAside } from './set-aside.ts';
 import { refuseNewerFormat } from './store-format.ts';
 import { moveStrangers } from './strangers.ts';
@@ -55,6 +61,8 @@ export class GenerationDirectory {
   readonly #logger: Logger;
   readonly #flushBytes: number;
   #liveNumber: number;
+  /** Of the generation created last. */
+  #lastNumber = 0;
   /**
    * Something was wrong or could not be checked: what is not needed is put aside instead of
    * removed.
@@ -97,16 +105,34 @@ export class GenerationDirectory {
 
   /** An empty generation beside the live one. */
   async create(): Promise<Generation> {
-    const directory = this.#pathOf(this.#liveNumber + 1);
-    await rm(directory, { recursive: true, force: true });
-    return Generation.create(directory, this.#flushBytes);
+    // One that is not live may hold a received snapshot.
+    const numbers = (await listGenerations(this.path)).map(generationNumber);
+    this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
+    const directory = this.#pathOf(this.#lastNumber);
+    try {
+      await mkdir(directory);
+      await syncDirectory(this.path);
+      return await Generation.create(directory, this.#flushBytes);
+    } catch (error) {
+      await rm(directory, { recursive: true, force: true });
+      throw error;
+    }
   }
 
-  /** Makes the generation `create` returned the live one, durably. It must be synced. */
-  async makeCurrent(): Promise<void> {
-    await syncDirectory(this.path);
-    await writePointer(path.join(this.path, CURRENT), this.#liveNumber + 1);
-    this.#liveNumber += 1;
+  /** Opens a complete generation that is not live. Throws StoreOpenError. */
+  async reopen(number: number): Promise<Generation> {
+    const directory = this.#pathOf(number);
+    if ((await inspectGeneration(directory)).kind !== 'whole') {
+      throw new StoreOpenError('unreadable', `the snapshot in ${directory} is missing or damaged`);
+    }
+    return Generation.open(directory, this.#flushBytes);
+  }
+
+  /** Makes a generation the live one, durably. It must be synced. */
+  async makeCurrent(generation: Generation): Promise<void> {
+    const number = generationNumber(generation.path);
+    await writePointer(path.join(this.path, CURRENT), number);
+    this.#liveNumber = number;
   }
 
   /** Closes a generation that is not live and removes its files. */

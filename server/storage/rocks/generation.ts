@@ -27,23 +27,16 @@ import native from '@nxtedition/rocksdb/binding.js';
 import { assert, must } from '../../../lib/base/assert.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
-import {
-  BALLAST_BYTES,
-  BALLAST_COUNT,
-  CACHED_READ_KEYS_MAX,
-  MEMTABLES_PER_FLUSH,
-  READ_AHEAD_BYTES,
-} from './limits.ts';
+import { BALLAST_BYTES, BALLAST_COUNT, MEMTABLES_PER_FLUSH } from './limits.ts';
 import { LogWriteback } from './log-writeback.ts';
 import { BALLAST_KEY } from './meta-buckets.ts';
 import { RowStream } from './row-stream.ts';
 import { SyncedLogsFile } from './synced-logs.ts';
 import { TableWriteback } from './table-writeback.ts';
 import { openOptionsOf } from './tuning.ts';
-
-const UNCACHED = { fillCache: false };
 
 export type ColumnName = 'revisions' | 'meta';
 
@@ -61,17 +54,11 @@ export class Generation {
   readonly #columns: Columns;
   readonly #batch: External;
   /**
-   * Rows copied into this generation, apart from the batch, which may hold writes not to be seen
-   * yet.
-   */
-  readonly #copies: External;
-  /**
    * The revisions are the default column, which the native layer takes fastest: as no option at
    * all.
    */
   readonly #metaChoice: ColumnChoice;
   readonly #scanOptions: IteratorOptions;
-  readonly #oneKey: Uint8Array[];
   /** Bytes of revisions written since the meta column was last made to flush. */
   #revisionBytes: number;
   readonly #borrowers: Set<Borrower>;
@@ -89,7 +76,6 @@ export class Generation {
     this.#db = db;
     this.#columns = columns;
     this.#batch = native.batch_init();
-    this.#copies = native.batch_init();
     this.#metaChoice = { column: columns.meta };
     this.#scanOptions = {
       gte: undefined,
@@ -99,7 +85,6 @@ export class Generation {
       valueEncoding: 'buffer',
       fillCache: false,
     };
-    this.#oneKey = [];
     this.#revisionBytes = 0;
     this.#borrowers = new Set();
     this.#syncs = new Set();
@@ -210,53 +195,11 @@ export class Generation {
     this.#write(this.#batch);
   }
 
-  copyRevision(key: Uint8Array, value: Uint8Array): void {
-    this.#putBytes += key.length + value.length;
-    native.batch_put(this.#copies, key, value, undefined);
-  }
-
-  copyMeta(key: Uint8Array, value: Uint8Array): void {
-    native.batch_put(this.#copies, key, value, this.#metaChoice);
-  }
-
-  /** Writes the copied rows. */
-  writeCopies(): void {
-    this.#write(this.#copies);
-  }
-
-  get(key: Uint8Array): Uint8Array | undefined {
-    this.#oneKey[0] = key;
-    return this.getMany(this.#oneKey)[0];
-  }
-
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
     assert(this.#closing === undefined, 'read of a closed store');
-    const options = keys.length > CACHED_READ_KEYS_MAX ? UNCACHED : undefined;
     try {
       // null would mean cut short by a deadline or a size limit, and neither is set.
-      return native.db_get_many_sync(this.#db, keys, options) as (Uint8Array | undefined)[];
-    } catch (cause) {
-      throw this.#readError(cause);
-    }
-  }
-
-  /**
-   * Brings the revisions that follow a stored one into the system's cache, with one read: an
-   * iterator does that when it is made.
-   */
-  readAhead(key: Uint8Array): void {
-    const options: IteratorOptions = {
-      ...this.#scanOptions,
-      column: this.#columns.default,
-      gte: key,
-      lt: Buffer.concat([key, Uint8Array.of(0)]),
-      readaheadSize: READ_AHEAD_BYTES,
-      // Either would make the read smaller.
-      autoReadaheadSize: false,
-      asyncIO: false,
-    };
-    try {
-      native.iterator_close(native.iterator_init(this.#db, options));
+      return native.db_get_many_sync(this.#db, keys, undefined) as (Uint8Array | undefined)[];
     } catch (cause) {
       throw this.#readError(cause);
     }
@@ -304,13 +247,15 @@ export class Generation {
     }
   }
 
-  /**
-   * Rows of a column from a key on, or between two, as they are now, to be read over time. Must be
-   * closed.
-   */
-  openStream(column: ColumnName, from: Uint8Array | undefined, to?: Uint8Array): RowStream {
+  /** The rows that hold the revisions from one on; see openStream. */
+  openRevisions({ main, sub }: Revision): RowStream {
+    return this.openStream('revisions', new RevisionKeyScratch().encode(main, sub, false));
+  }
+
+  /** Rows of a column from a key on, as they are now, to be read over time. Must be closed. */
+  openStream(column: ColumnName, from: Uint8Array | undefined): RowStream {
     assert(this.#closing === undefined, 'read of a closed store');
-    const stream = new RowStream(this.#db, this.#column(column), from, to);
+    const stream = new RowStream(this.#db, this.#column(column), from);
     this.lend(stream);
     return stream;
   }
@@ -356,11 +301,6 @@ export class Generation {
     // The preset for small memtables flushes two at once and lets up to six wait.
     if (this.flushBytes < FLUSH_BYTES_MAX) return this.#waitingMemtables() > MEMTABLES_PER_FLUSH;
     return activeBytes > this.flushBytes / 2;
-  }
-
-  /** About how many revisions there are. */
-  revisionCountEstimate(): number {
-    return Number(native.db_get_property(this.#db, 'rocksdb.estimate-num-keys'));
   }
 
   /** Bytes of the files, logs included. */

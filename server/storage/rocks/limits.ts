@@ -28,26 +28,6 @@ export const FLUSH_BYTES_MIN: number = 4 * 1024 * 1024;
 export const BALLAST_BYTES: number = META_MEMTABLE_BYTES / 4 + 4096;
 export const BALLAST_COUNT = 2;
 
-/**
- * Block cache of the key column. mvcc caches hot values above us and the operating system caches
- * the files, so this only has to hold the blocks of small reads.
- */
-export const KEY_CACHE_BYTES: number = 8 * 1024 * 1024;
-
-/** A read of more keys is a list: its blocks would be evicted before anybody asks again. */
-export const CACHED_READ_KEYS_MAX = 16;
-
-/**
- * Lists that go through the store in order make it read ahead after each interval, a little more
- * than the next one. Records of 1 KiB that are not in memory then take 6 instead of 20 us; those
- * that are 0.4 us more. Four times the bytes were slower for both.
- */
-export const READ_AHEAD_INTERVAL_BYTES: number = 256 * 1024;
-export const READ_AHEAD_BYTES: number = 320 * 1024;
-
-/** A list with fewer records than one in so many revisions would use little of what is read. */
-export const SEQUENTIAL_REVISIONS_PER_RECORD = 2;
-
 /** Block cache of the meta column: it is read once, at open. */
 export const META_CACHE_BYTES: number = 256 * 1024;
 
@@ -90,10 +70,7 @@ export const SLICE_MS = 2;
 export const VIEW_ROWS = 512;
 
 /** Bytes after which a view's step ends early. */
-export const VIEW_BYTES: number = 1024 * 1024;
-
-/** Key buffers kept for reading many revisions at once; longer requests are split. */
-export const GET_MANY_KEYS = 1024;
+export const VIEW_BYTES: number = 512 * 1024;
 
 /**
  * Longest key of a small bucket, bucket byte included. etcd's longest are user and role names,
@@ -106,59 +83,17 @@ export const META_KEY_SCRATCH_BYTES = 512;
 export const FLUSH_POLL_MS = 5;
 
 /**
- * A run of deleted revisions is worth a jump from this many on: a jump costs a new iterator, 17 us,
- * stepping over a deleted record 0.35 us.
+ * Longest the event loop waits for the snapshot thread to fix its view, 0.1 ms as a rule. After so
+ * many tries the snapshot is written on the event loop, in slices.
  */
-export const DELETED_RUN_RECORDS_MIN = 64;
+export const VIEW_GATE_MS = 4;
+export const VIEW_GATE_TRIES = 20;
 
 /**
- * Runs of deleted revisions remembered, 50 bytes each. More mean 4 million deleted records; the
- * shorter runs are forgotten then.
- */
-export const DELETED_RUNS_MAX: number = 64 * 1024;
-
-/**
- * Pairs taken from a bbolt file at a time. With the largest values that is 100 MB of memory for a
- * moment.
- */
-export const IMPORT_ROWS = 64;
-
-/**
- * Longest the event loop waits for the snapshot thread to fix its view, 0.1 ms as a rule. Past it
- * the snapshot is written on the event loop, in slices.
- */
-export const VIEW_GATE_MS = 8;
-
-/**
- * The priority ("nice") of the thread that writes a snapshot: about a tenth of the event loop's
+ * Added to the "nice" of a thread that does bulk work: about a tenth of the event loop's
  * share of a processor that both want.
  */
-export const SNAPSHOT_THREAD_PRIORITY = 10;
-
-/**
- * Revisions from which on a start reads them in a thread: below it the thread's own start, 50 ms,
- * is not worth it.
- */
-export const PREFETCH_RECORDS_MIN = 100_000;
-
-/**
- * Rows per chunk of the prefetch, and chunks on their way from each thread: with small records some
- * 10 MB. A chunk ends early past VIEW_BYTES, so large records make it 64 MB.
- */
-export const PREFETCH_ROWS = 512;
-export const PREFETCH_CHUNKS_MAX = 64;
-
-/**
- * Threads of a prefetch: they take a record out of the store in 2 us, the event loop's thread puts
- * it into its index in 1.
- */
-export const PREFETCH_LANES = 2;
-
-/**
- * Records that one thread reads in one go: what fits into its chunks while the other one's are
- * taken.
- */
-export const PREFETCH_SEGMENT_RECORDS: number = (PREFETCH_ROWS * PREFETCH_CHUNKS_MAX) / 2;
+export const THREAD_PRIORITY = 10;
 
 /** The file of a generation that holds what the next start need not compute; kept-image.ts. */
 export const IMAGE_FILE = 'index.image';
@@ -175,11 +110,6 @@ export const IMAGE_FREE_BYTES_MIN: number = 512 * 1024 * 1024;
  */
 export const IMAGE_COMMIT_WAIT_MS = 1000;
 export const COMMIT_POLL_MS = 1;
-
-/**
- * A prefetch that has nothing for this long is given up. It must have started its thread by then.
- */
-export const PREFETCH_WAIT_MS = 3000;
 
 /**
  * A table being written is synced whenever this much was added: a log's sync on the same disk then
@@ -217,3 +147,28 @@ export const ASIDE_COUNT_MAX = 3;
 
 /** A defragmentation leaves this much of the disk free: one segment of the write-ahead log. */
 export const COPY_FREE_BYTES_MIN: number = 64 * 1024 * 1024;
+
+/** Blocks in one call of RocksDB, which looks up 32 keys at a time itself. */
+export const READ_BLOCKS_MAX = 32;
+
+/** Blocks that are freed together: one call costs as much as a read. */
+export const FREED_BLOCKS_MIN = 16;
+
+/** Work on less data is over before a thread has started, which takes 40 ms and 10 MB. */
+export const THREAD_WORK_BYTES_MIN: number = 8 * 1024 * 1024;
+
+/** Chunks on their way between the event loop and a thread, so that neither waits for the other. */
+export const CHUNKS_IN_FLIGHT = 4;
+
+/** A batch of a sweep. The event loop writes what is left of it in a millisecond at most. */
+export const SWEEP_BLOCKS = 512;
+export const SWEEP_BYTES: number = 1024 * 1024;
+
+/** Rounds in which a defragmentation's thread copies what was written during the round before. */
+export const COPY_ROUNDS_MAX = 16;
+
+/** Records of the first slice in which the event loop copies the rest: one commit's worth. */
+export const CATCH_UP_RECORDS = 64;
+
+/** A received file up to this size is a pointer to a generation, not a database. */
+export const POINTER_BYTES_MAX = 64;

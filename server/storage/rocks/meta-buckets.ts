@@ -33,6 +33,18 @@ export const UNFINISHED_KEY: Uint8Array = new Uint8Array([0, 2]);
 /** The key of bytes that mean nothing (generation.ts says what for). */
 export const BALLAST_KEY: Uint8Array = new Uint8Array([0, 1]);
 
+/** The key of a page of the block directory: 0, 3, and its id in six bytes. */
+export function directoryKey(id: number): Uint8Array {
+  const key = Buffer.of(0, 3, 0, 0, 0, 0, 0, 0);
+  key.writeUIntBE(id, 2, 6);
+  return key;
+}
+
+/** The id of a directory page, or undefined for another key. */
+export function directoryPageOf(key: Uint8Array): number | undefined {
+  return key[0] === 0 && key[1] === 3 ? Buffer.from(key).readUIntBE(2, 6) : undefined;
+}
+
 /** The bucket a stored key belongs to, or undefined for our own records. */
 export function bucketOfKey(key: Uint8Array): MetaBucket | undefined {
   return META_BUCKETS.find((bucket) => BUCKET_BYTES[bucket] === key[0]);

@@ -4,8 +4,11 @@
 //
 //   0000000000000002 crc32 6f1b2a90
 
+import { readFile, stat } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { replaceFile } from './files.ts';
+import { POINTER_BYTES_MAX } from './limits.ts';
 
 export const GENERATION_NAME: RegExp = /^[0-9a-f]{16}$/;
 
@@ -30,6 +33,16 @@ export function parsePointer(text: string): Pointer | undefined {
   if (!Number.isSafeInteger(generation)) return undefined;
   if (crc !== undefined && crc !== hexCrc(name)) return undefined;
   return { generation, isChecked: crc !== undefined };
+}
+
+/** The generation that a received file names; undefined when the file is a database itself. */
+export async function readReceivedPointer(file: string): Promise<number | undefined> {
+  if ((await stat(file)).size > POINTER_BYTES_MAX) return undefined;
+  return parsePointer(await readFile(file, 'latin1'))?.generation;
+}
+
+export function generationNumber(directory: string): number {
+  return Number.parseInt(basename(directory), 16);
 }
 
 export function generationName(generation: number): string {

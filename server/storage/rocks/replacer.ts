@@ -1,25 +1,24 @@
 // Owns replacing the whole database while it is in use, for a defragmentation or an installed
 // snapshot: the next generation is built beside the live one, made durable, and then switched to;
-// the old one goes when nobody reads it any more. While a defragmentation runs every write goes to
-// both, and what the successor does not have yet is copied in slices (defragment.ts).
+// the old one goes when nobody reads it any more. defragment.ts does the copying.
 
 import { AssertionError, assert } from '../../../lib/base/assert.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import { copyLiveRecords, roomCheck } from './defragment.ts';
+import { copyLiveRecords } from './defragment.ts';
 import { GenerationBuildError, StoreFatalError } from './errors.ts';
-import { type BucketSources, fillGeneration } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
 import type { GenerationDirectory } from './generation-directory.ts';
-import type { StoredState } from './stored-state.ts';
+import type { Layout } from './layout.ts';
+import { loadState, type StoredState } from './stored-state.ts';
 import { Successor } from './successor.ts';
 
 /** The backend whose database is replaced. */
 export interface ReplacerHost {
   live(): Generation;
   state(): StoredState;
-  /** No revision is live before this key; undefined where that is not known. */
-  firstRevisionKey(): Uint8Array | undefined;
+  /** Resolves when no compaction sweeps. */
+  whenSwept(): Promise<void>;
   /** Resolves in a moment without staged writes, or after an abort. */
   whenCommitted(signal: AbortSignal): Promise<void>;
   /** Undefined: to the live generation alone again. */
@@ -35,6 +34,8 @@ export class Replacer {
   readonly #host: ReplacerHost;
   /** Old generations that are still read by views. */
   readonly #retiring: Set<Generation> = new Set();
+  /** Generations that are being built, or wait to be installed. */
+  readonly #spare: Set<Generation> = new Set();
   #defragmenting: Promise<void> | undefined = undefined;
   #replacing: Promise<void> | undefined = undefined;
   readonly #closing: AbortController = new AbortController();
@@ -62,10 +63,44 @@ export class Replacer {
     return this.#defragmenting;
   }
 
-  /** See RocksBackend.replaceContents. */
-  replaceContents(buckets: BucketSources): Promise<void> {
+  /**
+   * Fills a new generation and makes it durable, for `replaceWith` or `discard`. Throws
+   * GenerationBuildError, and nothing is left of it then.
+   */
+  async build(
+    fill: (empty: Generation, signal: AbortSignal) => Promise<void>,
+  ): Promise<Generation> {
+    const { signal } = this.#closing;
+    const generation = await this.#createGeneration();
+    this.#spare.add(generation);
+    try {
+      signal.throwIfAborted();
+      await fill(generation, signal);
+      signal.throwIfAborted();
+      await generation.sync();
+      return generation;
+    } catch (cause) {
+      await this.discard(generation);
+      throw asBuildError(cause);
+    }
+  }
+
+  /** Opens a generation that an earlier process has built. */
+  async reopen(number: number): Promise<Generation> {
+    const generation = await this.#generations.reopen(number);
+    this.#spare.add(generation);
+    return generation;
+  }
+
+  /** Removes a generation that was built, unless it was installed. */
+  async discard(generation: Generation): Promise<void> {
+    if (this.#spare.delete(generation)) await this.#generations.discard(generation);
+  }
+
+  /** Installs the generation that `prepare` returns; see RocksBackend.replaceContents. */
+  replaceWith(prepare: () => Promise<Generation>): Promise<void> {
     assert(this.#replacing === undefined, 'the content is already being replaced');
-    this.#replacing = this.#replaceContents(buckets).finally(() => {
+    this.#replacing = this.#replaceWith(prepare).finally(() => {
       this.#replacing = undefined;
     });
     return this.#replacing;
@@ -74,8 +109,10 @@ export class Replacer {
   /** Gives up the work under way. Afterwards only the live generation is open. */
   async close(): Promise<void> {
     this.#closing.abort(new GenerationBuildError('the store is closing'));
-    await this.#host.live().closeBorrowers();
+    await Promise.all([this.#host.live(), ...this.#spare].map((one) => one.closeBorrowers()));
     await Promise.allSettled([this.#defragmenting, this.#replacing]);
+    // The raft log may have recorded their snapshot, so the next start decides on them.
+    await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
     await Promise.all(
       [...this.#retiring].map((generation) => this.#generations.discard(generation)),
     );
@@ -83,73 +120,45 @@ export class Replacer {
 
   async #defragment(): Promise<void> {
     await this.#replacing?.catch(() => undefined);
+    await this.#host.whenSwept();
     const successor = new Successor(await this.#createGeneration());
+    const state = this.#host.state();
+    const whenCommitted = async (): Promise<void> => {
+      await this.#host.whenCommitted(this.#closing.signal);
+      this.#checkSuccessor(successor);
+    };
+    let layout: Layout;
     try {
-      // From here to the stream nothing else runs: a write is either in the stream or goes to both.
-      await this.#whenCommitted();
       this.#checkSuccessor(successor);
       this.#host.writeAlsoTo(successor);
-      await this.#fillSuccessor(successor);
+      layout = await copyLiveRecords({ live: this.#host.live(), state, successor, whenCommitted });
+      await successor.sync();
+      this.#checkSuccessor(successor);
     } catch (cause) {
       this.#host.writeAlsoTo(undefined);
       await this.#generations.discard(successor.generation);
       throw asBuildError(cause);
     }
-    await this.#makeCurrent();
+    await this.#makeCurrent(successor.generation);
     if (successor.failure !== undefined) {
       throw new StoreFatalError(`cannot write the store: ${messageOf(successor.failure)}`);
     }
     this.#host.writeAlsoTo(undefined);
-    const state = this.#host.state();
+    state.layout = layout;
     successor.accounting.follow(state.accounting.inUseBytes);
     state.accounting = successor.accounting;
     this.#switchTo(successor.generation);
   }
 
-  async #fillSuccessor(successor: Successor): Promise<void> {
-    const checkRoom = roomCheck(this.#generations.path);
-    const revisions = this.#host.live().openStream('revisions', this.#host.firstRevisionKey());
-    try {
-      await copyLiveRecords({
-        successor,
-        revisions,
-        meta: this.#host.state().meta,
-        whenCommitted: () => this.#whenCommitted(),
-        check: () => {
-          this.#checkSuccessor(successor);
-          checkRoom();
-        },
-      });
-    } finally {
-      await revisions.close();
-    }
-    // The record of sizes, which is no bucket's.
-    await this.#whenCommitted();
-    successor.commit(this.#host.state().accounting.inUseBytes);
-    await successor.sync();
-    this.#checkSuccessor(successor);
-  }
-
-  async #replaceContents(buckets: BucketSources): Promise<void> {
+  async #replaceWith(prepare: () => Promise<Generation>): Promise<void> {
     await this.#defragmenting?.catch(() => undefined);
-    const generation = await this.#createGeneration();
-    let state: StoredState;
-    try {
-      state = await fillGeneration(generation, buckets);
-      await generation.sync();
-    } catch (cause) {
-      await this.#generations.discard(generation);
-      throw asBuildError(cause);
-    }
-    await this.#makeCurrent();
+    const generation = await prepare();
+    this.#closing.signal.throwIfAborted();
+    const state = await loadState(generation);
+    assert(this.#spare.delete(generation), 'a generation is installed once');
+    await this.#makeCurrent(generation);
     this.#switchTo(generation);
     this.#host.startOver(state);
-  }
-
-  /** Writes that are staged when the store closes are never committed. */
-  async #whenCommitted(): Promise<void> {
-    await this.#host.whenCommitted(this.#closing.signal);
-    this.#closing.signal.throwIfAborted();
   }
 
   async #createGeneration(): Promise<Generation> {
@@ -165,9 +174,9 @@ export class Replacer {
    * After a failure here nobody knows which generation the next start finds, so it is not one to
    * survive.
    */
-  async #makeCurrent(): Promise<void> {
+  async #makeCurrent(generation: Generation): Promise<void> {
     try {
-      await this.#generations.makeCurrent();
+      await this.#generations.makeCurrent(generation);
     } catch (cause) {
       throw new StoreFatalError(`cannot switch the store: ${messageOf(cause)}`, { cause });
     }

@@ -3,32 +3,36 @@
 // and the consistent index in each batch says from where to replay it.
 //
 // Replacing the whole database is replacer.ts's work; while it defragments there is a `successor`,
-// and every write goes to both.
+// which is told of every write.
 
 import { assert, broken } from '../../../lib/base/assert.ts';
-import type { Backend, MetaBucket, RevisionRecord } from '../../../lib/base/backend.ts';
+import type {
+  Backend,
+  MetaBucket,
+  RevisionRecord,
+  Sweep,
+  SweepRule,
+} from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
-import type { BucketSources } from './fill-generation.ts';
+import type { BlockDirectory } from '../blocks/block-directory.ts';
+import { REVISION_KEY_BYTES, type Revision, TOMBSTONE_KEY_BYTES } from '../blocks/revision-key.ts';
+import { BlockLayout } from './block-layout.ts';
+import { BlockSweep, type SweepHost } from './block-sweep.ts';
+import { type BucketSources, GenerationFiller } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';
 import { ImageFile, KeptImage, removeImage } from './kept-image.ts';
-import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS, PREFETCH_RECORDS_MIN } from './limits.ts';
+import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS } from './limits.ts';
 import { MetaKeyScratch, STAT_KEY } from './meta-buckets.ts';
+import { loadNativeCrc } from './native-crc.ts';
 import { Replacer } from './replacer.ts';
-import {
-  FIRST_MAIN,
-  REVISION_KEY_BYTES,
-  RevisionKeyScratch,
-  TOMBSTONE_KEY_BYTES,
-} from './revision-key.ts';
-import { RevisionPrefetch } from './revision-prefetch.ts';
 import { RevisionReader } from './revision-reader.ts';
 import { StagedRevisions } from './staged-revisions.ts';
+import { isWorthThread } from './store-thread.ts';
 import { loadState, type StoredState } from './stored-state.ts';
 import type { Successor } from './successor.ts';
-import { canRunThreads } from './thread-script.ts';
 import { flushBytesOn } from './tuning.ts';
 import { markUnfinished, unmarkUnfinished } from './unfinished.ts';
 import { BackendView } from './view.ts';
@@ -71,19 +75,16 @@ export class RocksBackend implements Backend {
   readonly #reader: RevisionReader;
   /** Whether the live generation has an image of the index. */
   #hasImage: boolean;
-  /**
-   * Nothing was read up to the end yet, or written: the next scan up to the end is the one of a
-   * start.
-   */
-  #isUnread: boolean;
-  readonly #revisionKey: RevisionKeyScratch;
+  readonly #logger: Logger;
+  /** One of each runs at a time. */
+  readonly #sweeps: { compaction?: BlockSweep; hash?: BlockSweep } = {};
   readonly #metaKey: MetaKeyScratch;
   #isStaged: boolean;
   /** True when a transaction was written in part. */
   #isUnfinished: boolean;
   /** How many wait for a moment without staged writes. */
   #awaiting: number;
-  readonly #replacer: Replacer;
+  readonly replacer: Replacer;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -93,22 +94,21 @@ export class RocksBackend implements Backend {
     { logger }: RocksBackendOptions,
   ) {
     this.#hasImage = false;
-    this.#isUnread = true;
+    this.#logger = logger;
     this.#generations = generations;
     this.#live = live;
     this.#state = state;
     this.#successor = undefined;
     this.#staged = new StagedRevisions();
     this.#reader = new RevisionReader(this.#staged);
-    this.#revisionKey = new RevisionKeyScratch();
     this.#metaKey = new MetaKeyScratch();
     this.#isStaged = false;
     this.#isUnfinished = false;
     this.#awaiting = 0;
-    this.#replacer = new Replacer(generations, logger, {
+    this.replacer = new Replacer(generations, logger, {
       live: () => this.#live,
       state: () => this.#state,
-      firstRevisionKey: () => this.firstRevisionKey(),
+      whenSwept: async () => this.#sweeps.compaction?.whenClosed,
       whenCommitted: (signal) => this.whenCommitted(signal),
       writeAlsoTo: (successor) => {
         this.#successor = successor;
@@ -125,6 +125,7 @@ export class RocksBackend implements Backend {
    */
   static async open(options: RocksBackendOptions): Promise<RocksBackend> {
     const { directory, logger, check, onImage } = options;
+    loadNativeCrc();
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
       flushBytes: flushBytesOn(directory, options.flushBytes ?? FLUSH_BYTES_MAX),
       check,
@@ -133,8 +134,6 @@ export class RocksBackend implements Backend {
     try {
       const store = new RocksBackend(generations, live, await loadState(live), options);
       store.#hasImage = KeptImage.isKept(live.path);
-      // What is opened is read next; with an image it is known only then from where on.
-      if (!store.#hasImage) store.#readAhead(FIRST_MAIN);
       return store;
     } catch (error) {
       await live.close();
@@ -157,34 +156,25 @@ export class RocksBackend implements Backend {
     }
     state.lastMain = main;
     state.lastSub = sub;
-    const key = this.#revisionKey.encode(main, sub, tombstone);
-    this.#live.putRevision(key, value);
-    this.#successor?.generation.putRevision(key, value);
     this.#staged.put(main, sub, tombstone, value);
-    state.accounting.addRecord(key.length, value.length);
+    state.accounting.addRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
 
   deleteRevision(main: number, sub: number, tombstone: boolean): void {
-    if (this.#staged.isDeleted(main, sub, tombstone)) return;
-    const valueBytes = this.#reader.valueBytes(this.#live, main, sub, tombstone);
-    if (valueBytes === undefined) return;
-    const key = this.#revisionKey.encode(main, sub, tombstone);
-    this.#live.deleteRevision(key);
-    this.#successor?.deleteRevision(key, main, sub, tombstone);
+    const value = this.#reader.get(this.#state.layout, main, sub, tombstone);
+    if (value === undefined) return;
     this.#staged.delete(main, sub, tombstone);
-    this.#reader.noteDeleted(main, sub);
-    const keyBytes = tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
-    this.#state.accounting.removeRecord(keyBytes, valueBytes);
+    this.#state.accounting.removeRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
 
   getRevision(main: number, sub: number): Uint8Array | undefined {
-    return this.#reader.get(this.#live, main, sub);
+    return this.#reader.get(this.#state.layout, main, sub, false);
   }
 
   getRevisions(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
-    return this.#reader.getMany(this.#live, mains, subs);
+    return this.#reader.getMany(this.#state.layout, mains, subs);
   }
 
   scanRevisions(
@@ -193,15 +183,39 @@ export class RocksBackend implements Backend {
     toMain: number,
     limit: number,
   ): RevisionRecord[] {
-    if (this.#isUnread && toMain === Number.MAX_SAFE_INTEGER) this.#readAhead(fromMain);
-    return this.#reader.scan(this.#live, { fromMain, fromSub, toMain, limit });
+    return this.#reader.scan(this.#state.layout, { fromMain, fromSub, toMain, limit });
+  }
+
+  openSweep(rule: SweepRule): Sweep | 'busy' | undefined {
+    const { layout } = this.#state;
+    if (!(layout instanceof BlockLayout)) return undefined;
+    const kind = rule.isCompaction ? 'compaction' : 'hash';
+    if (this.#isStaged || this.#closing !== undefined || this.#sweeps[kind]?.isClosed === false) {
+      return 'busy';
+    }
+    // A successor would miss its deletions.
+    if (rule.isCompaction && this.replacer.isChanging) return 'busy';
+    const host: SweepHost = {
+      canWrite: () => !this.#isStaged && layout === this.#state.layout,
+      commit: (recordCount, payloadBytes) => {
+        assert(this.#successor === undefined, 'no compaction sweeps during a defragmentation');
+        this.#state.accounting.removeRecords(recordCount, payloadBytes);
+        this.#isStaged = true;
+        this.commit();
+      },
+      onFailure: (error) => this.#logger.warn(`continuing a ${kind} on the event loop`, { error }),
+    };
+    // The hash of a store that was never compacted reads one block at most.
+    const workBytes = rule.isCompaction || rule.compactRevision > 0 ? this.sizeInUseBytes() : 0;
+    this.#sweeps[kind] = new BlockSweep(layout, rule, host, isWorthThread(workBytes));
+    return this.#sweeps[kind];
   }
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
     this.#state.meta.put(bucket, key, value, this.#state.accounting);
     const stored = this.#metaKey.encode(bucket, key);
     this.#live.putMeta(stored, value);
-    this.#successor?.generation.putMeta(stored, value);
+    this.#successor?.mirror?.putMeta(stored, value);
     this.#isStaged = true;
   }
 
@@ -209,7 +223,7 @@ export class RocksBackend implements Backend {
     if (!this.#state.meta.delete(bucket, key, this.#state.accounting)) return;
     const stored = this.#metaKey.encode(bucket, key);
     this.#live.deleteMeta(stored);
-    this.#successor?.generation.deleteMeta(stored);
+    this.#successor?.mirror?.deleteMeta(stored);
     this.#isStaged = true;
   }
 
@@ -222,14 +236,11 @@ export class RocksBackend implements Backend {
   }
 
   writePart(main: number): void {
-    for (const generation of [this.#live, this.#successor?.generation]) {
+    for (const generation of [this.#live, this.#successor?.mirror]) {
       if (generation !== undefined && !this.#isUnfinished) markUnfinished(generation, main);
     }
     this.#isUnfinished = true;
-    this.#live.write();
-    this.#reader.dropPrefetch();
-    this.#successor?.writePart();
-    this.#staged.clear();
+    this.#write();
     this.#isStaged = true;
   }
 
@@ -242,18 +253,21 @@ export class RocksBackend implements Backend {
     if (this.#isUnfinished) this.#endUnfinished();
     const accounting = this.#state.accounting;
     this.#live.putMeta(STAT_KEY, accounting.settle());
-    this.#isUnread = false;
-    this.#live.write();
-    this.#reader.dropPrefetch();
-    this.#successor?.commit(accounting.inUseBytes);
-    this.#staged.clear();
+    this.#successor?.putSizes(accounting.inUseBytes);
+    this.#write();
     this.#isStaged = false;
+  }
+
+  #write(): void {
+    this.#staged.writeTo(this.#state.layout);
+    this.#successor?.write(this.#staged);
+    this.#staged.clear();
   }
 
   #endUnfinished(): void {
     this.#isUnfinished = false;
     unmarkUnfinished(this.#live);
-    if (this.#successor !== undefined) unmarkUnfinished(this.#successor.generation);
+    if (this.#successor?.mirror !== undefined) unmarkUnfinished(this.#successor.mirror);
   }
 
   sizeBytes(): number {
@@ -306,9 +320,20 @@ export class RocksBackend implements Backend {
     return this.#live;
   }
 
-  /** No revision is live before this key; undefined where that is not known. */
-  firstRevisionKey(): Uint8Array | undefined {
-    return this.#reader.firstRevisionKey();
+  /** No record comes before this revision. */
+  firstRevision(): Revision {
+    return this.#state.layout.first();
+  }
+
+  /** The blocks of the live generation; undefined in the old layout. */
+  get blockDirectory(): BlockDirectory | undefined {
+    const { layout } = this.#state;
+    return layout instanceof BlockLayout ? layout.directory : undefined;
+  }
+
+  /** The store has format 1 or 2; a defragmentation converts it. */
+  get hasOldLayout(): boolean {
+    return this.blockDirectory === undefined;
   }
 
   /**
@@ -317,7 +342,7 @@ export class RocksBackend implements Backend {
    */
   openView(): BackendView {
     assert(!this.#isStaged, 'a view cannot hold staged writes');
-    return new BackendView(this.#live, this.firstRevisionKey());
+    return new BackendView(this.#live, this.firstRevision());
   }
 
   /**
@@ -326,7 +351,7 @@ export class RocksBackend implements Backend {
    * (GenerationBuildError).
    */
   defragment(): Promise<void> {
-    return this.#replacer.defragment();
+    return this.replacer.defragment();
   }
 
   /**
@@ -335,7 +360,11 @@ export class RocksBackend implements Backend {
    * written meanwhile is lost with the old content, so the caller stops applying first.
    */
   replaceContents(buckets: BucketSources): Promise<void> {
-    return this.#replacer.replaceContents(buckets);
+    return this.replacer.replaceWith(() =>
+      this.replacer.build((empty, signal) =>
+        new GenerationFiller(empty, signal).importBuckets(buckets),
+      ),
+    );
   }
 
   /** Whether the next start will find an image. */
@@ -356,7 +385,7 @@ export class RocksBackend implements Backend {
    */
   async beginImage(): Promise<PendingImage | undefined> {
     const generation = this.#live;
-    if (this.#replacer.isChanging) return undefined;
+    if (this.replacer.isChanging) return undefined;
     const file = await ImageFile.begin(generation.path);
     if (file === undefined) return undefined;
     return {
@@ -381,7 +410,7 @@ export class RocksBackend implements Backend {
    */
   async #publishImage(file: ImageFile, generation: Generation): Promise<boolean> {
     await this.#awaitCommit();
-    const isKept = (): boolean => generation === this.#live && !this.#replacer.isChanging;
+    const isKept = (): boolean => generation === this.#live && !this.replacer.isChanging;
     const isCommitted = !this.#isStaged && isKept();
     if (isCommitted) await generation.sync();
     if (!isCommitted || !isKept()) {
@@ -404,23 +433,9 @@ export class RocksBackend implements Backend {
     this.#awaiting--;
   }
 
-  /** Reads many revisions ahead, from one up to the last. */
-  #readAhead(fromMain: number): void {
-    this.#isUnread = false;
-    const { lastMain } = this.#state;
-    // Revisions have about as many records here as there.
-    const share = Math.max(0, lastMain - fromMain + 1) / Math.max(1, lastMain);
-    const recordCount = this.#live.revisionCountEstimate() * share;
-    if (recordCount < PREFETCH_RECORDS_MIN || !canRunThreads()) return;
-    const range = { fromMain, lastMain, recordCount };
-    this.#reader.usePrefetch(new RevisionPrefetch(this.#live, range));
-  }
-
   #switchTo(generation: Generation): void {
     this.#hasImage = false;
-    this.#isUnread = false;
     this.#live = generation;
-    this.#reader.forget();
   }
 
   #startOver(state: StoredState): void {
@@ -431,11 +446,15 @@ export class RocksBackend implements Backend {
   }
 
   async #close(): Promise<void> {
-    await this.#replacer.close();
+    await this.replacer.close();
     try {
       await this.#live.sync();
     } finally {
       await this.#live.close();
     }
   }
+}
+
+function keyBytesOf(tombstone: boolean): number {
+  return tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
 }

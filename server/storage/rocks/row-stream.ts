@@ -3,10 +3,10 @@
 
 import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
-import { assert } from '../../../lib/base/assert.ts';
+import { assert, at } from '../../../lib/base/assert.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { StoreFatalError } from './errors.ts';
-import { VIEW_BYTES } from './limits.ts';
+import { VIEW_BYTES, VIEW_ROWS } from './limits.ts';
 
 const NO_ROWS: Rows = { rows: [], finished: true };
 
@@ -18,27 +18,23 @@ export class RowStream {
   #closed: boolean;
 
   /**
-   * The state read is the one at this call. It goes to the first row at or after `from` at once,
-   * and ends before `to`.
+   * The state read is the one at this call. It goes to the first row at or after `from` at once.
    */
-  constructor(
-    db: External,
-    column: External,
-    from: Uint8Array | undefined,
-    to: Uint8Array | undefined,
-  ) {
+  constructor(db: External, column: External, from: Uint8Array | undefined) {
     this.#resolveClosed = () => undefined;
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
     this.#iterator = native.iterator_init(db, {
       gte: from,
-      lt: to,
+      lt: undefined,
       column,
       keyEncoding: 'buffer',
       valueEncoding: 'buffer',
       fillCache: false,
       highWaterMarkBytes: VIEW_BYTES,
+      // It would copy every block once more.
+      asyncIO: false,
     });
     this.#reading = undefined;
     this.#closed = false;
@@ -74,11 +70,25 @@ export class RowStream {
 
   /** The same, collecting the rows on this thread. */
   nextNow(rowsMax: number): Rows {
-    assert(!this.#closed && this.#reading === undefined, 'read of a closed or busy stream');
+    if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
+    assert(this.#reading === undefined, 'one read of a stream at a time');
     try {
       return native.iterator_nextv_sync(this.#iterator, rowsMax);
     } catch (cause) {
       throw new StoreFatalError(`cannot read the store: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** Visits all remaining rows, and closes the stream. */
+  async drain(visit: (key: Uint8Array, value: Uint8Array) => void): Promise<void> {
+    try {
+      for (;;) {
+        const { rows, finished } = await this.next(VIEW_ROWS);
+        for (let i = 0; i < rows.length; i += 2) visit(at(rows, i), at(rows, i + 1));
+        if (finished) return;
+      }
+    } finally {
+      await this.close();
     }
   }
 

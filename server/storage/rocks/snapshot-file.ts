@@ -2,14 +2,16 @@
 // another etcd into it. Both work with bounded memory and never hold the event loop while the store
 // is in use.
 
-import type { Pair } from '../bbolt/bbolt-reader.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
-import { type BboltFile, type BucketSource, writeBboltFile } from '../bbolt/bbolt-writer.ts';
-import type { DiskFile } from '../file-system.ts';
+import { type BboltFile, writeBboltFile } from '../bbolt/bbolt-writer.ts';
+import { STREAM_CHUNK_BYTES } from '../bbolt/limits.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
-import { IMPORT_ROWS } from './limits.ts';
+import { buffersOf } from './free-buffers.ts';
+import type { Generation } from './generation.ts';
+import { CHUNKS_IN_FLIGHT } from './limits.ts';
 import type { RocksBackend } from './rocks-backend.ts';
 import { exportInThread } from './snapshot-thread.ts';
+import { StoreThread } from './store-thread.ts';
 
 export interface SnapshotOptions {
   /** False leaves the file to the page cache: for one that is read once and removed. */
@@ -82,18 +84,55 @@ async function exportHere(
  * RocksBackend.replaceContents.
  */
 export async function importSnapshot(store: RocksBackend, file: string): Promise<void> {
-  const opened: DiskFile = NODE_FILE_SYSTEM.open(file, 'read');
+  const sizeBytes = databaseBytes(file);
+  const fill = async (empty: Generation): Promise<void> => {
+    const thread = await StoreThread.open(empty, empty, sizeBytes);
+    await thread.call('importFile', file).finally(() => thread.close());
+  };
+  await store.replacer.replaceWith(() => store.replacer.build(fill));
+}
+
+/** Throws BboltError for a file that is no database. */
+function databaseBytes(file: string): number {
+  const opened = NODE_FILE_SYSTEM.open(file, 'read');
   try {
-    await store.replaceContents(bucketsOf(new BboltReader(opened)));
+    const { pageCount, pageSize } = new BboltReader(opened).meta;
+    return pageCount * pageSize;
   } finally {
     opened.close();
   }
 }
 
-function* bucketsOf(reader: BboltReader): Generator<BucketSource> {
-  for (const name of reader.bucketNames()) {
-    const batches: Iterable<readonly Pair[]> = reader.batches(name, IMPORT_ROWS);
-    yield { name, batches };
+/** Fills an empty generation from a streamed database, as it arrives. Returns its size. */
+export async function importStream(
+  empty: Generation,
+  body: AsyncIterable<Uint8Array>,
+): Promise<number> {
+  const thread = await StoreThread.open(empty, empty, Number.POSITIVE_INFINITY);
+  const sent: Promise<Uint8Array>[] = [];
+  let chunk: Uint8Array = new Uint8Array(STREAM_CHUNK_BYTES);
+  let sizeBytes = 0;
+  try {
+    for await (const piece of body) {
+      for (let at = 0; at < piece.length; ) {
+        const usedBytes = sizeBytes % STREAM_CHUNK_BYTES;
+        const part = piece.subarray(at, at + STREAM_CHUNK_BYTES - usedBytes);
+        chunk.set(part, usedBytes);
+        at += part.length;
+        sizeBytes += part.length;
+        if (usedBytes + part.length < STREAM_CHUNK_BYTES) continue;
+        const taken = thread.call('importChunk', chunk, buffersOf([chunk]));
+        // Every later call fails with it.
+        taken.catch(nothing);
+        const spare = sent.push(taken) < CHUNKS_IN_FLIGHT ? undefined : await sent.shift();
+        chunk = spare ?? new Uint8Array(STREAM_CHUNK_BYTES);
+      }
+    }
+    await thread.call('importChunk', chunk.subarray(0, sizeBytes % STREAM_CHUNK_BYTES));
+    await thread.call('endImport', undefined);
+    return sizeBytes;
+  } finally {
+    await thread.close();
   }
 }
 

@@ -1,144 +1,129 @@
-// Owns the event loop's side of writing a snapshot in a thread: starting it, opening its gate
-// between two commits, and keeping the database open until it ends. At 1 M records of 340 bytes the
-// work is 2.2 s of processor time, which the event loop has better uses for.
+// Exports a snapshot in a thread: to a file, or as a stream that needs no room on the disk.
 
-import { Worker } from 'node:worker_threads';
+import { must } from '../../../lib/base/assert.ts';
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { messageOf } from '../../../lib/base/message-of.ts';
 import type { BboltFile } from '../bbolt/bbolt-writer.ts';
+import { LeafCounter } from '../bbolt/stream-layout.ts';
 import { SnapshotExportError } from './errors.ts';
-import type { Borrower, Generation } from './generation.ts';
-import { VIEW_GATE_MS } from './limits.ts';
+import { buffersOf } from './free-buffers.ts';
+import { CHUNKS_IN_FLIGHT, VIEW_GATE_MS, VIEW_GATE_TRIES } from './limits.ts';
 import type { RocksBackend } from './rocks-backend.ts';
-import { threadScript } from './thread-script.ts';
+import { StoreThread } from './store-thread.ts';
 import { ViewGate } from './view-gate.ts';
 
-/** What the thread is told at its start. */
-export interface SnapshotJob {
-  readonly handle: bigint;
-  readonly directory: string;
-  readonly file: string;
-  readonly durable: boolean;
-  readonly gate: SharedArrayBuffer;
-}
-
-/** What the thread says: first `atGate`, then one of the others. */
-export type SnapshotReply =
-  | { readonly kind: 'atGate' }
-  | { readonly kind: 'canceled' }
-  | { readonly kind: 'written'; readonly written: BboltFile }
-  | { readonly kind: 'failed'; readonly message: string };
-
-export interface SnapshotThreadOptions {
+export interface ViewOptions {
   readonly store: RocksBackend;
-  readonly file: string;
-  readonly durable: boolean;
   /** Its abort ends the thread: the work is not done then, or fails. */
   readonly signal?: AbortSignal | undefined;
   /** Called in the turn in which the snapshot's content is fixed. */
   onView(): void;
 }
 
-/**
- * Writes the file, or returns undefined, with nothing done and `onView` not called, when no thread
- * is to be had.
- */
+/** Undefined, with nothing done and `onView` not called, when no thread is to be had. */
 export async function exportInThread(
-  options: SnapshotThreadOptions,
+  options: ViewOptions & { readonly file: string; readonly durable: boolean },
 ): Promise<BboltFile | undefined> {
-  const { store, signal } = options;
-  const thread = new SnapshotThread(store.liveGeneration, options);
-  const end = (): void => void thread.close();
-  signal?.addEventListener('abort', end);
-  try {
-    if (!(await thread.start())) return undefined;
-    await store.whenCommitted(signal);
-    if (signal?.aborted === true || !thread.openGate(store)) return undefined;
-    options.onView();
-    return await thread.result;
-  } finally {
-    signal?.removeEventListener('abort', end);
-    await thread.close();
+  const thread = await startWithView(options);
+  const { file, durable } = options;
+  return thread
+    ?.call('exportFile', { file, durable })
+    .catch(fail)
+    .finally(() => thread.close());
+}
+
+/** The bytes of a snapshot, which a thread produces a little ahead of their reader. */
+export class SnapshotReader {
+  readonly totalBytes: number;
+  readonly #thread: StoreThread;
+  readonly #chunks: Promise<Uint8Array>[] = [];
+  #chunk: Uint8Array = EMPTY_BYTES;
+  #at = 0;
+
+  private constructor(thread: StoreThread, totalBytes: number) {
+    this.#thread = thread;
+    this.totalBytes = totalBytes;
+    while (this.#chunks.length < CHUNKS_IN_FLIGHT) this.#ask();
+  }
+
+  /** Undefined as for exportInThread, and for a store of an older format. */
+  static async open(options: ViewOptions, isHashed: boolean): Promise<SnapshotReader | undefined> {
+    const { blockDirectory } = options.store;
+    if (blockDirectory === undefined) return undefined;
+    const leaves = new LeafCounter();
+    const onView = (): void => {
+      blockDirectory.walk(0, 0, (entry) => {
+        leaves.add(entry);
+        return true;
+      });
+      options.onView();
+    };
+    const thread = await startWithView({ ...options, onView });
+    if (thread === undefined) return undefined;
+    try {
+      const plan = { leafCount: leaves.leafCount, leafPages: leaves.pageCount, isHashed };
+      return new SnapshotReader(thread, await thread.call('beginExport', plan));
+    } catch (cause) {
+      await thread.close();
+      return fail(cause);
+    }
+  }
+
+  /** Up to `sizeBytes`, none at the end. They are valid until the next read. */
+  async read(sizeBytes: number): Promise<Uint8Array> {
+    if (this.#at === this.#chunk.length) {
+      this.#ask();
+      this.#chunk = await must(this.#chunks.shift(), 'a chunk was asked for').catch(fail);
+      this.#at = 0;
+    }
+    const piece = this.#chunk.subarray(this.#at, this.#at + sizeBytes);
+    this.#at += piece.length;
+    return piece;
+  }
+
+  /** The SHA-256 of all bytes, once they are read. */
+  digest(): Promise<Uint8Array> {
+    return this.#thread.call('exportDigest', undefined).catch(fail);
+  }
+
+  close(): Promise<void> {
+    return this.#thread.close();
+  }
+
+  /** Gives the current chunk back to be filled again. */
+  #ask(): void {
+    const spare = this.#chunk.length > 0 ? [this.#chunk] : [];
+    const chunk = this.#thread.call('exportChunk', spare[0], buffersOf(spare));
+    // It may never be awaited.
+    chunk.catch(() => undefined);
+    this.#chunks.push(chunk);
   }
 }
 
-class SnapshotThread implements Borrower {
-  readonly whenClosed: Promise<void>;
-  readonly #generation: Generation;
-  readonly #gate: ViewGate;
-  readonly #worker: Worker;
-  readonly #replies: SnapshotReply[];
-  #onReply: () => void;
-  #isOver: boolean;
-
-  constructor(generation: Generation, options: SnapshotThreadOptions) {
-    this.#generation = generation;
-    this.#gate = new ViewGate();
-    this.#replies = [];
-    this.#onReply = () => undefined;
-    this.#isOver = false;
-    const job: SnapshotJob = {
-      handle: generation.handle,
-      directory: generation.path,
-      file: options.file,
-      durable: options.durable,
-      gate: this.#gate.buffer,
-    };
-    this.#worker = new Worker(threadScript('snapshot-worker'), {
-      workerData: job,
-      name: 'snapshot',
-    });
-    this.#worker.on('message', (reply: SnapshotReply) => this.#take(reply));
-    this.#worker.on('error', (error) => this.#take({ kind: 'failed', message: error.message }));
-    this.whenClosed = new Promise((resolve) => {
-      this.#worker.once('exit', () => {
-        this.#isOver = true;
-        this.#onReply();
-        resolve();
-      });
-    });
-    generation.lend(this);
-  }
-
-  /** Waits until the thread is at its gate. False: it failed before that. */
-  async start(): Promise<boolean> {
-    return (await this.#reply()).kind === 'atGate';
-  }
-
-  /**
-   * Fixes the thread's view at this moment, if the store still uses the database the thread is
-   * attached to.
-   */
-  openGate(store: RocksBackend): boolean {
-    if (store.liveGeneration !== this.#generation || this.#isOver) return false;
-    return this.#gate.open(store.firstRevisionKey(), VIEW_GATE_MS);
-  }
-
-  get result(): Promise<BboltFile> {
-    return this.#reply().then((reply) => {
-      if (reply.kind === 'written') return reply.written;
-      const reason = reply.kind === 'failed' ? reply.message : reply.kind;
-      throw new SnapshotExportError(`cannot write the snapshot: ${reason}`);
-    });
-  }
-
-  async close(): Promise<void> {
-    this.#gate.cancel();
-    await this.#worker.terminate();
-    await this.whenClosed;
-  }
-
-  #take(reply: SnapshotReply): void {
-    this.#replies.push(reply);
-    this.#onReply();
-  }
-
-  async #reply(): Promise<SnapshotReply> {
-    for (;;) {
-      const reply = this.#replies.shift();
-      if (reply !== undefined) return reply;
-      if (this.#isOver) return { kind: 'failed', message: 'the thread ended' };
-      await new Promise<void>((resolve) => {
-        this.#onReply = resolve;
-      });
+async function startWithView(options: ViewOptions): Promise<StoreThread | undefined> {
+  const { store, signal } = options;
+  const generation = store.liveGeneration;
+  const thread = new StoreThread(generation, generation, true);
+  const close = (): void => void thread.close();
+  signal?.addEventListener('abort', close);
+  void thread.whenClosed.then(() => signal?.removeEventListener('abort', close));
+  await thread.call('ping', undefined).catch(close);
+  for (let tries = 0; tries < VIEW_GATE_TRIES && !thread.isClosed; tries++) {
+    await store.whenCommitted(signal);
+    if (signal?.aborted === true || thread.isClosed || store.liveGeneration !== generation) break;
+    const gate = new ViewGate();
+    const view = { gate: gate.buffer, first: store.firstRevision() };
+    const replied = thread.call('openView', view).catch(close);
+    if (gate.wait(VIEW_GATE_MS)) {
+      options.onView();
+      return thread;
     }
+    await replied;
   }
+  await thread.close();
+  return undefined;
+}
+
+function fail(cause: unknown): never {
+  throw new SnapshotExportError(`cannot write the snapshot: ${messageOf(cause)}`, { cause });
 }

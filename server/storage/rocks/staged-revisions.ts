@@ -4,9 +4,11 @@
 
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import type { Layout, RecordName } from './layout.ts';
 import { RevisionSet } from './revision-set.ts';
 
 export class StagedRevisions {
+  readonly deletions: RecordName[] = [];
   readonly #mains: number[];
   readonly #subs: number[];
   readonly #tombstones: boolean[];
@@ -31,6 +33,7 @@ export class StagedRevisions {
     this.#tombstones.length = 0;
     this.#values.length = 0;
     this.#deleted.clear();
+    this.deletions.length = 0;
   }
 
   put(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
@@ -42,6 +45,19 @@ export class StagedRevisions {
 
   delete(main: number, sub: number, tombstone: boolean): void {
     this.#deleted.add(main, sub, tombstone);
+    this.deletions.push({ main, sub, tombstone });
+  }
+
+  writeTo(layout: Layout): void {
+    layout.remove(this.deletions);
+    for (let i = 0; i < this.#mains.length; i++) {
+      const main = this.#mains[i] as number;
+      const sub = this.#subs[i] as number;
+      const tombstone = this.#tombstones[i] as boolean;
+      if (this.isDeleted(main, sub, tombstone)) continue;
+      layout.append(main, sub, tombstone, this.#values[i] as Uint8Array);
+    }
+    layout.write();
   }
 
   isDeleted(main: number, sub: number, tombstone: boolean): boolean {

@@ -1,13 +1,14 @@
 // The format number of a data directory, in the file FORMAT beside CURRENT. Whatever opens a store
 // reads it first: an older build would take what a newer one wrote for damage, and repair it.
-// Formats 1 and 2 may lack the file; only 2 has a checksum in CURRENT (pointer.ts).
+// Formats 1 and 2 may lack the file; only 2 has a checksum in CURRENT (pointer.ts). Format 3
+// stores revisions in blocks (layout.ts).
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { replaceFile } from './files.ts';
 
 /** Raise it when a release writes what the one before would misread. */
-export const STORE_FORMAT = 2;
+export const STORE_FORMAT = 3;
 
 const FORMAT = 'FORMAT';
 

@@ -1,33 +1,23 @@
-// Owns the generation that a defragmentation fills. It gets every write from its start on, beside
-// the live one; what is older is copied into it by defragment.ts. Its failures are its own: the
+// The generation that a defragmentation fills. Until the copy has caught up it only notes what is
+// deleted; from then on it gets every write, beside the live one. Its failures are its own: the
 // live generation goes on without it.
 
 import { Accounting } from './accounting.ts';
-import { isBefore } from './deleted-runs.ts';
 import type { Generation } from './generation.ts';
+import type { Layout, RecordName } from './layout.ts';
 import { STAT_KEY } from './meta-buckets.ts';
-import { mainOf, subOf } from './revision-key.ts';
-import { RevisionSet } from './revision-set.ts';
+import type { StagedRevisions } from './staged-revisions.ts';
 
 export class Successor {
   readonly generation: Generation;
-  readonly accounting: Accounting;
-  /**
-   * Older revisions that were deleted before their copy was made: they must not be copied any more.
-   */
-  readonly #skipped: RevisionSet;
-  /** All older revisions up to here have been copied. */
-  #copiedMain: number;
-  #copiedSub: number;
-  #failure: unknown;
+  readonly accounting: Accounting = new Accounting(0, 0);
+  /** Records that were deleted during the copy, which may have them. */
+  readonly deletions: RecordName[] = [];
+  #layout: Layout | undefined = undefined;
+  #failure: unknown = undefined;
 
   constructor(generation: Generation) {
     this.generation = generation;
-    this.accounting = new Accounting(0, 0);
-    this.#skipped = new RevisionSet();
-    this.#copiedMain = -1;
-    this.#copiedSub = -1;
-    this.#failure = undefined;
   }
 
   /** The first write that failed, or undefined. */
@@ -35,58 +25,40 @@ export class Successor {
     return this.#failure;
   }
 
-  fail(cause: unknown): void {
-    this.#failure ??= cause;
+  /** The generation, once it takes every write. */
+  get mirror(): Generation | undefined {
+    return this.#layout && this.generation;
   }
 
-  deleteRevision(key: Uint8Array, main: number, sub: number, tombstone: boolean): void {
-    this.generation.deleteRevision(key);
-    if (isBefore(this.#copiedMain, this.#copiedSub, main, sub)) {
-      this.#skipped.add(main, sub, tombstone);
-    }
+  /** `layout` has the same records as the live generation now. */
+  follow(layout: Layout): void {
+    this.#layout = layout;
   }
 
-  /**
-   * Puts the copy of an older revision, unless it was deleted meanwhile. Copies come in ascending
-   * order.
-   */
-  copyRevision(key: Uint8Array, value: Uint8Array, tombstone: boolean): void {
-    const main = mainOf(key);
-    const sub = subOf(key);
-    this.#copiedMain = main;
-    this.#copiedSub = sub;
-    if (!this.#skipped.has(main, sub, tombstone)) this.generation.copyRevision(key, value);
-  }
-
-  /** Writes the batch of a transaction that goes on. */
-  writePart(): void {
-    try {
-      this.generation.write();
-    } catch (error) {
-      this.fail(error);
-    }
-  }
-
-  /**
-   * Writes the batch; `inUseBytes` is that of the live generation, whose records are the same in
-   * the end.
-   */
-  commit(inUseBytes: number): void {
+  /** `inUseBytes` is that of the live generation. */
+  putSizes(inUseBytes: number): void {
     this.accounting.follow(inUseBytes);
+    this.mirror?.putMeta(STAT_KEY, this.accounting.settle());
+  }
+
+  write(staged: StagedRevisions): void {
+    if (this.#layout === undefined) {
+      for (const name of staged.deletions) this.deletions.push(name);
+      return;
+    }
     try {
-      this.generation.putMeta(STAT_KEY, this.accounting.settle());
-      this.generation.write();
+      if (this.#failure === undefined) staged.writeTo(this.#layout);
     } catch (error) {
-      this.fail(error);
+      this.#failure = error;
     }
   }
 
   /** Syncs; a failure is noted, not thrown. */
   async sync(): Promise<void> {
     try {
-      await this.generation.sync();
+      await this.mirror?.sync();
     } catch (error) {
-      this.fail(error);
+      this.#failure ??= error;
     }
   }
 }

@@ -11,7 +11,6 @@ import {
   BACKGROUND_THREADS,
   FLUSH_BYTES_MIN,
   FLUSHES_PER_SMALL_DISK,
-  KEY_CACHE_BYTES,
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
   SMALL_DISK_BYTES_MAX,
@@ -28,14 +27,16 @@ export function flushBytesOn(directory: string, wantedBytes: number): number {
   return Math.min(wantedBytes, fittingBytes);
 }
 
-/** The revisions have no filters: nothing looks for a revision that is not there. */
+/**
+ * The revisions have no filters, since nothing looks for a block that is not there, and no cache,
+ * since mvcc caches hot values and the operating system the files.
+ */
 export function openOptionsOf(flushBytes: number): OpenOptions {
   // The preset gives a memtable a quarter of its budget, and flushes two together.
   const preset: ColumnOptions =
     flushBytes < FLUSH_BYTES_MAX
       ? { compaction: 'level', memtableMemoryBudget: 2 * flushBytes }
       : {};
-  const cacheSize = Math.min(KEY_CACHE_BYTES, Math.floor(flushBytes / 2));
   return {
     createIfMissing: false,
     parallelism: BACKGROUND_THREADS,
@@ -43,7 +44,7 @@ export function openOptionsOf(flushBytes: number): OpenOptions {
     compression: false,
     cacheSize: 0,
     columns: {
-      default: { compression: false, cacheSize, optimize: 'range-lookup', ...preset },
+      default: { compression: false, cacheSize: 0, optimize: 'range-lookup', ...preset },
       meta: {
         compression: false,
         compaction: 'level',

@@ -6,7 +6,11 @@ import { META_BUCKETS, type MetaBucket } from '../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { Pair } from '../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../bbolt/bbolt-writer.ts';
+import type { BlockSource } from '../bbolt/stream-writer.ts';
+import { Block } from '../blocks/block.ts';
+import { isBlockKey, type Revision } from '../blocks/revision-key.ts';
 import { StoreFatalError } from './errors.ts';
+import { freeBuffers } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
 import { VIEW_ROWS } from './limits.ts';
 import { bucketOfKey, bucketStart } from './meta-buckets.ts';
@@ -22,9 +26,9 @@ export class BackendView {
   readonly #meta: RowStream;
   #closed: boolean;
 
-  /** `firstRevision`: no revision is live before this key; undefined where that is not known. */
-  constructor(generation: Generation, firstRevision: Uint8Array | undefined) {
-    this.#revisions = generation.openStream('revisions', firstRevision);
+  /** No record comes before `first`. */
+  constructor(generation: Generation, first: Revision) {
+    this.#revisions = generation.openRevisions(first);
     this.#meta = generation.openStream('meta', undefined);
     this.#closed = false;
   }
@@ -37,7 +41,7 @@ export class BackendView {
     if (bucket === 'key') {
       for (;;) {
         const { rows, finished } = await this.#next(this.#revisions);
-        if (rows.length > 0) yield batchOf(rows, 0, rows.length / 2);
+        if (rows.length > 0) yield revisionPairs(rows);
         if (finished) return;
       }
     }
@@ -47,7 +51,7 @@ export class BackendView {
       let count = 0;
       while (count < rows.length / 2 && bucketOfKey(rows[2 * count] as Uint8Array) === bucket)
         count += 1;
-      if (count > 0) yield batchOf(rows, 1, count);
+      if (count > 0) yield metaPairs(rows, count);
       if (finished || count < rows.length / 2) return;
     }
   }
@@ -57,6 +61,25 @@ export class BackendView {
     for (const bucket of BUCKET_NAMES) {
       yield { name: utf8Bytes(bucket), batches: this.pairs(bucket) };
     }
+  }
+
+  /** The "key" bucket of the current layout, read on this thread, in place of its pairs. */
+  blocks(): BlockSource {
+    let rows: readonly Uint8Array[] = [];
+    let finished = false;
+    let next = 1;
+    return {
+      next: () => {
+        if (next > rows.length && !finished) {
+          ({ rows, finished } = this.#revisions.nextNow(VIEW_ROWS));
+          next = 1;
+        }
+        const bytes = rows[next];
+        next += 2;
+        return bytes && new Block(bytes);
+      },
+      release: (blocks) => freeBuffers(blocks.map(({ bytes }) => bytes)),
+    };
   }
 
   /** Lets the store go on without this view. Safe to call twice. */
@@ -72,14 +95,24 @@ export class BackendView {
   }
 }
 
-/**
- * The first `count` rows of a list of keys and values in turn, without the first bytes of the keys.
- */
-function batchOf(rows: readonly Uint8Array[], keyOffset: number, count: number): Pair[] {
+/** The first `count` rows of a list of keys and values in turn, without the bucket byte. */
+function metaPairs(rows: readonly Uint8Array[], count: number): Pair[] {
+  return Array.from({ length: count }, (_, i) => [
+    at(rows, 2 * i).subarray(1),
+    at(rows, 2 * i + 1),
+  ]);
+}
+
+/** The records of rows in either layout. */
+function revisionPairs(rows: readonly Uint8Array[]): Pair[] {
   const pairs: Pair[] = [];
-  for (let i = 0; i < count; i++) {
-    const key = at(rows, 2 * i);
-    pairs.push([keyOffset === 0 ? key : key.subarray(keyOffset), at(rows, 2 * i + 1)]);
+  for (let row = 0; row < rows.length; row += 2) {
+    if (isBlockKey(at(rows, row))) {
+      const block = new Block(at(rows, row + 1));
+      for (let i = 0; i < block.count; i++) pairs.push([block.key(i), block.value(i)]);
+    } else {
+      pairs.push([at(rows, row), at(rows, row + 1)]);
+    }
   }
   return pairs;
 }

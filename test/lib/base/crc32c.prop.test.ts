@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { crc32c } from '../../../lib/base/crc32c.ts';
+import { combineCrc32c, crc32c } from '../../../lib/base/crc32c.ts';
 
 function byDefinition(crc: number, bytes: Uint8Array): number {
   let c = ~crc;
@@ -31,4 +31,12 @@ it('equals the definition for any part of any length', () => {
     }),
     { numRuns: 500 },
   );
+});
+
+it('combines the checksums of two parts', () => {
+  const bytes = Uint8Array.from({ length: 100_000 }, (_, i) => i * i + (i >> 7));
+  for (const length of [0, 1, 2, 17, 32_767, 32_768, 99_999, 100_000]) {
+    const [a, b] = [bytes.subarray(0, 100_000 - length), bytes.subarray(100_000 - length)];
+    expect(combineCrc32c(crc32c(5, a), crc32c(0, b), length)).toBe(byDefinition(5, bytes));
+  }
 });

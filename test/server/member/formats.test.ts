@@ -59,12 +59,16 @@ async function restored(...args: readonly string[]): Promise<ServerProcess> {
 }
 
 describe.each([1, 2])('format %i', (format) => {
-  it('has a data directory that starts, and gets its number', async () => {
+  it('has a data directory that starts, and is converted', async () => {
     const [folder, member] = [unpackFixture(`${format}-member`), await prepare()];
     cpSync(join(folder, 'data'), member.dataDir, { recursive: true });
     await member.restart();
     await expectWhole(member, folder, format);
-    expect(readFileSync(join(member.dataDir, 'member/rocks/FORMAT'), 'utf8')).toBe('2\n');
+    expect(readFileSync(join(member.dataDir, 'member/rocks/FORMAT'), 'utf8')).toBe('3\n');
+    if (format < 3) await expect.poll(() => member.output).toContain('converted the store');
+    await member.kill();
+    await member.restart();
+    await expectWhole(member, folder, format);
   });
 
   it('has a backup that restores', async () => {
@@ -108,14 +112,14 @@ it('refuses a newer store by name, in the member and in the tools, and changes n
   const [folder, member] = [unpackFixture('2-member'), await prepare(['--force-new-cluster'])];
   const { dataDir } = member;
   cpSync(join(folder, 'data'), dataDir, { recursive: true });
-  writeFileSync(join(dataDir, 'member/rocks/FORMAT'), '3\n');
+  writeFileSync(join(dataDir, 'member/rocks/FORMAT'), '4\n');
   const files = (): string[] =>
     readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map(
       (name) => `${name} ${statSync(join(dataDir, name)).mtimeMs}`,
     );
   const before = files();
   const refusal =
-    /store format 3, and this build supports formats up to 2: use a newer release of etcd-ts(?!;)/;
+    /store format 4, and this build supports formats up to 3: use a newer release of etcd-ts(?!;)/;
   await expect(member.restart()).rejects.toThrow(refusal);
   for (const args of [
     ['defrag', `--data-dir=${dataDir}`],

@@ -6,6 +6,7 @@ import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { IndexKeeper } from '../../../server/member/parts/index-keeper.ts';
 import {
   HASHED_KEYS_PER_TURN,
+  IMAGE_AT_STOP_MS_MAX,
   IMAGE_AT_STOP_WITHIN_MS,
   IMAGE_RECORDS_MIN,
 } from '../../../server/member/parts/limits.ts';
@@ -216,15 +217,18 @@ describe('index keeper', () => {
     expect(busy.disk.ends).toEqual(['published']);
   });
 
-  it('ends with a new image, however long that takes, when much was written beside one', async () => {
+  it.each([
+    [IMAGE_AT_STOP_MS_MAX - 1, ['abandoned', 'published']],
+    [IMAGE_AT_STOP_MS_MAX, ['abandoned']],
+  ])('replaces an outdated image at a stop while there is time: %i ms', async (elapsedMs, ends) => {
     const { store, time, disk, keeper } = setUp();
     time.advance(1000);
     await turns();
     change(store, IMAGE_RECORDS_MIN);
     const stopped = keeper.stop(time.monotonicMs());
-    time.advance(2 * IMAGE_AT_STOP_WITHIN_MS);
+    time.advance(elapsedMs);
     await stopped;
-    expect(disk.ends).toEqual(['abandoned', 'published']);
+    expect(disk.ends).toEqual(ends);
   });
 
   it('ends without an image when the stop has taken long, also without one begun before', async () => {

@@ -1,8 +1,8 @@
 // Goal: the key-value store behaves the same over RocksDB as over memory, whatever the layout on
-// disk. Method: seeded random transactions, compactions in slices, restarts that lose what was not
-// committed, defragmentations and snapshot round trips run on both; reads, digests and sizes are
-// compared as they go. A failure means lost, revived or changed records, or a digest or size that
-// would differ from another member's.
+// disk. Method: seeded random transactions, compactions in slices and sweeps, restarts that lose
+// what was not committed, defragmentations and snapshot round trips run on both; reads, digests and
+// sizes are compared as they go. A failure means lost, revived or changed records, or a digest or
+// size that would differ from another member's.
 
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -17,9 +17,10 @@ import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backen
 import { exportSnapshot, importSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
 import { hashStore } from '../../../../server/storage/rocks/store-hash.ts';
 import { hashKv, range } from '../../../support/mvcc-harness.ts';
+import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const SEEDS = Number(process.env['MODEL_SEEDS'] ?? 3);
+const SEEDS = Number(process.env['MODEL_SEEDS'] ?? 4);
 const STEPS = 250;
 const KEYS = 400;
 const VALUE_BYTES = [0, 5, 5, 60, 300, 300, 1100, 1100, 5000, 20_000];
@@ -39,14 +40,16 @@ function linesOf(backend: Backend, main: number, sub: number, toMain: number, li
 }
 
 class Model {
-  readonly memory = new MemoryStore();
+  readonly memory: MemoryStore;
   readonly directory: string;
   readonly random: Prng;
   rocks: RocksBackend;
   stores: [MvccStore, MvccStore];
+  hasSwept = false;
   defragmenting: Promise<void> | undefined;
 
-  constructor(directory: string, rocks: RocksBackend, seed: number) {
+  constructor(directory: string, rocks: RocksBackend, memory: MemoryStore, seed: number) {
+    this.memory = memory;
     this.directory = directory;
     this.rocks = rocks;
     this.random = new Prng(seed);
@@ -106,6 +109,36 @@ class Model {
     }
   }
 
+  /** Hashes and compacts by sweeps, with writes in between; memory walks its records. */
+  async sweep() {
+    const [own, other] = this.stores;
+    const oldest = Math.max(1, own.compactRevision);
+    const revision = oldest + this.random.below(own.revision - oldest + 1);
+    const hash = own.hashKv(revision);
+    await this.finish(hash);
+    expect(hash.result).toEqual(hashKv(other, revision));
+    if (revision > oldest) for (const store of this.stores) store.scheduleCompaction(revision);
+    while (own.pendingCompaction !== undefined) await this.finish(own.pendingCompaction);
+    while (other.pendingCompaction !== undefined) other.pendingCompaction.step(1000);
+    this.same((store) => [store.compactionHashes(), store.stats.compactedRecords]);
+    this.commit();
+  }
+
+  async finish(job) {
+    job.maySweep = true;
+    const [writeAt, failAt] = [this.random.below(8), this.random.below(25)];
+    for (let steps = 0; !job.done; await setImmediate()) {
+      job.step(500);
+      this.commit();
+      const sweep = job.sweepRun?.sweep;
+      if (sweep === undefined) continue;
+      if (sweep.deletedRecords > 0) this.hasSwept = true;
+      if (steps === writeAt) this.write();
+      // As if its thread had died.
+      if (steps++ === failAt) sweep.close();
+    }
+  }
+
   read() {
     const { random } = this;
     const [{ revision, compactRevision }] = this.stores;
@@ -159,6 +192,7 @@ class Model {
     else if (choice < 79) await this.compareAll();
     else if (choice < 81) await this.settle();
     else if (choice < 86) this.defragmenting = this.rocks.defragment();
+    else if (choice < 94) await this.sweep();
     for (let turns = this.random.below(12); turns > 0; turns--) await setImmediate();
     this.read();
   }
@@ -166,10 +200,38 @@ class Model {
 
 it.each(Array.from({ length: SEEDS }, (_, i) => i + 1))('equals memory, seed %i', async (seed) => {
   const directory = await temporaryDirectory();
-  const model = new Model(directory, await openStore(path.join(directory, 'rocks')), seed);
+  const memory = new MemoryStore();
+  if (seed % 2 === 0) {
+    const txn = restored(memory).beginWrite();
+    txn.put(utf8Bytes('old'), utf8Bytes('row'), 0n);
+    txn.end();
+    memory.commit();
+    await createOldStore(path.join(directory, 'rocks'), memory.getRevision(2, 0));
+  }
+  const model = new Model(directory, await openStore(path.join(directory, 'rocks')), memory, seed);
+  expect(model.rocks.hasOldLayout).toBe(seed % 2 === 0);
   for (let step = 0; step < STEPS; step++) await model.step();
   await model.settle();
   await model.restart();
   await model.compareAll();
   expect(model.stores[0].compactRevision).toBeGreaterThan(100);
+  expect(model.hasSwept).toBe(true);
+});
+
+it('merges the small blocks of a slow writer in a compaction', async () => {
+  const rocks = await openStore();
+  const store = restored(rocks);
+  for (let key = 0; key < KEYS; key++) {
+    const txn = store.beginWrite();
+    txn.put(utf8Bytes(keyOf(key)), new Uint8Array(100), 0n);
+    txn.end();
+    rocks.commit();
+  }
+  const job = store.scheduleCompaction(store.revision);
+  job.maySweep = true;
+  for (; job.step(500) !== 'done'; await setImmediate()) rocks.commit();
+  const counts = [];
+  rocks.blockDirectory.walk(0, 0, ({ count }) => counts.push(count) > 0);
+  expect(counts.length).toBeLessThan(10);
+  expect(counts.reduce((sum, count) => sum + count)).toBe(KEYS);
 });

@@ -1,0 +1,98 @@
+// Keeps the databases that a leader has sent until one is installed. A streamed one goes straight
+// into a new generation of the store, and the file that would have held it names that generation.
+
+import { rm } from 'node:fs/promises';
+import { concatBytes } from '../../lib/base/bytes.ts';
+import { PAGE_BYTES } from './bbolt/limits.ts';
+import { META_PAGES, readStreamMark } from './bbolt/stream-layout.ts';
+import type { Generation } from './rocks/generation.ts';
+import { generationNumber, readReceivedPointer, writePointer } from './rocks/pointer.ts';
+import type { RocksBackend } from './rocks/rocks-backend.ts';
+import { importSnapshot, importStream } from './rocks/snapshot-file.ts';
+import { receiveDatabase } from './snapshot-receive.ts';
+
+export class ReceivedDatabases {
+  readonly #store: RocksBackend;
+  readonly #pathOf: (index: number) => string;
+  /** By the index of their raft snapshot. */
+  readonly #generations: Map<number, Generation> = new Map();
+  /** Pointers are written one at a time: two copies of a snapshot share a file. */
+  #naming: Promise<void> = Promise.resolve();
+
+  constructor(store: RocksBackend, pathOf: (index: number) => string) {
+    this.#store = store;
+    this.#pathOf = pathOf;
+  }
+
+  /** Returns its size once it is durable; see receiveDatabase. */
+  async receive(
+    body: AsyncIterable<Uint8Array>,
+    index: number,
+    mayRest: () => boolean,
+    onSynced: (seconds: number) => void,
+  ): Promise<number> {
+    const path = this.#pathOf(index);
+    const { head, chunks } = await peek(body, META_PAGES * PAGE_BYTES);
+    if (readStreamMark(head) === undefined) return receiveDatabase(chunks, path, mayRest, onSynced);
+    const { replacer } = this.#store;
+    let sizeBytes = 0;
+    let filledMs = 0;
+    const generation = await replacer.build(async (empty) => {
+      sizeBytes = await importStream(empty, chunks);
+      filledMs = performance.now();
+    });
+    onSynced((performance.now() - filledMs) / 1000);
+    // An earlier copy may be in the middle of its installation.
+    const kept = this.#generations.get(index) ?? generation;
+    this.#generations.set(index, kept);
+    const named = this.#naming.then(() => writePointer(path, generationNumber(kept.path)));
+    this.#naming = named.catch(() => undefined);
+    if (kept !== generation) await replacer.discard(generation);
+    await named;
+    return sizeBytes;
+  }
+
+  /** Replaces the content of the store, also with what an earlier process has received. */
+  async install(index: number): Promise<void> {
+    const path = this.#pathOf(index);
+    const number = await readReceivedPointer(path);
+    if (number === undefined) return importSnapshot(this.#store, path);
+    const { replacer } = this.#store;
+    return replacer.replaceWith(
+      async () => this.#generations.get(index) ?? replacer.reopen(number),
+    );
+  }
+
+  /** Discards the streamed databases up to an index, which the store has reached. */
+  async release(upTo: number): Promise<void> {
+    for (const [index, generation] of this.#generations) {
+      if (index > upTo) continue;
+      this.#generations.delete(index);
+      await rm(this.#pathOf(index), { force: true });
+      await this.#store.replacer.discard(generation);
+    }
+  }
+
+  has(index: number): boolean {
+    return this.#generations.has(index);
+  }
+}
+
+/** At least `sizeBytes` of a body, if it has them, and the whole body again. */
+async function peek(
+  body: AsyncIterable<Uint8Array>,
+  sizeBytes: number,
+): Promise<{ head: Uint8Array; chunks: AsyncIterable<Uint8Array> }> {
+  const iterator = body[Symbol.asyncIterator]();
+  let head: Uint8Array = new Uint8Array(0);
+  while (head.length < sizeBytes) {
+    const next = await iterator.next();
+    if (next.done === true) break;
+    head = concatBytes([head, next.value]);
+  }
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => iterator };
+  }
+  return { head, chunks: chunks() };
+}

@@ -1,0 +1,146 @@
+// Reads records out of the blocks of a generation.
+
+import { at } from '../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { Block, type BlockEntry, spans } from '../blocks/block.ts';
+import type { BlockDirectory } from '../blocks/block-directory.ts';
+import { RevisionKeyScratch } from '../blocks/revision-key.ts';
+import { StoreFatalError } from './errors.ts';
+import { freeBuffers } from './free-buffers.ts';
+import type { Generation } from './generation.ts';
+import type { ScanRange } from './layout.ts';
+import { FREED_BLOCKS_MIN, READ_BLOCKS_MAX } from './limits.ts';
+
+const keyPool: RevisionKeyScratch[] = [];
+
+/** Throws StoreFatalError for a block that is missing. */
+export function readBlocks(generation: Generation, entries: readonly BlockEntry[]): Block[] {
+  if (entries.length === 0) return [];
+  while (keyPool.length < entries.length) keyPool.push(new RevisionKeyScratch());
+  const keys = entries.map((entry, i) => at(keyPool, i).encodeBlock(entry.lastMain, entry.lastSub));
+  return generation.getMany(keys).map((bytes, i) => {
+    if (bytes !== undefined) return new Block(bytes);
+    const { lastMain } = at(entries, i);
+    throw new StoreFatalError(`cannot read ${generation.path}: revision ${lastMain} is missing`);
+  });
+}
+
+/** A block, and the positions in a request of the records that are wanted from it. */
+interface Wanted {
+  readonly entry: BlockEntry;
+  readonly places: number[];
+}
+
+export class BlockReader {
+  readonly #generation: Generation;
+  readonly #directory: BlockDirectory;
+  /** The block of the last single read: the next one often asks for a neighbour. */
+  #recent: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
+  /** Bytes of blocks that nothing refers to. */
+  #spent: Uint8Array[] = [];
+
+  constructor(generation: Generation, directory: BlockDirectory) {
+    this.#generation = generation;
+    this.#directory = directory;
+  }
+
+  /** To be called when a block changes. */
+  forget(): void {
+    if (this.#recent !== undefined) this.#free(this.#recent.block);
+    this.#recent = undefined;
+  }
+
+  get(main: number, sub: number, tombstone: boolean): Uint8Array | undefined {
+    if (this.#recent === undefined || !spans(this.#recent.entry, main, sub)) {
+      const entry = this.#directory.from(main, sub);
+      if (entry === undefined) return undefined;
+      const block = at(readBlocks(this.#generation, [entry]), 0);
+      if (block.count === 1)
+        return block.indexOf(main, sub, tombstone) < 0 ? undefined : block.value(0);
+      this.forget();
+      this.#recent = { entry, block };
+    }
+    const { block } = this.#recent;
+    const i = block.indexOf(main, sub, tombstone);
+    return i < 0 ? undefined : block.value(i).slice();
+  }
+
+  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
+    if (mains.length === 1) return [this.get(at(mains, 0), at(subs, 0), false)];
+    const values = new Array<Uint8Array | undefined>(mains.length).fill(undefined);
+    const wanted = this.#group(mains, subs);
+    for (let first = 0; first < wanted.length; first += READ_BLOCKS_MAX) {
+      const entries = wanted.slice(first, first + READ_BLOCKS_MAX).map(({ entry }) => entry);
+      for (const [n, block] of readBlocks(this.#generation, entries).entries()) {
+        const { places } = at(wanted, first + n);
+        let usedBytes = 0;
+        let i = -1;
+        for (const place of places) {
+          i = block.indexOf(mains[place] as number, subs[place] as number, false, i + 1);
+          if (i < 0) continue;
+          values[place] = block.value(i);
+          usedBytes += block.start(i + 1) - block.start(i);
+        }
+        // A cached view would keep the unused rest of the block in memory.
+        if (2 * usedBytes >= block.payloadBytes) continue;
+        for (const place of places) values[place] = values[place]?.slice();
+        this.#free(block);
+      }
+    }
+    return values;
+  }
+
+  scan({ fromMain, fromSub, toMain, limit }: ScanRange): RevisionRecord[] {
+    const records: RevisionRecord[] = [];
+    let [main, sub] = [fromMain, fromSub];
+    while (records.length < limit) {
+      const entries: BlockEntry[] = [];
+      let count = records.length;
+      this.#directory.walk(main, sub, (entry) => {
+        if (entry.firstMain > toMain) return false;
+        count += entry.count;
+        return entries.push(entry) < READ_BLOCKS_MAX && count < limit;
+      });
+      const last = entries.at(-1);
+      if (last === undefined) break;
+      for (const [n, block] of readBlocks(this.#generation, entries).entries()) {
+        for (let i = n === 0 ? block.firstFrom(main, sub) : 0; i < block.count; i++) {
+          const record = block.record(i);
+          if (record.main > toMain || records.push(record) === limit) return records;
+        }
+      }
+      [main, sub] = [last.lastMain, last.lastSub + 1];
+    }
+    return records;
+  }
+
+  /** Groups the revisions of a request by their block. */
+  #group(mains: ArrayLike<number>, subs: ArrayLike<number>): Wanted[] {
+    const wanted: Wanted[] = [];
+    // Blocks with equal checksums displace each other, and are read twice at worst.
+    const byChecksum = new Map<number, Wanted>();
+    let current: Wanted | undefined;
+    for (let place = 0; place < mains.length; place++) {
+      const main = mains[place] as number;
+      const sub = subs[place] as number;
+      if (current === undefined || !spans(current.entry, main, sub)) {
+        const entry = this.#directory.from(main, sub);
+        if (entry === undefined) continue;
+        current = byChecksum.get(entry.crc | 0);
+        if (current === undefined || !spans(current.entry, main, sub)) {
+          current = { entry, places: [] };
+          byChecksum.set(entry.crc | 0, current);
+          wanted.push(current);
+        }
+      }
+      current.places.push(place);
+    }
+    return wanted;
+  }
+
+  #free({ bytes }: Block): void {
+    if (this.#spent.push(bytes) < FREED_BLOCKS_MIN) return;
+    freeBuffers(this.#spent);
+    this.#spent = [];
+  }
+}

@@ -1,0 +1,39 @@
+// Goal: a store that is killed while it is converted to blocks has every commit, and can be
+// converted then. Method: a process that writes meanwhile and kills itself, early, late or right
+// after the switch. A failure means that an upgrade can lose data.
+
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { upgradeStore } from '../../../../server/member/boot/store-upgrade.ts';
+import { checkCommits } from './long-run.ts';
+import { createOldStore } from './old-layout.ts';
+import { openStore, temporaryDirectory } from './temporary-store.ts';
+
+const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('./upgrade-process.ts', import.meta.url));
+
+it.each([1, 15, 30, Infinity])('keeps all commits when killed after %d more', async (commits) => {
+  const directory = await temporaryDirectory();
+  const end = spawnSync(process.execPath, ['--import', LOADER, SCRIPT, directory, `${commits}`]);
+  expect(end.signal, `${end.stderr}`).toBe('SIGKILL');
+  const store = await openStore(directory);
+  if (commits === 1 || commits === Infinity) expect(store.hasOldLayout).toBe(commits === 1);
+  expect(checkCommits(store)).toBe(Number(end.stdout));
+  await store.defragment();
+  expect([store.hasOldLayout, checkCommits(store)]).toEqual([false, Number(end.stdout)]);
+});
+
+it('stays in the old layout, with a warning, until the disk has room', async () => {
+  const directory = await temporaryDirectory();
+  await createOldStore(directory, Uint8Array.of(7));
+  const store = await openStore(directory);
+  const warnings = [];
+  const logger = { ...SILENT_LOGGER, warn: (_, { error }) => warnings.push(error.message) };
+  await upgradeStore(store, logger, async () => 100e6);
+  expect([store.hasOldLayout, store.getRevision(2, 0)[0]]).toEqual([true, 7]);
+  await upgradeStore(store, logger, async () => 200e6);
+  expect([store.hasOldLayout, store.getRevision(2, 0)[0]]).toEqual([false, 7]);
+  expect(warnings).toEqual([expect.stringMatching(/needs \d+ bytes of free disk space/)]);
+});
