@@ -4,6 +4,7 @@
 import { messageOf } from '../lib/base/message-of.ts';
 import { printErrorLine, printLine } from '../lib/process/output.ts';
 import { comparisonsOf, comparisonText, findFailures } from './runner/baseline.ts';
+import { buildBaseline } from './runner/baseline-build.ts';
 import { describeRun, rootDirectory } from './runner/environment.ts';
 import type { Experiment } from './runner/experiments.ts';
 import { runLoadRounds, scenariosOf } from './runner/load-rounds.ts';
@@ -13,10 +14,15 @@ import { checkAddable, type RowName, resultsOf, withKeptRounds } from './runner/
 import { elapsedText, orderOf } from './runner/rounds.ts';
 import { createSamples, type Samples } from './runner/samples.ts';
 import { commandText, readSettings, type Settings } from './runner/settings.ts';
-import { OURS, type System } from './runner/systems.ts';
+import { BASELINE, OURS, type System } from './runner/systems.ts';
 
-function systemsOf(settings: Settings, { isOursOnly }: Experiment): System[] {
-  return settings.systems.filter(({ name }) => name === OURS || isOursOnly !== true);
+function systemsOf(
+  settings: Settings,
+  { isOursOnly, isBesideBaseline }: Experiment,
+): readonly System[] {
+  const ours = settings.systems.filter(({ name }) => name === OURS);
+  if (isBesideBaseline) return [...ours, { name: BASELINE, binary: buildBaseline(settings.root) }];
+  return isOursOnly ? ours : settings.systems;
 }
 
 async function runExperiment(
@@ -25,7 +31,7 @@ async function runExperiment(
   samples: Samples,
 ): Promise<void> {
   const { row, run, size = 0 } = experiment;
-  for (let round = 0; round < settings.rounds; round++) {
+  for (let round = 0; round < (experiment.isOnce ? 1 : settings.rounds); round++) {
     for (const { name, binary } of orderOf(systemsOf(settings, experiment), round)) {
       const emit = (figure: string, value: number): void => {
         printErrorLine(`  ${name} ${row}: ${figure} ${value.toFixed(2)}`);

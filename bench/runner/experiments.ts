@@ -2,6 +2,8 @@
 // chooses among them by name.
 
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
+import { runCatchUp, runMemoryLimit, runRequests, runRestarts } from './bulk-limits.ts';
+import { runBulkTasks } from './bulk-tasks.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
 import { runFanOut, runIdleWatchers, runStalledWatchers } from './fan-out.ts';
 import { runFresh, runWrittenBytes } from './footprint.ts';
@@ -22,6 +24,10 @@ export interface Experiment {
   /** The size that its targets are meant for; `--experiments name=N` gives another. */
   readonly size?: number;
   readonly isOursOnly?: true;
+  /** It runs beside the released build instead of etcd. */
+  readonly isBesideBaseline?: true;
+  /** It is so long that it has one round. */
+  readonly isOnce?: true;
   /** One round. */
   readonly run: (binary: string, emit: Emit, size: number) => Promise<void>;
 }
@@ -32,7 +38,64 @@ const REQUESTS = 'Large requests';
 const CHANGES = 'Changes under load';
 const ARCHIVE = 'Archive of the log';
 
+const BULK = 'Bulk work';
+const RELEASED = 'Beside the released build';
+
+/** What `--experiments bulk` runs. */
+export const BULK_EXPERIMENTS: readonly Experiment[] = [
+  ...[0, 4000, 10_000].map(
+    (rate): Experiment => ({
+      row: `tasks-${rate}`,
+      section: BULK,
+      about: `SIZE records of 1 KiB, beside ${rate} puts/s`,
+      size: 400_000,
+      run: (binary, emit, size) => runBulkTasks(binary, emit, size, rate),
+    }),
+  ),
+  {
+    row: 'restarts',
+    section: BULK,
+    about: 'SIZE keys, killed three times and then stopped',
+    size: 10_000_000,
+    isOnce: true,
+    run: runRestarts,
+  },
+  {
+    row: 'memory-limit',
+    section: BULK,
+    about: '100 000 keys of 1 KiB under churn for SIZE s, with a limit of 256 MiB',
+    size: 600,
+    isOursOnly: true,
+    isOnce: true,
+    run: runMemoryLimit,
+  },
+  {
+    row: 'range-stream',
+    section: RELEASED,
+    about: 'RangeStream of SIZE keys with values of 1 KiB',
+    size: 1_000_000,
+    isBesideBaseline: true,
+    run: runRangeStream,
+  },
+  {
+    row: 'catch-up',
+    section: RELEASED,
+    about: 'a watcher catches up on SIZE events',
+    size: 1_000_000,
+    isBesideBaseline: true,
+    run: runCatchUp,
+  },
+  {
+    row: 'requests',
+    section: RELEASED,
+    about: 'requests a second, 500 000 keys',
+    isBesideBaseline: true,
+    run: runRequests,
+  },
+];
+
 export const EXPERIMENTS: readonly Experiment[] = [
+  ...BULK_EXPERIMENTS,
   { row: 'fresh', section: SIZE, about: 'a new member', run: runFresh },
   {
     row: 'written',
@@ -90,13 +153,6 @@ export const EXPERIMENTS: readonly Experiment[] = [
     about: '1000 stalled watchers miss SIZE events beside 10 000 healthy ones',
     size: 1_000_000,
     run: runStalledWatchers,
-  },
-  {
-    row: 'range-stream',
-    section: REQUESTS,
-    about: 'RangeStream of SIZE keys with values of 1 KiB',
-    size: 1_000_000,
-    run: runRangeStream,
   },
   {
     row: 'large-deletion',

@@ -20,7 +20,10 @@ const PACED_PUTS = 3000;
 // Keys of different lengths are different keys.
 const HEALTHY_KEYS = new Keys(32, 10_000);
 const BACKLOG_KEYS = new Keys(40, 10_000);
-const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+export const ALL_KEYS: { key: Uint8Array; rangeEnd: Uint8Array } = {
+  key: Uint8Array.of(0),
+  rangeEnd: Uint8Array.of(0),
+};
 
 export function runFanOut(binary: string, emit: Emit, watcherCount: number): Promise<void> {
   return LoneMember.run(binary, async ({ cluster }) => {
@@ -127,7 +130,7 @@ async function putPaced(writer: Connection, healthy: EventCounter): Promise<PutT
   return puts;
 }
 
-async function awaitEvents(counter: EventCounter, count: number): Promise<void> {
+export async function awaitEvents(counter: EventCounter, count: number): Promise<void> {
   while (counter.eventCount < count && counter.errorCount === 0) await sleep(POLL_MS);
   if (counter.errorCount > 0) throw new Error(counter.firstError);
   if (counter.eventCount > count) throw new Error(`${counter.eventCount} events for ${count} puts`);

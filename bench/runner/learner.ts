@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
-import { addLearner, promote, statusOf } from './admin.ts';
+import { addLearner, promote, removeMember, statusOf } from './admin.ts';
 import { fill, runLoad, runLoadDuring } from './load-process.ts';
 import type { Emit } from './samples.ts';
-import { withCluster } from './server-processes.ts';
+import { type Cluster, withCluster } from './server-processes.ts';
 
 const MEMBERS = 3;
 const VALUE_BYTES = 4096;
@@ -13,6 +13,8 @@ const WRITE_RATE = 500;
 const BEFORE_SECONDS = 5;
 const JOIN_SECONDS_MAX = 120;
 const POLL_MS = 200;
+const APPLIED_POLL_MS = 25;
+const JOIN_MS_MAX = 300_000;
 
 /** Writers' latency before and while a learner takes over all the data; elections meanwhile. */
 export function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
@@ -56,4 +58,31 @@ async function waitForPromotion(connection: Connection, id: bigint): Promise<voi
     }
     await sleep(POLL_MS);
   }
+}
+
+/** A learner receives all that the member had when it was added. Returns what removes it. */
+export async function joinAsLearner(
+  connection: Connection,
+  cluster: Cluster,
+): Promise<() => Promise<void>> {
+  const { peerUrl, start } = await cluster.prepareMember();
+  const id = await addLearner(connection, peerUrl);
+  const { raftAppliedIndex } = await statusOf(connection);
+  start();
+  const deadline = performance.now() + JOIN_MS_MAX;
+  const endpoint = cluster.endpoints.at(-1) ?? '';
+  // The learner refuses connections until it has started.
+  while ((await appliedIndexOf(endpoint).catch(() => 0)) < raftAppliedIndex) {
+    if (performance.now() > deadline) throw new Error('the learner did not catch up');
+    await sleep(APPLIED_POLL_MS);
+  }
+  return async () => {
+    await removeMember(connection, id);
+    await cluster.dropLastMember();
+  };
+}
+
+async function appliedIndexOf(endpoint: string): Promise<number> {
+  const connection = await Connection.open(endpoint);
+  return (await statusOf(connection).finally(() => connection.close())).raftAppliedIndex;
 }

@@ -4,16 +4,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../lib/base/assert.ts';
 import { Connection } from '../load/connection.ts';
-import {
-  addLearner,
-  compact,
-  defragment,
-  hashKv,
-  removeMember,
-  snapshot,
-  statusOf,
-} from './admin.ts';
+import { compact, defragment, hashKv, snapshot } from './admin.ts';
 import { SIZES } from './large.ts';
+import { joinAsLearner } from './learner.ts';
 import { fill, runLoad } from './load-process.ts';
 import type { Emit } from './samples.ts';
 import { MANY } from './scenarios.ts';
@@ -31,8 +24,6 @@ const LOAD = [
 ];
 const QUIET_SECONDS = 10;
 const PAUSE_MS = 2000;
-const POLL_MS = 200;
-const JOIN_MS_MAX = 300_000;
 
 type Task = (connection: Connection, cluster: Cluster) => Promise<unknown>;
 
@@ -41,7 +32,7 @@ const TASKS: readonly (readonly [name: string, task: Task])[] = [
   ['snapshot', snapshot],
   ['hash', hashKv],
   ['defragmentation', defragment],
-  ['learner', joinAndLeave],
+  ['learner', async (connection, cluster) => (await joinAsLearner(connection, cluster))()],
 ];
 
 export function runMaintenance(binary: string, emit: Emit, seconds: number): Promise<void> {
@@ -76,26 +67,4 @@ async function runTasks(cluster: Cluster, emit: Emit, endAt: number): Promise<nu
   }
   connection.close();
   return count;
-}
-
-/** A learner receives all that the member had when it was added, and is removed again. */
-async function joinAndLeave(connection: Connection, cluster: Cluster): Promise<void> {
-  const { peerUrl, start } = await cluster.prepareMember();
-  const id = await addLearner(connection, peerUrl);
-  const { raftAppliedIndex } = await statusOf(connection);
-  start();
-  const deadline = performance.now() + JOIN_MS_MAX;
-  const endpoint = cluster.endpoints.at(-1) ?? '';
-  // The learner refuses connections until it has started.
-  while ((await appliedIndexOf(endpoint).catch(() => 0)) < raftAppliedIndex) {
-    if (performance.now() > deadline) throw new Error('the learner did not catch up');
-    await sleep(POLL_MS);
-  }
-  await removeMember(connection, id);
-  await cluster.dropLastMember();
-}
-
-async function appliedIndexOf(endpoint: string): Promise<number> {
-  const connection = await Connection.open(endpoint);
-  return (await statusOf(connection).finally(() => connection.close())).raftAppliedIndex;
 }

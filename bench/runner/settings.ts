@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildBaseline } from './baseline-build.ts';
-import { EXPERIMENTS, type Experiment } from './experiments.ts';
+import { BULK_EXPERIMENTS, EXPERIMENTS, type Experiment } from './experiments.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
@@ -13,7 +13,7 @@ const USAGE = `usage: npm run bench -- [options]
   --seconds N         counted time of a load (5), after --warmup seconds (1)
   --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
   --members 1,3       cluster sizes of the loads (1; none if only experiments are named)
-  --experiments a,b=N these experiments, N being another SIZE; "all" takes hours
+  --experiments a,b=N these experiments, N being another SIZE; "all" takes hours, "bulk" is the first ${BULK_EXPERIMENTS.length}
 ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : ''}: ${about}`).join('\n')}
   --etcd PATH         the etcd to compare with; else ETCD_BIN, else that of test/compat/fetch-etcd.sh
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
@@ -81,7 +81,13 @@ function numberOf(given: string): number {
 }
 
 function experimentsOf(names: string | undefined): Experiment[] {
-  const wanted = names === 'all' ? EXPERIMENTS.map(({ row }) => row) : (names?.split(',') ?? []);
+  const groups = new Map([
+    ['all', EXPERIMENTS],
+    ['bulk', BULK_EXPERIMENTS],
+  ]);
+  const wanted = (names?.split(',') ?? []).flatMap(
+    (word) => groups.get(word)?.map(({ row }) => row) ?? word,
+  );
   return wanted.map((word) => {
     const [name, given] = word.split('=');
     const found = EXPERIMENTS.find(({ row }) => row === name);

@@ -5,7 +5,7 @@ export const OURS = 'etcd-ts';
 export const STABLE_ETCD = 'etcd';
 /** Of Debian's newest suite; targets are judged against it where it was measured. */
 export const NEWEST_ETCD = 'newest etcd';
-/** An earlier build of ours, for `bench:compare`; it is not on the page. */
+/** The released build of ours, which bench/baseline.json names. */
 export const BASELINE = 'baseline';
 
 export const SYSTEM_NAMES: readonly string[] = [OURS, STABLE_ETCD, NEWEST_ETCD];

@@ -1,6 +1,8 @@
 // Owns the table of targets: what of the measured is compared with etcd, and how far ours must
 // come. A run reports those of the rows that it measured.
 
+import { REQUEST_LOADS } from './bulk-limits.ts';
+import { BULK_TASKS } from './bulk-tasks.ts';
 import type { Samples } from './samples.ts';
 import { type Figure, figureOf } from './statistics.ts';
 
@@ -54,6 +56,18 @@ function both(work: string, name: string, limit: number): Target[] {
   return [
     rate(`${work}, 1 member`, `${name}/1`, limit),
     rate(`${work}, 3 members`, `${name}/3`, limit),
+  ];
+}
+
+function bulkTask(name: string): Target[] {
+  // For a snapshot, etcd only copies a file.
+  const limit = name === 'snapshot save' ? 1 : 0.67;
+  return [
+    { ...cost(`${name}, idle`, 'tasks-0', `${name}, ms`, 'ms'), limit },
+    { ...cost(`${name} at 4000 puts/s`, 'tasks-4000', `${name}, ms`, 'ms'), limit },
+    cost(`${name} at 10 000 puts/s: p99`, 'tasks-10000', `${name}, p99 ms`, 'ms'),
+    atMost(`${name}: p99 to that without`, 'tasks-10000', `${name}, p99 to that without`, 3, 'x'),
+    atMost(`${name}: share of the event loop`, 'tasks-0', `${name}, first thread, %`, 20, '%'),
   ];
 }
 
@@ -166,6 +180,16 @@ export const TARGETS: readonly Target[] = [
   atMost('soak: p99.9, last eighth to first', 'soak', 'p99.9, last to first', 1.1, 'x'),
   atMost('soak: disk, last eighth to second', 'soak', 'disk, last to second', 1.1, 'x'),
   { ...atMost('soak: longest stall', 'soak', 'stall ms', 50, 'ms'), isWorst: true },
+  ...BULK_TASKS.flatMap(([name]) => bulkTask(name)),
+  { ...rate('RangeStream of 1 GiB', 'range-stream', 3), figure: 'MB/s', unit: 'MB/s' },
+  rate('a watcher catches up on 1 M events', 'catch-up', 3),
+  atMost('10 M keys: stop', 'restarts', 'stop, ms', 2000, 'ms'),
+  {
+    ...cost('10 M keys: start after kill -9', 'restarts', 'start after kill -9, ms', 'ms'),
+    limit: 0.15,
+  },
+  atMost('100 000 keys under churn: memory', 'memory-limit', 'peak MiB', 256, 'MiB'),
+  ...REQUEST_LOADS.map(([name]) => ({ ...rate(name, 'requests', 1), figure: name })),
 ];
 
 /** How one target came out. */

@@ -1,0 +1,112 @@
+// The experiments that go with the bulk tasks: restarts of a large member, a memory limit, a
+// watcher that catches up, and single requests, which the layout for bulk work must not slow down.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Connection } from '../load/connection.ts';
+import { usageOf } from '../load/process-usage.ts';
+import { EventCounter } from '../load/watch-load.ts';
+import { openWatchers } from '../load/watchers.ts';
+import { compact, hashKv } from './admin.ts';
+import { ALL_KEYS, awaitEvents } from './fan-out.ts';
+import { SIZES } from './large.ts';
+import { fill, runLoad, runLoadDuring } from './load-process.ts';
+import { LoneMember } from './lone-member.ts';
+import type { Emit } from './samples.ts';
+import { MANY } from './scenarios.ts';
+import { withCluster } from './server-processes.ts';
+
+const MIB = 2 ** 20;
+const RESTARTS = 3;
+/** Lets ours begin an image of its index, which a member that has run for a while has. */
+const AFTER_FILL_MS = 12_000;
+const PUTS_BEFORE_RESTART = 50_000;
+const CHURN_KEYS = 100_000;
+const COMPACTION_INTERVAL_MS = 15_000;
+const COLD_KEYS = ['--key-space-size', '500000', '--fill', 'never'];
+
+export const REQUEST_LOADS: readonly (readonly [name: string, load: readonly string[]])[] = [
+  ['put', ['put', ...MANY, ...COLD_KEYS]],
+  ['get, not cached', ['range', ...MANY, ...COLD_KEYS]],
+  ['get', ['range', ...MANY]],
+  ['transaction', ['txn-mixed', ...MANY]],
+  ['put, one client', ['put', '--conns', '1', '--clients', '1']],
+];
+
+/** The fill takes minutes, so all rounds share it. */
+export function runRestarts(binary: string, emit: Emit, keyCount: number): Promise<void> {
+  return withCluster(binary, 1, async (cluster) => {
+    await fill(cluster, keyCount, SIZES);
+    await sleep(AFTER_FILL_MS);
+    const puts = ['put', ...MANY, ...SIZES, '--key-space-size', `${keyCount}`, '--warmup', '0'];
+    const write = async (): Promise<void> => {
+      await cluster.idleRssBytes();
+      await runLoad(cluster, [...puts, '--total', `${PUTS_BEFORE_RESTART}`]);
+    };
+    for (let round = 0; round < RESTARTS; round++) {
+      await write();
+      await cluster.kill(0);
+      emit('start after kill -9, ms', await cluster.startMembers());
+    }
+    await write();
+    const startedAt = performance.now();
+    await cluster.stopMembers();
+    emit('stop, ms', performance.now() - startedAt);
+  });
+}
+
+export function runMemoryLimit(binary: string, emit: Emit, seconds: number): Promise<void> {
+  const sizes = ['--val-size', '1024'];
+  const load = ['txn-mixed', ...sizes, '--key-space-size', `${CHURN_KEYS}`, '--rate', '10000'];
+  const limit = ['--memory-limit-bytes', `${256 * MIB}`];
+  return withCluster(
+    binary,
+    1,
+    async (cluster) => {
+      const connection = await Connection.open(cluster.endpoints[0] ?? '');
+      const report = await runLoadDuring(
+        cluster,
+        [...load, '--seconds', `${2 * seconds}`],
+        async () => {
+          for (const endAt = performance.now() + 1000 * seconds; performance.now() < endAt; ) {
+            await sleep(COMPACTION_INTERVAL_MS);
+            await hashKv(connection);
+            await compact(connection, true);
+          }
+        },
+      );
+      connection.close();
+      emit('rate', report.operationsPerSecond);
+      emit('errors', report.errorCount);
+      emit('peak MiB', usageOf(cluster.pids).peakRssBytes / MIB);
+      await cluster.kill(0);
+      await cluster.startMembers();
+      emit('peak of a start after kill -9, MiB', usageOf(cluster.pids).peakRssBytes / MIB);
+    },
+    limit,
+  );
+}
+
+export function runCatchUp(binary: string, emit: Emit, eventCount: number): Promise<void> {
+  return LoneMember.run(binary, async (member) => {
+    await fill(member.cluster, eventCount, SIZES);
+    await member.cluster.idleRssBytes();
+    const listener = new EventCounter();
+    const connections = await member.connectMany(1);
+    const startedAt = performance.now();
+    const requestOf = () => ({ ...ALL_KEYS, startRevision: 1 });
+    await openWatchers(connections, { count: 1, requestOf, listener });
+    await awaitEvents(listener, eventCount);
+    emit('rate', (1000 * eventCount) / (performance.now() - startedAt));
+  });
+}
+
+export function runRequests(binary: string, emit: Emit): Promise<void> {
+  return withCluster(binary, 1, async (cluster) => {
+    await fill(cluster, Number(COLD_KEYS[1]), []);
+    for (const [name, load] of REQUEST_LOADS) {
+      const report = await runLoad(cluster, [...load, '--seconds', '2']);
+      emit(name, report.operationsPerSecond);
+      emit('errors', report.errorCount);
+    }
+  });
+}
