@@ -29,7 +29,7 @@ const COMMON = {
   testTimeout: 300_000,
   hookTimeout: 300_000,
   expect: { poll: { timeout: 120_000, interval: 20 } },
-  setupFiles: ['test/support/property-seed.ts'],
+  setupFiles: ['test/support/setup.ts'],
 };
 
 /** Files share their worker, and Node loads each module once. `vi.mock` does not work here. */

@@ -1,8 +1,8 @@
 // Goal: no history of faults, restarts and edits makes the planner break a rule, and each one ends
 // well. Method: random histories against a model of Kubernetes and etcd, by seed; rules are checked
 // at each step, convergence at the end. A failure prints its seed and the end of its trace; `SEED=n
-// npx vitest run test/operator-sim` runs that one alone, and `SEEDS=5000 FIRST=1` many. Found bugs
-// are kept in README.md, their seeds in REGRESSIONS.
+// npx vitest run test/operator-sim` runs that one alone, and `SEEDS=5000 FIRST=1` many. A seed that
+// finds a bug goes into regressions.test.ts.
 import { describe, expect, it } from 'vitest';
 import { runHistory } from './history.ts';
 
@@ -10,9 +10,6 @@ const SEEDS = Number(process.env['SEEDS'] ?? '40');
 const FIRST = Number(process.env['FIRST'] ?? '1');
 const ONE = process.env['SEED'];
 
-const REGRESSIONS: readonly number[] = [
-  1, 2, 14, 27, 63, 92, 162, 237, 306, 1085, 1196, 1228, 3033,
-];
 
 describe('histories', () => {
   it(`of ${SEEDS} seeds keep the rules and converge`, { timeout: 3_600_000 }, () => {
@@ -33,11 +30,4 @@ describe('histories', () => {
     expect(`${heads}\n${failures[0] ?? ''}`, `${failures.length} of ${SEEDS} failed`).toBe('\n');
   });
 
-  it.each(REGRESSIONS)('of seed %i, which once failed', (seed) => {
-    runHistory(seed);
-  });
-
-  it('are the same for the same seed', () => {
-    expect(runHistory(7).trace).toEqual(runHistory(7).trace);
-  });
 });

@@ -1,0 +1,18 @@
+// Goal: the histories that once broke a rule keep them all. Method: that of
+// operator-sim.slow.test.ts, on their seeds. A failure prints its seed and the end of its trace.
+import { describe, expect, it } from 'vitest';
+import { runHistory } from './history.ts';
+
+const REGRESSIONS: readonly number[] = [
+  1, 2, 14, 27, 63, 92, 162, 237, 306, 1085, 1196, 1228, 3033,
+];
+
+describe('histories', () => {
+  it.each(REGRESSIONS)('of seed %i, which once failed', (seed) => {
+    runHistory(seed);
+  });
+
+  it('are the same for the same seed', () => {
+    expect(runHistory(7).trace).toEqual(runHistory(7).trace);
+  });
+});
