@@ -401,7 +401,7 @@ describe('directories', () => {
 });
 
 describe('files', () => {
-  it('open with a comment that says what they own', () => {
+  it('open with a comment that says what they do', () => {
     const bare = sources.filter(({ text }) => !/^(?:#!.*\n)?\/[/*]/.test(text));
     expect(bare.map((source) => source.path)).toEqual([]);
   });

@@ -70,9 +70,11 @@ async function main(): Promise<void> {
 }
 
 async function runAll(tally: Tally, folder: string): Promise<void> {
-  // "loopback" is a run without arguments, less the nodes.
+  // "loopback" is a run without arguments, less the nodes. It has two halves.
   const args = process.argv.slice(2);
-  const chosen = args.filter((word) => word !== 'loopback');
+  const chosen = args.filter((word) => !/^loopback(?:-stories|-scenarios)?$/.test(word));
+  const hasStories = !args.includes('loopback-scenarios');
+  const hasScenarios = !args.includes('loopback-stories');
   const ids = scenarioIds(chosen);
   if (chosen.includes('stay')) return await stay(folder, NODES);
   if (isForKubeconfig(chosen, ids)) {
@@ -84,8 +86,15 @@ async function runAll(tally: Tally, folder: string): Promise<void> {
     }
     const isOfStorage = chosen.includes('storage');
     const isOfLoopback = !isOfNodes && (!isOfStorage || chosen.length > 1);
-    if (isOfLoopback) await runLoopback(tally, { folder: part(folder, 'loopback'), chosen });
-    if (isOfStorage || chosen.length === 0) {
+    if (isOfLoopback) {
+      await runLoopback(tally, {
+        folder: part(folder, 'loopback'),
+        chosen,
+        hasStories,
+        hasScenarios,
+      });
+    }
+    if (isOfStorage || (chosen.length === 0 && hasStories)) {
       await stopRunning();
       const assets = await kubernetesAssets();
       await runStorage(tally, { assets, folder: part(folder, 'storage'), isNamed: isOfStorage });
@@ -109,6 +118,8 @@ function scenarioIds(chosen: readonly string[]): readonly string[] {
 interface LoopbackOptions {
   readonly folder: string;
   readonly chosen: readonly string[];
+  readonly hasStories: boolean;
+  readonly hasScenarios: boolean;
 }
 
 /** An API server without nodes, with the operator's definitions and rights. */
@@ -135,7 +146,8 @@ const STORIES: Readonly<Record<string, (steps: Tally, loopback: Loopback) => Pro
   remedies: (tally, loopback) => runRemedies({ ...loopback, tally }),
 };
 
-async function runLoopback(tally: Tally, { folder, chosen }: LoopbackOptions): Promise<void> {
+async function runLoopback(tally: Tally, options: LoopbackOptions): Promise<void> {
+  const { folder, chosen, hasStories, hasScenarios } = options;
   const assets = await kubernetesAssets();
   let loopback = await openLoopback(assets, folder);
   const isChosen = (part: string): boolean => chosen.length === 0 || chosen.includes(part);
@@ -151,12 +163,12 @@ async function runLoopback(tally: Tally, { folder, chosen }: LoopbackOptions): P
       await story(steps, loopback);
     });
   };
-  const stories = chosen.length === 0 ? await storiesOfToday() : new Set(chosen);
+  const stories = chosen.length === 0 && hasStories ? await storiesOfToday() : new Set(chosen);
   for (const [name, story] of Object.entries(STORIES)) {
     if (stories.has(name)) await tell(name, story);
   }
   const ids = scenarioIds(chosen);
-  if (isChosen('scenarios') || ids.length > 0) {
+  if ((hasScenarios && isChosen('scenarios')) || ids.length > 0) {
     const world = new LoopbackWorld(loopback.plane, loopback.folder);
     world.start();
     const scenarios = chooseScenarios(ids);
@@ -165,7 +177,9 @@ async function runLoopback(tally: Tally, { folder, chosen }: LoopbackOptions): P
     await world.stop();
   }
   // Last, and with no kubelet: its Pods are not meant to run.
-  if (isChosen('many')) await tell('many', (steps, opened) => runMany({ ...opened, tally: steps }));
+  if (hasStories && isChosen('many')) {
+    await tell('many', (steps, opened) => runMany({ ...opened, tally: steps }));
+  }
 }
 
 async function storiesOfToday(): Promise<ReadonlySet<string>> {

@@ -1,5 +1,5 @@
 // Goal: property tests draw the same inputs in every run. Method: two samples. A failure means that
-// vitest.config.ts no longer loads property-seed.ts, and `npm test` can fail by chance.
+// vitest.config.ts no longer loads setup.ts, and `npm test` can fail by chance.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

@@ -37,6 +37,7 @@ export async function chooseToday(list: List): Promise<ReadonlySet<string>> {
   const which = `part ${part + 1} of ${parts}, by commit ${commit.slice(0, 10)}`;
   const added = fresh.length === 0 ? '' : `, with ${fresh.length} new`;
   printLine(`${title}: ${chosen.size} of ${names.length} (${which}${added}); CI_FULL=1 runs all`);
+  printLine(`${title}: ${[...chosen].join(', ')}`);
   return chosen;
 }
 
