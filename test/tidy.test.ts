@@ -470,6 +470,19 @@ describe('files', () => {
     expect([...undone, ...left]).toEqual([]);
   });
 
+  it('exist where shell scripts, the Dockerfile and npm scripts name them', () => {
+    const named =
+      /\b(?:lib|server|client|ctl|operator|scripts|bench|test)\/[\w./-]+\.(?:ts|js|mjs|sh)\b/g;
+    const missing = allFiles
+      .filter((path) => /\.sh$|^bin\/|^\.ci\/|^Dockerfile$|^package\.json$/.test(path))
+      .flatMap((path) =>
+        (readFileSync(join(ROOT, path), 'utf8').match(named) ?? [])
+          .filter((name) => !allFiles.includes(name.replace(/\.(?:js|d\.ts)$/, '.ts')))
+          .map((name) => `${path} ${name}`),
+      );
+    expect(missing).toEqual([]);
+  });
+
   it('name no place of one machine', () => {
     const texts = allFiles
       .filter((path) => /\.(?:[cm]?[jt]s|md|json|ya?ml|sh|txt|proto)$|^bin\/|^\.ci\//.test(path))
