@@ -1,7 +1,7 @@
-// Owns the storage port that mvcc, lease, auth, alarm and cluster write their replicated state
-// through. server/storage implements it over RocksDB, tests and the simulator over memory.
-// Synchronous on purpose: apply must be one uninterrupted step. Bucket names and record layouts are
-// etcd's (bbolt buckets), so that a snapshot is a plain copy.
+// The storage port that mvcc, lease, auth, alarm and cluster write their replicated state through.
+// server/storage implements it over RocksDB, tests and the simulator over memory. Synchronous on
+// purpose: apply must be one uninterrupted step. Bucket names and record layouts are etcd's (bbolt
+// buckets), so that a snapshot is a plain copy.
 
 /** The buckets beside "key"; etcd: server/storage/schema/bucket.go. */
 export const META_BUCKETS = [

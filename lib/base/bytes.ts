@@ -1,5 +1,5 @@
-// Owns comparing, joining and printing byte strings. Keys and values are Uint8Array everywhere and
-// are ordered byte by byte, never by their text.
+// Compares, joins and prints byte strings. Keys and values are Uint8Array everywhere and are
+// ordered byte by byte, never by their text.
 
 import { WORDS_FROM_BYTES } from './limits.ts';
 

@@ -1,4 +1,4 @@
-// Owns CRC-32C (Castagnoli, reflected polynomial 0x82F63B78): the checksum of WAL records, snapshot
+// CRC-32C (Castagnoli, reflected polynomial 0x82F63B78): the checksum of WAL records, snapshot
 // files and HashKV. Slicing by sixteen (Kounavis and Berry): sixteen independent table look-ups per
 // sixteen bytes. The bytes are first copied to where they can be read as words, which costs less
 // than reading them one by one: 0.6 instead of 2.1 ns a byte.

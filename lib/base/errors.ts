@@ -1,7 +1,7 @@
-// Owns the one table of errors that clients see: a code of ours, the gRPC status and etcd's exact
-// text. Official clients match on the text, so the text is API. etcd: api/v3rpc/rpctypes/error.go.
-// Two rows say Unknown where one would expect another status: that is what grpc-go sends for them,
-// see the quirk notes.
+// The one table of errors that clients see: a code of ours, the gRPC status and etcd's exact text.
+// Official clients match on the text, so the text is API. etcd: api/v3rpc/rpctypes/error.go. Two
+// rows say Unknown where one would expect another status: that is what grpc-go sends for them, see
+// the quirk notes.
 
 /**
  * gRPC status codes by their names.

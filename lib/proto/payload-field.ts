@@ -1,4 +1,4 @@
-// Owns the numbers of the payloads a log entry may carry; raft-internal.proto has the whole list.
+// The numbers of the payloads a log entry may carry; raft-internal.proto has the whole list.
 
 /** Field numbers of InternalRaftRequest's payloads that this server proposes. */
 export const PayloadField = {

@@ -6,13 +6,13 @@ import { runMain } from '../../lib/process/run-main.ts';
 import { completionCommand } from './completion.ts';
 import { consoleCommand } from './console.ts';
 import { runCommand, shellCommand } from './etcdctl.ts';
+import { hibernateCommand, wakeCommand } from './hibernate.ts';
 import { logsCommand } from './logs.ts';
 import { moveLeaderCommand, promoteCommand, removeCommand, replaceCommand } from './members.ts';
 import { reportCommand } from './report.ts';
 import { backupCommand, rotateCaCommand } from './requests.ts';
 import { recoverCommand, restoreCommand } from './rescue.ts';
 import { restartCommand } from './restart.ts';
-import { hibernateCommand, wakeCommand } from './sleep.ts';
 import { statusCommand } from './status.ts';
 import { WORKPLACE_FLAGS } from './workplace.ts';
 

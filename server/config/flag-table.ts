@@ -616,7 +616,7 @@ const FEATURES: readonly FlagRow[] = [
   ['enable-v2', 'bool', 'false', 'Serve the v2 API of etcd 3.5, for legacy clients.'],
 ];
 
-/** What etcd does not have; docs/operations.md, "Point-in-time restore". */
+/** What etcd does not have; docs/backup.md, "Point-in-time restore". */
 const ARCHIVE: readonly FlagRow[] = [
   [
     'archive-url',

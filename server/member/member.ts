@@ -1,5 +1,5 @@
-// Owns putting one member together: disk, store, membership, raft and the node, from the
-// configuration. No sockets here; services.ts and serve.ts put those on top.
+// Assembles a member from its configuration: disk, store, membership, raft and the node. No sockets
+// here; services.ts and serve.ts put those on top.
 
 import { randomInt } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';

@@ -1,5 +1,5 @@
-// Owns deleting everything that clients have stored. It goes through the raft log in root's name,
-// so it needs no password, reaches every member, and leaves connections and watches open.
+// Deletes everything that clients have stored. It goes through the raft log in root's name, so it
+// needs no password, reaches every member, and leaves connections and watches open.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import {

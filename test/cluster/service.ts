@@ -50,9 +50,9 @@ async function install(site: Site): Promise<void> {
 }
 
 async function restore(site: Site): Promise<void> {
-  await site.on(1, `${block('operations', 'snapshot status')}etcdctl put greeting lost`);
+  await site.on(1, `${block('backup', 'snapshot status')}etcdctl put greeting lost`);
   await site.onAll('systemctl stop etcd && rm -r /var/lib/etcd');
-  for (const n of MACHINES) await site.on(n, forMember(n, block('operations', 'snapshot restore')));
+  for (const n of MACHINES) await site.on(n, forMember(n, block('backup', 'snapshot restore')));
   await site.onAll('systemctl start etcd');
   await checkCluster(site);
 }

@@ -21,6 +21,7 @@ const PAGES = [
   ['README.zh-CN.md', 10],
   ['docs/monitoring.md', 2],
   ['docs/operations.md', 10],
+  ['docs/backup.md', 3],
   ['docs/users.md', 10],
   ['docs/zh-CN/first-hour.md', 10],
 ] as const;

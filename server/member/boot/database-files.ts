@@ -1,4 +1,4 @@
-// Owns where databases in transit are on a member's disk: as files beside its raft snapshots.
+// Locates databases in transit: they are files beside the member's raft snapshots.
 import { rm } from 'node:fs/promises';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { readPosition } from '../../node/entry-applier.ts';

@@ -1,6 +1,6 @@
-// Owns bringing a member's disk to life. First everything that is there is judged: the directories,
-// the log with its newest snapshot, the store. Then the store is opened and locked, what a crash
-// left is cleaned up, and the log goes on. A new member gets the log of a new cluster. Every way in
+// Opens a member's data directory. First everything that is there is judged: the directories, the
+// log with its newest snapshot, the store. Then the store is opened and locked, what a crash left
+// is cleaned up, and the log goes on. A new member gets the log of a new cluster. Every way in
 // which a disk can be wrong ends in one StartError, which changes nothing. etcd:
 // server/etcdserver/bootstrap.go.
 
@@ -139,7 +139,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
         image = readImage(kept);
       },
     });
-    return { ...(await goOn(found, { paths, snapshots, backend, options })), takeImage };
+    return { ...(await resume(found, { paths, snapshots, backend, options })), takeImage };
   } catch (cause) {
     await backend?.close();
     if (cause instanceof StartError) throw cause;
@@ -245,7 +245,7 @@ function isFullDisk(error: unknown): boolean {
   return error instanceof StoreOpenError && error.message.includes('No space left on device');
 }
 
-async function goOn(found: Found, disk: Disk): Promise<OpenStorage> {
+async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   const { paths, snapshots, backend, options } = disk;
   const { logger } = options;
   const ownIndex = found.kind === 'log' ? found.databaseIndex : 0;

@@ -1,5 +1,5 @@
-// Owns the limits of a member's life: how long it waits when it stops, asks or is removed, and when
-// it keeps images.
+// The limits of a member's life: how long it waits when it stops, asks or is removed, and when it
+// keeps images.
 
 /**
  * How long a stopping member waits for calls in flight. etcd waits the request timeout; its tests

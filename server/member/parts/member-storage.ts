@@ -1,4 +1,4 @@
-// Owns what a member needs of its storage, whether that is a disk (open-storage.ts) or memory
+// What a member needs of its storage, whether that is a disk (open-storage.ts) or memory
 // (server/embed). Types only: nothing here loads RocksDB.
 import type { Backend } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';

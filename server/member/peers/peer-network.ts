@@ -1,4 +1,4 @@
-// Owns a member's side of the peer network: the transport to the others, what they may ask of this
+// A member's side of the peer network: the transport to the others, what they may ask of this
 // member, snapshots in both directions. etcd: server/etcdserver/api/rafthttp and
 // server/etcdserver/api/etcdhttp/peer.go.
 

@@ -1,4 +1,4 @@
-// Owns what the Maintenance service asks of a member, on top of its parts: status, hashes,
+// What the Maintenance service asks of a member, on top of its parts: status, hashes,
 // defragmentation, the database as a file, leadership.
 
 import { EtcdError } from '../../../lib/base/errors.ts';

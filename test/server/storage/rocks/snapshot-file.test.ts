@@ -77,7 +77,7 @@ describe('snapshots', () => {
     expect((await readdir(directory)).sort()).toEqual(['0000000000000002', 'CURRENT']);
   });
 
-  const whySkipped = hasEtcdutl ? '' : ' (skipped: set ETCDUTL_BIN; test:compat has it)';
+  const whySkipped = hasEtcdutl ? '' : ' (skipped: set ETCDUTL_BIN; see .ci/run)';
 
   it.runIf(hasEtcdutl)(`are read by etcdutl${whySkipped}`, async () => {
     const file = path.join(await temporaryDirectory(), 'db');
