@@ -20,8 +20,8 @@ const ISOLATED = [
 const UNIT = [
   'test/server/{raft,lease,alarm,auth,mvcc,apply,http,http2,node,config,v2}/**/*.test.ts',
   'test/lib/{base,proto,command-line}/**/*.test.ts',
-  'test/operator/{api,model,specs,reconcile,controller}/**/*.test.ts',
-  'test/scenario/**/*.test.ts',
+  'test/operator/{api,model,specs,reconcile}/**/*.test.ts',
+  'test/scenario/raft/**/*.test.ts',
 ];
 
 const COMMON = {

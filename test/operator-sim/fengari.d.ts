@@ -1,4 +1,4 @@
-// The part of fengari, a Lua interpreter without types, that argocd.test.ts uses.
+// The part of fengari, a Lua interpreter without types, that argocd.slow.test.ts uses.
 declare module 'fengari' {
   type State = object;
   const fengari: {

@@ -1,7 +1,7 @@
 // Goal: sync covers every log file RocksDB has, whatever happens to the files meanwhile, and its
 // failure is fatal; who needs a moment without staged writes gets one. Method: syncs during writes
 // and defragmentations; a sync of a store whose files are gone. What a power loss leaves cannot be
-// tested here; that the bytes are in the file before the sync is what crash.test.ts shows.
+// tested here; that the bytes are in the file before the sync is what crash.slow.test.ts shows.
 
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
