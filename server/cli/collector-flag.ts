@@ -21,13 +21,15 @@ import {
 } from './limits.ts';
 
 /** To be called before there is anything to collect. */
-export function setCollectorFlag(): void {
+export function setCollectorFlag(memoryLimitBytes: number): void {
   setFlagsFromString('--no-parallel-scavenge');
   // 0 leaves it to V8.
   let percent = 0;
   setInterval(() => {
     const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
-    const mayGrow = usedBytes <= SMALL_HEAP_BYTES_MAX && limitBytes >= HEAP_LIMIT_BYTES_MIN;
+    const mayGrow =
+      usedBytes <= SMALL_HEAP_BYTES_MAX &&
+      Math.min(limitBytes, memoryLimitBytes / 2) >= HEAP_LIMIT_BYTES_MIN;
     const wanted = mayGrow ? SMALL_HEAP_GROWTH_PERCENT : 0;
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;

@@ -8,6 +8,7 @@ import type { LogNote } from '../config/config-error.ts';
 import { type LoadOutcome, PROXY_COMMANDS } from '../config/config-load.ts';
 import { type Logging, LogOutputError, openLogging } from '../log/logging.ts';
 import { withStoreAddon } from '../member/boot/store-addon.ts';
+import { findMemoryBudget } from '../member/parts/memory-limit.ts';
 import { setCollectorFlag } from './collector-flag.ts';
 import { loadProcessConfig } from './process-config.ts';
 import { nameProcess } from './process-name.ts';
@@ -37,7 +38,7 @@ async function main(): Promise<void> {
     // Loaded only now: --version and a bad flag answer without the server and its native code.
     const { serve } = await withStoreAddon(() => import('./serve-process.ts'));
     // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
-    setCollectorFlag();
+    setCollectorFlag(findMemoryBudget(outcome.config).limitBytes);
     await serve(outcome.config, logging);
   } catch (error) {
     fail(logger, 'failed to start etcd', error);

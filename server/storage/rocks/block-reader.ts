@@ -10,6 +10,7 @@ import { freeBuffers } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
 import type { ScanRange } from './layout.ts';
 import { FREED_BLOCKS_MIN, READ_BLOCKS_MAX } from './limits.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 const keyPool: RevisionKeyScratch[] = [];
 
@@ -34,6 +35,7 @@ interface Wanted {
 export class BlockReader {
   readonly #generation: Generation;
   readonly #directory: BlockDirectory;
+  readonly #readAhead: ReadAhead;
   /** The block of the last single read: the next one often asks for a neighbour. */
   #recent: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
   /** Bytes of blocks that nothing refers to. */
@@ -42,6 +44,7 @@ export class BlockReader {
   constructor(generation: Generation, directory: BlockDirectory) {
     this.#generation = generation;
     this.#directory = directory;
+    this.#readAhead = new ReadAhead(directory, generation);
   }
 
   /** To be called when a block changes. */
@@ -71,7 +74,7 @@ export class BlockReader {
     const wanted = this.#group(mains, subs);
     for (let first = 0; first < wanted.length; first += READ_BLOCKS_MAX) {
       const entries = wanted.slice(first, first + READ_BLOCKS_MAX).map(({ entry }) => entry);
-      for (const [n, block] of readBlocks(this.#generation, entries).entries()) {
+      for (const [n, block] of this.#read(entries).entries()) {
         const { places } = at(wanted, first + n);
         let usedBytes = 0;
         let i = -1;
@@ -103,7 +106,7 @@ export class BlockReader {
       });
       const last = entries.at(-1);
       if (last === undefined) break;
-      for (const [n, block] of readBlocks(this.#generation, entries).entries()) {
+      for (const [n, block] of this.#read(entries).entries()) {
         for (let i = n === 0 ? block.firstFrom(main, sub) : 0; i < block.count; i++) {
           const record = block.record(i);
           if (record.main > toMain || records.push(record) === limit) return records;
@@ -112,6 +115,13 @@ export class BlockReader {
       [main, sub] = [last.lastMain, last.lastSub + 1];
     }
     return records;
+  }
+
+  #read(entries: readonly BlockEntry[]): Block[] {
+    const startMs = performance.now();
+    const blocks = readBlocks(this.#generation, entries);
+    this.#readAhead.note(entries, performance.now() - startMs);
+    return blocks;
   }
 
   /** Groups the revisions of a request by their block. */

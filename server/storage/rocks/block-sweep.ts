@@ -10,6 +10,7 @@ import type { SweptBatch } from '../blocks/sweeper.ts';
 import type { BlockLayout } from './block-layout.ts';
 import { buffersOf, freeBuffers } from './free-buffers.ts';
 import { CHUNKS_IN_FLIGHT, FLUSH_POLL_MS, SWEEP_BLOCKS, SWEEP_BYTES } from './limits.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { StoreThread } from './store-thread.ts';
 
 export interface SweepHost {
@@ -34,6 +35,7 @@ export class BlockSweep implements Sweep {
   readonly #rule: SweepRule;
   readonly #host: SweepHost;
   readonly #thread: StoreThread;
+  readonly #readAhead: ReadAhead;
   readonly #batchesMax: number;
   /** Sent to the sweeper, oldest first. */
   readonly #batches: Batch[] = [];
@@ -47,6 +49,7 @@ export class BlockSweep implements Sweep {
     this.#layout = layout;
     this.#rule = rule;
     this.#host = host;
+    this.#readAhead = new ReadAhead(layout.directory, layout.generation);
     this.#batchesMax = inThread ? CHUNKS_IN_FLIGHT : 1;
     this.#thread = new StoreThread(layout.generation, layout.generation, inThread);
     this.#watch(this.#thread.call('beginSweep', rule));
@@ -112,6 +115,7 @@ export class BlockSweep implements Sweep {
     this.#batches.push(batch);
     const sweeping = this.#thread.call('sweep', list.bytes).then((swept) => {
       batch.swept = swept;
+      if (!this.isClosed) this.#readAhead.note(entries, swept.readMs);
     });
     this.#watch(sweeping);
   }

@@ -30,7 +30,7 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
-import { BALLAST_BYTES, BALLAST_COUNT, MEMTABLES_PER_FLUSH } from './limits.ts';
+import { BALLAST_BYTES, BALLAST_COUNT, MEMTABLES_PER_FLUSH, PRELOADS_MAX } from './limits.ts';
 import { LogWriteback } from './log-writeback.ts';
 import { BALLAST_KEY } from './meta-buckets.ts';
 import { RowStream } from './row-stream.ts';
@@ -68,6 +68,8 @@ export class Generation {
   readonly #logWriteback: LogWriteback;
   /** Bytes of revisions put since the last write. */
   #putBytes: number;
+  #preloadCount = 0;
+  #wasWritten = false;
   #closing: Promise<void> | undefined;
 
   private constructor(directory: string, db: External, columns: Columns, flushBytes: number) {
@@ -247,6 +249,22 @@ export class Generation {
     }
   }
 
+  /** Has another thread read `count` rows from a revision on, for the system's cache. */
+  preload(main: number, sub: number, count: number): void {
+    // A start reads without returning to the event loop, so it never hears that one has ended.
+    if (this.#preloadCount >= PRELOADS_MAX && this.#wasWritten) return;
+    const from = new RevisionKeyScratch().encodeBlock(main, sub);
+    const stream = new RowStream(this.#db, this.#columns.default, from, false);
+    this.lend(stream);
+    this.#preloadCount++;
+    // An error is for the reader of those rows to find.
+    const end = (): Promise<void> => {
+      this.#preloadCount--;
+      return stream.close();
+    };
+    void stream.next(count).then(end, end);
+  }
+
   /** The rows that hold the revisions from one on; see openStream. */
   openRevisions({ main, sub }: Revision): RowStream {
     return this.openStream('revisions', new RevisionKeyScratch().encode(main, sub, false));
@@ -352,6 +370,7 @@ export class Generation {
       throw new StoreFatalError(`cannot write to ${this.path}: ${messageOf(cause)}`, { cause });
     }
     native.batch_clear(batch);
+    this.#wasWritten = true;
     this.#logWriteback.wrote(this.#putBytes);
     this.#revisionBytes += this.#putBytes;
     this.#putBytes = 0;

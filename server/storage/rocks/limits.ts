@@ -172,3 +172,19 @@ export const CATCH_UP_RECORDS = 64;
 
 /** A received file up to this size is a pointer to a generation, not a database. */
 export const POINTER_BYTES_MAX = 64;
+
+/** A block that takes longer came from the disk: one in the system's cache takes about 10 us. */
+export const COLD_BLOCK_MS = 0.05;
+
+/** A walk is preloaded in pieces of this size, two or three of them ahead of its reader. */
+export const READ_AHEAD_BYTES: number = 4 * 1024 * 1024;
+export const READ_AHEAD_BLOCKS_MAX = 1024;
+
+/** So much is preloaded after one slow read, since the reads that it speeds up tell nothing. */
+export const COLD_RUN_BYTES: number = 64 * 1024 * 1024;
+
+/** Preloads at once: they share libuv's threads, four or more, with the syncs of the log. */
+export const PRELOADS_MAX = 3;
+
+/** A smaller budget for flushes means under 384 MiB of memory, too little for a sweep's thread. */
+export const SWEEP_THREAD_FLUSH_BYTES_MIN: number = 12 * 1024 * 1024;

@@ -51,8 +51,7 @@ declare module '@nxtedition/rocksdb/binding.js' {
     readonly fillCache: boolean;
     readonly reverse?: boolean;
     readonly highWaterMarkBytes?: number;
-    readonly readaheadSize?: number;
-    readonly autoReadaheadSize?: boolean;
+    readonly values?: boolean;
     readonly asyncIO?: boolean;
   }
 

@@ -24,7 +24,7 @@ import { type BucketSources, GenerationFiller } from './fill-generation.ts';
 import type { Generation } from './generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';
 import { ImageFile, KeptImage, removeImage } from './kept-image.ts';
-import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS } from './limits.ts';
+import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS, SWEEP_THREAD_FLUSH_BYTES_MIN } from './limits.ts';
 import { MetaKeyScratch, STAT_KEY } from './meta-buckets.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { Replacer } from './replacer.ts';
@@ -76,6 +76,7 @@ export class RocksBackend implements Backend {
   /** Whether the live generation has an image of the index. */
   #hasImage: boolean;
   readonly #logger: Logger;
+  readonly #sweepsInThread: boolean;
   /** One of each runs at a time. */
   readonly #sweeps: { compaction?: BlockSweep; hash?: BlockSweep } = {};
   readonly #metaKey: MetaKeyScratch;
@@ -91,10 +92,11 @@ export class RocksBackend implements Backend {
     generations: GenerationDirectory,
     live: Generation,
     state: StoredState,
-    { logger }: RocksBackendOptions,
+    { logger, flushBytes = FLUSH_BYTES_MAX }: RocksBackendOptions,
   ) {
     this.#hasImage = false;
     this.#logger = logger;
+    this.#sweepsInThread = flushBytes >= SWEEP_THREAD_FLUSH_BYTES_MIN;
     this.#generations = generations;
     this.#live = live;
     this.#state = state;
@@ -205,9 +207,8 @@ export class RocksBackend implements Backend {
       },
       onFailure: (error) => this.#logger.warn(`continuing a ${kind} on the event loop`, { error }),
     };
-    // The hash of a store that was never compacted reads one block at most.
-    const workBytes = rule.isCompaction || rule.compactRevision > 0 ? this.sizeInUseBytes() : 0;
-    this.#sweeps[kind] = new BlockSweep(layout, rule, host, isWorthThread(workBytes));
+    const inThread = this.#sweepsInThread && isWorthThread(this.sizeInUseBytes());
+    this.#sweeps[kind] = new BlockSweep(layout, rule, host, inThread);
     return this.#sweeps[kind];
   }
 

@@ -20,7 +20,12 @@ export class RowStream {
   /**
    * The state read is the one at this call. It goes to the first row at or after `from` at once.
    */
-  constructor(db: External, column: External, from: Uint8Array | undefined) {
+  constructor(
+    db: External,
+    column: External,
+    from: Uint8Array | undefined,
+    hasValues: boolean = true,
+  ) {
     this.#resolveClosed = () => undefined;
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
@@ -29,6 +34,7 @@ export class RowStream {
       gte: from,
       lt: undefined,
       column,
+      values: hasValues,
       keyEncoding: 'buffer',
       valueEncoding: 'buffer',
       fillCache: false,

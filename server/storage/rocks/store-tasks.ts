@@ -43,15 +43,18 @@ export class StoreTasks {
   }
 
   /** `entries`: the bytes of an EntryList. */
-  sweep(entries: Uint8Array): SweptBatch {
+  sweep(entries: Uint8Array): SweptBatch & { readonly readMs: number } {
+    let readMs = 0;
     let blocks: Block[] = [];
     const sweeper = must(this.#sweeper, 'a sweep has begun');
     const swept = sweeper.sweep(new EntryList(entries).toArray(), (wanted) => {
+      const startMs = performance.now();
       blocks = readBlocks(this.#source, wanted);
+      readMs = performance.now() - startMs;
       return blocks;
     });
     freeBuffers(blocks.map(({ bytes }) => bytes));
-    return swept;
+    return { ...swept, readMs };
   }
 
   copyRevisions(first: Revision): Promise<void> {

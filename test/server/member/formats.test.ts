@@ -58,7 +58,7 @@ async function restored(...args: readonly string[]): Promise<ServerProcess> {
   return member;
 }
 
-describe.each([1, 2])('format %i', (format) => {
+describe.each([1, 2, 3])('format %i', (format) => {
   it('has a data directory that starts, and is converted', async () => {
     const [folder, member] = [unpackFixture(`${format}-member`), await prepare()];
     cpSync(join(folder, 'data'), member.dataDir, { recursive: true });
