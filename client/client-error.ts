@@ -62,7 +62,14 @@ const STATUS_CODES: ReadonlySet<number> = new Set(Object.values(GrpcStatus));
 /** The row of the table whose text is `text`. */
 export function maybeEtcdError(text: string): EtcdError | undefined {
   const code = CODE_BY_TEXT.get(text);
-  return code === undefined ? undefined : new EtcdError(code);
+  return code === undefined ? maybeDetailedError(text) : new EtcdError(code);
+}
+
+/** A row that ends in a colon is followed by details, such as the limit that was exceeded. */
+function maybeDetailedError(text: string): EtcdError | undefined {
+  const [, head = '', detail = ''] = /(etcdserver: [a-z ]+:) (.*)/s.exec(text) ?? [];
+  const code = CODE_BY_TEXT.get(head);
+  return code === undefined ? undefined : new EtcdError(code, { detail });
 }
 
 /** The row whose text `text` contains: some answers quote a whole status. The longest text wins. */
@@ -71,7 +78,7 @@ export function maybeQuotedError(text: string): EtcdError | undefined {
   for (const known of CODE_BY_TEXT.keys()) {
     if (known.length > found.length && text.includes(known)) found = known;
   }
-  return maybeEtcdError(found);
+  return maybeDetailedError(text) ?? maybeEtcdError(found);
 }
 
 /** What a call of the transport failed with, as callers see it. */

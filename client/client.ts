@@ -15,6 +15,7 @@ import { DIAL_TIMEOUT_MS, REQUEST_TIMEOUT_MS, SEND_BYTES_MAX } from './limits.ts
 import { Maintenance } from './maintenance.ts';
 import type { BytesLike, CallOptions } from './method.ts';
 import { CALL_OPTIONS, CLIENT_OPTIONS } from './option-shapes.ts';
+import { Tenants } from './tenants.ts';
 import type { TlsSource } from './tls.ts';
 import { type Credentials, FixedToken, PasswordTokens, type TokenSource } from './token.ts';
 import { Top } from './top.ts';
@@ -81,6 +82,8 @@ export class EtcdClient implements AsyncDisposable {
   readonly maintenance: Maintenance;
   /** Hot keys and size by prefix; etcd-ts only. */
   readonly top: Top;
+  /** Limits, quotas and usage of a shared cluster. */
+  readonly tenants: Tenants;
   /** Users, roles and permissions. */
   readonly auth: Auth;
   /** Makes calls of any method: for programs that pass on the calls of others. */
@@ -131,6 +134,7 @@ export class EtcdClient implements AsyncDisposable {
     this.cluster = new Cluster(caller);
     this.maintenance = new Maintenance(caller);
     this.top = new Top(caller);
+    this.tenants = new Tenants(caller);
     this.auth = new Auth(caller);
   }
 

@@ -47,6 +47,7 @@ export { type RunForLeaderOptions, runForLeader } from './recipes/run-for-leader
 export { type Transaction, type TransactOptions, transact } from './recipes/stm.ts';
 export { type WatchValueOptions, watchValue } from './recipes/watch-value.ts';
 export { Session, type SessionOptions } from './session.ts';
+export type { TenantLimits, TenantOptions, TenantQuota, Tenants } from './tenants.ts';
 export { readTlsFiles, type TlsFiles, type TlsOptions, type TlsSource } from './tls.ts';
 export type { Credentials } from './token.ts';
 export type { HotKeysOptions, PrefixSizesOptions, Top, TopOptions } from './top.ts';

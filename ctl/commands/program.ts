@@ -22,6 +22,7 @@ import { optionsCommand } from './options.ts';
 import { putCommand } from './put.ts';
 import { roleCommand } from './role.ts';
 import { snapshotCommand } from './snapshot.ts';
+import { limitCommand, quotaCommand } from './tenants.ts';
 import { topCommand } from './top.ts';
 import { txnCommand } from './txn.ts';
 import { userCommand } from './user.ts';
@@ -48,6 +49,8 @@ export const ETCDCTL: Command = {
     moveLeaderCommand,
     downgradeCommand,
     topCommand,
+    limitCommand,
+    quotaCommand,
     lockCommand,
     electCommand,
     authCommand,

@@ -1,17 +1,21 @@
-// Owns `etcdctl top`, which etcd does not have: hot keys and the largest prefixes.
+// Owns `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy users.
+
 import { ClientError } from '../../client/client-error.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
+import { sleep } from '../../lib/process/real-timers.ts';
+import type { UserUsage } from '../../lib/proto/gen/tenants.ts';
 import { atEndpoint, CLUSTER_FLAG, endpointsToAsk } from '../endpoints.ts';
 import { applyEnvironment, clientSettings, timeoutOf, withSession } from '../global-flags.ts';
 import { Display } from '../print/display.ts';
+import { type UserRate, userRatesPrinter } from '../print/tenants.ts';
 import { hotKeysPrinter, prefixSizesPrinter } from '../print/top.ts';
 
 export const topCommand: Command = {
   use: 'top <subcommand>',
-  short: 'Shows hot keys and the largest prefixes (etcd-ts only)',
+  short: 'Shows hot keys, the largest prefixes and the busiest users (etcd-ts only)',
   group: Group.cluster,
   sharedFlags: [{ name: 'limit', kind: 'int', initial: '20', usage: 'maximum number of rows' }],
   commands: [
@@ -37,6 +41,15 @@ export const topCommand: Command = {
         { name: 'depth', kind: 'int', initial: '1', usage: 'levels below the prefix to group by' },
       ],
       run: (invocation) => prefixes(invocation).catch(explain),
+    },
+    {
+      use: 'users',
+      short: 'Counts requests on each endpoint and shows the busiest users',
+      flags: [
+        CLUSTER_FLAG,
+        { name: 'duration', kind: 'duration', initial: '2s', usage: 'how long to count' },
+      ],
+      run: (invocation) => users(invocation).catch(explain),
     },
   ],
 };
@@ -73,6 +86,42 @@ async function prefixes(invocation: Invocation): Promise<void> {
     });
     display.show(prefixSizesPrinter, sizes);
   });
+}
+
+async function users(invocation: Invocation): Promise<void> {
+  applyEnvironment(invocation);
+  const { flags, args } = invocation;
+  const [durationMs, limit] = [flags.durationMs('duration'), flags.int('limit')];
+  if (args.length > 0) throw badArgs('top users accepts no arguments');
+  if (durationMs <= 0 || limit <= 0) throw badArgs('--duration and --limit must be positive');
+  const display = new Display(flags);
+  const settings = await clientSettings(invocation);
+  const counts = (await endpointsToAsk(invocation, settings)).map((endpoint) =>
+    atEndpoint(settings, endpoint, async ({ tenants }): Promise<UserRate[]> => {
+      const first = await tenants.usage(endpoint, timeoutOf(invocation));
+      const startMs = performance.now();
+      await sleep(durationMs);
+      const last = await tenants.usage(endpoint, timeoutOf(invocation));
+      const seconds = (performance.now() - startMs) / 1000;
+      const before = new Map(first.users.map((row) => [row.user, row]));
+      return last.users.map((row) => ({
+        endpoint,
+        seconds,
+        ...growthOf(row, before.get(row.user)),
+      }));
+    }),
+  );
+  const rows = (await Promise.all(counts)).flat().sort((a, b) => b.requests - a.requests);
+  display.show(userRatesPrinter, rows.slice(0, limit));
+}
+
+function growthOf(now: UserUsage, before: UserUsage | undefined): UserUsage {
+  const growth = { ...now };
+  // Counters start over when the member restarts.
+  if (before === undefined || before.requests > now.requests) return growth;
+  for (const field of ['requests', 'refused', 'receivedBytes', 'sentBytes'] as const)
+    growth[field] -= before[field];
+  return growth;
 }
 
 function prefixOf({ args }: Invocation): string {

@@ -3,6 +3,7 @@
 //
 // It takes effect with one rename, to member/snap/db. Until then the directory is unchanged; from
 // then on both servers start on it, since a member takes the newer of that file and its store.
+
 import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -15,6 +16,7 @@ import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { syncDirectory } from '../../lib/process/files.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { readTenantRecords } from '../../server/auth/tenant-records.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { hasStore } from '../../server/storage/rocks/generation-directory.ts';
@@ -61,6 +63,7 @@ async function swapBack({ flags, args }: Invocation): Promise<void> {
   const { store, close } = await openStopped(paths);
   try {
     const version = checkVersion(store, target);
+    checkQuotas(store);
     if (!isBboltNewer(paths.bbolt, store)) await writeDatabase(store, paths);
     const aside = await moveStoreAside(paths);
     writeOut(
@@ -95,6 +98,15 @@ function checkVersion(store: RocksBackend, target: string | undefined): string {
   throw failure(
     `the cluster has version ${short(version)}, which etcd ${short(target)} refuses; nothing was ` +
       `changed. Start the member again and run etcdctl downgrade enable ${short(minorBelow(version))} first`,
+  );
+}
+
+/** Go etcd would apply the writes in the log that a quota refused. */
+function checkQuotas(store: RocksBackend): void {
+  if (readTenantRecords(store, 'quota').length === 0) return;
+  throw failure(
+    'the cluster has quotas, which Go etcd does not enforce; nothing was changed. ' +
+      'Start the member again and run etcdctl quota remove --all first',
   );
 }
 

@@ -3,8 +3,8 @@
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { readTenantRecords, writeTenantRecord } from '../auth/tenant-records.ts';
 import type { Lessor } from '../lease/lessor.ts';
-import { readTenantRecords, writeTenantRecord } from './tenant-records.ts';
 
 export class LeaseOwners {
   readonly #backend: Backend;

@@ -2,7 +2,13 @@
 // prefix is measured in steps, in key order, and writes update the part that is already measured.
 
 import { must } from '../../lib/base/assert.ts';
-import { compareBytes, copyBytes, prefixRangeEnd } from '../../lib/base/bytes.ts';
+import {
+  compareBytes,
+  concatBytes,
+  copyBytes,
+  EMPTY_BYTES,
+  prefixRangeEnd,
+} from '../../lib/base/bytes.ts';
 import { hasPrefix } from '../../lib/base/has-prefix.ts';
 import type { PrefixQuota } from '../../lib/proto/gen/tenants.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
@@ -29,6 +35,9 @@ export class PrefixQuotas {
   readonly #reader: KeyValueReader = new KeyValueReader();
   readonly #unmeasured: Set<Quota> = new Set();
   #sorted: Quota[] = [];
+  /** Their prefixes in one buffer, and where each begins, so that a search stays in the cache. */
+  #packed: Uint8Array = EMPTY_BYTES;
+  #starts: number[] = [0];
   /** Bytes of key and value by index row. Valid for the live keys that a quota has measured. */
   #sizes: Uint32Array = new Uint32Array(0);
 
@@ -148,6 +157,10 @@ export class PrefixQuotas {
   }
 
   #link(): void {
+    this.#packed = concatBytes(this.#sorted.map(({ prefix }) => prefix));
+    this.#starts = [0];
+    for (const { prefix } of this.#sorted)
+      this.#starts.push((this.#starts.at(-1) ?? 0) + prefix.length);
     for (const [i, quota] of this.#sorted.entries())
       quota.parent = nearest(this.#sorted[i - 1], quota.prefix);
     if (this.isEmpty) this.#sizes = new Uint32Array(0);
@@ -159,10 +172,22 @@ export class PrefixQuotas {
     let high = this.#sorted.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (compareBytes((this.#sorted[middle] as Quota).prefix, key) <= 0) low = middle + 1;
+      if (this.#isUpTo(middle, key)) low = middle + 1;
       else high = middle;
     }
     return low;
+  }
+
+  #isUpTo(position: number, key: Uint8Array): boolean {
+    const packed = this.#packed;
+    const start = this.#starts[position] as number;
+    const length = (this.#starts[position + 1] as number) - start;
+    const shared = Math.min(length, key.length);
+    for (let i = 0; i < shared; i++) {
+      const difference = (packed[start + i] as number) - (key[i] as number);
+      if (difference !== 0) return difference < 0;
+    }
+    return length <= key.length;
   }
 
   #setSize(row: number, sizeBytes: number): void {

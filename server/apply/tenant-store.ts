@@ -13,13 +13,13 @@ import {
   type TenantChange,
 } from '../../lib/proto/gen/tenants.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
+import { readTenantRecords, writeTenantRecord } from '../auth/tenant-records.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { AuthCommand } from './command.ts';
 import { LeaseOwners } from './lease-owners.ts';
 import { QUOTA_PREFIX_BYTES_MAX, QUOTAS_MAX } from './limits.ts';
 import { PrefixQuotas } from './prefix-quotas.ts';
-import { readTenantRecords, writeTenantRecord } from './tenant-records.ts';
 
 type AccountKind = 'user' | 'role';
 

@@ -31,7 +31,7 @@ export const LOG_FIELD_LENGTH_MAX = 20_000;
 export const AUDIT_BUFFER_BYTES: number = 8 * 1024 * 1024;
 
 /** Audit lines are collected for so long, and a killed member loses them. */
-export const AUDIT_FLUSH_MS = 10;
+export const AUDIT_FLUSH_MS = 50;
 
 /** Lines become bytes in pieces of this length, while they are still in the processor's cache. */
 export const AUDIT_PIECE_LENGTH: number = 16 * 1024;

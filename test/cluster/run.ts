@@ -15,6 +15,7 @@ import { runMembership } from './membership.ts';
 import { runMixed, runSwap } from './mixed.ts';
 import { runPartitions } from './partitions.ts';
 import { runQueues } from './queues.ts';
+import { runQuotas } from './quotas.ts';
 import { runReads } from './reads.ts';
 import { runRecovery } from './recovery.ts';
 import { runService } from './service.ts';
@@ -33,6 +34,7 @@ const LANES: readonly (readonly Part[])[] = [
   [
     ['membership', runMembership],
     ['swap', runSwap],
+    ['quotas', runQuotas],
   ],
   [
     ['mixed', runMixed],

@@ -27,6 +27,7 @@ const APPLY_ERRORS: ReadonlySet<string> = new Set([
   'leaseNotFound',
   'leaseExist',
   'keyNotFound',
+  'quotaExceeded',
 ]);
 
 /**
@@ -150,9 +151,15 @@ export class Clients {
             committed = outcome;
           },
         });
-        node.submit(proposal, {
-          onOutcome: (outcome) => reply(() => done(this.#judge(what, outcome, committed, floor))),
-        });
+        const refusals = this.world.model.follow(proposal.data);
+        const judge = (outcome: ApplyOutcome): WriteEnd => {
+          this.world.model.open.delete(proposal.data);
+          if (committed !== undefined || !isEtcdError(outcome) || !refusals.has(outcome.code))
+            return this.#judge(what, outcome, committed, floor);
+          this.count(`${what} ${outcome.code} before the log`);
+          return { kind: 'refused', code: outcome.code };
+        };
+        node.submit(proposal, { onOutcome: (outcome) => reply(() => done(judge(outcome))) });
       },
       () => done({ kind: 'unknown' }),
     );

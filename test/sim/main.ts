@@ -23,6 +23,7 @@ const USAGE = `Runs clusters with simulated machines, network and disks, one per
   --stop              end at the first failure
   --plots             only faults that wait for their moment (plots.ts)
   --archive           members archive their log, and it is restored after every change
+  --quotas            prefixes have quotas, which change all the time
   --mutant NAME       put in a deliberate error (mutants.ts)
   --verbose, --logs   print each step, or the logs of the members
   --quiet             print failures only`;
@@ -42,6 +43,7 @@ async function main(): Promise<number> {
     stop: { type: 'boolean' },
     plots: { type: 'boolean' },
     archive: { type: 'boolean' },
+    quotas: { type: 'boolean' },
     mutant: { type: 'string' },
   });
   if (values.mutant !== undefined) putIn(values.mutant);
@@ -59,6 +61,7 @@ async function main(): Promise<number> {
       members: values.members === undefined ? undefined : Number(values.members),
       plots: values.plots,
       archive: values.archive,
+      quotas: values.quotas,
     };
     const startUs = cpuUs();
     const print = (text: string): void => printLine(text);

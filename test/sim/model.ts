@@ -9,8 +9,10 @@ import {
   CompareTarget,
   type DeleteRangeRequest,
   type PutRequest,
+  type RequestOp,
   type TxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import type { PrefixQuota } from '../../lib/proto/gen/tenants.ts';
 import { decodeCommand } from '../../server/apply/command.ts';
 import { type Entry, EntryType } from '../../server/raft/types.ts';
 
@@ -75,6 +77,9 @@ class Work {
 
 export class Model {
   readonly leases: Map<bigint, ModelLease> = new Map();
+  /** Requests under way, with each refusal that would have been right since they began. */
+  readonly open: Map<Uint8Array, Set<string>> = new Map();
+  readonly #quotas: Map<string, PrefixQuota> = new Map();
   /** Events by revision. */
   readonly #events: (readonly ModelEvent[])[] = [];
   readonly #live: Map<string, ModelKv> = new Map();
@@ -125,6 +130,26 @@ export class Model {
     return found.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
+  /** A member may refuse a write without proposing it. Collects the errors that it may give. */
+  follow(data: Uint8Array, refusals = new Set<string>()): Set<string> {
+    this.open.set(data, refusals);
+    if (this.#quotas.size === 0) return refusals;
+    const { kind, request } = decodeCommand(data);
+    try {
+      if (kind === 'put') this.#check([{ requestPut: request }]);
+      if (kind === 'txn')
+        this.#check(
+          request.compare.every((compare) => this.#holds(compare))
+            ? request.success
+            : request.failure,
+        );
+    } catch (cause) {
+      if (!(cause instanceof Refusal)) throw cause;
+      refusals.add(cause.message);
+    }
+    return refusals;
+  }
+
   /** Takes the next committed entry. */
   apply(entry: Entry): ModelOutcome {
     const work = new Work(this.#revision + 1);
@@ -142,6 +167,7 @@ export class Model {
       this.#events[work.revision] = this.#pending;
       this.#pending = [];
     }
+    for (const [data, refusals] of this.open) this.follow(data, refusals);
     const { revision, compactRevision } = this;
     this.#after.push({ revision, compactRevision, leases: this.leases.size });
     const { changed, deleted, succeeded, previous, revoked } = work;
@@ -152,7 +178,7 @@ export class Model {
     const command = decodeCommand(data);
     switch (command.kind) {
       case 'put':
-        this.#checkPut(command.request);
+        this.#check([{ requestPut: command.request }]);
         this.#put(command.request, work);
         return;
       case 'deleteRange':
@@ -161,6 +187,11 @@ export class Model {
       case 'txn':
         this.#txn(command.request, work);
         return;
+      case 'tenantChange': {
+        const { quota } = command.request;
+        if (quota !== undefined) this.#quotas.set(textOf(quota.prefix), quota);
+        return;
+      }
       case 'compaction':
         this.#compact(command.request.revision);
         return;
@@ -209,15 +240,38 @@ export class Model {
   #txn(request: TxnRequest, work: Work): void {
     work.succeeded = request.compare.every((compare) => this.#holds(compare));
     const ops = work.succeeded ? request.success : request.failure;
+    this.#check(ops);
+    for (const op of ops) {
+      if (op.requestPut !== undefined) this.#put(op.requestPut, work);
+      else if (op.requestDeleteRange !== undefined) this.#deleteRange(op.requestDeleteRange, work);
+    }
+  }
+
+  #check(ops: readonly Partial<RequestOp>[]): void {
     for (const op of ops) {
       if (op.requestPut !== undefined) this.#checkPut(op.requestPut);
       const revision = op.requestRange?.revision ?? 0;
       if (revision > this.#revision) throw new Refusal('futureRev');
       if (revision > 0 && revision < this.#compactRevision) throw new Refusal('compacted');
     }
-    for (const op of ops) {
-      if (op.requestPut !== undefined) this.#put(op.requestPut, work);
-      else if (op.requestDeleteRange !== undefined) this.#deleteRange(op.requestDeleteRange, work);
+    if (this.#quotas.size > 0) this.#checkQuotas(ops);
+  }
+
+  /** Runs the operations on a copy, and counts both states from scratch. */
+  #checkQuotas(ops: readonly Partial<RequestOp>[]): void {
+    const after = new Map<string, { value: string }>(this.#live);
+    for (const { requestPut: put, requestDeleteRange: del } of ops) {
+      if (put && !put.ignoreValue) after.set(textOf(put.key), { value: textOf(put.value) });
+      for (const { key } of del ? this.#liveIn(textOf(del.key), textOf(del.rangeEnd)) : [])
+        after.delete(key);
+    }
+    for (const [prefix, { maxKeys, maxBytes }] of this.#quotas) {
+      const [was, is] = [usageOf(this.#live, prefix), usageOf(after, prefix)];
+      if (
+        is.keys > Math.max(was.keys, maxKeys || is.keys) ||
+        is.bytes > Math.max(was.bytes, maxBytes || is.bytes)
+      )
+        throw new Refusal('quotaExceeded');
     }
   }
 
@@ -285,6 +339,13 @@ export class Model {
     else versions.push({ revision, kv });
     this.#pending.push({ revision, key, kv, previous });
   }
+}
+
+function usageOf(kvs: ReadonlyMap<string, { value: string }>, prefix: string) {
+  const sizes = [...kvs]
+    .filter(([key]) => key.startsWith(prefix))
+    .map(([key, { value }]) => key.length + value.length);
+  return { keys: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
 }
 
 function accepts(result: number, order: number): boolean {

@@ -4,9 +4,16 @@ import type { SimOptions } from './scenario.ts';
 import type { SimResult } from './simulate.ts';
 
 /** The command that plays the same run again. */
-export function replayCommand({ seed, ticks, members, plots, archive }: SimOptions): string {
+export function replayCommand({
+  seed,
+  ticks,
+  members,
+  plots,
+  archive,
+  quotas,
+}: SimOptions): string {
   const size = members === undefined ? '' : ` --members ${members}`;
-  const only = `${plots === true ? ' --plots' : ''}${archive === true ? ' --archive' : ''}`;
+  const only = `${plots === true ? ' --plots' : ''}${archive === true ? ' --archive' : ''}${quotas === true ? ' --quotas' : ''}`;
   return `npm run test:slow -- sim --seed ${seed} --ticks ${ticks}${size}${only}`;
 }
 

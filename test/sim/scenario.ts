@@ -19,6 +19,8 @@ export interface SimOptions {
   readonly plots?: boolean | undefined;
   /** Members archive their log (archive-workload.ts). */
   readonly archive?: boolean | undefined;
+  /** Prefixes have quotas, which change all the time (quota-workload.ts). */
+  readonly quotas?: boolean | undefined;
 }
 
 export interface Scenario {

@@ -8,6 +8,7 @@ import { Faults } from './faults.ts';
 import { KvWorkload } from './kv-workload.ts';
 import { LeaseWorkload } from './lease-workload.ts';
 import { MembershipWorkload } from './membership-workload.ts';
+import { startQuotas } from './quota-workload.ts';
 import { drawScenario, type Scenario, type SimOptions } from './scenario.ts';
 import { electionTimeoutMs } from './sim-process.ts';
 import { SimWorld } from './sim-world.ts';
@@ -61,6 +62,7 @@ export async function simulate(options: SimOptions, hooks: SimHooks = {}): Promi
   const leases = new LeaseWorkload(clients);
   const watches = new WatchWorkload(clients);
   new KvWorkload(clients).start();
+  if (options.quotas === true) startQuotas(clients);
   leases.start();
   watches.start();
   const membership = new MembershipWorkload(clients);

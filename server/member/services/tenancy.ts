@@ -72,8 +72,12 @@ export function asCall(request: HttpRequest): NamedCall {
 }
 
 /** Keeps file descriptors for the store and the peers and, with users, for other addresses. */
-export function limitConnections({ auth }: MemberParts, logger: Logger): (socket: Socket) => void {
-  const share = new FairShare(SHARED_PART * (fileDescriptorLimit() ?? Number.POSITIVE_INFINITY));
+export function limitConnections(
+  { auth }: MemberParts,
+  logger: Logger,
+  filesMax: number = fileDescriptorLimit() ?? Number.POSITIVE_INFINITY,
+): (socket: Socket) => void {
+  const share = new FairShare(SHARED_PART * filesMax);
   return (socket) => {
     const owner = auth.isEnabled ? socket.remoteAddress : undefined;
     if (share.take(owner)) {

@@ -29,7 +29,8 @@ export interface AuditCaller {
 }
 
 export function callerJson({ user, address, via }: AuditCaller): string {
-  return `"user":${textJson(user)},"address":${textJson(address)},"via":"${via}"`;
+  // Joined, the string is flat and cheap to copy into each line.
+  return ['"user":', textJson(user), ',"address":', textJson(address), `,"via":"${via}"`].join('');
 }
 
 /** Fields, each with a leading comma. */
@@ -64,17 +65,20 @@ function rangeJson({ key, rangeEnd }: AuditRange): string {
 
 function keyJson(name: string, whole: Uint8Array): string {
   const key = whole.length > AUDIT_TEXT_BYTES_MAX ? whole.subarray(0, AUDIT_TEXT_BYTES_MAX) : whole;
-  if (isPlainKey(key)) return `,"${name}":"${Reflect.apply(String.fromCharCode, undefined, key)}"`;
+  if (copyIfPlain(key)) return `,"${name}":"${scratch.toString('latin1', 0, key.length)}"`;
   const text = maybeUtf8Text(key);
   if (text !== undefined) return `,"${name}":${textJson(text)}`;
   return `,"${name}Base64":"${Buffer.from(key).toString('base64')}"`;
 }
 
-/** Printable ASCII that needs no escape. */
-function isPlainKey(key: Uint8Array): boolean {
+const scratch = Buffer.alloc(AUDIT_TEXT_BYTES_MAX);
+
+/** True for printable ASCII that needs no escape, which is then in `scratch`. */
+function copyIfPlain(key: Uint8Array): boolean {
   for (let i = 0; i < key.length; i++) {
     const byte = key[i] as number;
     if (byte < 0x20 || byte > 0x7e || byte === 0x22 || byte === 0x5c) return false;
+    scratch[i] = byte;
   }
   return true;
 }

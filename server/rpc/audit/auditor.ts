@@ -99,7 +99,7 @@ export class Auditor {
     const nowMs = this.#deps.clock.wallMs();
     if (nowMs !== this.#timeMs) {
       this.#timeMs = nowMs;
-      this.#timeJson = `{"time":"${new Date(nowMs).toISOString()}",`;
+      this.#timeJson = ['{"time":"', new Date(nowMs).toISOString(), '",'].join('');
     }
     this.#deps.sink.write(
       `${this.#timeJson}${fields},"revision":${revision},"result":"${result}"}\n`,

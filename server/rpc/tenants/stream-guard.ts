@@ -1,7 +1,7 @@
 // Implements --auth-end-revoked-streams. It runs when a change of users or roles is applied, so a
 // stream sees no write that follows the change in the log.
 
-import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus, isEtcdError } from '../../../lib/base/errors.ts';
 import type { AuthStore, Rights } from '../../auth/auth-store.ts';
 import type { GrpcCall } from '../grpc/types.ts';
 
@@ -33,7 +33,9 @@ export class StreamGuard {
       } catch (error) {
         if (!isEtcdError(error)) throw error;
         const { status, message } = new EtcdError('permissionDenied');
-        call.stop(status, message);
+        if (call.account !== undefined) call.stop(status, message);
+        // Clients retry after this status, and then send their credentials.
+        else call.stop(GrpcStatus.unavailable, 'etcdserver: authentication was enabled');
       }
     }
   }

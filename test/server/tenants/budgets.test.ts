@@ -1,0 +1,245 @@
+// Each shared queue and budget in docs/shared-clusters.md: one owner takes all it can, and another
+// still gets in. Those that need a running member are in faults.test.ts and limits.test.ts.
+
+import { expect, it } from 'vitest';
+import { AnswerRoom } from '../../../lib/base/answer-room.ts';
+import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
+import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { Scanner } from '../../../server/console/scanner.ts';
+import { CallGate } from '../../../server/http/gateway/call-gate.ts';
+import { PASSWORDS_WAITING_MAX } from '../../../server/identity/limits.ts';
+import { Passwords } from '../../../server/identity/passwords.ts';
+import { WaitingCalls } from '../../../server/identity/waiting-calls.ts';
+import { limitConnections } from '../../../server/member/services/tenancy.ts';
+import { SlicedReads } from '../../../server/node/sliced-reads.ts';
+import { DecompressQueue } from '../../../server/rpc/grpc/decompress-queue.ts';
+import { Places } from '../../../server/rpc/queue/places.ts';
+import { FairScheduler } from '../../../server/rpc/tenants/fair-scheduler.ts';
+import { ACTIVE_MS, RUNNING_COST_MAX, TURN_COST } from '../../../server/rpc/tenants/limits.ts';
+import { Tenant } from '../../../server/rpc/tenants/tenant.ts';
+
+const nothing = () => undefined;
+
+function manualScheduler() {
+  const tasks = [];
+  const turn = () => {
+    for (const task of tasks.splice(0)) task();
+  };
+  return {
+    turn,
+    soon: (task) => tasks.push(task),
+    after: (_, task) => tasks.push(task),
+    every: () => nothing,
+  };
+}
+
+function fill(take: () => boolean) {
+  let count = 0;
+  while (take()) count++;
+  return count;
+}
+
+it('gives one owner half, stays within the total, and keeps a reserve for root', () => {
+  const share = new FairShare(64);
+  expect([...'abcdefgh'].map((owner) => fill(() => share.take(owner)))).toEqual([
+    32, 16, 8, 4, 2, 1, 1, 0,
+  ]);
+  expect(fill(() => share.take(ROOT_OWNER))).toBe(8);
+  const undivided = new FairShare(64);
+  expect(fill(() => undivided.take(undefined))).toBe(64);
+});
+
+const SLOTS = {
+  'waiting locks':
+    (places = new Places()) =>
+    (owner) =>
+      places.enter(owner),
+  'calls that wait for a token':
+    (
+      calls = new WaitingCalls(
+        () => 0,
+        manualScheduler(),
+        () => 0,
+      ),
+    ) =>
+    (owner) =>
+      calls.add({ owner, index: 1, heldBytes: 1, proceed: nothing }),
+  'waiting gateway calls':
+    (gate = new CallGate(10)) =>
+    (owner) =>
+      gate.enter({ owner, begin: nothing }),
+  'open gateway calls':
+    (gate = new CallGate(10)) =>
+    (owner) => {
+      let isBegun = false;
+      gate.serve();
+      gate.enter({
+        owner,
+        begin: () => {
+          isBegun = true;
+        },
+      });
+      return isBegun;
+    },
+  connections:
+    (accept = limitConnections({ auth: { isEnabled: true } }, SILENT_LOGGER, 100)) =>
+    (remoteAddress) => {
+      let isOpen = true;
+      accept({
+        remoteAddress,
+        once: nothing,
+        destroy: () => {
+          isOpen = false;
+        },
+      });
+      return isOpen;
+    },
+};
+
+it.each(Object.keys(SLOTS))('divides %s', (name) => {
+  const take = SLOTS[name]();
+  expect(fill(() => take('noisy'))).toBeGreaterThan(1);
+  expect([take('quiet'), take(ROOT_OWNER), take('noisy')]).toEqual([true, true, false]);
+});
+
+it('divides the scans of the console', async () => {
+  const scanner = new Scanner({}, {}, manualScheduler());
+  const scan = (user, read) => scanner.scan({ user, read }, { prefix: '' });
+  const scans = Array.from({ length: 1000 }, () => scan('noisy', [{ begin: 'a', end: 'b' }]));
+  await expect(Promise.race(scans)).rejects.toThrow('too many requests');
+  await scan('quiet', []);
+});
+
+it('checks the passwords of other addresses and users beside a flood of logins', async () => {
+  const passwords = new Passwords({ cost: 4, threadCount: 1 }, async () => ({
+    compare: async () => true,
+  }));
+  const checked = [];
+  const logIn = (name, user) =>
+    new Promise((done) =>
+      passwords.verify({ name, user }, {}, (result) => done(result === true && checked.push(user))),
+    );
+  const flood = Array.from({ length: PASSWORDS_WAITING_MAX + 100 }, () => logIn('here', 'app'));
+  await Promise.all([...flood, logIn('elsewhere', 'other'), logIn('here', 'root')]);
+  expect(checked.slice(0, 4)).toEqual(['app', 'app', 'other', 'root']);
+  expect(checked).toHaveLength(PASSWORDS_WAITING_MAX + 1);
+});
+
+it('evicts the oldest unfinished request of the largest holder', () => {
+  const budget = new BodyBudget(100);
+  const evicted = [];
+  for (const [name, size] of Object.entries({ q1: 10, n1: 40, n2: 40, q2: 20 }))
+    new HeldBody(budget, name[0], () => evicted.push(name)).resize(size);
+  expect(evicted).toEqual(['n1']);
+});
+
+it('has room for the responses of a modest user when others have filled it', () => {
+  const room = new AnswerRoom(100e6);
+  const [a, b, quiet] = [0, 1, 2].map(() => room.openUser(false));
+  const open = (user) => {
+    const connection = room.open();
+    connection.assign(user);
+    return connection;
+  };
+  for (const user of [a, b]) open(user).hold(150e6);
+  expect([a, b, quiet].map((user) => open(user).hasRoom)).toEqual([false, false, true]);
+  expect(open(quiet).mayGrow({ gatheredBytes: 0 }, 1e6)).toBe(true);
+  expect([open(a).isOverfull, open(quiet).isOverfull]).toEqual([true, false]);
+});
+
+const ARRIVALS = [...Array(20).fill('noisy'), 'quiet'];
+
+it('takes turns at decompression', async () => {
+  const queue = new DecompressQueue();
+  const order = [];
+  for (const owner of ARRIVALS) queue.add(() => order.push(owner) && 1e6, owner);
+  await expect.poll(() => order.length).toBe(21);
+  expect(order.indexOf('quiet')).toBe(2);
+});
+
+it('takes turns at large reads', () => {
+  const scheduler = manualScheduler();
+  const reads = new SlicedReads({ isReady: true }, { scheduler, clock: { monotonicMs: () => 0 } });
+  const order = [];
+  for (const owner of ARRIVALS)
+    reads.begin({ step: () => true, close: nothing }, () => order.push(owner), {
+      account: { owner },
+    });
+  scheduler.turn();
+  expect(order.indexOf('quiet')).toBe(2);
+});
+
+function schedulerRig(queuedBytesMax = 1e9) {
+  const scheduler = manualScheduler();
+  const fair = new FairScheduler(scheduler, queuedBytesMax);
+  const tenantOf = (user) => {
+    const tenant = new Tenant({ owner: user, user, room: undefined }, fair.release);
+    const rig = {
+      tenant,
+      started: 0,
+      refused: 0,
+      send: (count, startedMs = 0) => {
+        for (let i = 0; i < count; i++) {
+          const call = {
+            startedMs,
+            message: new Uint8Array(0),
+            charge: nothing,
+            fail: () => rig.refused++,
+          };
+          fair.submit(tenant, call, () => rig.started++, false);
+        }
+      },
+    };
+    return rig;
+  };
+  return {
+    turn: scheduler.turn,
+    noisy: tenantOf('noisy'),
+    quiet: tenantOf('quiet'),
+    root: tenantOf(ROOT_OWNER),
+  };
+}
+
+it('starts an equal share for each busy user in a turn, and all of root', () => {
+  const { turn, noisy, quiet, root } = schedulerRig();
+  root.send(500);
+  noisy.send(1000);
+  quiet.send(100);
+  turn();
+  expect([noisy, quiet, root].map(({ started }) => started)).toEqual([
+    2 * TURN_COST,
+    2 * TURN_COST,
+    500,
+  ]);
+});
+
+it('does not hold back a user who is alone', () => {
+  const { noisy, quiet } = schedulerRig();
+  quiet.send(1);
+  noisy.send(5000, ACTIVE_MS + 1);
+  expect(noisy.started).toBe(5000);
+});
+
+it('divides requests in progress and the memory of the queue', () => {
+  const { turn, noisy, quiet } = schedulerRig(10e6);
+  quiet.send(1);
+  noisy.send(10_000);
+  quiet.send(99);
+  for (let i = 0; i < 5000; i++) turn();
+  expect(noisy.refused).toBeGreaterThan(5000);
+  expect([noisy.started, quiet.started]).toEqual([(RUNNING_COST_MAX - 100) / 2, 100]);
+  noisy.tenant.onFinished(1, 0);
+  turn();
+  expect(noisy.started).toBe((RUNNING_COST_MAX - 100) / 2 + 1);
+});
+
+it('admits a rate exactly, and slows down a flood of refusals', () => {
+  const { turn, noisy } = schedulerRig();
+  noisy.tenant.limits = { ...noisy.tenant.limits, requestsPerSecond: 10 };
+  noisy.send(210);
+  expect([noisy.started, noisy.refused]).toEqual([10, 100]);
+  for (let i = 0; i < 100; i++) turn();
+  noisy.send(10, 500);
+  expect([noisy.started, noisy.refused]).toEqual([15, 205]);
+});

@@ -1,0 +1,59 @@
+// Passwords stay out of the log, /debug/vars and the plugin's report, and clients' text stays text.
+
+import { expect, it, onTestFinished } from 'vitest';
+import { redactLine, withoutValues } from '../../../operator/kubectl/report.ts';
+import { readKeySet } from '../../../server/identity/jwt-key-set.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+
+it('keeps secrets and raw client text out of what a member and the report show', async () => {
+  const member = await ServerProcess.prepare([
+    '--discovery-password',
+    'FLAGSECRET',
+    '--warning-apply-duration=1ns',
+    '--host-whitelist=127.0.0.1',
+  ]);
+  onTestFinished(() => member.remove());
+  await member.restart({
+    ETCD_DISCOVERY_USER: 'name:ENVSECRET',
+    ETCD_ROOT_PASSWORD: 'ENVSECRET',
+    ETCD_OTHER: 'PRIVATE',
+  });
+  const post = (path, body) =>
+    fetch(`http://${member.endpoint}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
+  await post('kv/put', { key: btoa('PRIVATE') });
+  await post('auth/user/add', { name: 'root', password: 'USERSECRET' });
+  await post('auth/user/grant', { user: 'root', role: 'root' });
+  await post('auth/enable', {});
+  await post('auth/authenticate', { name: `\u009b\u202e${'x'.repeat(1e6)}` });
+  await expect.poll(() => member.output).toContain('\\u009b\\u202exxx');
+  const vars = await (await fetch(`http://${member.endpoint}/debug/vars`)).text();
+  expect(vars).toContain('"--discovery-password","[hidden]"');
+  expect(member.output).not.toContain('SECRET');
+  expect(member.output.length).toBeLessThan(50_000);
+  expect(member.output.match(/PRIVATE/g).length).toBeGreaterThan(1);
+  const report = member.output.split('\n').map(redactLine).join('\n');
+  expect(report).toContain('apply request took too long');
+  expect(report).not.toContain('PRIVATE');
+});
+
+it('hides passwords in arguments and URLs of reported objects', () => {
+  const args = [
+    '--discovery-user=a:b',
+    '-discovery-password=c',
+    '--archive-url=s3://d:e@f/g',
+    '--name=h',
+  ];
+  expect(withoutValues({ args })).toEqual({
+    args: [
+      '--discovery-user=a:[hidden]',
+      '-discovery-password=[hidden]',
+      '--archive-url=s3://d:[hidden]@f/g',
+      '--name=h',
+    ],
+  });
+});
+
+it('takes no empty HMAC key from a key set', () => {
+  const keys = [undefined, '', '=', 1234, 'c2VjcmV0'].map((k) => ({ kty: 'oct', k }));
+  expect(readKeySet(JSON.stringify({ keys }), { name: 'HS256', family: 'hmac' })).toHaveLength(1);
+});
