@@ -6,6 +6,9 @@ export const AUTH_SCHEMA: Schema = record(
   "etcd's users and roles. Create users with EtcdUser objects, or with etcdctl.",
   {
     enabled: flag('Enables authentication. Disabling it keeps users and roles.'),
+    endRevokedStreams: flag(
+      'Ends watches when their user is deleted or loses the permission (default: status.endRevokedStreams).',
+    ),
     rootSecretRef: record(
       'A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name.',
       { name: objectName('Name.') },

@@ -27,6 +27,7 @@ import {
 } from './schema.ts';
 import { MEMBER_SERVICES_SCHEMA, SERVICE_SCHEMA } from './service-schema.ts';
 import { STATUS_SCHEMA } from './status-schema.ts';
+import { AUDIT_SCHEMA } from './tenant-schema.ts';
 import { DURATION_PATTERN } from './time.ts';
 import { TLS_SCHEMA } from './tls-schema.ts';
 import { VERSION_PATTERN } from './versions.ts';
@@ -172,6 +173,7 @@ const SPEC_FIELDS: Readonly<Record<string, Schema>> = {
   tls: TLS_SCHEMA,
   auth: AUTH_SCHEMA,
   archive: ARCHIVE_SCHEMA,
+  audit: AUDIT_SCHEMA,
   backupPods: BACKUP_PODS_SCHEMA,
   service: SERVICE_SCHEMA,
   memberServices: MEMBER_SERVICES_SCHEMA,

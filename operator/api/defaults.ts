@@ -94,6 +94,8 @@ export function resolveSpec(spec: EtcdClusterSpec): ResolvedSpec {
             verify: spec.archive.verify ?? true,
           },
         }),
+    audit: spec.audit,
+    endRevokedStreams: spec.auth?.endRevokedStreams,
     noSpaceRemedy: spec.maintenance?.noSpaceRemedy ?? false,
     adoptVolumes: spec.bootstrap?.adoptVolumes ?? false,
     paused: spec.paused ?? false,

@@ -40,6 +40,8 @@ export interface ResolvedSpec {
       readonly reloadWithinMs: number;
     };
   };
+  readonly audit?: EtcdClusterSpec['audit'];
+  readonly endRevokedStreams?: boolean | undefined;
   readonly archive?: Filled<'archive', 'interval' | 'retention' | 'verify'>;
   readonly budgetEnabled: boolean;
   readonly singleMemberEvictable: boolean;

@@ -1,9 +1,11 @@
 // Owns the type of EtcdUser (etcd-ts.io/v1alpha1), the names of what belongs to one, and what
 // schema and rules make of its specification.
+
 import { OPERATOR_USER, ROOT } from './auth.ts';
 import type { API_VERSION } from './etcd-cluster.ts';
 import type { EtcdUserSpec, EtcdUserStatus } from './gen/etcd-user.ts';
 import type { ObjectMeta } from './meta.ts';
+import { parseQuantity } from './quantity.ts';
 import { checkSchema, type Problem } from './schema.ts';
 import { USER_SPEC_SCHEMA } from './user-schema.ts';
 
@@ -34,6 +36,7 @@ export function validateUser(user: EtcdUser): readonly Problem[] {
   const isReserved = username === ROOT || username === OPERATOR_USER;
   const message = `${username} is a user that the operator keeps for the whole cluster`;
   return [
+    ...tenancyProblems(user.spec),
     ...(isReserved ? [{ path: 'spec.username', message }] : []),
     ...(user.spec.permissions ?? []).flatMap(({ prefix, key, rangeEnd }, index) =>
       (prefix === undefined) === (key === undefined) ||
@@ -42,4 +45,34 @@ export function validateUser(user: EtcdUser): readonly Problem[] {
         : [],
     ),
   ];
+}
+
+function tenancyProblems({
+  limits,
+  quotas = [],
+  permissions = [],
+}: EtcdUserSpec): readonly Problem[] {
+  const problems = sizeProblems('spec.limits.bytesPerSecond', limits?.bytesPerSecond);
+  const writable = permissions.flatMap(({ prefix, access }) =>
+    access === 'read' ? [] : (prefix ?? []),
+  );
+  for (const [index, { prefix, maxBytes, maxKeys }] of quotas.entries()) {
+    const path = `spec.quotas[${index}]`;
+    problems.push(...sizeProblems(`${path}.maxBytes`, maxBytes));
+    if (maxBytes === undefined && maxKeys === undefined)
+      problems.push({ path, message: 'needs maxBytes or maxKeys' });
+    // A typing error would leave the user without a quota, or limit another tenant.
+    if (!writable.some((granted) => prefix.startsWith(granted))) {
+      problems.push({
+        path: `${path}.prefix`,
+        message: 'must be within a prefix that the user may write',
+      });
+    }
+  }
+  return problems;
+}
+
+function sizeProblems(path: string, quantity: string | undefined): Problem[] {
+  const isValid = quantity === undefined || (parseQuantity(quantity) ?? 0) > 0;
+  return isValid ? [] : [{ path, message: 'must be more than 0 and less than 8Pi' }];
 }

@@ -62,6 +62,9 @@ export const ANNOTATION_ALLOW_UPGRADE = 'etcd-ts.io/allow-upgrade';
 export const ANNOTATION_ROTATE_CA = 'etcd-ts.io/rotate-ca';
 /** Fingerprint of the authorities that a Pod found in its files when it was made. */
 export const ANNOTATION_AUTHORITIES = 'etcd-ts.io/authorities';
+
+/** On Pods of a cluster with status.endRevokedStreams, which a restore of objects loses. */
+export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
 /** Changed when a Pod's Secrets have: kubelet looks at all of a Pod whose object changes. */
 export const ANNOTATION_FILES = 'etcd-ts.io/files';
 

@@ -66,3 +66,6 @@ export const EARLIER_CLUSTERS_MAX = 16;
 
 /** Time ranges in status.archive, the newest ones: as many as a member reports. */
 export const ARCHIVE_RANGES_MAX = 16;
+
+/** Audit rules, and names in one: the policy must fit an environment variable of 128 KiB. */
+export const AUDIT_ITEMS_MAX = 15;

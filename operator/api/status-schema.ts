@@ -99,6 +99,9 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     { required: ['phase', 'since'] },
   ),
   clusterID: text('Cluster ID, hexadecimal.', { maxLength: 16 }),
+  endRevokedStreams: flag(
+    'Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field.',
+  ),
   clusterToken: text('The --initial-cluster-token of adopted members.', { maxLength: 256 }),
   lastValidSpec: {
     type: 'object',

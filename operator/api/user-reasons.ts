@@ -18,6 +18,8 @@ export const USER_REASONS = {
     'There is a Secret with the name in the message that does not belong to this EtcdUser. It is left alone. Delete it, or create another EtcdUser with its own secretName.',
   SecretInvalid:
     'The Secret of this EtcdUser has no usable password. Delete it: the operator creates a new one.',
+  LimitsUnsupported:
+    'The user exists, but the members run Go etcd or an older etcd-ts, which enforce no limits or quotas. Change the image, or remove spec.limits and spec.quotas.',
   InvalidSpec: 'The specification breaks a rule, named in the message.',
 } as const;
 export type UserReason = keyof typeof USER_REASONS;

@@ -1,8 +1,15 @@
 // Owns the structural schema of EtcdUser, and what may change of one.
+
 import { CONDITION_SCHEMA } from './condition-schema.ts';
 import { PERMISSIONS_MAX, USERNAME_LENGTH_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
 import { type CelRule, keyedList, list, record, type Schema, text, whole } from './schema.ts';
+import {
+  LIMITS_SCHEMA,
+  QUOTAS_SCHEMA,
+  QUOTAS_STATUS_SCHEMA,
+  USAGE_SCHEMA,
+} from './tenant-schema.ts';
 
 const KEY = { maxLength: 1024 } as const;
 
@@ -44,6 +51,8 @@ export const USER_SPEC_SCHEMA: Schema = record(
       maxLength: USERNAME_LENGTH_MAX,
     }),
     permissions: list('Permissions of the user.', PERMISSION, PERMISSIONS_MAX),
+    limits: LIMITS_SCHEMA,
+    quotas: QUOTAS_SCHEMA,
     secretName: objectName(
       'Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd").',
     ),
@@ -60,6 +69,8 @@ export const USER_STATUS_SCHEMA: Schema = record('Last observed state of the use
   username: text('Name of the user in etcd.'),
   secretName: text('Secret with its credentials.'),
   expires: text('Time until which its certificate is valid.', { maxLength: 32 }),
+  usage: USAGE_SCHEMA,
+  quotas: QUOTAS_STATUS_SCHEMA,
   conditions: keyedList('Ready.', CONDITION_SCHEMA, { key: 'type', maxItems: 8 }),
 });
 

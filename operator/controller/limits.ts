@@ -47,6 +47,9 @@ export const RESTORED_HASH_DEADLINE_MS = 30_000;
  * look is some entries of the log, and the check of a password.
  */
 export const USER_LOOK_MS = 300_000;
+
+/** The same for a user with limits or quotas, whose usage people watch in its status. */
+export const LIMITED_USER_LOOK_MS = 60_000;
 /** After a change the next round finds out what became of it. */
 export const USER_RETRY_MS = 1_000;
 /** What a user waits for (a cluster, its username) is told by the caches: this is for the rest. */

@@ -1,6 +1,7 @@
 // Owns one round of the EtcdUsers of one cluster: each is judged by what the caches say, and asked
 // about in etcd when it is new, changed, or was not looked at for a while. What fails for one holds
 // up no other.
+
 import { messageOf } from '../../lib/base/message-of.ts';
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
@@ -11,9 +12,11 @@ import type { ClusterKey, MemberEndpoint } from '../model/observed.ts';
 import type { KnownUser, ObservedUser, UserAct, UserStep } from '../model/users.ts';
 import { credentialsOf } from '../reconcile/users/credentials.ts';
 import { accountOf, judgeUser, planUser, unavailable } from '../reconcile/users/plan.ts';
+import { hasTenancy } from '../reconcile/users/tenancy.ts';
 import type { RoundSignals } from './execution.ts';
 import {
   KUBE_ACTION_DEADLINE_MS,
+  LIMITED_USER_LOOK_MS,
   MEMBERSHIP_CHANGE_DEADLINE_MS,
   STATUS_WRITE_DEADLINE_MS,
   USER_LOOK_MS,
@@ -82,7 +85,10 @@ export async function runUserRound(
     try {
       const done = await lookAfter(ports, work);
       acts += done;
-      waitMs = Math.min(waitMs, done > 0 ? USER_RETRY_MS : isReady(user) ? waitMs : USER_WAIT_MS);
+      waitMs = Math.min(
+        waitMs,
+        done > 0 ? USER_RETRY_MS : isReady(user) ? lookMsOf(user) : USER_WAIT_MS,
+      );
     } catch (cause) {
       failure ??= { action: `user ${user.metadata.name}`, cause };
       await tellFailure(ports, work, cause);
@@ -101,7 +107,8 @@ async function lookAfter(ports: UserRoundPorts, work: Work): Promise<number> {
   const rotation = known.cluster?.status?.caRotation?.phase;
   const last = looked.get(uid);
   const isFresh =
-    last?.rotation === rotation && Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < USER_LOOK_MS;
+    last?.rotation === rotation &&
+    Math.abs(clock.nowMs() - (last?.atMs ?? 0)) < lookMsOf(known.user);
   if (judged === undefined && isReady(known.user) && isFresh) return 0;
   const step = judged ?? planUser(await ask(ports, work), clock.nowMs());
   for (const act of step.acts) {
@@ -162,6 +169,10 @@ async function tellFailure(ports: UserRoundPorts, work: Work, cause: unknown): P
   const status = unavailable(user, messageOf(cause), ports.clock.nowMs());
   // The next round tells what this one could not.
   await writeStatus(ports, work, { acts: [], status }).catch(() => undefined);
+}
+
+function lookMsOf(user: EtcdUser): number {
+  return hasTenancy(user) ? LIMITED_USER_LOOK_MS : USER_LOOK_MS;
 }
 
 function isReady({ metadata, status }: EtcdUser): boolean {

@@ -1,5 +1,6 @@
 // Owns what the operator asks and changes of users and roles, over etcd's Auth service. Each look
 // and each change is an entry of the log, so users that were right are believed for a while.
+
 import type { RolePermission } from '../../client/auth.ts';
 import type { EtcdClient } from '../../client/client.ts';
 import type { CallOptions } from '../../client/method.ts';
@@ -24,6 +25,7 @@ import {
 } from './cluster-tokens.ts';
 import { codeOf } from './error-code.ts';
 import { CLIENTS_KEPT, USERS_AGE_MS } from './limits.ts';
+import { ignoreUnimplemented, observeTenancy } from './tenancy.ts';
 
 /** In the order of etcd's numbers. */
 const ACCESS: readonly Access[] = ['read', 'write', 'readwrite'];
@@ -91,9 +93,11 @@ export class ClusterUsers {
 
   /** Of a cluster that asks for users; nothing is believed here. */
   async look(way: Way, account: Account, signal: AbortSignal): Promise<SeenAccount> {
-    return await this.#with(way, (client) =>
-      this.#look(client, { way, account, isEnabled: true }, signal),
-    );
+    return await this.#with(way, async (client) => {
+      const seen = await this.#look(client, { way, account, isEnabled: true }, signal);
+      const tenancy = await observeTenancy(client, way.login.urls, account.user, signal);
+      return { ...seen, ...(tenancy && { tenancy }) };
+    });
   }
 
   async perform(way: Way, change: AuthCall, signal: AbortSignal): Promise<void> {
@@ -158,7 +162,11 @@ export class ClusterUsers {
     };
   }
 
-  async #apply({ auth, kv }: EtcdClient, change: AuthCall, options: CallOptions): Promise<void> {
+  async #apply(
+    { auth, kv, tenants }: EtcdClient,
+    change: AuthCall,
+    options: CallOptions,
+  ): Promise<void> {
     switch (change.call) {
       case 'enable':
         await auth.enable(options);
@@ -186,6 +194,13 @@ export class ClusterUsers {
         return;
       case 'roleDelete':
         await auth.roleDelete(change.role, options);
+        return;
+      case 'limitsSet':
+        await tenants.setLimits({ role: change.role }, change.limits, options);
+        return;
+      case 'quotaSet':
+        // An EtcdUser must be deletable after its cluster has moved to Go etcd.
+        await tenants.setQuota(change.prefix, change.quota, options).catch(ignoreUnimplemented);
         return;
       case 'keysDelete': {
         const { key, type: _, ...range } = rangeOf(change.permission);

@@ -35,3 +35,6 @@ export const PREFIX_SAMPLE = 8;
 export const PREFIX_LENGTH_BARE = 3;
 /** etcd's metrics take some 100 KiB; more than this is no etcd. */
 export const METRICS_BYTES_MAX = 8_388_608;
+
+/** A member answers from memory. One that is down delays each EtcdUser by this much. */
+export const USAGE_TIMEOUT_MS = 1000;

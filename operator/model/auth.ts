@@ -20,7 +20,26 @@ export interface Account {
   readonly role?: string;
 }
 
+/** In both, zero means no limit. */
+export type Limits = Readonly<
+  Record<'requestsPerSecond' | 'bytesPerSecond' | 'watchers' | 'leases', number>
+>;
+export type QuotaSize = Readonly<Record<'maxBytes' | 'maxKeys', number>>;
+
+export interface SeenTenancy {
+  /** Of the user's own role. */
+  readonly limits: Limits;
+  /** All of the cluster, by prefix. */
+  readonly quotas: ReadonlyMap<
+    string,
+    QuotaSize & Readonly<Record<'usedBytes' | 'usedKeys', number>>
+  >;
+  readonly usage: Readonly<Record<'requests' | 'refused' | 'watchers' | 'leases', number>>;
+}
+
 export interface SeenAccount {
+  /** Undefined where members do not support limits. */
+  readonly tenancy?: SeenTenancy;
   /** Its roles; undefined when there is no such user. */
   readonly roles?: readonly string[];
   /** Whether its password lets it in; undefined when that cannot be tried, or it needs none. */
@@ -58,6 +77,8 @@ export type AuthCall =
       readonly role: string;
     }
   | { readonly call: 'roleAdd' | 'roleDelete'; readonly role: string }
+  | { readonly call: 'limitsSet'; readonly role: string; readonly limits: Limits }
+  | { readonly call: 'quotaSet'; readonly prefix: string; readonly quota: QuotaSize }
   /** Of the whole range, whoever wrote them. */
   | { readonly call: 'keysDelete'; readonly permission: Permission }
   | {

@@ -5,6 +5,7 @@
 // Beside it runs the upkeep that changes no membership and stops nobody: records, Services, missing
 // Pods, removed members. What the API server refuses holds up what it was for, and nothing else:
 // only records, which decisions rest on, end a round.
+
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { grownSpec } from '../api/grown.ts';
@@ -40,7 +41,7 @@ import { expandVolumes, noteGrowth } from './storage/volume-expansion.ts';
 import { noteRotation, refreshSecrets, rotationOf } from './tls/ca-rotation.ts';
 import { reconcileRequests } from './tls/cert-manager.ts';
 import { reconcileCertificates } from './tls/certificates.ts';
-import { reconcileAuth } from './users/auth.ts';
+import { endsStreamsByDefault, reconcileAuth } from './users/auth.ts';
 import { REQUEUE_AFTER_ACT_MS, REQUEUE_STEADY_MS, REQUEUE_WAITING_MS } from './view/limits.ts';
 import { dueAtMs, outcomeOf, pace } from './view/outcomes.ts';
 import type { Step } from './view/step.ts';
@@ -67,7 +68,10 @@ export function plan(seen: Observed, nowMs: number): Plan {
     target,
     observed,
   );
-  const context = clusterContext(cluster, spec, target.version, observed.clusterDomain);
+  const context = {
+    ...clusterContext(cluster, spec, target.version, observed.clusterDomain),
+    endsStreamsByDefault: endsStreamsByDefault(observed),
+  };
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);
   const wanted = withoutDuplicates([...upkeep, ...inChain('step', decided.actions), ...last]);

@@ -14,6 +14,8 @@ export interface ClusterContext {
   /** The --initial-cluster-token of members that were adopted with another one. */
   readonly token?: string | undefined;
   readonly spec: ResolvedSpec;
+  /** The default of spec.auth.endRevokedStreams. */
+  readonly endsStreamsByDefault?: boolean;
   /** The version members are started with: spec.version once it was found to be an allowed step. */
   readonly targetVersion: string;
   /** Ports at which members are called with TLS. */

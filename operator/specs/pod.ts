@@ -7,6 +7,7 @@ import type { Container, EnvVar, PassedOn, Pod, PodSpec } from '../api/kube-obje
 import {
   ANNOTATION_AUTHORITIES,
   ANNOTATION_CONFIG_HASH,
+  ANNOTATION_END_REVOKED_STREAMS,
   ANNOTATION_IMAGE,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
@@ -31,6 +32,7 @@ import { TERMINATION_GRACE_SECONDS } from './limits.ts';
 import { LIVENESS_PROBE, READINESS_PROBE, STARTUP_PROBE } from './probes.ts';
 import { hashedSchedulingOf, schedulingOf } from './scheduling.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
+import { tenancyEnv } from './tenancy.ts';
 import { tlsMounts, tlsVolumes } from './tls-files.ts';
 
 /** Fields of a Pod that are its user's alone, under the same names. */
@@ -80,6 +82,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
         ...pod.annotations,
         ...initialCluster,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
+        ...(context.endsStreamsByDefault && { [ANNOTATION_END_REVOKED_STREAMS]: 'true' }),
         [ANNOTATION_CONFIG_HASH]: configHash(context),
         [ANNOTATION_IMAGE]: image,
       },
@@ -156,6 +159,7 @@ function etcdContainer(context: ClusterContext, place: MemberPlace, image: strin
       fromAnnotation('ETCD_INITIAL_CLUSTER', ANNOTATION_INITIAL_CLUSTER),
       fromAnnotation('ETCD_INITIAL_CLUSTER_STATE', ANNOTATION_INITIAL_CLUSTER_STATE),
       ...archiveEnv(context),
+      ...tenancyEnv(context),
       ...(pod.env ?? []),
     ],
     ports: [

@@ -217,6 +217,8 @@ export interface EtcdClusterSpec {
   readonly auth?: {
     /** Enables authentication. Disabling it keeps users and roles. */
     readonly enabled?: boolean;
+    /** Ends watches when their user is deleted or loses the permission (default: status.endRevokedStreams). */
+    readonly endRevokedStreams?: boolean;
     /** A Secret in the same namespace with the password of root, under password. A new one takes effect within a minute. Without it root authenticates with a client certificate with that common name. */
     readonly rootSecretRef?: {
       /** Name. */
@@ -258,6 +260,24 @@ export interface EtcdClusterSpec {
     readonly retention?: string;
     /** Verify each base, and every 6 hours the log after it, by restoring them in a separate process of the leader and comparing HashKV. */
     readonly verify?: boolean;
+  };
+  /** Audit log on the standard output of each member. Members must run etcd-ts. */
+  readonly audit?: {
+    /** Enables the audit log. A change restarts the members one by one. */
+    readonly enabled?: boolean;
+    /** The first matching rule decides (default: writes, administration and logins). */
+    readonly rules?: readonly {
+      /** Kinds of requests. */
+      readonly kinds?: readonly ('read' | 'write' | 'admin' | 'login')[];
+      /** Names of users. */
+      readonly users?: readonly string[];
+      /** Prefixes of keys. */
+      readonly prefixes?: readonly string[];
+      /** Whether they are logged (default: true). */
+      readonly log?: boolean;
+    }[];
+    /** While the log cannot be written: drop lines (default) or refuse requests. */
+    readonly whenFull?: 'drop' | 'refuse';
   };
   /** Settings of the Pods that save and restore backups. A change restarts no member. */
   readonly backupPods?: {
@@ -486,6 +506,8 @@ export interface EtcdClusterStatus {
   };
   /** Cluster ID, hexadecimal. */
   readonly clusterID?: string;
+  /** Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field. */
+  readonly endRevokedStreams?: boolean;
   /** The --initial-cluster-token of adopted members. */
   readonly clusterToken?: string;
   /** The spec that the operator heals from while the current one is invalid. */

@@ -16,6 +16,26 @@ export interface EtcdUserSpec {
     /** Access to grant. */
     readonly access?: 'read' | 'write' | 'readwrite';
   }[];
+  /** Limits on the load of the user. Members must run etcd-ts. */
+  readonly limits?: {
+    /** Requests a second on each member. */
+    readonly requestsPerSecond?: number;
+    /** Bytes of requests and responses a second on each member, like 10Mi. */
+    readonly bytesPerSecond?: string;
+    /** Watchers on each member. */
+    readonly watchers?: number;
+    /** Leases in the cluster. */
+    readonly leases?: number;
+  };
+  /** Quotas of prefixes that the user may write. If several EtcdUsers name one prefix, the lowest values apply. */
+  readonly quotas?: readonly {
+    /** Prefix of the keys. */
+    readonly prefix: string;
+    /** Bytes of keys and their current values, like 1Gi. */
+    readonly maxBytes?: string;
+    /** Number of keys. */
+    readonly maxKeys?: number;
+  }[];
   /** Secret that the operator creates for the programs of the user (default: the name of the EtcdUser and "-etcd"). */
   readonly secretName?: string;
   /** Keys of a deleted EtcdUser. Delete removes those that it may write and no other EtcdUser may see. */
@@ -31,6 +51,26 @@ export interface EtcdUserStatus {
   readonly secretName?: string;
   /** Time until which its certificate is valid. */
   readonly expires?: string;
+  /** Usage on the members that answered. */
+  readonly usage?: {
+    /** Requests since each member started. */
+    readonly requests?: number;
+    /** Those refused by a limit or a quota. */
+    readonly refused?: number;
+    /** Open watchers. */
+    readonly watchers?: number;
+    /** Leases. */
+    readonly leases?: number;
+  };
+  /** Prefixes whose quotas this EtcdUser manages. */
+  readonly quotas?: readonly {
+    /** Prefix of the keys. */
+    readonly prefix: string;
+    /** Bytes of keys and their current values. */
+    readonly usedBytes?: number;
+    /** Number of keys. */
+    readonly usedKeys?: number;
+  }[];
   /** Ready. */
   readonly conditions?: readonly {
     /** Kind of condition. */

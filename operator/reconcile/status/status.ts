@@ -54,6 +54,7 @@ export function buildStatus(
     ...(opened === undefined ? {} : { opened }),
     ...certificatesIn(view),
     ...authIn(view),
+    ...(context.endsStreamsByDefault && { endRevokedStreams: true }),
     ...archiveIn(view),
     ...restoreProgressIn(view),
     ...lastValidIn(view),

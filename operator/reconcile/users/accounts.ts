@@ -72,6 +72,10 @@ export function textOf(change: AuthCall): string {
       return `role ${change.role}: added`;
     case 'roleDelete':
       return `role ${change.role}: deleted`;
+    case 'limitsSet':
+      return `role ${change.role}: set limits to ${amountsText(change.limits)}`;
+    case 'quotaSet':
+      return `prefix ${JSON.stringify(change.prefix)}: set quota to ${amountsText(change.quota)}`;
     case 'keysDelete':
       return `deleted ${keysText(change.permission)}`;
     case 'roleGrant':
@@ -87,6 +91,11 @@ export function textOf(change: AuthCall): string {
 function keysText({ key, end }: Permission): string {
   if (end === '') return text(key);
   return `${text(key)} to ${end === '00' ? 'the end' : text(end)}`;
+}
+
+function amountsText(amounts: Readonly<Record<string, number>>): string {
+  const set = Object.entries(amounts).filter(([, value]) => value > 0);
+  return set.map(([name, value]) => `${name}=${value}`).join(', ') || 'none';
 }
 
 function text(hex: string): string {

@@ -5,13 +5,15 @@
 //    off -> recorded in the status; users root and of the operator -> on -> (kept so) -> off again
 //
 // Whether it is on is what members say to a question, never what a failed call suggests.
+
 import { adminsOf, hasAuth, operatorSecretName, ROOT, wantsAuth } from '../../api/auth.ts';
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
-import { clusterLabels } from '../../api/labels.ts';
+import { ANNOTATION_END_REVOKED_STREAMS, clusterLabels } from '../../api/labels.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import type { AuthCall, ObservedAuth, ObservedLogin } from '../../model/auth.ts';
+import type { Observed } from '../../model/observed.ts';
 import { ownerOf } from '../../specs/context.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -226,4 +228,13 @@ export function authIn({
   const isOff = auth?.kind === 'known' && !auth.isEnabled;
   const isOurs = wantsAuth(cluster) ? clusterId !== undefined : hasAuth(cluster) && !isOff;
   return isOurs ? { authEnabled: true } : {};
+}
+
+/** True for new clusters. Older ones keep their behaviour, and their Pods are not rolled for it. */
+export function endsStreamsByDefault({ cluster: { status }, pods }: Observed): boolean {
+  if (status?.endRevokedStreams === true) return true;
+  if (pods.length === 0) return status?.clusterID === undefined;
+  return pods.some(
+    ({ metadata }) => metadata.annotations?.[ANNOTATION_END_REVOKED_STREAMS] === 'true',
+  );
 }

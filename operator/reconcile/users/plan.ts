@@ -3,6 +3,7 @@
 //    finalizer -> name recorded -> Secret -> role with its permissions -> user with the role
 //
 // What the caches tell is judged first (judgeUser): only a user that can be is asked about.
+
 import { wantsAuth } from '../../api/auth.ts';
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import {
@@ -22,6 +23,7 @@ import type { KnownUser, ObservedUser, UserAct, UserStep } from '../../model/use
 import { callsForTenant, textOf, type WantedAccount } from './accounts.ts';
 import { credentialsOf, keepSecret } from './credentials.ts';
 import { overlap, permissionsOf } from './permissions.ts';
+import { hasTenancy, planTenancy, releaseQuotas } from './tenancy.ts';
 
 interface Verdict {
   readonly reason: UserReason;
@@ -53,16 +55,17 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
     return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
   }
   const wanted = permissionsOf(user.spec.permissions ?? []);
-  const calls = callsForTenant(accountOf(seen), wanted, seen.account);
+  const tenancy = planTenancy(seen);
+  const calls = [...callsForTenant(accountOf(seen), wanted, seen.account), ...tenancy.calls];
   const acts = [...keepSecret(seen, nowMs), ...calls.map(actOf)];
   const [next] = acts;
   const verdict: Verdict =
     next === undefined
-      ? { reason: 'UserReady', message: readyText(seen) }
+      ? verdictAtRest(seen, tenancy.isRecorded)
       : { reason: 'UserPending', message: next.event.message };
   const expires =
     seen.certificate?.kind === 'present' ? seen.certificate.certificate?.notAfterMs : undefined;
-  const status = statusOf(user, verdict, nowMs);
+  const status = { ...statusOf(user, verdict, nowMs), ...tenancy.status };
   return { acts, status: { ...status, ...(expires && { expires: formatTime(expires) }) } };
 }
 
@@ -125,6 +128,14 @@ function problemWithSecret({ user, login, certificate }: ObservedUser): Verdict 
   return { reason: 'SecretInvalid', message: `Secret ${name}: ${login.problem}` };
 }
 
+function verdictAtRest(seen: ObservedUser, isRecorded: boolean): Verdict {
+  if (hasTenancy(seen.user) && seen.account.tenancy === undefined) {
+    return { reason: 'LimitsUnsupported', message: 'the members enforce no limits or quotas' };
+  }
+  if (!isRecorded) return { reason: 'UserPending', message: 'quotas are about to be set' };
+  return { reason: 'UserReady', message: readyText(seen) };
+}
+
 function readyText({ user, cluster }: ObservedUser): string {
   const isBrought = cluster !== undefined && credentialsOf(cluster) === 'brought';
   return isBrought
@@ -141,6 +152,7 @@ function leave({ user, cluster, all }: KnownUser): UserStep {
   const calls: AuthCall[] = [];
   if (username !== undefined && !isClusterGone) {
     calls.push({ call: 'userDelete', user: username }, { call: 'roleDelete', role: username });
+    calls.push(...releaseQuotas({ user, all }));
     if (spec.whenDeleted === 'Delete') calls.push(...keysToDelete(user, all));
   }
   const text =

@@ -1,7 +1,10 @@
 // Owns the scenarios of clusters with users (S23). Writer and observer are a user like those of
 // programs: what the operator does about root and about itself must be nothing to them.
+
+import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
 import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
+import { PORTS } from '../../../operator/api/names.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
@@ -152,6 +155,92 @@ const tenants: Scenario = {
   },
 };
 
+const limited: Scenario = {
+  id: 'S23c',
+  title: 'one of two EtcdUsers exceeds its limits and its quota, and the other works on',
+  needs: ['operator'],
+  play: async (stage) => {
+    const { kube } = stage.world;
+    const users = `/apis/etcd-ts.io/v1alpha1/namespaces/${stage.namespace}/etcdusers`;
+    const add = (name: string, spec: Json) =>
+      kube.create(users, {
+        apiVersion: 'etcd-ts.io/v1alpha1',
+        kind: 'EtcdUser',
+        metadata: { name },
+        spec: { clusterName: 'main', ...spec },
+      });
+    const statusOf = async (name: string) => recordAt(await kube.get(`${users}/${name}`), 'status');
+    await stage.startOperator();
+    const audit = { enabled: true, rules: [{ users: ['noisy'] }] };
+    await stage.create({
+      replicas: 3,
+      tls: { client: { auto: true } },
+      auth: { enabled: true },
+      audit,
+    });
+    await add('writer', { permissions: [{ prefix: WRITTEN_PREFIX }] });
+    const quiet = await callWith(stage, 'writer-etcd');
+    await stage.ready(3, 150_000);
+    stage.writer.start();
+    await add('noisy', {
+      permissions: [{ prefix: '/noisy/' }],
+      limits: { requestsPerSecond: 20 },
+      quotas: [{ prefix: '/noisy/', maxKeys: 3 }],
+    });
+    await userSays(stage, `${users}/noisy`, 'UserReady');
+    const noisy = await materialIn(stage, 'noisy-etcd');
+    for (const key of 'abc') strictEqual(await put(stage, noisy, `/noisy/${key}`), '');
+    match(await put(stage, noisy, '/noisy/d'), /limited to 3 keys/);
+    await stage.losePod(stage.leader());
+    match(await put(stage, noisy, '/noisy/d'), /limited to 3 keys/);
+    await rejects(readMany(stage, noisy, '/noisy/a'), /limited to 20 requests per second/);
+    await readMany(stage, quiet, WRITTEN_PREFIX);
+
+    await kube.patch(`${users}/noisy`, { spec: { limits: null } });
+    await until('the status shows the usage', async () =>
+      (await statusOf('noisy'))['observedGeneration'] === 2 ? true : undefined,
+    );
+    const status = await statusOf('noisy');
+    deepStrictEqual(status['quotas'], [{ prefix: '/noisy/', usedBytes: 48, usedKeys: 3 }]);
+    ok(Number(recordAt(status, 'usage')['refused']) > 0);
+    await readMany(stage, noisy, '/noisy/a');
+
+    await withClient(stage, noisy, async (client) => {
+      const events = client.watches
+        .open('/noisy/', { prefix: true, startRevision: 1, signal: AbortSignal.timeout(120_000) })
+        [Symbol.asyncIterator]();
+      await events.next();
+      await kube.delete(`${users}/noisy`);
+      await rejects(async () => {
+        while (!(await events.next()).done);
+      }, /permission denied/);
+    });
+    const root = await materialIn(stage, 'main-client-tls');
+    await until('its quota is removed', async () =>
+      (await put(stage, root, '/noisy/d')) === '' ? true : undefined,
+    );
+    ok((await auditedCount(stage)) >= 200);
+    return '';
+  },
+};
+
+function readMany(stage: Stage, tls: TlsOptions, key: string) {
+  return withClient(stage, tls, ({ kv }) =>
+    Promise.all(Array.from({ length: 200 }, () => kv.get(key))),
+  );
+}
+
+async function auditedCount(stage: Stage) {
+  let count = 0;
+  for (const url of urlsOf(stage)) {
+    const page = await (
+      await fetch(`http://${new URL(url).hostname}:${PORTS.metrics}/metrics`)
+    ).text();
+    count += Number(/^etcd_audit_lines_total (\d+)/m.exec(page)?.[1]);
+  }
+  return count;
+}
+
 function secureUrlsOf(stage: Stage): readonly string[] {
   return urlsOf(stage).map((url) => url.replace('http:', 'https:'));
 }
@@ -190,4 +279,4 @@ async function withClient<T>(
   }
 }
 
-export const USER_SCENARIOS: readonly Scenario[] = [switchedOn, tenants];
+export const USER_SCENARIOS: readonly Scenario[] = [switchedOn, tenants, limited];

@@ -5166,6 +5166,11 @@ spec:
                     enabled:
                       type: boolean
                       description: Enables authentication. Disabling it keeps users and roles.
+                    endRevokedStreams:
+                      type: boolean
+                      description: >-
+                        Ends watches when their user is deleted or loses the permission (default:
+                        status.endRevokedStreams).
                     rootSecretRef:
                       type: object
                       description: >-
@@ -5270,6 +5275,65 @@ spec:
                       default: true
                   required:
                     - s3
+                audit:
+                  type: object
+                  description: Audit log on the standard output of each member. Members must run etcd-ts.
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Enables the audit log. A change restarts the members one by one.
+                    rules:
+                      type: array
+                      description: >-
+                        The first matching rule decides (default: writes, administration and
+                        logins).
+                      items:
+                        type: object
+                        description: Matches the requests that meet all of its conditions.
+                        properties:
+                          kinds:
+                            type: array
+                            description: Kinds of requests.
+                            items:
+                              type: string
+                              description: A kind.
+                              enum:
+                                - read
+                                - write
+                                - admin
+                                - login
+                            maxItems: 4
+                            x-kubernetes-list-type: atomic
+                          users:
+                            type: array
+                            description: Names of users.
+                            items:
+                              type: string
+                              description: A user.
+                              maxLength: 253
+                            maxItems: 15
+                            x-kubernetes-list-type: atomic
+                          prefixes:
+                            type: array
+                            description: Prefixes of keys.
+                            items:
+                              type: string
+                              description: Prefix of the keys.
+                              minLength: 1
+                              maxLength: 256
+                            maxItems: 15
+                            x-kubernetes-list-type: atomic
+                          log:
+                            type: boolean
+                            description: 'Whether they are logged (default: true).'
+                      maxItems: 15
+                      x-kubernetes-list-type: atomic
+                    whenFull:
+                      type: string
+                      description: 'While the log cannot be written: drop lines (default) or refuse requests.'
+                      enum:
+                        - drop
+                        - refuse
                 backupPods:
                   type: object
                   description: Settings of the Pods that save and restore backups. A change restarts no member.
@@ -7638,6 +7702,11 @@ spec:
                   type: string
                   description: Cluster ID, hexadecimal.
                   maxLength: 16
+                endRevokedStreams:
+                  type: boolean
+                  description: >-
+                    Default of spec.auth.endRevokedStreams: true unless the cluster is older than
+                    that field.
                 clusterToken:
                   type: string
                   description: The --initial-cluster-token of adopted members.

@@ -113,6 +113,64 @@ spec:
                         message: rangeEnd needs key
                   maxItems: 64
                   x-kubernetes-list-type: atomic
+                limits:
+                  type: object
+                  description: Limits on the load of the user. Members must run etcd-ts.
+                  properties:
+                    requestsPerSecond:
+                      type: integer
+                      description: Requests a second on each member.
+                      format: int64
+                      minimum: 1
+                      maximum: 9007199254740991
+                    bytesPerSecond:
+                      type: string
+                      description: Bytes of requests and responses a second on each member, like 10Mi.
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                      maxLength: 32
+                    watchers:
+                      type: integer
+                      description: Watchers on each member.
+                      format: int64
+                      minimum: 1
+                      maximum: 9007199254740991
+                    leases:
+                      type: integer
+                      description: Leases in the cluster.
+                      format: int64
+                      minimum: 1
+                      maximum: 9007199254740991
+                quotas:
+                  type: array
+                  description: >-
+                    Quotas of prefixes that the user may write. If several EtcdUsers name one
+                    prefix, the lowest values apply.
+                  items:
+                    type: object
+                    description: What may be stored under a prefix.
+                    properties:
+                      prefix:
+                        type: string
+                        description: Prefix of the keys.
+                        minLength: 1
+                        maxLength: 256
+                      maxBytes:
+                        type: string
+                        description: Bytes of keys and their current values, like 1Gi.
+                        pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                        maxLength: 32
+                      maxKeys:
+                        type: integer
+                        description: Number of keys.
+                        format: int64
+                        minimum: 1
+                        maximum: 9007199254740991
+                    required:
+                      - prefix
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - prefix
                 secretName:
                   type: string
                   description: >-
@@ -164,6 +222,52 @@ spec:
                   type: string
                   description: Time until which its certificate is valid.
                   maxLength: 32
+                usage:
+                  type: object
+                  description: Usage on the members that answered.
+                  properties:
+                    requests:
+                      type: integer
+                      description: Requests since each member started.
+                      format: int64
+                    refused:
+                      type: integer
+                      description: Those refused by a limit or a quota.
+                      format: int64
+                    watchers:
+                      type: integer
+                      description: Open watchers.
+                      format: int64
+                    leases:
+                      type: integer
+                      description: Leases.
+                      format: int64
+                quotas:
+                  type: array
+                  description: Prefixes whose quotas this EtcdUser manages.
+                  items:
+                    type: object
+                    description: What is stored under a prefix.
+                    properties:
+                      prefix:
+                        type: string
+                        description: Prefix of the keys.
+                        minLength: 1
+                        maxLength: 256
+                      usedBytes:
+                        type: integer
+                        description: Bytes of keys and their current values.
+                        format: int64
+                      usedKeys:
+                        type: integer
+                        description: Number of keys.
+                        format: int64
+                    required:
+                      - prefix
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - prefix
                 conditions:
                   type: array
                   description: Ready.
