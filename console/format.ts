@@ -25,3 +25,20 @@ export function showLease(decimalId: string): string {
   const id = BigInt(decimalId);
   return id.toString(16).padStart(id < 0n ? 0 : 16, '0');
 }
+
+/** A size, and its share of the quota if there is one. */
+export function showQuota(bytes: number, quotaBytes: number = 0): string {
+  if (quotaBytes <= 0) return showSize(bytes);
+  return `${showSize(bytes)} / ${showSize(quotaBytes)} (${Math.floor((100 * bytes) / quotaBytes)}%)`;
+}
+
+/** In the browser's time zone. */
+export function showTime(ms: number): string {
+  return new Date(ms).toTimeString().slice(0, 8);
+}
+
+/** With the date, unless that is today. */
+export function showMoment(ms: number): string {
+  const date = new Date(ms).toLocaleDateString();
+  return date === new Date().toLocaleDateString() ? showTime(ms) : `${date} ${showTime(ms)}`;
+}

@@ -18,12 +18,33 @@ type WireKeyValue = Partial<
   Record<'key' | 'value' | 'create_revision' | 'mod_revision' | 'version' | 'lease', string>
 >;
 
+export interface WireRange {
+  readonly header: { readonly revision: string };
+  readonly kvs?: readonly WireKeyValue[];
+  readonly count?: string;
+  readonly more?: boolean;
+}
+
+interface Txn {
+  readonly compare: readonly object[];
+  readonly success: readonly object[];
+}
+
+interface WireTxn {
+  readonly succeeded?: true;
+  readonly responses?: readonly { readonly response_range?: WireRange }[];
+}
+
 interface WatchLine {
   readonly error?: { message: string };
   readonly result?: { canceled?: true; cancel_reason?: string; events?: { kv: WireKeyValue }[] };
 }
 
-function keyValueOf(kv: WireKeyValue): KeyValue {
+export function rangeOf({ begin, end }: Interval): { key: string; range_end: string } {
+  return { key: btoa(begin || '\0'), range_end: btoa(end === END ? '\0' : end) };
+}
+
+export function keyValueOf(kv: WireKeyValue): KeyValue {
   return {
     key: atob(kv.key ?? ''),
     value: atob(kv.value ?? ''),
@@ -47,19 +68,48 @@ export async function readKey(
 
 /** Rejects unless the key is still as it was seen; null: it did not exist. Keeps its lease. */
 export function putKey(key: Binary, value: Binary, seen: KeyValue | null): Promise<void> {
-  const put = { key: btoa(key), value: btoa(value), ignore_lease: seen !== null };
-  return writeGuarded(key, seen?.modRevision ?? 0, { request_put: put });
+  return writeGuarded(guardedPut(key, value, seen), seen === null ? t.keyExists : t.conflict);
+}
+
+/** Creates a key with a lease of its own. */
+export async function putExpiringKey(
+  key: Binary,
+  value: Binary,
+  ttlSeconds: number,
+): Promise<void> {
+  const { ID } = await postJson<{ ID: string }>(
+    'v3/lease/grant',
+    { TTL: ttlSeconds },
+    { mode: 'write' },
+  );
+  if ((await transact(guardedPut(key, value, null, ID))).succeeded) return;
+  await revokeLease(ID);
+  throw new Error(t.keyExists);
 }
 
 export function deleteKey({ key, modRevision }: KeyValue): Promise<void> {
-  return writeGuarded(key, modRevision, { request_delete_range: { key: btoa(key) } });
+  return writeGuarded(
+    guarded(key, modRevision, { request_delete_range: { key: btoa(key) } }),
+    t.conflict,
+  );
 }
 
-async function writeGuarded(key: Binary, modRevision: number, op: object): Promise<void> {
+export function guardedPut(key: Binary, value: Binary, seen: KeyValue | null, lease?: string): Txn {
+  const put = { key: btoa(key), value: btoa(value), lease, ignore_lease: seen !== null };
+  return guarded(key, seen?.modRevision ?? 0, { request_put: put });
+}
+
+function guarded(key: Binary, modRevision: number, op: object): Txn {
   const compare = { key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: modRevision };
-  const txn = { compare: [compare], success: [op] };
-  const { succeeded } = await postJson<{ succeeded?: true }>('v3/kv/txn', txn, { mode: 'write' });
-  if (!succeeded) throw new Error(modRevision === 0 ? t.keyExists : t.conflict);
+  return { compare: [compare], success: [op] };
+}
+
+export function transact(txn: Partial<Txn>): Promise<WireTxn> {
+  return postJson('v3/kv/txn', txn, { mode: 'write' });
+}
+
+async function writeGuarded(txn: Txn, conflict: string): Promise<void> {
+  if (!(await transact(txn)).succeeded) throw new Error(conflict);
 }
 
 export async function revokeLease(id: string): Promise<void> {
@@ -71,10 +121,7 @@ export async function* watchKeys(
   intervals: readonly Interval[],
   signal: AbortSignal,
 ): AsyncGenerator<KeyValue[]> {
-  const requests = intervals.map(({ begin, end }) => {
-    const range = { key: btoa(begin || '\0'), range_end: btoa(end === END ? '\0' : end) };
-    return JSON.stringify({ create_request: range });
-  });
+  const requests = intervals.map((one) => JSON.stringify({ create_request: rangeOf(one) }));
   for await (const line of linesOf(await post('v3/watch', requests.join('\n'), { signal }))) {
     const { error, result }: WatchLine = JSON.parse(line);
     if (result === undefined || result.canceled) {

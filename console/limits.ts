@@ -3,9 +3,8 @@
 /** Often enough to feel live, and to count seconds down. */
 export const POLL_MS = 1000;
 
-/** The text of /metrics is large: two minutes of it, at this pace. */
-export const METRICS_POLL_MS = 2000;
-export const SAMPLES_MAX = 60;
+/** The member records a point every five seconds. */
+export const METRICS_POLL_MS = 2500;
 
 /** One count of hot keys; the next follows after POLL_MS. */
 export const HOT_COUNT_MS = 2000;
@@ -33,3 +32,25 @@ export const DIFF_TIMEOUT_MS = 200;
 
 /** Deeper than any Kubernetes object, and far from the end of the stack. */
 export const MESSAGE_DEPTH_MAX = 32;
+
+/** Leaves time to compact and defragment before writes are refused. */
+export const QUOTA_WARNING_RATIO = 0.8;
+
+/** A value is validated when typing pauses, since it is broken in the middle of most edits. */
+export const VALIDATE_PAUSE_MS = 400;
+
+/** An export or import is held in the tab's memory several times over. */
+export const TRANSFER_KEYS_MAX = 20_000;
+export const TRANSFER_BYTES_MAX = 64_000_000;
+
+/** The default of --max-txn-ops. */
+export const TRANSFER_BATCH_KEYS = 128;
+
+/** More than the protobuf framing of a guarded put, with the header of its request. */
+export const OPERATION_BYTES = 128;
+
+/** Keys that a dialog lists. */
+export const PREVIEW_KEYS_MAX = 200;
+
+/** Unchanged lines around a change, as in a unified diff. */
+export const DIFF_CONTEXT_LINES = 5;

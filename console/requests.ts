@@ -19,7 +19,12 @@ export async function post(
   { signal, mode = 'read' }: PostOptions = {},
 ): Promise<Response> {
   const authorization = sessionStorage.getItem(TOKEN);
-  const headers = { 'x-etcd-console': mode, ...(authorization !== null && { authorization }) };
+  const headers = {
+    'x-etcd-console': mode,
+    // Without a leader a write fails at once, and not with a timeout that leaves its outcome open.
+    ...(mode === 'write' && { 'grpc-metadata-hasleader': 'true' }),
+    ...(authorization !== null && { authorization }),
+  };
   const response = await fetch(path, {
     method: 'POST',
     headers,

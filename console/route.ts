@@ -3,7 +3,12 @@ import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
 
 export type Params = Readonly<
-  Partial<Record<'prefix' | 'separator' | 'key' | 'from' | 'to' | 'user' | 'role', string>>
+  Partial<
+    Record<
+      'prefix' | 'separator' | 'key' | 'from' | 'to' | 'user' | 'role' | 'text' | 'values',
+      string
+    >
+  >
 >;
 
 /** What every view is given. */

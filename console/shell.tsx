@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
+import { Banners } from './banners.tsx';
 import { Brand, Problem } from './parts/display.tsx';
 import { Icon } from './parts/icon.tsx';
 import { forgetToken } from './requests.ts';
@@ -13,12 +14,14 @@ import { Keys } from './views/keys.tsx';
 import { Leases } from './views/leases.tsx';
 import { Members } from './views/members.tsx';
 import { Metrics } from './views/metrics.tsx';
+import { Search } from './views/search.tsx';
 import { Top } from './views/top.tsx';
 import { Watch } from './views/watch.tsx';
 
 const VIEWS = [
   ['members', Members],
   ['keys', Keys],
+  ['search', Search],
   ['compare', Compare],
   ['watch', Watch],
   ['leases', Leases],
@@ -78,6 +81,7 @@ export function Shell({ session, error, children }: Props) {
           )}
         </div>
         <Problem error={error} />
+        <Banners health={session.health} />
         <View params={params} session={session} mayEdit={mayEdit} />
       </main>
     </div>

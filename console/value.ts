@@ -1,6 +1,7 @@
 // Owns how a value is shown: as a Kubernetes object, as JSON, as text or as a hex dump.
 import type { Binary } from '../server/console/api.ts';
 import { hexOf, maybeText } from './binary.ts';
+import { indentJson, isJson } from './json-text.ts';
 import { maybeObject } from './kubernetes/decode.ts';
 
 export interface ShownValue {
@@ -14,21 +15,7 @@ export function showValue(value: Binary): ShownValue {
   if (object !== undefined) return { format: 'kubernetes', text: JSON.stringify(object, null, 2) };
   const text = maybeText(value);
   if (text === undefined) return { format: 'binary', text: hexDump(value) };
-  const json = maybeIndented(text);
-  return json === undefined ? { format: 'text', text } : { format: 'json', text: json };
-}
-
-/** Only when nothing is lost: parsing rounds large numbers and drops repeated names. */
-function maybeIndented(text: string): string | undefined {
-  if (!/^[[{]/.test(text)) return undefined;
-  try {
-    const parsed: unknown = JSON.parse(text);
-    // Go escapes <, > and &.
-    const plain = text.trimEnd().replace(/\\u00(?:3c|3e|26)/g, (code) => JSON.parse(`"${code}"`));
-    return JSON.stringify(parsed) === plain ? JSON.stringify(parsed, null, 2) : undefined;
-  } catch {
-    return undefined;
-  }
+  return isJson(text) ? { format: 'json', text: indentJson(text) } : { format: 'text', text };
 }
 
 function hexDump(value: Binary): string {

@@ -48,7 +48,7 @@ function countBuilt() {
     .map((folder) => join(ROOT, 'dist', folder))
     .filter(existsSync);
   const files = folders.flatMap((folder) => readdirSync(folder, { recursive: true }));
-  return files.filter((file) => /\.c?js$/.test(file)).length;
+  return files.filter((file) => /\.c?js(?:\.gz)?$/.test(file)).length;
 }
 
 function readStamp() {

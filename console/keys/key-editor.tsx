@@ -1,15 +1,19 @@
 // Owns the form that creates or changes a key. When someone else changes the key meanwhile, saving
 // fails until the user has looked at that change; what they typed stays.
+
+import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Binary } from '../../server/console/api.ts';
-import { encodeText, maybeText, parseKey, showKey } from '../binary.ts';
-import { type KeyValue, putKey } from '../gateway.ts';
+import { parseKey, showKey } from '../binary.ts';
+import { type KeyValue, putExpiringKey, putKey } from '../gateway.ts';
+import { Confirm } from '../parts/confirm.tsx';
 import { Problem } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
 import { ValueDiff } from '../parts/value-diff.tsx';
 import { setParams } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useSubmit } from '../use-query.ts';
+import { type Draft, ValueField } from './value-field.tsx';
 
 interface Props {
   readonly name: Binary;
@@ -20,68 +24,83 @@ interface Props {
 }
 
 export function KeyEditor({ name, opened, latest, onDone }: Props) {
-  const [{ isBase64, text }, setDraft] = useState(() => draftOf(opened?.value ?? ''));
   const [typedName, setTypedName] = useState(showKey(name));
+  const [ttl, setTtl] = useState('');
   const [seen, setSeen] = useState(opened);
-  const form = useRef<HTMLFormElement>(null);
-  useLayoutEffect(() => form.current?.querySelector<HTMLElement>('input, textarea')?.focus(), []);
-  const { onSubmit, isBusy, error } = useSubmit(async () => {
-    const key = opened?.key ?? parseKey(typedName);
-    await putKey(key, isBase64 ? decodeBase64(text) : encodeText(text), seen);
+  const [draft, setDraft] = useState<Draft>();
+  const reader = useRef<() => Draft>(null);
+  const key = opened?.key ?? parseKey(typedName);
+  const { onSubmit, error } = useSubmit(async () => setDraft(reader.current?.()));
+  const save = async (value: Binary): Promise<void> => {
+    await (ttl === '' ? putKey(key, value, seen) : putExpiringKey(key, value, Number(ttl)));
     setParams({ key });
     onDone();
-  });
+  };
   return (
-    <form class="card" ref={form} onSubmit={onSubmit}>
-      {opened === null && (
-        <Field label={t.key}>
-          <input
-            required
-            value={typedName}
-            onInput={(event) => setTypedName(event.currentTarget.value)}
-          />
-        </Field>
-      )}
-      <Field label={isBase64 ? t.valueBase64 : t.value}>
-        <textarea
-          rows={10}
-          spellcheck={false}
-          value={text}
-          onInput={(event) => setDraft({ isBase64, text: event.currentTarget.value })}
-        />
-      </Field>
-      <Problem error={error} />
-      {latest !== undefined && latest?.modRevision !== seen?.modRevision && (
-        <>
-          <p role="status">{t.changedMeanwhile}</p>
-          <ValueDiff before={seen?.value} after={latest?.value} />
-          <button type="button" onClick={() => setSeen(latest)}>
-            {t.allowOverwrite}
+    <>
+      <form class="stack" onSubmit={onSubmit}>
+        {opened === null && <NewKeyFields name={typedName} onName={setTypedName} onTtl={setTtl} />}
+        <ValueField name={key} original={opened?.value} reader={reader} />
+        <Problem error={error} />
+        {latest !== undefined && latest?.modRevision !== seen?.modRevision && (
+          <>
+            <p role="status">{t.changedMeanwhile}</p>
+            <ValueDiff before={seen?.value} after={latest?.value} />
+            <button type="button" onClick={() => setSeen(latest)}>
+              {t.allowOverwrite}
+            </button>
+          </>
+        )}
+        <div class="bar">
+          <button type="submit">{t.save}</button>
+          <button type="button" onClick={onDone}>
+            {t.cancel}
           </button>
-        </>
+        </div>
+      </form>
+      {draft && (
+        <Confirm
+          verb={draft.warning ? t.saveAnyway : t.save}
+          question={t.askSave(showKey(key))}
+          act={() => save(draft.value)}
+          onClose={() => setDraft(undefined)}
+        >
+          <Problem error={draft.warning} />
+          {draft.value === seen?.value && <small>{t.sameValue}</small>}
+          <ValueDiff before={seen?.value} after={draft.value} />
+        </Confirm>
       )}
-      <div class="bar">
-        <button type="submit" disabled={isBusy}>
-          {t.save}
-        </button>
-        <button type="button" onClick={onDone}>
-          {t.cancel}
-        </button>
-      </div>
-    </form>
+    </>
   );
 }
 
-/** A text area would turn carriage returns into line feeds. */
-function draftOf(value: Binary) {
-  const text = value.includes('\r') ? undefined : maybeText(value);
-  return { isBase64: text === undefined, text: text ?? btoa(value) };
+interface NewKeyProps {
+  readonly name: string;
+  readonly onName: (typed: string) => void;
+  readonly onTtl: (typed: string) => void;
 }
 
-function decodeBase64(text: string): Binary {
-  try {
-    return atob(text);
-  } catch (cause) {
-    throw new Error(t.notBase64, { cause });
-  }
+function NewKeyFields({ name, onName, onTtl }: NewKeyProps): JSX.Element {
+  const first = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => first.current?.focus(), []);
+  return (
+    <>
+      <Field label={t.key}>
+        <input
+          ref={first}
+          required
+          value={name}
+          onInput={(event) => onName(event.currentTarget.value)}
+        />
+      </Field>
+      <Field label={t.ttl}>
+        <input
+          type="number"
+          min={1}
+          placeholder={t.none}
+          onInput={(event) => onTtl(event.currentTarget.value)}
+        />
+      </Field>
+    </>
+  );
 }

@@ -2,17 +2,19 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { Binary, Session } from '../../server/console/api.ts';
 import { contains } from '../../server/console/intervals.ts';
-import { showKey } from '../binary.ts';
+import { maybeText, showKey, toBytes } from '../binary.ts';
 import { showLease, showSize } from '../format.ts';
 import { deleteKey, type KeyValue, readKey } from '../gateway.ts';
 import { POLL_MS } from '../limits.ts';
 import { Confirm } from '../parts/confirm.tsx';
 import { Facts, Problem } from '../parts/display.tsx';
+import { CopyButton, download } from '../parts/take-out.tsx';
 import { linkToChange } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useQuery } from '../use-query.ts';
 import { showValue } from '../value.ts';
 import { KeyEditor } from './key-editor.tsx';
+import { KeyHistory } from './key-history.tsx';
 
 interface Props {
   readonly name: Binary;
@@ -28,6 +30,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
   // The key as it was at the click guards the change, whatever is loaded meanwhile.
   const [edited, setEdited] = useState<KeyValue>();
   const [deleted, setDeleted] = useState<KeyValue>();
+  const [isHistory, setHistory] = useState(false);
   const finish = (): void => {
     setEdited(undefined);
     setDeleted(undefined);
@@ -39,6 +42,11 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
     <>
       <div class="bar">
         <h2 class="grow">{showKey(name)}</h2>
+        {!isEditing && (
+          <button type="button" aria-pressed={isHistory} onClick={() => setHistory(!isHistory)}>
+            {t.history}
+          </button>
+        )}
         {data && isWritable && !isEditing && (
           <>
             <button type="button" onClick={() => setEdited(data)}>
@@ -52,8 +60,18 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
       </div>
       <Problem error={error} />
       {isEditing && <KeyEditor name={name} opened={edited} latest={data} onDone={finish} />}
-      {!isEditing && data && <Details kv={data} firstRevision={session.firstRevision} />}
-      {data === null && <p class="empty">{t.noSuchKey}</p>}
+      {!isEditing && isHistory && data !== undefined && (
+        <KeyHistory
+          name={name}
+          current={data}
+          firstRevision={session.firstRevision}
+          isWritable={isWritable}
+        />
+      )}
+      {!isEditing && !isHistory && data && (
+        <Details kv={data} firstRevision={session.firstRevision} />
+      )}
+      {data === null && !isHistory && <p class="empty">{t.noSuchKey}</p>}
       {deleted && (
         <Confirm
           verb={t.delete}
@@ -69,6 +87,7 @@ export function KeyPanel({ name, revision, session, mayEdit }: Props) {
 function Details({ kv, firstRevision }: { kv: KeyValue; firstRevision: number }) {
   const { key, value, modRevision } = kv;
   const { format, text } = useMemo(() => showValue(value), [value]);
+  const plain = useMemo(() => maybeText(value), [value]);
   const facts = {
     [t.createRevision]: kv.createRevision,
     [t.modRevision]: modRevision,
@@ -82,6 +101,16 @@ function Details({ kv, firstRevision }: { kv: KeyValue; firstRevision: number })
       <div class="bar">
         <span class="badge info">{t[format]}</span>
         {modRevision > firstRevision && <a href={linkToChange(key, modRevision)}>{t.lastChange}</a>}
+      </div>
+      <div class="bar">
+        <CopyButton label={t.copyKey} text={() => maybeText(key) ?? showKey(key)} />
+        <CopyButton
+          label={plain === undefined ? t.copyBase64 : t.copyValue}
+          text={() => plain ?? btoa(value)}
+        />
+        <button type="button" onClick={() => download(showKey(key), toBytes(value))}>
+          {t.download}
+        </button>
       </div>
       <pre>{text}</pre>
     </>

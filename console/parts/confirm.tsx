@@ -1,4 +1,6 @@
-// Owns the question before something is destroyed. The browser's dialog holds and returns focus.
+// Owns the question before something is changed. The browser's dialog holds and returns focus.
+
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { t } from '../texts/language.ts';
 import { useSubmit } from '../use-query.ts';
@@ -7,25 +9,37 @@ import { Problem } from './display.tsx';
 interface Props {
   readonly verb: string;
   readonly question: string;
-  readonly act: () => Promise<void>;
+  /** Undefined while there is nothing to confirm. */
+  readonly act: (() => Promise<void>) | undefined;
+  readonly children?: ComponentChildren;
   readonly onClose: () => void;
 }
 
-export function Confirm({ verb, question, act, onClose }: Props) {
+export function Confirm({ verb, question, act, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const close = (): void => dialog.current?.close();
-  const { onSubmit, isBusy, error } = useSubmit(() => act().then(close));
+  const { onSubmit, isBusy, error } = useSubmit(async () => act?.().then(close));
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
-    <dialog ref={dialog} aria-label={question} onClose={onClose}>
+    <dialog
+      ref={dialog}
+      aria-label={question}
+      onClose={onClose}
+      onCancel={(event) => isBusy && event.preventDefault()}
+    >
       <form class="card" onSubmit={onSubmit}>
         <p>{question}</p>
+        {children && (
+          <div class="preview" tabIndex={0}>
+            {children}
+          </div>
+        )}
         <Problem error={error} />
         <div class="bar">
-          <button type="button" onClick={close}>
+          <button type="button" disabled={isBusy} onClick={close}>
             {t.cancel}
           </button>
-          <button type="submit" disabled={isBusy}>
+          <button type="submit" disabled={isBusy || act === undefined}>
             {verb}
           </button>
         </div>

@@ -45,8 +45,12 @@ interface TableProps {
 
 export function Table({ head, empty, children = [] }: TableProps) {
   if (children.length === 0) return <p class="empty">{empty}</p>;
+  // On a narrow screen, the style sheet puts these names beside the cells.
+  const style = Object.fromEntries(
+    head.map((name, i) => [`--head-${i + 1}`, JSON.stringify(name)]),
+  );
   return (
-    <table>
+    <table style={style}>
       <thead>
         <tr>
           {head.map((name) => (

@@ -54,11 +54,11 @@ export function RevisionField({ label, value, min, max, onChange }: RevisionProp
     onChange(Math.min(Math.max(Math.trunc(Number(typed)), min), max)),
   );
   return (
-    <>
+    <div class="bar revision">
       <Field label={label}>
         <input type="number" min={min} max={max} {...draft} />
       </Field>
       <input type="range" class="grow" aria-label={label} min={min} max={max} {...draft} />
-    </>
+    </div>
   );
 }

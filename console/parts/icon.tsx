@@ -3,6 +3,7 @@
 const PATHS = {
   members: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.8h1M4.5 11.3h1',
   keys: 'M2 3h8M4 3v10h3M4 8h3M9.5 8H14M9.5 13H14',
+  search: 'M7 2.5a4.5 4.5 0 1 0 .01 0M10.3 10.3 14 14',
   compare: 'M8 2v7M4.5 5.5h7M4.5 13h7',
   watch: 'M1 8q7-9 14 0q-7 9-14 0M8 7v2',
   leases: 'M8 2a6 6 0 1 0 .01 0M8 5v3l2 2',

@@ -36,6 +36,105 @@ export const CHINESE: typeof ENGLISH = {
   size: '大小',
   hasMore: '还有更多结果，请输入更长的前缀。',
 
+  // Banners and outages
+  nextStep: '下一步：',
+  noLeader: '无领导者',
+  sizeOfQuota: '大小 / 配额',
+  since: (time, reason) => `自 ${time} 起：${reason}`,
+  memberDown: (name, time, reason) => `${name} 自 ${time} 起无法连接（${reason}）。`,
+  votersReached: (reached, all, needed) =>
+    `本成员可连接 ${all} 个投票成员中的 ${reached} 个，法定人数为 ${needed}。`,
+  noQuorumSince: (time) => `自 ${time} 起失去法定人数：写入会失败，显示的数据可能已过时`,
+  noQuorumStep:
+    '启动无法连接的成员，或修复到其对等端口的网络。仅当多数成员永久丢失时，才用 `etcdutl snapshot restore` 重建集群。',
+  noLeaderSince: (time) => `自 ${time} 起没有领导者：写入会失败，显示的数据可能已过时`,
+  noLeaderStep: '选举需要几秒钟。如果持续如此，请在成员日志中查找磁盘过慢或对等连接失败的记录。',
+  degraded: '部分成员无法连接',
+  degradedStep: '在重启其他成员之前，先启动或替换这些成员。',
+  corrupt: 'CORRUPT 告警：写入被拒绝',
+  corruptCause: (names) => `成员之间的数据不一致。涉及：${names}。`,
+  corruptStep:
+    '用 `etcdctl endpoint hashkv --cluster` 比较，替换不一致的成员，然后运行 `etcdctl alarm disarm`。',
+  noSpace: 'NOSPACE 告警：只能读取和删除',
+  noSpaceCause: (sizes) => `有成员空间耗尽。当前：${sizes}。`,
+  nearlyFull: '数据库即将达到配额',
+  nearlyFullCause: (sizes) => `${sizes}。达到配额后写入将被拒绝。`,
+  spaceStep:
+    '删除不需要的键，然后运行 `etcdctl compact REVISION` 和 `etcdctl defrag --cluster`；或调高 `--quota-backend-bytes`。',
+  disarmStep: '最后运行 `etcdctl alarm disarm`。',
+  noSignIn: '没有法定人数：无法登录',
+  noSignInCause: '本成员没有领导者，而 etcd 只有在多数成员同意时才签发令牌。',
+  noSignInStep: '启动已停止的成员，或打开其他成员的控制台。本成员的日志会列出无法连接的成员。',
+
+  // Search
+  search: '搜索',
+  contains: '包含',
+  inValues: '同时搜索值',
+  inValue: '值中的匹配',
+  searchHint: '在你可读取的键中查找文本，不区分英文字母大小写。',
+  searched: (hits, keys) => `匹配 ${hits} 个，已搜索 ${keys} 个键。`,
+  searchStopped: '还有键未搜索。',
+  searchOn: '继续搜索后面的键',
+  searchCanceled: '搜索已取消。',
+  noMatches: '没有匹配项。',
+
+  // History and editing
+  history: '历史',
+  older: '更早',
+  newest: '最新',
+  compactedBefore: (revision) => `修订版本 ${revision} 之前的历史已被压缩。`,
+  restore: '恢复',
+  restoreRevision: '恢复此修订版本',
+  askRestore: (key, revision) => `将修订版本 ${revision} 的值写入 ${key}？`,
+  yaml: 'YAML',
+  syntax: '语法',
+  format: '格式化',
+  notValid: (syntax, problem) => `不是有效的 ${syntax}：${problem}`,
+  askSave: (key) => `将此修改保存到 ${key}？`,
+  saveAnyway: '仍然保存',
+  sameValue: '值没有变化。',
+  ttl: '存活时间（秒）',
+  copyKey: '复制键',
+  copyValue: '复制值',
+  copyBase64: '复制为 base64',
+  copied: '已复制',
+  notCopied: '浏览器拒绝了复制',
+  download: '下载',
+
+  // Prefixes
+  export: '导出',
+  askExport: '导出一个前缀下的键和值，不含租约和历史。',
+  exportSummary: (count, size, revision) => `${count} 个键（${size}），修订版本 ${revision}`,
+  tooMuch: (keys, size) => `上限为 ${keys} 个键和 ${size}。请使用更长的前缀或 etcdctl。`,
+  import: '导入',
+  askImport: '导入导出文件或 etcdctl get -w json 的输出。不会删除任何键。',
+  file: '文件',
+  targetPrefix: '导入到前缀',
+  importSummary: (created, modified, unchanged) =>
+    `将创建 ${created} 个，覆盖 ${modified} 个，${unchanged} 个不变。`,
+  notAnExport: '该文件不是导出文件：需要名为 "keys" 或 "kvs" 的列表。',
+  badEntry: (index) => `第 ${index} 项需要位于文件前缀下的键，以及字符串值或有效的 base64。`,
+  repeatedKey: (key) => `文件中的键 ${key} 重复。`,
+  notPermitted: (key) => `你需要 ${key} 的读写权限。`,
+  tooLarge: (key) => `${key} 的值超过了 --max-request-bytes。`,
+  changedSincePreview: '有键在预览后被修改',
+  importStopped: (done, all, reason) =>
+    `已在写入 ${all} 个键中的 ${done} 个后停止：${reason}。预览显示剩余部分。`,
+  deletePrefix: '删除前缀',
+  askDeletePrefix: '删除此前缀下你可读写的所有键？',
+  enterPrefix: '请输入前缀。',
+  deleteSummary: (count, prefix) => `将删除 ${prefix} 下的 ${count} 个键`,
+  createdMeanwhile: '未删除：期间有新键被创建。请核对新的数量。',
+
+  // Times and latency
+  received: '接收时间',
+  requestLatency: '请求延迟',
+  fsync: 'WAL fsync 耗时',
+  commitLatency: '后端提交耗时',
+  leaderChanges: '领导者变更',
+  lastAt: (time) => `最近一次 ${time}`,
+  chartsNote: '本成员最近至多 15 分钟的数据。虚线表示领导者变更，红色区域表示没有领导者。',
+
   // Members
   member: '成员',
   leader: '领导者',
@@ -133,7 +232,6 @@ export const CHINESE: typeof ENGLISH = {
 
   // Metrics
   putRate: '每秒 Put',
-  fsync: 'WAL fsync 平均耗时',
   watchers: '监听器',
   cpu: 'CPU',
   memory: '内存',

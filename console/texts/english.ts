@@ -35,6 +35,116 @@ export const ENGLISH = {
   size: 'Size',
   hasMore: 'There are more. Enter a longer prefix to see them.',
 
+  // Banners and outages
+  nextStep: 'Next step:',
+  noLeader: 'No leader',
+  sizeOfQuota: 'Size / quota',
+  since: (time: string, reason: string) => `since ${time}: ${reason}`,
+  memberDown: (name: string, time: string, reason: string) =>
+    `${name} has been unreachable since ${time} (${reason}).`,
+  votersReached: (reached: number, all: number, needed: number) =>
+    `This member reaches ${reached} of ${all} voters; a quorum needs ${needed}.`,
+  noQuorumSince: (time: string) =>
+    `No quorum since ${time}: writes fail, and the data shown may be stale`,
+  noQuorumStep:
+    'Start the unreachable members, or repair the network to their peer ports. Only if most are lost permanently, rebuild the cluster with `etcdutl snapshot restore`.',
+  noLeaderSince: (time: string) =>
+    `No leader since ${time}: writes fail, and the data shown may be stale`,
+  noLeaderStep:
+    'An election takes a few seconds. If this persists, check the logs of the members for slow disks and failed peer connections.',
+  degraded: 'Not all members are reachable',
+  degradedStep: 'Start or replace them before you restart any other member.',
+  corrupt: 'Alarm CORRUPT: writes are refused',
+  corruptCause: (names: string) => `The data of the members differs. Reported for: ${names}.`,
+  corruptStep:
+    'Compare `etcdctl endpoint hashkv --cluster`, replace the member that differs, then run `etcdctl alarm disarm`.',
+  noSpace: 'Alarm NOSPACE: only reads and deletes work',
+  noSpaceCause: (sizes: string) => `A member ran out of space. Now: ${sizes}.`,
+  nearlyFull: 'The database is close to its quota',
+  nearlyFullCause: (sizes: string) => `${sizes}. At the quota, writes are refused.`,
+  spaceStep:
+    'Delete keys you do not need (see Top), then run `etcdctl compact REVISION` and `etcdctl defrag --cluster`; or raise `--quota-backend-bytes`.',
+  disarmStep: 'Finally run `etcdctl alarm disarm`.',
+  noSignIn: 'No quorum: signing in cannot work',
+  noSignInCause:
+    'This member has no leader, and etcd issues a token only when a majority of the members agrees.',
+  noSignInStep:
+    'Start the members that are down, or open the console of another member. The log of this member names the peers it cannot reach.',
+
+  // Search
+  search: 'Search',
+  contains: 'Contains',
+  inValues: 'Also in values',
+  inValue: 'Match in the value',
+  searchHint: 'Finds text in the keys that you may read, ignoring the case of A to Z.',
+  searched: (hits: string, keys: string) => `Matches: ${hits}. Keys searched: ${keys}.`,
+  searchStopped: 'More keys remain.',
+  searchOn: 'Search the next keys',
+  searchCanceled: 'The search was canceled.',
+  noMatches: 'No matches.',
+
+  // History and editing
+  history: 'History',
+  older: 'Older',
+  newest: 'Newest',
+  compactedBefore: (revision: number) => `History before revision ${revision} was compacted.`,
+  restore: 'Restore',
+  restoreRevision: 'Restore this revision',
+  askRestore: (key: string, revision: number) =>
+    `Write the value of revision ${revision} to ${key}?`,
+  yaml: 'YAML',
+  syntax: 'Syntax',
+  format: 'Format',
+  notValid: (syntax: string, problem: string) => `Not valid ${syntax}: ${problem}`,
+  askSave: (key: string) => `Save this change to ${key}?`,
+  saveAnyway: 'Save anyway',
+  sameValue: 'The value is unchanged.',
+  ttl: 'Time to live (seconds)',
+  copyKey: 'Copy key',
+  copyValue: 'Copy value',
+  copyBase64: 'Copy as base64',
+  copied: 'Copied',
+  notCopied: 'The browser refused',
+  download: 'Download',
+
+  // Prefixes
+  export: 'Export',
+  askExport: 'Export the keys and values of a prefix, without leases and history.',
+  exportSummary: (count: string, size: string, revision: number) =>
+    `Keys: ${count} (${size}) at revision ${revision}`,
+  tooMuch: (keys: string, size: string) =>
+    `The limit is ${keys} keys and ${size}. Use a longer prefix, or etcdctl.`,
+  import: 'Import',
+  askImport: 'Import an export, or the output of etcdctl get -w json. No key is deleted.',
+  file: 'File',
+  targetPrefix: 'Import under the prefix',
+  importSummary: (created: number, modified: number, unchanged: number) =>
+    `To create: ${created}. To overwrite: ${modified}. Unchanged: ${unchanged}.`,
+  notAnExport: 'The file is not an export: it needs a list named "keys" or "kvs".',
+  badEntry: (index: number) =>
+    `Entry ${index} needs a key under the prefix of the file, and a string value or valid base64.`,
+  repeatedKey: (key: string) => `The file has the key ${key} twice.`,
+  notPermitted: (key: string) => `You need permission to read and write ${key}.`,
+  tooLarge: (key: string) => `The value of ${key} exceeds --max-request-bytes.`,
+  changedSincePreview: 'a key changed after the preview',
+  importStopped: (done: string, all: string, reason: string) =>
+    `Stopped after ${done} of ${all} keys: ${reason}. The preview shows what remains.`,
+  deletePrefix: 'Delete prefix',
+  askDeletePrefix: 'Delete all keys with this prefix that you may read and write?',
+  enterPrefix: 'Enter a prefix.',
+  deleteSummary: (count: string, prefix: string) => `Keys to delete under ${prefix}: ${count}`,
+  createdMeanwhile: 'Nothing was deleted: keys were created meanwhile. Check the new count.',
+
+  // Times and latency
+  received: 'Received',
+  requestLatency: 'Request latency',
+  fsync: 'WAL fsync',
+  commitLatency: 'Backend commit',
+  leaderChanges: 'Leader changes',
+  lastAt: (time: string) => `last at ${time}`,
+  chartsNote:
+    'This member, for up to 15 minutes. Dashed lines mark leader changes; red areas had no leader.',
+
   // Members
   member: 'Member',
   leader: 'Leader',
@@ -132,7 +242,6 @@ export const ENGLISH = {
 
   // Metrics
   putRate: 'Puts/s',
-  fsync: 'Mean WAL fsync',
   watchers: 'Watchers',
   cpu: 'CPU',
   memory: 'Memory',

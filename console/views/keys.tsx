@@ -1,5 +1,5 @@
 // Owns the view of keys: the tree at a revision beside the selected key.
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TreeRow } from '../../server/console/api.ts';
 import { showNumber } from '../format.ts';
 import { KeyEditor } from '../keys/key-editor.tsx';
@@ -8,6 +8,7 @@ import { KeyTree } from '../keys/key-tree.tsx';
 import { useTree } from '../keys/use-tree.ts';
 import { Problem } from '../parts/display.tsx';
 import { ParamField, RevisionField } from '../parts/fields.tsx';
+import { PrefixActions } from '../prefix/prefix-actions.tsx';
 import { setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 
@@ -17,6 +18,11 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
   const [isCreating, setCreating] = useState(false);
   const isWritable = mayEdit && isLatest;
   const { key } = params;
+  const details = useRef<HTMLElement>(null);
+  // On a narrow screen the details are below the tree.
+  useEffect(() => {
+    if (key || isCreating) details.current?.scrollIntoView({ block: 'nearest' });
+  }, [key, isCreating]);
   const choose = (row: TreeRow): void =>
     row.isFolder ? tree.toggle(row.key) : setParams({ key: row.key });
   const panel = key ? (
@@ -45,16 +51,24 @@ export function Keys({ params, session, mayEdit }: ViewProps) {
         <button type="button" disabled={tree.isCurrent} onClick={tree.showLatest}>
           {t.latest}
         </button>
-        {isWritable && (
-          <button type="button" onClick={() => setCreating(true)}>
-            {t.newKey}
-          </button>
-        )}
+        <div class="bar">
+          {isWritable && (
+            <button type="button" onClick={() => setCreating(true)}>
+              {t.newKey}
+            </button>
+          )}
+          <PrefixActions
+            prefix={prefix}
+            revision={isLatest ? 0 : revision}
+            session={session}
+            isWritable={isWritable}
+          />
+        </div>
       </div>
       <Problem error={tree.query.error} />
       <div class="split">
         <TreeCard tree={tree} selected={key} onChoose={choose} />
-        <section class="card" aria-label={t.details} tabIndex={0}>
+        <section ref={details} class="card" aria-label={t.details} tabIndex={0}>
           {isWritable && isCreating ? (
             <KeyEditor name={prefix} opened={null} onDone={() => setCreating(false)} />
           ) : (

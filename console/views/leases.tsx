@@ -11,18 +11,24 @@ import type { ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
-export function Leases({ params: { prefix = '' }, mayEdit }: ViewProps) {
+export function Leases({ params: { prefix = '' }, session, mayEdit }: ViewProps) {
+  // Only the leader knows the remaining times.
+  const hasLeader = session.health.leaderlessSinceMs === undefined;
   const list = useApi('leases', { prefix });
   const leases = list.data?.rows ?? [];
-  const times = useApi('lease-times', { ids: leases.map(({ id }) => id) }, POLL_MS);
+  const times = useApi(
+    'lease-times',
+    { ids: hasLeader ? leases.map(({ id }) => id) : [] },
+    POLL_MS,
+  );
   const [revoked, setRevoked] = useState<string>();
   const head = [t.lease, t.remaining, t.keys, ...(mayEdit ? [t.actions] : [])];
   const rows = leases.flatMap((lease) => {
     const time = times.data?.find(({ id }) => id === lease.id);
-    if (time === undefined) return [];
+    if (time === undefined && hasLeader) return [];
     return (
       <tr key={lease.id}>
-        <Cells {...lease} {...time} />
+        <Cells {...lease} time={time} />
         {mayEdit && (
           <td>
             <button type="button" class="bad" onClick={() => setRevoked(lease.id)}>
@@ -60,15 +66,21 @@ export function Leases({ params: { prefix = '' }, mayEdit }: ViewProps) {
   );
 }
 
-function Cells({ id, keys, keyCount, ttlSeconds, grantedSeconds }: LeaseRow & LeaseTime) {
+function Cells({ id, keys, keyCount, time }: LeaseRow & { time: LeaseTime | undefined }) {
   return (
     <>
       <td>
         <code>{showLease(id)}</code>
       </td>
       <td>
-        {showNumber(ttlSeconds)} s <small>/ {showNumber(grantedSeconds)} s</small>
-        <Share part={ttlSeconds} whole={grantedSeconds} />
+        {time ? (
+          <>
+            {showNumber(time.ttlSeconds)} s <small>/ {showNumber(time.grantedSeconds)} s</small>
+            <Share part={time.ttlSeconds} whole={time.grantedSeconds} />
+          </>
+        ) : (
+          '–'
+        )}
       </td>
       <td>
         {keys.map((key) => (

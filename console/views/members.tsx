@@ -1,8 +1,8 @@
 // Owns the view of the cluster and its members, as the member that serves the page sees them.
 import type { MemberRow } from '../../server/console/api.ts';
-import { showMs, showNumber, showSize } from '../format.ts';
+import { showMoment, showMs, showNumber, showQuota } from '../format.ts';
 import { POLL_MS } from '../limits.ts';
-import { Facts, Problem, Table } from '../parts/display.tsx';
+import { Facts, Problem, Share, Table } from '../parts/display.tsx';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
@@ -19,7 +19,7 @@ export function Members() {
     [t.commitIndex]: showNumber(commitIndex),
     [t.clusterId]: data.id,
   };
-  const head = [t.member, t.role, t.status, t.lag, t.version, t.databaseSize, t.roundTrip];
+  const head = [t.member, t.role, t.status, t.lag, t.version, t.sizeOfQuota, t.roundTrip];
   return (
     <>
       <Problem error={error} />
@@ -29,7 +29,12 @@ export function Members() {
       <div class="card">
         <Table head={head} empty={t.none}>
           {members.map((member) => (
-            <Member key={member.id} member={member} commitIndex={commitIndex} />
+            <Member
+              key={member.id}
+              member={member}
+              commitIndex={commitIndex}
+              hasLeader={leader !== undefined}
+            />
           ))}
         </Table>
       </div>
@@ -37,9 +42,18 @@ export function Members() {
   );
 }
 
-function Member({ member, commitIndex }: { member: MemberRow; commitIndex: number }) {
-  const { id, name, role, status, alarms, clientUrls } = member;
-  const problems = status === undefined ? [t.unreachable, ...alarms] : alarms;
+function Member({
+  member,
+  commitIndex,
+  hasLeader,
+}: {
+  member: MemberRow;
+  commitIndex: number;
+  hasLeader: boolean;
+}) {
+  const { id, name, role, status, outage, alarms, clientUrls } = member;
+  const problems = outage || !hasLeader ? [outage ? t.unreachable : t.noLeader, ...alarms] : alarms;
+  const { sizeBytes, quotaBytes = 0 } = status ?? {};
   const cell = (value: number | undefined, show: (value: number) => string) => (
     <td>{value === undefined ? '–' : show(value)}</td>
   );
@@ -58,10 +72,18 @@ function Member({ member, commitIndex }: { member: MemberRow; commitIndex: numbe
         <span class={problems.length > 0 ? 'badge bad' : 'badge good'}>
           {problems.join(', ') || t.noAlarms}
         </span>
+        {outage && (
+          <p>
+            <small>{t.since(showMoment(outage.sinceMs), outage.reason)}</small>
+          </p>
+        )}
       </td>
       {cell(status?.appliedIndex, (index) => showNumber(Math.max(commitIndex - index, 0)))}
       <td>{status?.version ?? '–'}</td>
-      {cell(status?.sizeBytes, showSize)}
+      <td>
+        {sizeBytes === undefined ? '–' : showQuota(sizeBytes, quotaBytes)}
+        {quotaBytes > 0 && <Share part={sizeBytes ?? 0} whole={quotaBytes} />}
+      </td>
       {cell(status?.roundTripMs, showMs)}
     </tr>
   );

@@ -1,99 +1,145 @@
-// Owns the charts of this member's /metrics, from the moment the view is opened.
-import { useRef } from 'preact/hooks';
-import { showMs, showNumber, showSize } from '../format.ts';
-import { METRICS_POLL_MS, SAMPLES_MAX } from '../limits.ts';
+// Owns the charts of the metrics that this member has recorded.
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { MetricPoint } from '../../server/console/api.ts';
+import { showMs, showNumber, showQuota, showSize, showTime } from '../format.ts';
+import { METRICS_POLL_MS } from '../limits.ts';
 import { Problem } from '../parts/display.tsx';
-import { post } from '../requests.ts';
 import { t } from '../texts/language.ts';
-import { useQuery } from '../use-query.ts';
-
-/** By name, the metrics without labels; and the time in seconds, as if it were one of them. */
-type Sample = ReadonlyMap<string, number>;
-type Series = (samples: readonly Sample[]) => number[];
-
-const TIME = 'time';
-
-function gauge(name: string): Series {
-  return (samples) => samples.flatMap((sample) => sample.get(name) ?? []);
-}
-
-/** How much a counter grew for each unit of another. A restart of the member shows as zero. */
-function rate(name: string, per = TIME): Series {
-  return (samples) =>
-    samples.slice(1).map((sample, i) => {
-      const growth = (of: string): number => (sample.get(of) ?? 0) - (samples[i]?.get(of) ?? 0);
-      return growth(per) > 0 ? Math.max(growth(name), 0) / growth(per) : 0;
-    });
-}
-
-const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
+import { useApi } from '../use-query.ts';
 
 const CHARTS = [
-  ['putRate', rate('etcd_mvcc_put_total'), showNumber],
-  ['readRate', rate('etcd_mvcc_range_total'), showNumber],
-  ['fsync', rate(`${FSYNC}_sum`, `${FSYNC}_count`), (seconds: number) => showMs(seconds * 1000)],
-  ['keys', gauge('etcd_debugging_mvcc_keys_total'), showNumber],
-  ['databaseSize', gauge('etcd_mvcc_db_total_size_in_bytes'), showSize],
-  ['watchers', gauge('etcd_debugging_mvcc_watcher_total'), showNumber],
-  ['cpu', rate('process_cpu_seconds_total'), (cores: number) => `${showNumber(cores * 100)}%`],
-  ['memory', gauge('process_resident_memory_bytes'), showSize],
-  ['pending', gauge('etcd_server_proposals_pending'), showNumber],
+  ['requestLatency', showMs],
+  ['fsync', showMs],
+  ['leaderChanges', showNumber],
+  ['putRate', showNumber],
+  ['readRate', showNumber],
+  ['databaseSize', showSize],
+  ['commitLatency', showMs],
+  ['pending', showNumber],
+  ['keys', showNumber],
+  ['watchers', showNumber],
+  ['cpu', (cores: number) => `${showNumber(cores * 100)}%`],
+  ['memory', showSize],
 ] as const;
 
-async function takeSample(signal: AbortSignal): Promise<Sample> {
-  const text = await (await post('metrics', '', { signal })).text();
-  const sample = new Map([[TIME, performance.now() / 1000]]);
-  for (const [, name = '', value] of text.matchAll(/^(\w+) (\S+)$/gm))
-    sample.set(name, Number(value));
-  return sample;
+const PERCENTILES = ['p50', 'p90', 'p99'];
+
+interface ChartProps {
+  readonly name: (typeof CHARTS)[number][0];
+  readonly show: (value: number) => string;
+  readonly points: readonly MetricPoint[];
+  /** The point under the pointer, in all charts alike. */
+  readonly pointed: MetricPoint | undefined;
+  readonly onPoint: (point: MetricPoint | undefined) => void;
 }
 
-export function Metrics() {
-  const samples = useRef<readonly Sample[]>([]);
-  const load = async (signal: AbortSignal) => {
-    samples.current = [...samples.current, await takeSample(signal)].slice(-SAMPLES_MAX);
-    return samples.current;
-  };
-  const { data = [], error } = useQuery(null, load, METRICS_POLL_MS);
+export function Metrics(): JSX.Element {
+  const { data = [], error } = useApi('metric-history', {}, METRICS_POLL_MS);
+  const [pointed, setPointed] = useState<MetricPoint>();
   return (
     <>
       <Problem error={error} />
+      <small>{data.length > 0 ? t.chartsNote : t.loading}</small>
       <div class="tiles">
-        {CHARTS.map(([name, series, show]) => (
-          <Chart key={name} title={t[name]} values={series(data)} show={show} />
-        ))}
+        {data.length > 0 &&
+          CHARTS.map(([name, show]) => (
+            <Chart
+              key={name}
+              name={name}
+              show={show}
+              points={data}
+              pointed={pointed}
+              onPoint={setPointed}
+            />
+          ))}
       </div>
     </>
   );
 }
 
-interface ChartProps {
-  readonly title: string;
-  readonly values: readonly number[];
-  readonly show: (value: number) => string;
-}
-
-function Chart({ title, values, show }: ChartProps) {
-  const last = values.at(-1);
-  const peak = Math.max(0, ...values);
-  const width = values.length - 1;
-  const line = values.map((value, i) => `${i},${1 - value / (peak || 1)}`).join(' ');
+function Chart(props: ChartProps): JSX.Element {
+  const { name, show, points, pointed, onPoint } = props;
+  const fromMs = points[0]?.timeMs ?? 0;
+  const spanMs = (points.at(-1)?.timeMs ?? 0) - fromMs;
+  const peak = Math.max(0, ...points.flatMap((point) => point[name]));
+  const xOf = ({ timeMs }: MetricPoint): number => (timeMs - fromMs) / (spanMs || 1);
+  const valueAt = (i: number, series: number): number | undefined =>
+    [points[i]?.[name]].flat()[series];
+  // An interval without requests has no latency: the line breaks, and a lone value is a dot.
+  const lineOf = (series: number): string =>
+    points
+      .map((point, i) => {
+        const value = valueAt(i, series);
+        if (value === undefined) return '';
+        return `${valueAt(i - 1, series) === undefined ? 'M' : 'L'}${xOf(point)},${1 - value / (peak || 1)}h0`;
+      })
+      .join('');
+  const marks = (marked: readonly MetricPoint[]): string =>
+    marked.map((point) => `M${xOf(point)},0v1`).join('');
+  const step = 1 / Math.max(points.length - 1, 1);
+  const shade = points.map((point) => (point.hasLeader ? '' : `M${xOf(point)},0v1h${-step}v-1z`));
+  const onPointerMove = ({
+    clientX,
+    currentTarget,
+  }: PointerEvent & { currentTarget: Element }): void => {
+    const { left, width } = currentTarget.getBoundingClientRect();
+    onPoint(points.find((point) => xOf(point) + step / 2 >= (clientX - left) / width));
+  };
   return (
-    <section class="card" aria-label={title}>
+    <section class="card" aria-label={t[name]}>
       <div class="bar">
-        <h2 class="grow">{title}</h2>
-        <small>{t.peak(show(peak))}</small>
+        <h2 class="grow">{t[name]}</h2>
+        <small>{pointed ? showTime(pointed.timeMs) : t.peak(show(peak))}</small>
       </div>
-      <p class="figure">{last === undefined ? '–' : show(last)}</p>
+      <p class="reading">
+        <Reading {...props} />
+      </p>
       <svg
         class="chart"
-        viewBox={`0 -0.05 ${Math.max(width, 1)} 1.1`}
+        viewBox="-0.01 -0.05 1.02 1.1"
         preserveAspectRatio="none"
         aria-hidden="true"
+        onPointerMove={onPointerMove}
+        onPointerLeave={() => onPoint(undefined)}
       >
-        <polygon points={`0,1 ${line} ${width},1`} />
-        <polyline points={line} />
+        <path class="leaderless" d={shade.join('')} />
+        <path class="election" d={marks(points.filter((point) => point.leaderChanges > 0))} />
+        {PERCENTILES.map((series, i) => (
+          <path key={series} class={series} d={lineOf(i)} />
+        ))}
+        {pointed && <path d={marks([pointed])} />}
       </svg>
+      <div class="axis">
+        {[0, 0.5, 1].map((share) => (
+          <time key={share}>{showTime(fromMs + share * spanMs)}</time>
+        ))}
+      </div>
     </section>
+  );
+}
+
+function Reading({ name, show, points, pointed }: ChartProps): JSX.Element {
+  const point = pointed ?? points.at(-1);
+  const value = point?.[name] ?? 0;
+  if (typeof value !== 'number') {
+    return (
+      <>
+        {PERCENTILES.map((series, i) => (
+          <small key={series} class={series}>
+            {series} {value[i] === undefined ? '–' : show(value[i])}
+          </small>
+        ))}
+      </>
+    );
+  }
+  if (name === 'databaseSize') return <b>{showQuota(value, point?.quotaBytes)}</b>;
+  const last = points.findLast(({ leaderChanges }) => leaderChanges > 0);
+  if (name !== 'leaderChanges' || pointed || !last) return <b>{show(value)}</b>;
+  const total = points.reduce((sum, { leaderChanges }) => sum + leaderChanges, 0);
+  return (
+    <>
+      <b>{total}</b> <small>{t.lastAt(showTime(last.timeMs))}</small>
+    </>
   );
 }

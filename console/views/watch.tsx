@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Interval } from '../../server/console/api.ts';
 import { withPrefix } from '../../server/console/intervals.ts';
-import { showNumber } from '../format.ts';
+import { showNumber, showTime } from '../format.ts';
 import { type KeyValue, watchKeys } from '../gateway.ts';
 import { EVENTS_MAX, PREVIEW_LENGTH_MAX, WATCH_DRAW_MS } from '../limits.ts';
 import { KeyLink, Problem, Table } from '../parts/display.tsx';
@@ -11,9 +11,12 @@ import { linkToChange, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { showValue } from '../value.ts';
 
+/** etcd stores no times: this is when the page received the event. */
+type Received = KeyValue & { readonly timeMs: number };
+
 interface Log {
   /** The newest first. */
-  readonly events: readonly KeyValue[];
+  readonly events: readonly Received[];
   readonly count: number;
   readonly isOpen: boolean;
   readonly error?: unknown;
@@ -43,7 +46,7 @@ export function Watch({ params: { prefix = '' }, session }: ViewProps) {
           <small>{t.eventCount(showNumber(log.count))}</small>
         </div>
         <Table
-          head={[t.revision, t.event, t.key, t.value]}
+          head={[t.received, t.revision, t.event, t.key, t.value]}
           empty={intervals.length > 0 ? t.noEvents : t.noKeys}
         >
           {log.events.map((kv) => (
@@ -66,7 +69,9 @@ function useLog(intervals: readonly Interval[], isOn: boolean, onEnd: () => void
     const follow = async (): Promise<void> => {
       if (intervals.length === 0) return;
       for await (const batch of watchKeys(intervals, controller.signal)) {
-        const events = [...batch.reverse(), ...log.events].slice(0, EVENTS_MAX);
+        const timeMs = Date.now();
+        const received = batch.slice(-EVENTS_MAX).map((kv) => ({ ...kv, timeMs }));
+        const events = [...received.reverse(), ...log.events].slice(0, EVENTS_MAX);
         log = { events, count: log.count + batch.length, isOpen: true };
       }
     };
@@ -85,10 +90,15 @@ function useLog(intervals: readonly Interval[], isOn: boolean, onEnd: () => void
   return shown;
 }
 
-function EventRow({ kv: { key, value, version, modRevision } }: { kv: KeyValue }) {
+function EventRow({ kv: { key, value, version, modRevision, timeMs } }: { kv: Received }) {
   const [preview] = useState(() => showValue(value).text.slice(0, PREVIEW_LENGTH_MAX));
   return (
     <tr>
+      <td>
+        <time dateTime={new Date(timeMs).toISOString()}>
+          {showTime(timeMs)}.{String(timeMs % 1000).padStart(3, '0')}
+        </time>
+      </td>
       <td>
         <a href={linkToChange(key, modRevision)}>{modRevision}</a>
       </td>

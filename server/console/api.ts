@@ -23,6 +23,22 @@ export interface Session extends Permissions {
   readonly revision: number;
   /** The oldest revision that can be read. */
   readonly firstRevision: number;
+  readonly txnOpsMax: number;
+  readonly requestBytesMax: number;
+  readonly health: Health;
+}
+
+/** Times here and below are milliseconds since the epoch, by the member's clock. */
+export interface Health {
+  readonly leaderlessSinceMs: number | undefined;
+  /** Also those of removed members and of the whole cluster, which stop writes as well. */
+  readonly alarms: readonly { readonly memberId: string; readonly name: string }[];
+  readonly members: readonly MemberRow[];
+}
+
+/** All that is served without a token. The client port's /health says as much. */
+export interface SignInState {
+  readonly hasLeader: boolean;
 }
 
 export interface MemberStatus {
@@ -32,6 +48,8 @@ export interface MemberStatus {
   /** Both are absent for a member that runs Go etcd. */
   readonly appliedIndex?: number;
   readonly sizeBytes?: number;
+  /** 0 for no quota; absent if the member does not report it. */
+  readonly quotaBytes?: number;
 }
 
 export interface MemberRow {
@@ -42,6 +60,7 @@ export interface MemberRow {
   readonly alarms: readonly string[];
   /** Undefined when it is unreachable. */
   readonly status: MemberStatus | undefined;
+  readonly outage?: { readonly sinceMs: number; readonly reason: string };
 }
 
 export interface Cluster {
@@ -153,10 +172,61 @@ export interface PrefixSizes {
   readonly revision: number;
 }
 
+export interface SearchQuery {
+  readonly prefix: Binary;
+  readonly text: Binary;
+  readonly inValues: boolean;
+  readonly from: Binary;
+}
+
+export interface SearchHit {
+  readonly key: Binary;
+  /** Of the value, if the match is there. */
+  readonly excerpt?: Binary;
+}
+
+export interface SearchResult {
+  readonly hits: readonly SearchHit[];
+  readonly keyCount: number;
+  /** The first key that was not searched. */
+  readonly next: Binary | undefined;
+}
+
+export interface KeyRevision {
+  readonly revision: number;
+  /** 0 for a deletion. */
+  readonly version: number;
+}
+
+/** p50, p90 and p99 in milliseconds; empty if nothing was timed. */
+export type Percentiles = readonly number[];
+
+/** The interval that ends at `timeMs`. Rates are per second. */
+export interface MetricPoint {
+  readonly timeMs: number;
+  readonly hasLeader: boolean;
+  readonly requestLatency: Percentiles;
+  readonly fsync: Percentiles;
+  readonly commitLatency: Percentiles;
+  readonly leaderChanges: number;
+  readonly putRate: number;
+  readonly readRate: number;
+  readonly cpu: number;
+  readonly keys: number;
+  readonly databaseSize: number;
+  readonly quotaBytes: number;
+  readonly watchers: number;
+  readonly memory: number;
+  readonly pending: number;
+}
+
 /** By path: the request and the response. */
 export interface Api {
   session: [object, Session];
   members: [object, Cluster];
+  'metric-history': [object, readonly MetricPoint[]];
+  search: [SearchQuery, SearchResult];
+  history: [{ key: Binary; upTo: number }, Listing<KeyRevision>];
   outline: [Tree, Outline];
   rows: [TreePage, readonly TreeRow[]];
   changes: [Comparison, Listing<Change>];

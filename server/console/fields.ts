@@ -1,6 +1,12 @@
 // Owns checking the fields of requests, those of the page and those of the Top service alike.
-import type { Binary, HotQuery, SizeQuery, Tree, TreePage } from './api.ts';
-import { DEPTH_MAX, HOT_DURATION_MS_MAX, ROWS_MAX, SEPARATOR_BYTES_MAX } from './limits.ts';
+import type { Binary, HotQuery, SearchQuery, SizeQuery, Tree, TreePage } from './api.ts';
+import {
+  DEPTH_MAX,
+  HOT_DURATION_MS_MAX,
+  ROWS_MAX,
+  SEARCH_TEXT_BYTES_MAX,
+  SEPARATOR_BYTES_MAX,
+} from './limits.ts';
 
 /** A request that is malformed; the message names the field. */
 export class FieldError extends Error {
@@ -82,5 +88,18 @@ export function sizeQueryOf(request: unknown): SizeQuery {
     separator: separatorOf(request),
     depth: integer(request, 'depth', 1, DEPTH_MAX),
     limit: integer(request, 'limit', 1, ROWS_MAX),
+  };
+}
+
+export function searchQueryOf(request: unknown): SearchQuery {
+  const wanted = binary(request, 'text');
+  if (wanted === '' || wanted.length > SEARCH_TEXT_BYTES_MAX) {
+    throw new FieldError(`text must have 1 to ${SEARCH_TEXT_BYTES_MAX} bytes`);
+  }
+  return {
+    prefix: binary(request, 'prefix'),
+    text: wanted,
+    inValues: fieldOf(request, 'inValues') === true,
+    from: binary(request, 'from'),
   };
 }

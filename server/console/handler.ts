@@ -8,6 +8,7 @@ import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
 import { errorResponse, jsonResponse, NOT_FOUND } from '../http/responses.ts';
 import type { HttpHandler, HttpRequest, HttpResponse } from '../http/types.ts';
+import type { SignInState } from './api.ts';
 import { FieldError } from './fields.ts';
 import { isFromPage, isKnownHost, MODE_HEADER, SECURITY_HEADERS } from './guard.ts';
 import { REQUEST_BYTES_MAX } from './limits.ts';
@@ -22,12 +23,13 @@ export interface ConsoleDeps {
   readonly auth: AuthStore;
   /** Throws invalidAuthToken. */
   readonly identityOf: (token: string | undefined) => Identity | undefined;
+  readonly signInState: () => SignInState;
   readonly hostWhitelist: readonly string[];
   readonly logger: Logger;
 }
 
 const GATEWAY_READS = ['/v3/auth/authenticate', '/v3/kv/range', '/v3/watch'];
-const GATEWAY_WRITES = ['/v3/kv/txn', '/v3/lease/revoke'];
+const GATEWAY_WRITES = ['/v3/kv/txn', '/v3/lease/grant', '/v3/lease/revoke'];
 
 const STATUSES: Partial<Record<EtcdErrorCode, number>> = {
   userEmpty: 401,
@@ -54,6 +56,7 @@ export function createConsoleHandler(deps: ConsoleDeps): HttpHandler {
     if (!isKnownHost(request, deps.hostWhitelist)) respond(UNKNOWN_HOST);
     else if (method === 'GET' || method === 'HEAD') respond(files.get(path) ?? NOT_FOUND);
     else if (!isFromPage(request)) respond(FOREIGN);
+    else if (path === '/api/sign-in') respond(jsonResponse(200, deps.signInState()));
     else if (GATEWAY_READS.includes(path)) deps.gateway(request, respond);
     else if (!GATEWAY_WRITES.includes(path)) api(request, respond);
     else if (headers[MODE_HEADER] === 'write') deps.gateway(request, respond);

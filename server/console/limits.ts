@@ -44,3 +44,21 @@ export const REQUEST_BYTES_MAX: number = 512 * 1024;
 /** A member that takes longer is shown as unreachable; its answer is one short line. */
 export const PEER_TIMEOUT_MS = 2000;
 export const PEER_ANSWER_BYTES_MAX = 4096;
+
+/** Fifteen minutes of metrics, about 60 kB as JSON. Peers are asked as often. */
+export const SAMPLE_INTERVAL_MS = 5000;
+export const METRIC_POINTS_MAX = 180;
+
+/** One search request ends at any of these: a page of results, or a few seconds of work. */
+export const SEARCH_HITS_MAX = 200;
+export const SEARCH_KEYS_MAX = 250_000;
+export const SEARCH_BYTES_MAX: number = 128 * 1024 * 1024;
+
+/** A longer pattern could make the search of one large value slow. */
+export const SEARCH_TEXT_BYTES_MAX = 200;
+
+/** On each side of a match: together about a line. */
+export const EXCERPT_BYTES = 40;
+
+/** Revisions of a key in one response; more are not read at a glance. */
+export const HISTORY_ROWS_MAX = 50;

@@ -2,11 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import type { HttpResponse } from '../http/types.ts';
 
 const FILES = [
   ['/', 'index.html', 'text/html'],
-  ['/main.js', 'main.js', 'text/javascript'],
+  ['/main.js', 'main.js.gz', 'text/javascript'],
+  ['/editor.js', 'editor.js.gz', 'text/javascript'],
   ['/style.css', 'style.css', 'text/css'],
   ['/icon.svg', 'icon.svg', 'image/svg+xml'],
 ] as const;
@@ -17,7 +19,8 @@ export function readPageFiles(): ReadonlyMap<string, HttpResponse> {
   const manifest = createRequire(import.meta.url).resolve('etcd-ts/package.json');
   return new Map(
     FILES.map(([path, file, type]) => {
-      const body = readFileSync(join(manifest, '../dist/console', file));
+      const stored = readFileSync(join(manifest, '../dist/console', file));
+      const body = file.endsWith('.gz') ? gunzipSync(stored) : stored;
       return [path, { status: 200, headers: { 'content-type': `${type}; charset=utf-8` }, body }];
     }),
   );

@@ -1,9 +1,11 @@
 // Owns asking another member how it is. The question goes to its peer port, which this member has
 // a certificate for, so that the browser needs to reach one member only.
+
+import { messageOf } from '../../lib/base/message-of.ts';
 import { STATUS_PATH } from '../cluster/transport/member-routes.ts';
 import type { PeerConnector } from '../cluster/transport/peer-connector.ts';
 import { answerText, askPeer } from '../cluster/transport/peer-question.ts';
-import type { MemberStatus } from './api.ts';
+import type { MemberRow, MemberStatus } from './api.ts';
 import { integer, text } from './fields.ts';
 import { PEER_ANSWER_BYTES_MAX, PEER_TIMEOUT_MS } from './limits.ts';
 
@@ -13,12 +15,22 @@ const GET = {
   answerBytesMax: PEER_ANSWER_BYTES_MAX,
 } as const;
 
-/** Undefined when none of its URLs answers. */
+/** Its status, or why none of its URLs answers. */
 export function askStatus(
   connector: PeerConnector,
   urls: readonly string[],
-): Promise<MemberStatus | undefined> {
-  return Promise.any(urls.map((url) => askAt(connector, url))).catch(() => undefined);
+): Promise<Pick<MemberRow, 'status' | 'outage'>> {
+  const sinceMs = Date.now();
+  return Promise.any(urls.map((url) => askAt(connector, url))).then(
+    (status) => ({ status }),
+    (error: unknown) => ({ status: undefined, outage: { sinceMs, reason: reasonOf(error) } }),
+  );
+}
+
+/** A host name with several addresses fails with an AggregateError too. */
+function reasonOf(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
+  return messageOf(error);
 }
 
 async function askAt(connector: PeerConnector, url: string): Promise<MemberStatus> {
@@ -35,5 +47,6 @@ async function askAt(connector: PeerConnector, url: string): Promise<MemberStatu
     roundTripMs,
     appliedIndex: integer(status, 'appliedIndex', 0),
     sizeBytes: integer(status, 'sizeBytes', 0),
+    ...('quotaBytes' in Object(status) && { quotaBytes: integer(status, 'quotaBytes', 0) }),
   };
 }

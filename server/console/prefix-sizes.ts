@@ -1,8 +1,7 @@
 // Owns the largest prefixes. Keys come in order, so a prefix is complete when the next begins:
 // the sums are exact, and only the largest are kept.
-import { assert } from '../../lib/base/assert.ts';
-import { KeyValueReader } from '../mvcc/key-value.ts';
 import type { Binary, PrefixSize, PrefixSizes, SizeQuery } from './api.ts';
+import { foundValue } from './found-value.ts';
 import { folderEnd, listed } from './intervals.ts';
 import type { Scanner } from './scanner.ts';
 import type { Viewer } from './viewer.ts';
@@ -15,7 +14,6 @@ export async function measurePrefixes(
 ): Promise<PrefixSizes> {
   const { store } = scanner;
   const { revision } = store;
-  const reader = new KeyValueReader();
   const total = { keyCount: 0, sizeBytes: 0 };
   let groups: PrefixSize[] = [];
   const largest = (): PrefixSize[] =>
@@ -25,10 +23,7 @@ export async function measurePrefixes(
     revision,
     visit: (key, row) => {
       if (!store.index.at(row, revision)) return;
-      // Past the value cache, which keeps what clients read.
-      const stored = store.backend.getRevision(store.index.main, store.index.sub);
-      assert(stored !== undefined, 'a key that is not compacted has its record');
-      reader.read(stored);
+      const sizeBytes = key.length + foundValue(store).length;
       const prefix = listed(groupOf(key, query));
       let group = groups.at(-1);
       if (group?.prefix !== prefix) {
@@ -38,7 +33,7 @@ export async function measurePrefixes(
       }
       for (const sum of [group, total]) {
         sum.keyCount++;
-        sum.sizeBytes += key.length + reader.valueEnd - reader.valueStart;
+        sum.sizeBytes += sizeBytes;
       }
     },
   });

@@ -2,30 +2,35 @@
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
-import type { Api, Cluster } from './api.ts';
+import type { Api, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
   binary,
   hotQueryOf,
   integer,
+  searchQueryOf,
   sizeQueryOf,
   text,
   texts,
   treeOf,
   treePageOf,
 } from './fields.ts';
+import { readHistory } from './key-history.ts';
 import type { KeyTraffic } from './key-traffic.ts';
 import { readOutline, readRows } from './key-tree.ts';
 import { type LeaseDeps, leaseTimes, listLeases } from './leases.ts';
 import { LEASES_MAX } from './limits.ts';
+import type { Monitor } from './monitor.ts';
 import { measurePrefixes } from './prefix-sizes.ts';
+import { search } from './search.ts';
 import { rolePermissions, userPermissions, type Viewer } from './viewer.ts';
 
 export interface RouteDeps extends LeaseDeps {
   readonly memberName: string;
   readonly auth: AuthStore;
   readonly traffic: KeyTraffic;
-  readonly cluster: () => Promise<Cluster>;
+  readonly monitor: Monitor;
+  readonly writeLimits: Pick<Session, 'txnOpsMax' | 'requestBytesMax'>;
 }
 
 export type Route<Response> = (viewer: Viewer, request: unknown) => Response | Promise<Response>;
@@ -37,11 +42,17 @@ export function createRoutes(deps: RouteDeps): Routes {
   return {
     session: ({ signal: _, ...account }) => ({
       ...account,
+      ...deps.writeLimits,
+      health: deps.monitor.health(),
       member: deps.memberName,
       revision: scanner.store.revision,
       firstRevision: Math.max(scanner.store.compactRevision, 1),
     }),
-    members: deps.cluster,
+    members: () => deps.monitor.cluster(),
+    'metric-history': () => deps.monitor.metrics.points,
+    search: (viewer, request) => search(scanner, viewer, searchQueryOf(request)),
+    history: (viewer, request) =>
+      readHistory(scanner, viewer, binary(request, 'key'), integer(request, 'upTo', 0)),
     outline: (viewer, request) => readOutline(scanner, viewer, treeOf(request)),
     rows: (viewer, request) => readRows(scanner, viewer, treePageOf(request)),
     changes: (viewer, request) =>

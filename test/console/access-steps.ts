@@ -22,7 +22,7 @@ function statusOf(url: string, options: RequestOptions, body = '{}'): Promise<nu
   });
 }
 
-async function signIn(page: Page, name: string, password = name): Promise<void> {
+export async function signIn(page: Page, name: string, password = name): Promise<void> {
   await enter(page, 'User', name);
   await enter(page, 'Password', password);
   await press(page, 'Sign in');
@@ -54,7 +54,7 @@ export const ACCESS_STEPS: Steps = {
     for (const key of ['/app/', '/shared/'])
       await auth.roleGrantPermission('app-reader', { type: 'read', key, prefix: true });
     await auth.enable();
-    for (const path of ['api/members', 'metrics'])
+    for (const path of ['api/members', 'api/metric-history', 'api/search', 'metrics'])
       strictEqual(await statusOf(`${url}/${path}`, {}), 401);
     await signIn(page, 'root', 'wrong');
     await see(page, 'authentication failed');

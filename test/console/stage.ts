@@ -11,6 +11,9 @@ import { freePort, freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { PATIENT } from '../support/server-process.ts';
 
+const DESKTOP = { width: 1180, height: 680 };
+const PHONE = { width: 390, height: 844 };
+
 export interface Stage {
   readonly page: Page;
   readonly url: string;
@@ -52,7 +55,7 @@ export async function withStage(
   const client = new EtcdClient({ endpoints: [endpoint], ...PATIENT });
   let page: Page | undefined;
   try {
-    page = await browser.newPage({ viewport: { width: 1180, height: 680 }, locale: 'en-US' });
+    page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
     await Promise.all(members.map((member) => member.ready()));
     const faults: string[] = [];
     page.on('pageerror', (error) => faults.push(error.message));
@@ -102,4 +105,45 @@ export async function audit(page: Page, picture?: string): Promise<void> {
     violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`),
     [],
   );
+}
+
+/** Also at 390 px, where nothing may scroll sideways. SCREENSHOT_DIR gets both pictures. */
+export async function auditNarrow(page: Page, name: string): Promise<void> {
+  const folder = process.env['SCREENSHOT_DIR'];
+  for (const size of [PHONE, DESKTOP]) {
+    await page.setViewportSize(size);
+    await audit(page);
+    if (folder)
+      await page.screenshot({
+        path: join(folder, `${size.width}-${name}.png`),
+        fullPage: true,
+        caret: 'initial',
+      });
+    const overflowing = await page
+      .locator('html, main, header, dialog, .card, .preview')
+      .evaluateAll((boxes) =>
+        boxes
+          .filter((box) => box.scrollWidth > box.clientWidth)
+          .map((box) => box.className || box.tagName),
+      );
+    deepStrictEqual(overflowing, []);
+  }
+}
+
+export function editor(page: Page) {
+  return page.getByRole('textbox', { name: 'Value' });
+}
+
+export async function confirm(page: Page, name: string): Promise<void> {
+  await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+/** Saves the edited value. With `refusal`, expects that message and returns to the editor. */
+export async function save(page: Page, refusal?: string): Promise<void> {
+  await press(page, 'Save');
+  if (refusal === undefined) return confirm(page, 'Save');
+  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+  await see(page, refusal);
+  await confirm(page, 'Cancel');
 }

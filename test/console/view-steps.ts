@@ -6,7 +6,18 @@ import { promisify } from 'node:util';
 import type { EtcdClient } from '../../client/client.ts';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
 import { ETCDCTL_BIN } from '../support/paths.ts';
-import { audit, enter, open, press, type Stage, type Steps, see } from './stage.ts';
+import {
+  audit,
+  auditNarrow,
+  editor,
+  enter,
+  open,
+  press,
+  type Stage,
+  type Steps,
+  save,
+  see,
+} from './stage.ts';
 
 const CONFIG = '/app/config/checkout';
 const POD = '/registry/pods/default/web';
@@ -44,7 +55,7 @@ export const VIEW_STEPS: Steps = {
   async 'members have a role, a size and a round trip'({ page, url }) {
     await page.goto(url);
     await see(page, '3 / 3');
-    await page.getByRole('row', { name: /infra2.*(Leader|Follower).*B [\d.]+ ms/ }).waitFor();
+    await page.getByRole('row', { name: /infra2.*(Leader|Follower).*GB .* [\d.]+ ms/ }).waitFor();
     await audit(page, 'members');
   },
   async 'the tree follows changes and the keyboard, read-only'({ page, client }) {
@@ -83,21 +94,21 @@ export const VIEW_STEPS: Steps = {
     await see(page, /-\s+"replicas": 2/);
     await see(page, /\+\s+"replicas": 5/);
     await audit(page, 'compare');
+    await auditNarrow(page, 'compare');
   },
   async 'an edit overwrites no unseen change, and keeps the lease'({ page, url, client }) {
     await page.goto(`${url}/#keys?key=/app/flags/beta`);
     await page.getByLabel('Allow editing').check();
     await press(page, 'Edit');
-    await page.locator('textarea').fill('我的');
+    await editor(page).fill('我的');
     const { id } = await client.leases.grant(3600);
     await client.kv.put('/app/flags/beta', 'theirs', { lease: id });
     await see(page, '+ theirs');
-    await press(page, 'Save');
-    await see(page, 'Nothing was written');
+    await save(page, 'Nothing was written');
     strictEqual(await stored(client, '/app/flags/beta'), 'theirs');
     await audit(page);
     await press(page, 'Allow overwriting this change');
-    await press(page, 'Save');
+    await save(page);
     await page.locator('pre', { hasText: '我的' }).waitFor();
     strictEqual((await client.kv.get('/app/flags/beta')).kvs[0]?.lease, id);
     await client.kv.put('/secret/token', 'on', { lease: id });
@@ -106,11 +117,10 @@ export const VIEW_STEPS: Steps = {
     const key = Uint8Array.of(0x62, 0xff);
     await press(page, 'New key');
     await enter(page, 'Key', CONFIG);
-    await press(page, 'Save');
-    await see(page, 'already exists');
+    await save(page, 'already exists');
     await enter(page, 'Key', 'b\\xff');
-    await page.locator('textarea').fill('<img src=x>');
-    await press(page, 'Save');
+    await editor(page).fill('<img src=x>');
+    await save(page);
     await page.locator('pre', { hasText: '<img src=x>' }).waitFor();
     strictEqual((await client.kv.get(key)).count, 1);
     await press(page, 'Delete');
@@ -128,6 +138,7 @@ export const VIEW_STEPS: Steps = {
     await press(page, '中文');
     await see(page, 'Kubernetes 对象');
     await audit(page, 'kubernetes');
+    await auditNarrow(page, 'kubernetes');
     await press(page, 'English');
     await press(page, 'Light');
   },
@@ -136,8 +147,11 @@ export const VIEW_STEPS: Steps = {
     await see(page, 'Watching');
     await client.kv.put(CONFIG, config(6));
     await client.kv.delete('user:1:name');
-    await page.getByRole('row', { name: 'DELETE user:1:name' }).waitFor();
+    await page
+      .getByRole('row', { name: /^\d\d:\d\d:\d\d\.\d{3} \d+ DELETE user:1:name/ })
+      .waitFor();
     await audit(page, 'watch');
+    await auditNarrow(page, 'watch');
     await press(page, 'Stop');
     await see(page, 'Stopped');
   },
@@ -171,6 +185,11 @@ export const VIEW_STEPS: Steps = {
         .getByRole('region', { name: 'Puts/s' })
         .getByText(/peak [1-9]/)
         .waitFor();
+      for (const name of ['CPU', 'Memory'])
+        await page
+          .getByRole('region', { name })
+          .getByText(/peak [1-9]/)
+          .waitFor();
       await audit(page, 'metrics');
     });
   },

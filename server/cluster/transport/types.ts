@@ -145,7 +145,11 @@ export interface PeerNodePort {
   /** All members known here, in any order. */
   members(): readonly Member[];
   versions(): ServerVersions;
-  status(): { readonly appliedIndex: number; readonly sizeBytes: number };
+  status(): {
+    readonly appliedIndex: number;
+    readonly sizeBytes: number;
+    readonly quotaBytes: number;
+  };
   /** Answers with all members. `authorization`: the token the client gave to the asking member. */
   promote(id: MemberId, authorization: string | undefined, done: Done<readonly Member[]>): void;
   /** Revision 0: the current one. Expected errors: compacted, futureRev. */

@@ -267,6 +267,7 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
     status: () => ({
       appliedIndex: member.node.appliedIndex,
       sizeBytes: member.storage.backend.sizeBytes(),
+      quotaBytes: Math.max(member.config.quotaBackendBytes, 0),
     }),
     versions: () => ({
       etcdserver,

@@ -1,11 +1,15 @@
 // Starts the console on a running member. Loaded only with --listen-console-urls.
 
+import { cpuUsage, memoryUsage } from 'node:process';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
+import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { formatId, type Member } from '../../cluster/member.ts';
 import { urlTexts } from '../../config/endpoint-url.ts';
 import type { Cluster, MemberRow } from '../../console/api.ts';
 import { createConsoleHandler } from '../../console/handler.ts';
+import { SAMPLE_INTERVAL_MS } from '../../console/limits.ts';
+import { Monitor } from '../../console/monitor.ts';
 import { askStatus } from '../../console/peer-status.ts';
 import { createRoutes } from '../../console/routes.ts';
 import { listen } from '../../listen/listen.ts';
@@ -36,17 +40,30 @@ export async function openConsole(
   // One of its own: the client port's may be off.
   const gateway = createGateway(services, config, true);
   gateway.serve();
-  // Viewers share one round of questions to the other members.
-  let round: Promise<Cluster> | undefined;
-  const cluster = (): Promise<Cluster> => {
-    round ??= describeCluster(member, network).finally(() => {
-      round = undefined;
-    });
-    return round;
-  };
+  const hasLeader = (): boolean => member.node.leader !== 0n;
+  const monitor = new Monitor({
+    describeCluster: () => describeCluster(member, network),
+    hasLeader,
+    alarms: () =>
+      member.alarms
+        .list()
+        .map((one) => ({ memberId: formatId(one.memberId), name: alarmName(one.alarm) })),
+    metricsText: () => member.registry.print() + processUsage(),
+  });
+  const writeLimits = { txnOpsMax: config.maxTxnOps, requestBytesMax: config.maxRequestBytes };
   const memberName = config.name;
   const handler = createConsoleHandler({
-    routes: createRoutes({ memberName, auth, lessor, leases, scanner, traffic, cluster }),
+    routes: createRoutes({
+      memberName,
+      auth,
+      lessor,
+      leases,
+      scanner,
+      traffic,
+      monitor,
+      writeLimits,
+    }),
+    signInState: () => ({ hasLeader: hasLeader() }),
     gateway: gateway.handle.bind(gateway),
     metrics: services.metricsHttp,
     auth,
@@ -57,17 +74,37 @@ export async function openConsole(
   const http = auditConsole(member, services.auditor, handler);
   const listeners = await listen(urlTexts(config.listenConsoleUrls), { http }, options);
   for (const url of listeners.urls) logger.info('serving the console', { url });
-  return listeners;
+  monitor.sample();
+  const stopSampling = PROCESS_SCHEDULER.every(SAMPLE_INTERVAL_MS, () => monitor.sample());
+  return {
+    urls: listeners.urls,
+    get connectionCount() {
+      return listeners.connectionCount;
+    },
+    flushNow: () => listeners.flushNow(),
+    close: (graceMs) => {
+      stopSampling();
+      return listeners.close(graceMs);
+    },
+  };
+}
+
+/** The registry has these as of the last scrape, and a scrape also lists all open files. */
+function processUsage(): string {
+  const { user, system } = cpuUsage();
+  const cpu = `process_cpu_seconds_total ${(user + system) / 1e6}\n`;
+  return `${cpu}process_resident_memory_bytes ${memoryUsage.rss()}\n`;
 }
 
 async function describeCluster(
-  { book, node, raft, alarms, storage }: MemberParts,
+  { book, node, raft, alarms, storage, config }: MemberParts,
   { asker }: PeerNetwork,
 ): Promise<Cluster> {
   const own = {
     version: SERVER_VERSION,
     appliedIndex: node.appliedIndex,
     sizeBytes: storage.backend.sizeBytes(),
+    quotaBytes: Math.max(config.quotaBackendBytes, 0),
   };
   const describe = async ({ id, name, isLearner, ...urls }: Member): Promise<MemberRow> => ({
     id: formatId(id),
@@ -75,7 +112,7 @@ async function describeCluster(
     role: isLearner ? 'learner' : id === node.leader ? 'leader' : 'follower',
     clientUrls: urls.clientUrls,
     alarms: alarms.list().flatMap((one) => (one.memberId === id ? alarmName(one.alarm) : [])),
-    status: id === book.localId ? own : await askStatus(asker.connector, urls.peerUrls),
+    ...(id === book.localId ? { status: own } : await askStatus(asker.connector, urls.peerUrls)),
   });
   return {
     id: formatId(book.clusterId),

@@ -1,0 +1,113 @@
+// Shows above every view what is wrong with the cluster, why, and what to do next.
+import type { JSX } from 'preact';
+import type { Health, MemberRow } from '../server/console/api.ts';
+import { showMoment, showQuota } from './format.ts';
+import { QUOTA_WARNING_RATIO } from './limits.ts';
+import { t } from './texts/language.ts';
+
+interface Notice {
+  readonly tone: 'bad' | 'warn';
+  readonly title: string;
+  readonly cause: string;
+  /** Commands are in backticks. */
+  readonly step: string;
+}
+
+export function Banners({ health }: { health: Health }): JSX.Element {
+  const notices = [...availability(health), ...storage(health)];
+  return (
+    <>
+      {notices.map((notice) => (
+        <Banner key={notice.title} {...notice} />
+      ))}
+    </>
+  );
+}
+
+export function Banner({ tone, title, cause, step }: Notice): JSX.Element {
+  return (
+    <div class={`banner ${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
+      <strong>{title}</strong>
+      <p>{cause}</p>
+      <p>
+        <b>{t.nextStep}</b>{' '}
+        {step.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))}
+      </p>
+    </div>
+  );
+}
+
+function availability({ members, leaderlessSinceMs }: Health): Notice[] {
+  const voters = members.filter(({ role }) => role !== 'learner');
+  const down = voters.filter(({ outage }) => outage);
+  const reached = voters.length - down.length;
+  const needed = Math.floor(voters.length / 2) + 1;
+  const outages = down.flatMap(({ name, id, outage }) =>
+    outage ? t.memberDown(name || id, showMoment(outage.sinceMs), outage.reason) : [],
+  );
+  const cause = [t.votersReached(reached, voters.length, needed), ...outages].join('\n');
+  if (leaderlessSinceMs === undefined) {
+    return down.length > 0
+      ? [{ tone: 'warn', title: t.degraded, cause, step: t.degradedStep }]
+      : [];
+  }
+  const since = showMoment(leaderlessSinceMs);
+  const [title, step] =
+    reached < needed
+      ? [t.noQuorumSince(since), t.noQuorumStep]
+      : [t.noLeaderSince(since), t.noLeaderStep];
+  return [{ tone: 'bad', title, cause, step }];
+}
+
+type Holder = Pick<MemberRow, 'name' | 'status'>;
+
+function storage({ members, alarms }: Health): Notice[] {
+  const alarmed = (alarm: string): Holder[] =>
+    alarms
+      .filter(({ name }) => name === alarm)
+      .map(
+        ({ memberId }) =>
+          members.find(({ id }) => id === memberId) ?? {
+            name: `ID ${memberId}`,
+            status: undefined,
+          },
+      );
+  const [corrupt, full] = [alarmed('CORRUPT'), alarmed('NOSPACE')];
+  const filling = members.filter(isNearlyFull);
+  const notices: Notice[] = [];
+  if (corrupt.length > 0) {
+    const cause = t.corruptCause(corrupt.map(({ name }) => name).join(', '));
+    notices.push({ tone: 'bad', title: t.corrupt, cause, step: t.corruptStep });
+  }
+  if (full.length > 0) {
+    notices.push({
+      tone: 'bad',
+      title: t.noSpace,
+      cause: t.noSpaceCause(sizesOf(full)),
+      step: `${t.spaceStep} ${t.disarmStep}`,
+    });
+  } else if (filling.length > 0) {
+    notices.push({
+      tone: 'warn',
+      title: t.nearlyFull,
+      cause: t.nearlyFullCause(sizesOf(filling)),
+      step: t.spaceStep,
+    });
+  }
+  return notices;
+}
+
+function isNearlyFull({ status }: MemberRow): boolean {
+  const { sizeBytes = 0, quotaBytes = 0 } = status ?? {};
+  return quotaBytes > 0 && sizeBytes >= quotaBytes * QUOTA_WARNING_RATIO;
+}
+
+function sizesOf(members: readonly Holder[]): string {
+  return members
+    .map(({ name, status }) =>
+      status?.sizeBytes === undefined
+        ? name
+        : `${name} ${showQuota(status.sizeBytes, status.quotaBytes)}`,
+    )
+    .join(', ');
+}

@@ -1,0 +1,177 @@
+// Reads, writes and deletes many keys through the JSON gateway, within the user's permissions.
+import { messageOf } from '../../lib/base/message-of.ts';
+import type { Binary, Interval, Session } from '../../server/console/api.ts';
+import { contains, withPrefix } from '../../server/console/intervals.ts';
+import { showKey } from '../binary.ts';
+import { showNumber } from '../format.ts';
+import {
+  guardedPut,
+  type KeyValue,
+  keyValueOf,
+  rangeOf,
+  transact,
+  type WireRange,
+} from '../gateway.ts';
+import { OPERATION_BYTES, TRANSFER_BATCH_KEYS } from '../limits.ts';
+import { postJson } from '../requests.ts';
+import { t } from '../texts/language.ts';
+import { checkTransferSize, type Pair } from './export-file.ts';
+
+export interface Counted {
+  readonly intervals: readonly Interval[];
+  readonly count: number;
+  readonly revision: number;
+}
+
+export interface ImportRow extends Pair {
+  readonly seen: KeyValue | null;
+  readonly kind: 'created' | 'modified' | 'unchanged';
+}
+
+function readRange(interval: Interval, options: object, signal: AbortSignal): Promise<WireRange> {
+  return postJson(
+    'v3/kv/range',
+    { ...rangeOf(interval), serializable: true, ...options },
+    { signal },
+  );
+}
+
+/** At `at`, or at the latest revision if that is 0. */
+export async function countKeys(
+  intervals: readonly Interval[],
+  at: number,
+  signal: AbortSignal,
+): Promise<Counted> {
+  let [count, revision] = [0, at];
+  for (const interval of intervals) {
+    const range = await readRange(interval, { revision, count_only: true }, signal);
+    revision ||= Number(range.header.revision);
+    count += Number(range.count ?? 0);
+  }
+  return { intervals, count, revision };
+}
+
+export async function readKeys(
+  { intervals, count, revision }: Counted,
+  signal: AbortSignal,
+): Promise<Pair[]> {
+  const pairs: Pair[] = [];
+  let bytes = 0;
+  for (let { begin, end } of intervals) {
+    for (let hasMore = true; hasMore; ) {
+      checkTransferSize(count, bytes);
+      const { kvs = [], more = false } = await readRange(
+        { begin, end },
+        { revision, limit: TRANSFER_BATCH_KEYS },
+        signal,
+      );
+      for (const kv of kvs.map(keyValueOf)) {
+        pairs.push(kv);
+        bytes += kv.key.length + kv.value.length;
+        begin = `${kv.key}\0`;
+      }
+      hasMore = more;
+    }
+  }
+  return pairs;
+}
+
+/** The part of a prefix that the user may both count and delete. */
+export function deletable({ read, write }: Session, prefix: Binary): readonly Interval[] {
+  const writable = withPrefix(write, prefix);
+  return withPrefix(read, prefix)
+    .flatMap((a) =>
+      writable.map((b) => ({
+        begin: (a.begin > b.begin ? a : b).begin,
+        end: (a.end < b.end ? a : b).end,
+      })),
+    )
+    .filter(({ begin, end }) => begin < end);
+}
+
+/** In one transaction, which fails if a key was created after the count. */
+export async function deleteCounted({ intervals, revision }: Counted): Promise<void> {
+  const ranges = intervals.map(rangeOf);
+  const { succeeded } = await transact({
+    compare: ranges.map((range) => ({
+      ...range,
+      target: 'CREATE',
+      result: 'LESS',
+      create_revision: revision + 1,
+    })),
+    success: ranges.map((range) => ({ request_delete_range: range })),
+  });
+  if (!succeeded) throw new Error(t.createdMeanwhile);
+}
+
+/** Compares with the stored keys. Throws for the first key that could not be written. */
+export async function planImport(
+  pairs: readonly Pair[],
+  session: Session,
+  signal: AbortSignal,
+): Promise<ImportRow[]> {
+  for (const pair of pairs) {
+    const { key } = pair;
+    if (!contains(session.read, key) || !contains(session.write, key))
+      throw new Error(t.notPermitted(showKey(key)));
+    if (requestBytes(pair) > session.requestBytesMax) throw new Error(t.tooLarge(showKey(key)));
+  }
+  const rows: ImportRow[] = [];
+  for (const batch of batchesOf(pairs, session)) {
+    signal.throwIfAborted();
+    const success = batch.map(({ key }) => ({
+      request_range: { key: btoa(key), serializable: true },
+    }));
+    const { responses = [] } = await transact({ success });
+    for (const [i, pair] of batch.entries()) {
+      const seen = responses[i]?.response_range?.kvs?.map(keyValueOf)[0] ?? null;
+      const kind = seen?.value === pair.value ? 'unchanged' : 'modified';
+      rows.push({ ...pair, seen, kind: seen === null ? 'created' : kind });
+    }
+  }
+  return rows;
+}
+
+/** Stops at the first batch with a key that changed after the plan, and says how far it got. */
+export async function runImport(rows: readonly ImportRow[], session: Session): Promise<void> {
+  let written = 0;
+  try {
+    for (const batch of batchesOf(rows, session)) {
+      const puts = batch.map(({ key, value, seen }) => guardedPut(key, value, seen));
+      const { succeeded } = await transact({
+        compare: puts.flatMap(({ compare }) => compare),
+        success: puts.flatMap(({ success }) => success),
+      });
+      if (!succeeded) throw new Error(t.changedSincePreview);
+      written += batch.length;
+    }
+  } catch (cause) {
+    throw new Error(
+      t.importStopped(showNumber(written), showNumber(rows.length), messageOf(cause)),
+      { cause },
+    );
+  }
+}
+
+function* batchesOf<Item extends Pair>(
+  items: readonly Item[],
+  session: Session,
+): Generator<Item[]> {
+  const keysMax = Math.min(session.txnOpsMax, TRANSFER_BATCH_KEYS);
+  let batch: Item[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    if (batch.length >= keysMax || bytes + requestBytes(item) > session.requestBytesMax) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(item);
+    bytes += requestBytes(item);
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** The key is in the comparison too. */
+function requestBytes({ key, value }: Pair): number {
+  return 2 * key.length + value.length + OPERATION_BYTES;
+}
