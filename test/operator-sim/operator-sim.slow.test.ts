@@ -10,7 +10,6 @@ const SEEDS = Number(process.env['SEEDS'] ?? '40');
 const FIRST = Number(process.env['FIRST'] ?? '1');
 const ONE = process.env['SEED'];
 
-
 describe('histories', () => {
   it(`of ${SEEDS} seeds keep the rules and converge`, { timeout: 3_600_000 }, () => {
     if (ONE !== undefined) {
@@ -29,5 +28,4 @@ describe('histories', () => {
     const heads = failures.map((failure) => failure.split('\n')[0]).join('\n');
     expect(`${heads}\n${failures[0] ?? ''}`, `${failures.length} of ${SEEDS} failed`).toBe('\n');
   });
-
 });
