@@ -1,7 +1,7 @@
 // Owns applying committed entries in order: decode, hand to the applier, answer who waits, and
 // record in the same batch how far the store has come. etcd: server/etcdserver/server.go apply.
 
-import { broken, must } from '../../lib/base/assert.ts';
+import { assert, broken, must } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
@@ -153,6 +153,7 @@ export class EntryApplier {
 
   /** A snapshot replaced the store: it is at this entry now. */
   reset(index: number, term: number): void {
+    assert(!this.isBusy, 'a snapshot replaced the store under a half applied entry');
     this.#appliedIndex = index;
     this.#appliedTerm = term;
     this.#forgetStaged();

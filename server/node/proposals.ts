@@ -1,6 +1,7 @@
 // Owns the requests that wait for their apply: queued until the end of the turn, then handed to
 // raft as one batch, found again when their entry is applied, failed when their time is up.
 
+import { assert } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { NumberMap } from '../../lib/base/number-map.ts';
 import type { Command } from '../apply/command.ts';
@@ -108,6 +109,7 @@ export class Proposals {
   placed(proposals: readonly Proposal[], firstIndex: number): void {
     for (let i = 0; i < proposals.length; i++) {
       const proposal = proposals[i] as Proposal;
+      assert(!proposal.settled, 'a proposal entered the log after its call was answered');
       proposal.index = firstIndex + i;
       this.#byIndex.set(proposal.index, proposal);
     }
