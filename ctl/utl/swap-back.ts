@@ -4,7 +4,7 @@
 // It takes effect with one rename, to member/snap/db. Until then the directory is unchanged; from
 // then on both servers start on it, since a member takes the newer of that file and its store.
 
-import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import { chownSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { cleanPath } from '../../lib/base/clean-path.ts';
@@ -17,15 +17,19 @@ import { logLine } from '../../lib/command-line/log-line.ts';
 import { syncDirectory } from '../../lib/process/files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { readTenantRecords } from '../../server/auth/tenant-records.ts';
+import { indexOf } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { hasStore } from '../../server/storage/rocks/generation-directory.ts';
+import { readReceivedPointer } from '../../server/storage/rocks/pointer.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
 import { openStoppedStore, type StoppedStore } from '../../server/storage/rocks/stopped-store.ts';
+import { parseSnapDatabaseName } from '../../server/storage/snap/snap-file.ts';
 import { PROGRESS_LINE_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';
 import { parseTargetVersion } from './offline-store.ts';
+import { MetaKey } from './revision-record.ts';
 import { isBboltNewer } from './stopped-member.ts';
 
 export const swapBackCommand: Command = {
@@ -64,6 +68,7 @@ async function swapBack({ flags, args }: Invocation): Promise<void> {
   try {
     const version = checkVersion(store, target);
     checkQuotas(store);
+    await checkReceived(store, paths);
     if (!isBboltNewer(paths.bbolt, store)) await writeDatabase(store, paths);
     const aside = await moveStoreAside(paths);
     writeOut(
@@ -87,6 +92,19 @@ async function openStopped({ rocks, snap, dataDir }: DataPaths): Promise<Stopped
     const isRunning = cause instanceof StoreOpenError && cause.failure === 'locked';
     const reason = isRunning ? 'the member is running; stop it first' : messageOf(cause);
     throw failure(`cannot read the store of ${dataDir}: ${reason}`, cause);
+  }
+}
+
+/** A streamed snapshot that is not installed yet is inside the store, where etcd cannot look. */
+async function checkReceived(store: RocksBackend, { snap }: DataPaths): Promise<void> {
+  const index = indexOf(store.get('meta', MetaKey.consistentIndex));
+  for (const name of readdirSync(snap)) {
+    if ((parseSnapDatabaseName(name) ?? 0) <= index) continue;
+    if ((await readReceivedPointer(join(snap, name))) === undefined) continue;
+    throw failure(
+      'the member has received a snapshot and not installed it; nothing was changed. ' +
+        'Start the member again and let it catch up first',
+    );
   }
 }
 

@@ -95,6 +95,11 @@ async function dieInstalling(cluster: TestCluster): Promise<string> {
   const prefix = ['env', 'GOFAIL_FAILPOINTS=applyBeforeOpenSnapshot=panic'];
   const joiner = await cluster.create({ name: 'b', kind: 'ours', prefix, hasFailpoints: true });
   await assert.rejects(cluster.join(joiner, true));
+  const swapBack = mustRun(join(ROOT, 'bin/etcdutl'), [
+    'swap-back',
+    `--data-dir=${joiner.dataDir}`,
+  ]);
+  await assert.rejects(swapBack, /received a snapshot and not installed it/);
   await cluster.restart(joiner);
   assert.match(joiner.log, /Recovering from snapshot backend/);
   const { id } = await retried('the learner is listed', async () =>

@@ -313,6 +313,8 @@ export class Generation {
    */
   isBehind(): boolean {
     if (!this.#isFlushing()) return false;
+    // A flush that has failed never ends, and the next write reports why.
+    if (native.db_get_property(this.#db, 'rocksdb.background-errors') !== '0') return false;
     const activeBytes = Number(
       native.db_get_property(this.#db, 'rocksdb.cur-size-active-mem-table'),
     );
