@@ -17,10 +17,16 @@ export class LeaderSearch {
   readonly #pool: ConnectionPool;
   readonly #isRequired: boolean;
   readonly #refusing: Connection[] = [];
+  readonly #searchMs: number;
   #untilMs: number | undefined;
 
   constructor(pool: ConnectionPool, options: CallOptions) {
     this.#pool = pool;
+    // Leaves time for a serializable read, which a member without a leader still serves.
+    this.#searchMs = Math.min(
+      LEADER_SEARCH_MS,
+      (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 3,
+    );
     this.#isRequired = options.requireLeader === true;
     this.requireLeader = this.#isRequired || pool.connections.length > 1;
   }
@@ -30,7 +36,7 @@ export class LeaderSearch {
     if (!this.requireLeader || !isNoLeader(error)) return false;
     this.#refusing.push(connection);
     void this.#pool.stalls.examine(connection);
-    this.#untilMs ??= Date.now() + LEADER_SEARCH_MS;
+    this.#untilMs ??= Date.now() + this.#searchMs;
     const hasUntried = this.#pool.connections.some(
       (other) =>
         !this.#refusing.includes(other) && (other.ready || other.dialFailure === undefined),
