@@ -52,6 +52,7 @@ export class Editor {
       keymap.of([...defaultKeymap, ...historyKeymap]),
       syntaxHighlighting(COLORS),
       THEME,
+      EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       EditorView.lineWrapping,
       this.#settings.of([]),
       EditorView.updateListener.of(({ docChanged, state: { doc } }) => {
@@ -86,6 +87,16 @@ export class Editor {
   destroy(): void {
     this.#view.destroy();
   }
+}
+
+/** Chromium would give the new text an inline style with the old color, which the CSP forbids. */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), {
+    userEvent: 'input.type',
+    scrollIntoView: true,
+  });
+  return true;
 }
 
 function diagnose(text: string, syntax: Syntax): Diagnostic[] {

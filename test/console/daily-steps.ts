@@ -71,7 +71,9 @@ export const DAILY_STEPS: Steps = {
     await see(page, /"id": 9007199254740993,\n {2}"2": \[\],\n {2}"1": "a, b"/);
     strictEqual(await client.kv.getString('/app/order'), `${SPACED.slice(0, -1)}, "n": 1.0}`);
     await press(page, 'Edit');
-    await editor(page).fill('[9007199254740993]');
+    await editor(page).locator('span').first().waitFor();
+    await editor(page).press('Control+a');
+    await page.keyboard.type('[9007199254740993]');
     await press(page, 'Format');
     await save(page);
     strictEqual(await client.kv.getString('/app/order'), '[\n  9007199254740993\n]');

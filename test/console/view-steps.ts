@@ -100,7 +100,8 @@ export const VIEW_STEPS: Steps = {
     await page.goto(`${url}/#keys?key=/app/flags/beta`);
     await page.getByLabel('Allow editing').check();
     await press(page, 'Edit');
-    await editor(page).fill('我的');
+    await editor(page).press('Control+a');
+    await page.keyboard.insertText('我的');
     const { id } = await client.leases.grant(3600);
     await client.kv.put('/app/flags/beta', 'theirs', { lease: id });
     await see(page, '+ theirs');
