@@ -127,7 +127,7 @@ export const CHINESE: typeof ENGLISH = {
   createdMeanwhile: '未删除：期间有新键被创建。请核对新的数量。',
 
   // Times and latency
-  received: '接收时间',
+  userReceived: '接收时间',
   requestLatency: '请求延迟',
   fsync: 'WAL fsync 耗时',
   commitLatency: '后端提交耗时',
@@ -221,6 +221,13 @@ export const CHINESE: typeof ENGLISH = {
   authDisabled: '未启用身份认证：任何客户端都可以读写所有键。',
 
   // Top
+  userUsage: '各用户用量',
+  userUsageNote: '本成员启动以来的统计',
+  requests: '请求数',
+  refused: '已拒绝',
+  received: '已接收',
+  sent: '已发送',
+  quotas: '配额',
   hotKeys: '热点键',
   hotKeysNote: '本成员收到的请求',
   noRequests: '当前没有请求。',

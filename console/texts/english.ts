@@ -136,7 +136,7 @@ export const ENGLISH = {
   createdMeanwhile: 'Nothing was deleted: keys were created meanwhile. Check the new count.',
 
   // Times and latency
-  received: 'Received',
+  userReceived: 'Received',
   requestLatency: 'Request latency',
   fsync: 'WAL fsync',
   commitLatency: 'Backend commit',
@@ -231,6 +231,13 @@ export const ENGLISH = {
   authDisabled: 'Authentication is disabled: every client may read and write all keys.',
 
   // Top
+  userUsage: 'Usage by user',
+  userUsageNote: 'On this member since it started',
+  requests: 'Requests',
+  refused: 'Refused',
+  received: 'Received',
+  sent: 'Sent',
+  quotas: 'Quotas',
   hotKeys: 'Hot keys',
   hotKeysNote: 'Requests that this member receives',
   noRequests: 'No requests at the moment.',

@@ -1,4 +1,5 @@
 // Owns the view of hot keys and of size by prefix. The member counts only while it is open.
+
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showNumber, showSize } from '../format.ts';
@@ -8,6 +9,7 @@ import { ParamField } from '../parts/fields.tsx';
 import { linkTo, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
+import { TenantCards } from './tenants.tsx';
 
 export function Top({ params: { prefix = '', separator = '/' } }: ViewProps) {
   return (
@@ -18,6 +20,7 @@ export function Top({ params: { prefix = '', separator = '/' } }: ViewProps) {
       </div>
       <Sizes prefix={prefix} separator={separator} />
       <HotKeys key={prefix} prefix={prefix} />
+      <TenantCards />
     </>
   );
 }

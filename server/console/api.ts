@@ -220,6 +220,16 @@ export interface MetricPoint {
   readonly pending: number;
 }
 
+export interface TenantUsage {
+  readonly users: readonly (Record<
+    'requests' | 'refused' | 'receivedBytes' | 'sentBytes' | 'watchers' | 'leases',
+    number
+  > & { readonly user: string })[];
+  readonly quotas: readonly (Record<'usedBytes' | 'maxBytes' | 'usedKeys' | 'maxKeys', number> & {
+    readonly prefix: Binary;
+  })[];
+}
+
 /** By path: the request and the response. */
 export interface Api {
   session: [object, Session];
@@ -237,4 +247,5 @@ export interface Api {
   role: [{ name: string }, Permissions];
   'hot-keys': [HotQuery, HotKeys];
   sizes: [SizeQuery, PrefixSizes];
+  tenants: [object, TenantUsage];
 }

@@ -2,6 +2,7 @@
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
+import type { TenantReports } from '../rpc/tenants/tenant-reports.ts';
 import type { Api, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
@@ -15,6 +16,7 @@ import {
   treeOf,
   treePageOf,
 } from './fields.ts';
+import { binaryOf } from './intervals.ts';
 import { readHistory } from './key-history.ts';
 import type { KeyTraffic } from './key-traffic.ts';
 import { readOutline, readRows } from './key-tree.ts';
@@ -29,6 +31,7 @@ export interface RouteDeps extends LeaseDeps {
   readonly memberName: string;
   readonly auth: AuthStore;
   readonly traffic: KeyTraffic;
+  readonly reports: TenantReports;
   readonly monitor: Monitor;
   readonly writeLimits: Pick<Session, 'txnOpsMax' | 'requestBytesMax'>;
 }
@@ -65,6 +68,13 @@ export function createRoutes(deps: RouteDeps): Routes {
     'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
     'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
     sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
+    tenants: ({ isAdmin, user }) => {
+      const only = isAdmin ? '' : user;
+      const quotas = deps.reports
+        .settings(only)
+        .quotas.map((quota) => ({ ...quota, prefix: binaryOf(quota.prefix) }));
+      return { users: deps.reports.usage(only), quotas };
+    },
     // As with UserGet and RoleGet, users may look at themselves and at their own roles.
     accounts: ({ isAdmin, user }) =>
       isAdmin

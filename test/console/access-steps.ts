@@ -71,6 +71,8 @@ export const ACCESS_STEPS: Steps = {
     const { page, url, client } = stage;
     const tokenNow = () => page.evaluate<string>('sessionStorage.token');
     const token = await tokenNow();
+    for (const prefix of ['/app/', '/secret/'])
+      await client.tenants.setQuota(prefix, { maxKeys: 77 }, { token });
     await press(page, 'Sign out');
     await signIn(page, 'alice');
     const load = () =>
@@ -96,6 +98,9 @@ export const ACCESS_STEPS: Steps = {
         strictEqual(await page.getByRole('alert').count(), 0);
       }
     });
+    await open(page, 'Top');
+    await see(page, '/ 77');
+    match(await page.getByRole('region', { name: 'Usage by user' }).ariaSnapshot(), /alice/);
     const headers = { ...READ, authorization: await tokenNow() };
     for (const path of ['user', 'role'])
       strictEqual(await statusOf(`${url}/api/${path}`, { headers }, '{"name":"root"}'), 403);

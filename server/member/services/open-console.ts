@@ -54,6 +54,7 @@ export async function openConsole(
   const memberName = config.name;
   const handler = createConsoleHandler({
     routes: createRoutes({
+      reports: services.tenancy.reports,
       memberName,
       auth,
       lessor,
