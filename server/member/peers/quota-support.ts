@@ -13,6 +13,8 @@ export class QuotaSupport {
   readonly #logger: Logger;
   readonly #supports: Map<bigint, boolean> = new Map();
   readonly #warned: Set<bigint> = new Set();
+  /** The first entry that may have removed the last quota; -1 if there never was one. */
+  #removalIndex = -1;
 
   constructor(member: MemberParts, logger: Logger) {
     this.#member = member;
@@ -43,7 +45,10 @@ export class QuotaSupport {
 
   /** The messages that may be sent. */
   filter(messages: readonly Message[]): readonly Message[] {
-    if (this.#member.node.applier.tenants.quotas.isEmpty) return messages;
+    const { node, raft } = this.#member;
+    if (!node.applier.tenants.quotas.isEmpty) this.#removalIndex = node.appliedIndex + 1;
+    // The log is truncated a moment after the last quota is removed.
+    else if (raft.firstIndex > this.#removalIndex) return messages;
     return messages.filter((message) => this.#maySend(message));
   }
 

@@ -1,6 +1,6 @@
 // Decides when a user's request starts. While several users are active, each may start the same
-// amount in a turn of the event loop, and the rest waits in the user's own queue. Turns stay short,
-// so a quiet user never waits behind another's backlog, and no capacity is left unused.
+// amount in a turn of the event loop and have little in progress. The rest waits in the user's own
+// queue, so a quiet user never waits behind another's backlog.
 
 import { AssertionError } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
@@ -13,11 +13,14 @@ import {
   ACTIVE_MS,
   COST_UNIT_BYTES,
   LONE_RUNNING_COST_MAX,
+  PACE_MS,
   QUEUED_CALL_BYTES,
   REFUSAL_DELAY_MS,
   REFUSAL_INTERVAL_MS,
+  ROOT_ACTIVE_MS,
   RUNNING_COST_MAX,
   TURN_COST,
+  WINDOW_COST,
 } from './limits.ts';
 import type { QueuedRequest, RequestCall, Tenant } from './tenant.ts';
 
@@ -34,6 +37,8 @@ export class FairScheduler {
   #runningCost = 0;
   #turn = 0;
   #isTurnPlanned = false;
+  #isPacing = false;
+  #rootMs = Number.NEGATIVE_INFINITY;
   /** The user of the last request, its time, and the time of the last request of another user. */
   #lastUser: Tenant | undefined = undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
@@ -46,7 +51,8 @@ export class FairScheduler {
 
   /** Others yield to this tenant for a while. Nobody yields to a caller who has not logged in. */
   markActive(tenant: Tenant, nowMs: number): void {
-    if (tenant.user === '') return;
+    if (tenant.isRoot) this.#rootMs = nowMs;
+    if (tenant.isRoot || tenant.user === '') return;
     if (tenant !== this.#lastUser) this.#otherMs = this.#lastMs;
     this.#lastUser = tenant;
     this.#lastMs = nowMs;
@@ -82,12 +88,17 @@ export class FairScheduler {
   };
 
   #isAlone(tenant: Tenant): boolean {
-    return tenant === this.#lastUser && this.#lastMs - this.#otherMs > ACTIVE_MS;
+    return (
+      tenant === this.#lastUser &&
+      this.#lastMs - this.#otherMs > ACTIVE_MS &&
+      this.#lastMs - this.#rootMs > ROOT_ACTIVE_MS
+    );
   }
 
   #hasSlot(tenant: Tenant): boolean {
     const { runningCost } = tenant;
     if (this.#isAlone(tenant)) return runningCost < LONE_RUNNING_COST_MAX;
+    if (runningCost >= WINDOW_COST && tenant.pacedCost >= WINDOW_COST) return false;
     // The rule of FairShare, with a minimum that no backlog of others takes away.
     return runningCost < Math.max(TURN_COST, RUNNING_COST_MAX - this.#runningCost);
   }
@@ -108,6 +119,7 @@ export class FairScheduler {
     if (tenant.turnCost >= TURN_COST) this.#planTurn();
     if (isIdle) return;
     tenant.runningCost += cost;
+    tenant.pacedCost += cost;
     this.#runningCost += cost;
     call.charge(tenant, cost);
   }
@@ -125,7 +137,17 @@ export class FairScheduler {
       while (tenant.queue.length > 0 && this.#mayStart(tenant)) this.#startQueued(tenant);
       if (tenant.queue.length === 0) this.#backlogged.delete(tenant);
       else if (this.#hasSlot(tenant)) this.#planTurn();
+      else if (!this.#isPacing && tenant.pacedCost > 0) {
+        this.#isPacing = true;
+        this.#scheduler.after(PACE_MS, this.#onPace);
+      }
     }
+  };
+
+  readonly #onPace = (): void => {
+    this.#isPacing = false;
+    for (const tenant of this.#backlogged) tenant.pacedCost = 0;
+    this.#planTurn();
   };
 
   #startQueued(tenant: Tenant): void {

@@ -6,6 +6,13 @@ export const COST_UNIT_BYTES = 4096;
 /** What one user may start in a turn of the event loop while others are active: about 0.1 ms. */
 export const TURN_COST = 8;
 
+/**
+ * What one user may have in progress, and so ahead of another's request. A user may start as much
+ * again in each PACE_MS, so that a slow disk or network does not starve it.
+ */
+export const WINDOW_COST = 16;
+export const PACE_MS = 1;
+
 /** What all users may have in progress; below the apply lag at which writes are refused. */
 export const RUNNING_COST_MAX = 4096;
 
@@ -14,6 +21,9 @@ export const LONE_RUNNING_COST_MAX = 50_000;
 
 /** A user counts as active for so long after a request. Covers clients that poll. */
 export const ACTIVE_MS = 10_000;
+
+/** The same for root, whose periodic checks must not slow down a lone user all the time. */
+export const ROOT_ACTIVE_MS = 1000;
 
 /** Memory of a queued call beside its message. */
 export const QUEUED_CALL_BYTES = 1024;

@@ -54,6 +54,8 @@ export class Tenant implements CallAccount {
   runningCost = 0;
   turnCost = 0;
   turn = 0;
+  /** Cost started since its allowance beyond the window was last renewed. */
+  pacedCost = 0;
   readonly queue: QueuedRequest[] = [];
   readonly #requestRate: RateBucket = new RateBucket();
   readonly #byteRate: RateBucket = new RateBucket();

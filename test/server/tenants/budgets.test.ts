@@ -16,7 +16,12 @@ import { SlicedReads } from '../../../server/node/sliced-reads.ts';
 import { DecompressQueue } from '../../../server/rpc/grpc/decompress-queue.ts';
 import { Places } from '../../../server/rpc/queue/places.ts';
 import { FairScheduler } from '../../../server/rpc/tenants/fair-scheduler.ts';
-import { ACTIVE_MS, RUNNING_COST_MAX, TURN_COST } from '../../../server/rpc/tenants/limits.ts';
+import {
+  ACTIVE_MS,
+  RUNNING_COST_MAX,
+  TURN_COST,
+  WINDOW_COST,
+} from '../../../server/rpc/tenants/limits.ts';
 import { Tenant } from '../../../server/rpc/tenants/tenant.ts';
 
 const nothing = () => undefined;
@@ -212,6 +217,17 @@ it('starts an equal share for each busy user in a turn, and all of root', () => 
     2 * TURN_COST,
     500,
   ]);
+});
+
+it('paces a user whose requests do not finish', () => {
+  const { turn, noisy, quiet } = schedulerRig();
+  quiet.send(1);
+  noisy.send(1000);
+  turn();
+  turn();
+  expect(noisy.started).toBe(WINDOW_COST);
+  for (let i = 0; i < 3; i++) turn();
+  expect(noisy.started).toBe(2 * WINDOW_COST);
 });
 
 it('does not hold back a user who is alone', () => {
