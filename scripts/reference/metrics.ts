@@ -10,7 +10,8 @@ import { entry, page } from './markdown.ts';
 
 const INTRODUCTION = `\`/metrics\` serves them on the client port and on \`--listen-metrics-urls\`. [Monitoring](../monitoring.md) says which to watch; the
 operator has [its own](../operator/metrics.md). These appear with the first event that they count:
-\`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.`;
+\`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
+[Shared clusters](../shared-clusters.md) has those of users, quotas and the audit log.`;
 
 export async function metricsPage(): Promise<string> {
   const lines = describeMetrics(await scrape()).map(({ name, type, help }) =>

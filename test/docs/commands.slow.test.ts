@@ -23,6 +23,7 @@ const PAGES = [
   ['docs/operations.md', 10],
   ['docs/backup.md', 3],
   ['docs/users.md', 10],
+  ['docs/shared-clusters.md', 8],
   ['docs/zh-CN/first-hour.md', 10],
 ] as const;
 
