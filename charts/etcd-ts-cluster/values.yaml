@@ -34,6 +34,8 @@ pod: {}
 tls: {}
 # -- Authentication: enabled, rootSecretRef.
 auth: {}
+# -- Audit log on the standard output of each member: enabled, rules.
+audit: {}
 # -- Continuous archive of the log, for restoring any moment: s3 (required), interval (default: 5s), retention (default: 168h),
 # verify (default: true).
 archive: {}

@@ -122,6 +122,7 @@ function sampleValue(name: string, type: string): unknown {
     pod: { priorityClassName: 'x' },
     tls: { client: { auto: true } },
     auth: { enabled: true },
+    audit: { enabled: true },
     archive: { s3: { bucket: 'backups' } },
     backupPods: { resources: { limits: { memory: '1Gi' } } },
     maintenance: { noSpaceRemedy: true },

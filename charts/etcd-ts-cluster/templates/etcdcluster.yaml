@@ -74,6 +74,10 @@ spec:
   backupPods:
     {{- toYaml . | nindent 4 }}
   {{- end }}
+  {{- with .Values.audit }}
+  audit:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- with .Values.archive }}
   archive:
     {{- toYaml . | nindent 4 }}
