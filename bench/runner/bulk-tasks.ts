@@ -48,10 +48,12 @@ export function runBulkTasks(
       const { pids } = cluster;
       const before = usageOf(pids);
       let cleanUp: unknown;
+      let tookMs = 0;
       const timed = async (): Promise<void> => {
         const startedAt = performance.now();
         cleanUp = await task(connection, cluster);
-        emit(`${name}, ms`, performance.now() - startedAt);
+        tookMs = performance.now() - startedAt;
+        emit(`${name}, ms`, tookMs);
       };
       if (rate === 0) {
         await timed();
@@ -62,10 +64,12 @@ export function runBulkTasks(
         emit(`${name}, first thread, %`, (100 * loopMs) / allMs);
       } else {
         const work = (): Promise<void> => timed().then(() => sleep(AFTER_TASK_MS));
-        const { p99Us, errorCount } = await runLoadDuring(cluster, [...paced, '300'], work);
+        const report = await runLoadDuring(cluster, [...paced, '300'], work);
+        // Without any answer, the writes have waited for the whole task at least.
+        const p99Us = report.operations === 0 ? 1000 * tookMs : report.p99Us;
         emit(`${name}, p99 ms`, p99Us / 1000);
         emit(`${name}, p99 to that without`, p99Us / quietUs);
-        emit('errors', errorCount);
+        emit('errors', report.errorCount);
       }
       if (typeof cleanUp === 'function') await cleanUp();
     }
