@@ -15,6 +15,7 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
+  SWEEP_REST_PARTS,
   SWEEP_RETRY_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
@@ -140,6 +141,7 @@ export class Background {
     const startMs = this.#clock.monotonicMs();
     job.maySweep = this.#store.backend.openSweep !== undefined && !this.#options.isCompactionPaced;
     if (job.maySweep) this.#commit();
+    const hasWriters = this.#store.revision !== this.#sliceRevision;
     const state = this.#compactSteps(job, startMs);
     FAILPOINTS.compactBeforeCommitBatch.hit();
     this.#commit();
@@ -150,8 +152,10 @@ export class Background {
     // etcd: pauses after each full batch; a small compaction is over at once.
     const isPausing = state === 'batch' || state === 'waiting';
     const slice = (): void => this.#compactSlice();
-    if (job.maySweep && !isPausing) this.#resume(job, slice);
-    else this.#scheduler.after(isPausing ? this.#options.compactionPauseMs : 0, slice);
+    if (isPausing) this.#scheduler.after(this.#options.compactionPauseMs, slice);
+    else if (!job.maySweep) this.#scheduler.after(0, slice);
+    else if (!hasWriters || job.sweepRun?.isBlocked === true) this.#resume(job, slice);
+    else this.#scheduler.after(SWEEP_REST_PARTS * (nowMs - startMs), slice);
   }
 
   /** Runs the next slice of a job as soon as it can advance. */

@@ -182,3 +182,6 @@ export const REVISION_SAMPLE_INTERVAL_MS = 300_000;
 
 /** How often a sweep that waits for other bulk work asks the store again. */
 export const SWEEP_RETRY_MS = 20;
+
+/** Beside writers, a compaction that sweeps rests so many times as long as its slice took. */
+export const SWEEP_REST_PARTS = 3;

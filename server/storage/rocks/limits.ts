@@ -162,7 +162,7 @@ export const CHUNKS_IN_FLIGHT = 4;
 
 /** A batch of a sweep. The event loop writes what is left of it in a millisecond at most. */
 export const SWEEP_BLOCKS = 512;
-export const SWEEP_BYTES: number = 1024 * 1024;
+export const SWEEP_BYTES: number = 512 * 1024;
 
 /** Rounds in which a defragmentation's thread copies what was written during the round before. */
 export const COPY_ROUNDS_MAX = 16;
@@ -188,3 +188,7 @@ export const PRELOADS_MAX = 3;
 
 /** A smaller budget for flushes means under 384 MiB of memory, too little for a sweep's thread. */
 export const SWEEP_THREAD_FLUSH_BYTES_MIN: number = 12 * 1024 * 1024;
+
+/** Beside writers, a snapshot rests after a chunk during which the event loop was this busy. */
+export const BUSY_LOOP_SHARE = 0.8;
+export const SNAPSHOT_REST_MS = 2;
