@@ -26,9 +26,12 @@ export function failCall(call: GrpcCall, error: unknown): void {
 
 /**
  * etcd: Lock and Election ask the store as a client does, whose errors have their text and no code.
+ * Limits and quotas, which etcd does not have, keep theirs.
  */
 export function failAsClient(call: GrpcCall, error: unknown): void {
-  if (isEtcdError(error)) call.fail(GrpcStatus.unknown, error.message);
+  const isOfEtcd =
+    isEtcdError(error) && error.code !== 'limitExceeded' && error.code !== 'quotaExceeded';
+  if (isOfEtcd) call.fail(GrpcStatus.unknown, error.message);
   else failCall(call, error);
 }
 

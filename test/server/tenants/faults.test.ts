@@ -102,6 +102,15 @@ it('refuses an outdated JWT for everything that needs root', async () => {
   await root.auth.roleAdd('new');
 });
 
+it('refuses a lock over a quota with ResourceExhausted', async () => {
+  const { root, noisy, post, login } = await sharedEtcd();
+  await root.tenants.setQuota('/noisy/', { maxKeys: 1 });
+  await noisy.kv.put('/noisy/a', '');
+  const lock = { name: b64('/noisy/lock'), lease: `${(await noisy.leases.grant(60)).id}` };
+  const { text } = await post('/v3/lock/lock', lock, await login('noisy'));
+  expect(JSON.parse(text)).toMatchObject({ code: 8, message: expect.stringContaining('quota') });
+});
+
 it('keeps refused writes out of the raft log', async () => {
   const { root, noisy, post } = await sharedEtcd();
   await root.tenants.setQuota('/noisy/', { maxKeys: 1 });
