@@ -7,11 +7,12 @@ import { FlakyReporter } from './test/support/flaky-reporter.ts';
 /** Too slow for `npm test`, or in need of a program that npm does not install. */
 const SLOW = ['test/**/*.slow.test.ts'];
 
-/** These replace modules or measure the memory of their process, so each gets a new one. */
+/** These replace modules or inspect their own process, so each gets a new one. */
 const ISOLATED = [
   'test/lib/process/scheduler.test.ts',
   'test/release/surface.test.ts',
   'test/server/listen/slow-clients.test.ts',
+  'test/server/testing/fake-timers.test.ts',
   'test/server/http2/sender-memory.test.ts',
   'test/server/mvcc/key-index-memory.test.ts',
 ];

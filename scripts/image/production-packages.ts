@@ -10,6 +10,7 @@ interface LockedPackage {
   /** What depends on it works without it. */
   readonly optional?: boolean;
   readonly cpu?: readonly string[];
+  readonly os?: readonly string[];
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
   /** What npm installs beside it. */
@@ -77,7 +78,8 @@ export function lockedPackages(root: string): Readonly<Record<string, LockedPack
 export function packageEntries(root: string, architecture: Architecture): readonly Entry[] {
   const packages = lockedPackages(root);
   const paths = productionPackages(packages).filter((path) => {
-    const { optional = false, cpu } = packages[path] ?? {};
+    const { optional = false, cpu, os } = packages[path] ?? {};
+    if (os !== undefined && !os.includes('linux')) return false;
     if (cpu !== undefined && !cpu.includes(NODE_ARCHITECTURES[architecture])) return false;
     // npm installs those for this machine only.
     return !optional || existsSync(join(root, path));
@@ -95,7 +97,7 @@ function filesOf(root: string, path: string, architecture: Architecture): readon
     if (/(?:^|\/)node_modules(?:\/|$)/.test(file) || LEFT_OUT.test(file)) continue;
     if (/^prebuilds\//.test(file) && !file.startsWith(`prebuilds/${platform}/`)) continue;
     // The image has Debian's C library.
-    if (file.endsWith('.musl.node')) continue;
+    if (/[.-]musl\.node$/.test(file)) continue;
     const source = join(directory, file);
     if (!statSync(source).isFile()) continue;
     entries.push({ kind: 'copy', path: `${APP_ROOT}/${path}/${file}`, mode: 0o644, source });

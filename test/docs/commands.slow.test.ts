@@ -97,7 +97,7 @@ async function otherMember(): Promise<string> {
   return (member?.id ?? 0n).toString(16);
 }
 
-/** A cluster takes one learner at a time. */
+/** A cluster takes one learner at a time, and no first quota while a member has not started. */
 async function removeLearners(): Promise<void> {
   const { members } = await client.cluster.memberList();
   for (const { id, isLearner } of members) if (isLearner) await client.cluster.memberRemove(id);
@@ -116,7 +116,7 @@ async function damagedDirectory(): Promise<string> {
 
 /** The command with what a reader would put in the places of addresses, IDs and directories. */
 async function filledIn(text: string): Promise<string> {
-  if (/member add /.test(text)) await removeLearners();
+  if (/member add |quota set /.test(text)) await removeLearners();
   const unused = await freePort();
   let typed = text
     .replace(/(?:10\.0\.0\.\d+|127\.0\.0\.1):2379/g, server.endpoint)

@@ -6,11 +6,13 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { bundleConsole } from '../../../scripts/bundle-console.ts';
 import { MODE_HEADER } from '../../../server/console/guard.ts';
 import { AuditFile } from '../../../server/log/audit-file.ts';
 import { AuditPolicy } from '../../../server/rpc/audit/audit-policy.ts';
 import { startEtcd } from '../../../server/testing/start.ts';
 import { freePort } from '../../support/free-ports.ts';
+import { ROOT } from '../../support/paths.ts';
 import { b64, sharedEtcd } from './shared-etcd.ts';
 
 function temporary(name: string) {
@@ -33,6 +35,7 @@ it('names who did what through every API, without values or passwords', async ()
     '\ufeffrules:\r\n- kinds: [write, admin, login]\r\n- prefixes: [/quiet/secret]\r\n',
     'utf16le',
   );
+  await bundleConsole(ROOT);
   const page = `http://127.0.0.1:${await freePort()}`;
   const { etcd, quiet, post, login } = await sharedEtcd({
     'audit-log-path': path,
