@@ -168,14 +168,18 @@ function checkFiles(root: string): void {
 /** The store, and passwords. */
 const PACKAGES_WITH_ADDONS = ['@nxtedition/rocksdb', 'bcrypt'];
 
-/** Node and the addons of two packages, each for this machine alone; nothing else is native. */
+/** Node and the addons of these packages, each for this machine alone; nothing else is native. */
 function checkBinaries(root: string, { architecture }: Config): void {
   const wanted = parseArchitecture(architecture);
   const files = readdirSync(join(root, 'opt'), { recursive: true, encoding: 'utf8' });
   const addons = files.filter((file) => /\.(?:node|so|wasm)$/.test(file));
   const packages = addons.map((file) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1]);
-  const isRight = packages.sort().join() === PACKAGES_WITH_ADDONS.join();
-  check(`addons are those of ${PACKAGES_WITH_ADDONS.join(' and ')}: ${addons}`, isRight);
+  // npm installs the optional checksum addon only for the machine that builds the image.
+  const checksum =
+    wanted === parseArchitecture(arch()) ? [`@node-rs/crc32-linux-${arch()}-gnu`] : [];
+  const expected = [...checksum, ...PACKAGES_WITH_ADDONS];
+  const isRight = packages.sort().join() === expected.join();
+  check(`addons are those of ${expected.join(' and ')}: ${addons}`, isRight);
   for (const file of ['usr/local/bin/node', ...addons.map((each) => join('opt', each))]) {
     const head = readFileSync(join(root, file)).subarray(0, 64);
     check(`${file} is for ${architecture}`, isBinaryFor(head, wanted));
