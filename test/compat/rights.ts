@@ -36,15 +36,22 @@ export async function checkRights(bin: string, tally: Tally): Promise<void> {
   await tally.tell('rights', (steps) => compare(bin, steps, { flags: [], rows: ROWS }));
   const flags = [`--auth-token=jwt,sign-method=HS256,priv-key=${compatFile('README.md')},ttl=1h`];
   const rows = ROWS.filter(({ mayNow }) => mayNow === undefined);
-  await tally.tell('rights by old tokens', (steps) => compare(bin, steps, { flags, rows }));
+  await tally.tell('rights by old tokens', (steps) =>
+    compare(bin, steps, { flags, rows, isOld: true }),
+  );
 }
 
 interface Variant {
   readonly flags: readonly string[];
   readonly rows: readonly Row[];
+  readonly isOld?: boolean;
 }
 
-async function compare(bin: string, steps: Tally, { flags, rows }: Variant): Promise<void> {
+async function compare(
+  bin: string,
+  steps: Tally,
+  { flags, rows, isOld = false }: Variant,
+): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'etcd-rights-'));
   const started: MemberProcess[] = [];
   try {
@@ -64,7 +71,8 @@ async function compare(bin: string, steps: Tally, { flags, rows }: Variant): Pro
       ...{ ...common, dataDir: join(root, 'ours') },
       ...{ clientPort: oursPort, peerPort: oursPeer },
     });
-    for (const row of rows) await steps.run(`rights: ${row.name}`, () => play(row, etcd, ours));
+    for (const row of rows)
+      await steps.run(`rights: ${row.name}`, () => play(row, etcd, ours, isOld));
     for (const { calls } of [etcd, ours]) calls.close();
   } finally {
     for (const member of started) await member.kill();
@@ -72,16 +80,29 @@ async function compare(bin: string, steps: Tally, { flags, rows }: Variant): Pro
   }
 }
 
-async function play(row: Row, etcd: Side, ours: Side): Promise<string> {
+async function play(row: Row, etcd: Side, ours: Side, isOld: boolean): Promise<string> {
   const wrong: string[] = [];
   for (const asker of etcd.askers.keys()) {
     // Who may not is not even let into the hole: both stores stay alike.
     const expected = refusalNow(row, asker) ?? (await ask(etcd, row, judged(row, asker)));
-    const found = await ask(ours, row, asker);
+    let found = await ask(ours, row, asker);
+    if (isOld && asker === 'root' && isAdministration(row)) {
+      if (found !== told('authOldRevision')) wrong.push(`root's outdated token: ours ${found}`);
+      const askers = new Map([[asker, await tokenOf(ours.calls, asker)]]);
+      found = await ask({ ...ours, askers }, row, asker);
+    }
     if (found !== expected) wrong.push(`${asker}: etcd ${expected}\n${asker}: ours ${found}`);
   }
   if (wrong.length > 0) throw new Error(wrong.join('\n'));
   return '';
+}
+
+/** etcd accepts root's outdated JWT for these. Ours refuses it, and needs a new one. */
+function isAdministration({ name, path }: Row): boolean {
+  const isOfAdmin = /^(?:Auth\/(?!Authenticate)|Cluster\/Member(?:Remove|Update|Promote))/.test(
+    path,
+  );
+  return isOfAdmin || name === 'keys of no such lease';
 }
 
 /** What the newest releases answer; undefined where etcd is asked. */
