@@ -15,8 +15,10 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
+  SWEEP_REST_MS_MIN,
   SWEEP_REST_PARTS,
   SWEEP_RETRY_MS,
+  WRITERS_ACTIVE_MS,
 } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 
@@ -47,6 +49,8 @@ export class Background {
   #batchRecords = 0;
   /** The store's revision at the last slice. */
   #sliceRevision = 0;
+  /** When a slice last found that the store had been written. */
+  #writtenMs = Number.NEGATIVE_INFINITY;
   #compactionWaiters: (() => void)[] = [];
   #isStopped = false;
 
@@ -141,7 +145,8 @@ export class Background {
     const startMs = this.#clock.monotonicMs();
     job.maySweep = this.#store.backend.openSweep !== undefined && !this.#options.isCompactionPaced;
     if (job.maySweep) this.#commit();
-    const hasWriters = this.#store.revision !== this.#sliceRevision;
+    if (this.#store.revision !== this.#sliceRevision) this.#writtenMs = startMs;
+    const hasWriters = startMs - this.#writtenMs < WRITERS_ACTIVE_MS;
     const state = this.#compactSteps(job, startMs);
     FAILPOINTS.compactBeforeCommitBatch.hit();
     this.#commit();
@@ -154,8 +159,12 @@ export class Background {
     const slice = (): void => this.#compactSlice();
     if (isPausing) this.#scheduler.after(this.#options.compactionPauseMs, slice);
     else if (!job.maySweep) this.#scheduler.after(0, slice);
-    else if (!hasWriters || job.sweepRun?.isBlocked === true) this.#resume(job, slice);
-    else this.#scheduler.after(SWEEP_REST_PARTS * (nowMs - startMs), slice);
+    else if (!hasWriters || job.sweepRun?.sweep === undefined) this.#resume(job, slice);
+    else
+      this.#scheduler.after(
+        Math.max(SWEEP_REST_MS_MIN, SWEEP_REST_PARTS * (nowMs - startMs)),
+        slice,
+      );
   }
 
   /** Runs the next slice of a job as soon as it can advance. */

@@ -185,3 +185,7 @@ export const SWEEP_RETRY_MS = 20;
 
 /** Beside writers, a compaction that sweeps rests so many times as long as its slice took. */
 export const SWEEP_REST_PARTS = 3;
+export const SWEEP_REST_MS_MIN = 3;
+
+/** Writers count as present for so long after a write: they may be waiting for the disk. */
+export const WRITERS_ACTIVE_MS = 200;

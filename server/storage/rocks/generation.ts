@@ -91,7 +91,10 @@ export class Generation {
     this.#borrowers = new Set();
     this.#syncs = new Set();
     this.#syncedLogs = new SyncedLogsFile(directory);
-    this.#writeback = new TableWriteback(directory, () => this.#isFlushing());
+    this.#writeback = new TableWriteback(
+      directory,
+      () => this.#isFlushing() || this.#isCompacting(),
+    );
     this.#logWriteback = new LogWriteback(directory);
     this.#putBytes = 0;
     this.#closing = undefined;
@@ -387,6 +390,11 @@ export class Generation {
     return (
       this.#waitingMemtables() >= (this.flushBytes < FLUSH_BYTES_MAX ? MEMTABLES_PER_FLUSH : 1)
     );
+  }
+
+  #isCompacting(): boolean {
+    if (this.#closing !== undefined) return false;
+    return Number(native.db_get_property(this.#db, 'rocksdb.num-running-compactions')) > 0;
   }
 
   #waitingMemtables(): number {

@@ -90,10 +90,10 @@ export const VIEW_GATE_MS = 4;
 export const VIEW_GATE_TRIES = 20;
 
 /**
- * Added to the "nice" of a thread that does bulk work: about a tenth of the event loop's
+ * Added to the "nice" of a thread that does bulk work: about a third of the event loop's
  * share of a processor that both want.
  */
-export const THREAD_PRIORITY = 10;
+export const THREAD_PRIORITY = 5;
 
 /** The file of a generation that holds what the next start need not compute; kept-image.ts. */
 export const IMAGE_FILE = 'index.image';
@@ -188,7 +188,3 @@ export const PRELOADS_MAX = 3;
 
 /** A smaller budget for flushes means under 384 MiB of memory, too little for a sweep's thread. */
 export const SWEEP_THREAD_FLUSH_BYTES_MIN: number = 12 * 1024 * 1024;
-
-/** Beside writers, a snapshot rests after a chunk during which the event loop was this busy. */
-export const BUSY_LOOP_SHARE = 0.8;
-export const SNAPSHOT_REST_MS = 2;

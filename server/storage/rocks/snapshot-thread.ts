@@ -1,21 +1,13 @@
 // Exports a snapshot in a thread: to a file, or as a stream that needs no room on the disk.
 
-import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { must } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import { sleep } from '../../../lib/process/real-timers.ts';
 import type { BboltFile } from '../bbolt/bbolt-writer.ts';
 import { LeafCounter } from '../bbolt/stream-layout.ts';
 import { SnapshotExportError } from './errors.ts';
 import { buffersOf } from './free-buffers.ts';
-import {
-  BUSY_LOOP_SHARE,
-  CHUNKS_IN_FLIGHT,
-  SNAPSHOT_REST_MS,
-  VIEW_GATE_MS,
-  VIEW_GATE_TRIES,
-} from './limits.ts';
+import { CHUNKS_IN_FLIGHT, VIEW_GATE_MS, VIEW_GATE_TRIES } from './limits.ts';
 import type { RocksBackend } from './rocks-backend.ts';
 import { StoreThread } from './store-thread.ts';
 import { ViewGate } from './view-gate.ts';
@@ -47,13 +39,8 @@ export class SnapshotReader {
   readonly #chunks: Promise<Uint8Array>[] = [];
   #chunk: Uint8Array = EMPTY_BYTES;
   #at = 0;
-  readonly #store: RocksBackend;
-  /** At the last chunk. */
-  #storeBytes = 0;
-  #loop: EventLoopUtilization | undefined = undefined;
 
-  private constructor(store: RocksBackend, thread: StoreThread, totalBytes: number) {
-    this.#store = store;
+  private constructor(thread: StoreThread, totalBytes: number) {
     this.#thread = thread;
     this.totalBytes = totalBytes;
     while (this.#chunks.length < CHUNKS_IN_FLIGHT) this.#ask();
@@ -75,7 +62,7 @@ export class SnapshotReader {
     if (thread === undefined) return undefined;
     try {
       const plan = { leafCount: leaves.leafCount, leafPages: leaves.pageCount, isHashed };
-      return new SnapshotReader(options.store, thread, await thread.call('beginExport', plan));
+      return new SnapshotReader(thread, await thread.call('beginExport', plan));
     } catch (cause) {
       await thread.close();
       return fail(cause);
@@ -86,7 +73,6 @@ export class SnapshotReader {
   async read(sizeBytes: number): Promise<Uint8Array> {
     if (this.#at === this.#chunk.length) {
       this.#ask();
-      if (this.#delaysWriters()) await sleep(SNAPSHOT_REST_MS);
       this.#chunk = await must(this.#chunks.shift(), 'a chunk was asked for').catch(fail);
       this.#at = 0;
     }
@@ -102,14 +88,6 @@ export class SnapshotReader {
 
   close(): Promise<void> {
     return this.#thread.close();
-  }
-
-  #delaysWriters(): boolean {
-    const hasWriters = this.#store.sizeInUseBytes() !== this.#storeBytes;
-    const { utilization } = performance.eventLoopUtilization(this.#loop);
-    this.#storeBytes = this.#store.sizeInUseBytes();
-    this.#loop = performance.eventLoopUtilization();
-    return hasWriters && utilization > BUSY_LOOP_SHARE;
   }
 
   /** Gives the current chunk back to be filled again. */

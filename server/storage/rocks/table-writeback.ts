@@ -22,7 +22,7 @@ export class TableWriteback {
   readonly #sync: SyncFile;
   #running: Promise<void> | undefined;
 
-  /** `isFlushing`: whether a memtable is on its way to a table now. */
+  /** `isFlushing`: whether RocksDB is writing a table now, in a flush or a compaction. */
   constructor(directory: string, isFlushing: () => boolean, sync: SyncFile = fdatasync) {
     this.#directory = directory;
     this.#isFlushing = isFlushing;
