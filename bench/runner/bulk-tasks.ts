@@ -40,6 +40,7 @@ export function runBulkTasks(
     await fill(cluster, keyCount, SIZES);
     await runLoad(cluster, [...puts, ...SIZES, '--total', `${keyCount}`, '--warmup', '0']);
     const paced = [...puts, '--rate', `${rate}`, '--warmup', '0.5', '--seconds'];
+    await cluster.idleRssBytes();
     const quietUs = rate === 0 ? 0 : (await runLoad(cluster, [...paced, '2'])).p99Us;
     if (rate > 0) emit('p99 without a task, ms', quietUs / 1000);
     const connection = await Connection.open(cluster.endpoints[0] ?? '');

@@ -18,13 +18,14 @@ const HEADLINES: readonly Headline[] = [
   ['events to 1,000 watchers', 'fan-out', 'rate', '/s'],
   ['p99 at 10,000 puts/s, 3 members', 'put-paced/3', 'p99 ms', 'ms'],
   ["first write after the leader's kill -9", 'leader-kill', 'first write ms', 'ms'],
-  ['restart with 1 million keys', 'large', 'restart ms', 'ms'],
   ['memory with 1 million keys', 'large', 'memory after restart', 'MB'],
   ['memory of an empty member', 'fresh', 'memory MB', 'MB'],
-  ['stop with 10 million keys', 'huge', 'stop ms', 'ms'],
-  ['a learner joins, 1 GiB', 'learner', 'joined after seconds', 's'],
-  ['HashKV at half load', 'maintenance', 'hash, seconds', 's'],
-  ['defragmentation at half load', 'maintenance', 'defragmentation, seconds', 's'],
+  ['start after kill -9, 10 million keys', 'restarts', 'start after kill -9, ms', 'ms'],
+  ['HashKV, compacted store', 'tasks-4000', 'HashKV after it, ms', 'ms'],
+  ['snapshot save', 'tasks-4000', 'snapshot save, ms', 'ms'],
+  ['a learner joins', 'tasks-4000', 'a learner joins, ms', 'ms'],
+  ['physical compaction', 'tasks-4000', 'physical compaction, ms', 'ms'],
+  ['defragmentation', 'tasks-4000', 'defragmentation, ms', 'ms'],
 ];
 
 /** The page with its first table replaced. */
