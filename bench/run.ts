@@ -32,11 +32,20 @@ async function runExperiment(
 ): Promise<void> {
   const { row, run, size = 0 } = experiment;
   for (let round = 0; round < (experiment.isOnce ? 1 : settings.rounds); round++) {
-    for (const { name, binary } of orderOf(systemsOf(settings, experiment), round)) {
-      const emit = (figure: string, value: number): void => {
+    const sides = orderOf(systemsOf(settings, experiment), round).map(({ name, binary }) => ({
+      name,
+      binary,
+      emit: (figure: string, value: number): void => {
         printErrorLine(`  ${name} ${row}: ${figure} ${value.toFixed(2)}`);
         samples.add(name, row, figure, value);
-      };
+      },
+    }));
+    if (typeof run !== 'function') {
+      await run.together(sides).catch((error) => samples.fail(OURS, row, messageOf(error)));
+      printErrorLine(`${elapsedText()}: ${row}, round ${round + 1}`);
+      continue;
+    }
+    for (const { name, binary, emit } of sides) {
       await run(binary, emit, size).catch((error) => samples.fail(name, row, messageOf(error)));
       printErrorLine(`${elapsedText()}: ${row}, round ${round + 1}, ${name}`);
     }

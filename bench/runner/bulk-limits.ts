@@ -1,5 +1,5 @@
-// The experiments that go with the bulk tasks: restarts of a large member, a memory limit, a
-// watcher that catches up, and single requests, which the layout for bulk work must not slow down.
+// The experiments that go with the bulk tasks: restarts of a large member, a memory limit, and a
+// watcher that catches up.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
@@ -22,15 +22,6 @@ const AFTER_FILL_MS = 12_000;
 const PUTS_BEFORE_RESTART = 50_000;
 const CHURN_KEYS = 100_000;
 const COMPACTION_INTERVAL_MS = 15_000;
-const COLD_KEYS = ['--key-space-size', '500000', '--fill', 'never'];
-
-export const REQUEST_LOADS: readonly (readonly [name: string, load: readonly string[]])[] = [
-  ['put', ['put', ...MANY, ...COLD_KEYS]],
-  ['get, not cached', ['range', ...MANY, ...COLD_KEYS]],
-  ['get', ['range', ...MANY]],
-  ['transaction', ['txn-mixed', ...MANY]],
-  ['put, one client', ['put', '--conns', '1', '--clients', '1']],
-];
 
 /** The fill takes minutes, so all rounds share it. */
 export function runRestarts(binary: string, emit: Emit, keyCount: number): Promise<void> {
@@ -97,16 +88,5 @@ export function runCatchUp(binary: string, emit: Emit, eventCount: number): Prom
     await openWatchers(connections, { count: 1, requestOf, listener });
     await awaitEvents(listener, eventCount);
     emit('rate', (1000 * eventCount) / (performance.now() - startedAt));
-  });
-}
-
-export function runRequests(binary: string, emit: Emit): Promise<void> {
-  return withCluster(binary, 1, async (cluster) => {
-    await fill(cluster, Number(COLD_KEYS[1]), []);
-    for (const [name, load] of REQUEST_LOADS) {
-      const report = await runLoad(cluster, [...load, '--seconds', '2']);
-      emit(name, report.operationsPerSecond);
-      emit('errors', report.errorCount);
-    }
   });
 }

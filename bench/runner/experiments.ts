@@ -2,7 +2,7 @@
 // chooses among them by name.
 
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
-import { runCatchUp, runMemoryLimit, runRequests, runRestarts } from './bulk-limits.ts';
+import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
 import { runBulkTasks } from './bulk-tasks.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
 import { runFanOut, runIdleWatchers, runStalledWatchers } from './fan-out.ts';
@@ -13,6 +13,7 @@ import { runLargeDeletion, runLargeReads, runRangeStream } from './large-request
 import { runLayers } from './layers.ts';
 import { runLearner } from './learner.ts';
 import { runMaintenance } from './maintenance.ts';
+import { runRequests, type Side } from './requests.ts';
 import type { Emit } from './samples.ts';
 import { LAYER_SCENARIOS } from './scenarios.ts';
 
@@ -28,8 +29,10 @@ export interface Experiment {
   readonly isBesideBaseline?: true;
   /** It is so long that it has one round. */
   readonly isOnce?: true;
-  /** One round. */
-  readonly run: (binary: string, emit: Emit, size: number) => Promise<void>;
+  /** One round, of one program or of all together. */
+  readonly run:
+    | ((binary: string, emit: Emit, size: number) => Promise<void>)
+    | { readonly together: (sides: readonly Side[]) => Promise<void> };
 }
 
 const SIZE = 'Size';
@@ -90,7 +93,7 @@ export const BULK_EXPERIMENTS: readonly Experiment[] = [
     section: RELEASED,
     about: 'requests a second, 500 000 keys',
     isBesideBaseline: true,
-    run: runRequests,
+    run: { together: runRequests },
   },
 ];
 

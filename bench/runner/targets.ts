@@ -1,8 +1,8 @@
 // Owns the table of targets: what of the measured is compared with etcd, and how far ours must
 // come. A run reports those of the rows that it measured.
 
-import { REQUEST_LOADS } from './bulk-limits.ts';
 import { BULK_TASKS } from './bulk-tasks.ts';
+import { REQUEST_LOADS } from './requests.ts';
 import type { Samples } from './samples.ts';
 import { type Figure, figureOf } from './statistics.ts';
 
