@@ -4,9 +4,9 @@
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
-import type { CompactMarks, IndexImage } from './image-reader.ts';
-import { KeyIndex } from './key-index.ts';
-import { KeyValueReader } from './key-value.ts';
+import type { CompactMarks } from './image-reader.ts';
+import type { IndexBuilder } from './index-builder.ts';
+import type { KeyIndex } from './key-index.ts';
 import { RESTORE_BATCH_RECORDS } from './limits.ts';
 import { decodeMainRevision } from './stored-revision.ts';
 
@@ -43,39 +43,23 @@ export function readCompactMarks(backend: Backend): CompactMarks {
 
 export class RestoreJob {
   readonly #backend: Backend;
-  readonly #index: KeyIndex;
+  readonly #builder: IndexBuilder;
   readonly #onLease: LeaseFound | undefined;
   readonly #onDone: (restored: Restored) => void;
-  readonly #reader: KeyValueReader = new KeyValueReader();
-  /** Lease of every live key that has one, by index row. */
-  readonly #leases: Map<number, bigint>;
   #leaseWalk: IterableIterator<[number, bigint]> | undefined = undefined;
-  #main = 1;
-  #sub = 0;
-  #revision = 1;
-  /** The image may know records up to this revision. */
-  readonly #imageEnd: number;
-  readonly #imageRevision: number;
-  #recordCount = 0;
   #done = false;
 
-  /** With an image only the records that came after its beginning are read. */
+  /** Reads the records that the builder does not have yet. */
   constructor(
     backend: Backend,
-    image: IndexImage | undefined,
+    builder: IndexBuilder,
     onDone: (restored: Restored) => void,
     onLease: LeaseFound | undefined,
   ) {
     this.#backend = backend;
-    this.#index = image?.index ?? new KeyIndex();
-    this.#leases = image?.leases ?? new Map();
+    this.#builder = builder;
     this.#onDone = onDone;
     this.#onLease = onLease;
-    this.#imageEnd = image?.ended ?? 0;
-    this.#imageRevision = image?.begun ?? 0;
-    if (image === undefined) return;
-    this.#revision = image.begun;
-    this.#main = image.begun + 1;
   }
 
   get done(): boolean {
@@ -84,17 +68,17 @@ export class RestoreJob {
 
   /** The index as far as it is rebuilt. */
   get index(): KeyIndex {
-    return this.#index;
+    return this.#builder.index;
   }
 
   /** The revision at which the image it began with was begun; 0 without one. */
   get imageRevision(): number {
-    return this.#imageRevision;
+    return this.#builder.imageRevision;
   }
 
   /** Records read so far. */
   get recordCount(): number {
-    return this.#recordCount;
+    return this.#builder.recordCount;
   }
 
   /** Reads one batch; true when the store is ready. Throws CorruptRecordError. */
@@ -112,47 +96,13 @@ export class RestoreJob {
 
   #readBatch(): void {
     const records = this.#backend.scanRevisions(
-      this.#main,
-      this.#sub,
+      this.#builder.nextMain,
+      this.#builder.nextSub,
       Number.MAX_SAFE_INTEGER,
       RESTORE_BATCH_RECORDS,
     );
-    for (let i = 0; i < records.length; i++) this.#readRecord(records[i] as RevisionRecord);
-    if (records.length < RESTORE_BATCH_RECORDS) this.#leaseWalk = this.#leases.entries();
-  }
-
-  #readRecord(record: RevisionRecord): void {
-    this.#main = record.main;
-    this.#sub = record.sub + 1;
-    this.#revision = record.main;
-    this.#recordCount++;
-    const reader = this.#reader;
-    reader.read(record.value);
-    if (record.main <= this.#imageEnd && this.#isInImage(record)) return;
-    if (record.tombstone) {
-      this.#index.restoreTombstone(reader.key(), record.main, record.sub);
-      if (this.#leases.size > 0) this.#leases.delete(this.#index.find(reader.key()));
-    } else {
-      // etcdutl snapshot restore --bump-revision leaves a record with no bytes at all. etcd holds
-      // it for a put of the empty key, which no request can name, and keeps it in every digest;
-      // version 0 would say it was deleted.
-      const version = Math.max(reader.version, 1);
-      const row = this.#index.restorePut(
-        reader.key(),
-        record.main,
-        record.sub,
-        reader.create,
-        version,
-      );
-      if (reader.hasLease) this.#leases.set(row, reader.lease());
-      else if (this.#leases.size > 0) this.#leases.delete(row);
-    }
-  }
-
-  /** The walk that made the image came by the key after the record was written. */
-  #isInImage({ main, sub }: RevisionRecord): boolean {
-    const row = this.#index.find(this.#reader.key());
-    return row !== 0 && this.#index.isKnown(row, main, sub);
+    for (let i = 0; i < records.length; i++) this.#builder.add(records[i] as RevisionRecord);
+    if (records.length < RESTORE_BATCH_RECORDS) this.#leaseWalk = this.#builder.leases.entries();
   }
 
   #attachBatch(walk: IterableIterator<[number, bigint]>): void {
@@ -163,8 +113,8 @@ export class RestoreJob {
         return;
       }
       const [row, lease] = next.value;
-      assert(this.#index.isLive(row), 'a key with a lease is live');
-      this.#onLease?.(this.#index.keyCopy(row), lease);
+      assert(this.#builder.index.isLive(row), 'a key with a lease is live');
+      this.#onLease?.(this.#builder.index.keyCopy(row), lease);
     }
   }
 
@@ -175,9 +125,9 @@ export class RestoreJob {
   #finish(): void {
     this.#done = true;
     const { finished, scheduled } = readCompactMarks(this.#backend);
-    this.#leases.clear();
+    this.#builder.leases.clear();
     this.#onDone({
-      revision: Math.max(this.#revision, finished, scheduled, 1),
+      revision: Math.max(this.#builder.revision, finished, scheduled, 1),
       finishedCompact: finished,
       scheduledCompact: scheduled > finished ? scheduled : 0,
     });

@@ -10,6 +10,7 @@ import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { CompactionJob, HashKvJob, type JobHost } from './background-jobs.ts';
 import type { WatchSource } from './event-batch.ts';
 import { fitImage, type IndexImage } from './image-reader.ts';
+import { IndexBuilder } from './index-builder.ts';
 import { type ImageHost, ImageJob, type LeaseOf } from './index-image.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
@@ -111,9 +112,10 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /**
    * Starts rebuilding the store from its backend, or from the one of a received snapshot. `onLease`
    * is told every live key that has a lease. An image of the index, if it can be used, is taken
-   * over and replaces reading the records. Watchers stay and are brought up to date afterwards.
+   * over and replaces reading the records, as does a builder that was given this backend's records.
+   * Watchers stay and are brought up to date afterwards.
    */
-  restore(onLease?: LeaseFound, backend?: Backend, image?: IndexImage): RestoreJob {
+  restore(onLease?: LeaseFound, backend?: Backend, known?: IndexImage | IndexBuilder): RestoreJob {
     assert(!this.#txn.isOpen, 'no restore inside a transaction');
     this.#ready = false;
     this.#epoch++;
@@ -129,7 +131,9 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     const marks = readCompactMarks(this.#backend);
     const job = new RestoreJob(
       this.#backend,
-      image && fitImage(image, this.#backend, marks),
+      known instanceof IndexBuilder
+        ? known
+        : new IndexBuilder(known && fitImage(known, this.#backend, marks)),
       (restored) => {
         assert(epoch === this.#epoch, 'one restore at a time');
         this.#finishRestore(restored);

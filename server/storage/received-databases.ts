@@ -8,14 +8,16 @@ import { META_PAGES, readStreamMark } from './bbolt/stream-layout.ts';
 import type { Generation } from './rocks/generation.ts';
 import { generationNumber, readReceivedPointer, writePointer } from './rocks/pointer.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
-import { importSnapshot, importStream } from './rocks/snapshot-file.ts';
+import { importSnapshot, importStream, type RecordSink } from './rocks/snapshot-file.ts';
 import { receiveDatabase } from './snapshot-receive.ts';
 
-export class ReceivedDatabases {
+export class ReceivedDatabases<Sink extends RecordSink> {
   readonly #store: RocksBackend;
   readonly #pathOf: (index: number) => string;
   /** By the index of their raft snapshot. */
   readonly #generations: Map<number, Generation> = new Map();
+  /** The sink of the newest generation that had one. Each may be as large as an index. */
+  #filled: { readonly index: number; readonly sink: Sink } | undefined = undefined;
   /** Pointers are written one at a time: two copies of a snapshot share a file. */
   #naming: Promise<void> = Promise.resolve();
 
@@ -30,6 +32,7 @@ export class ReceivedDatabases {
     index: number,
     mayRest: () => boolean,
     onSynced: (seconds: number) => void,
+    sink?: Sink,
   ): Promise<number> {
     const path = this.#pathOf(index);
     const { head, chunks } = await peek(body, META_PAGES * PAGE_BYTES);
@@ -38,13 +41,14 @@ export class ReceivedDatabases {
     let sizeBytes = 0;
     let filledMs = 0;
     const generation = await replacer.build(async (empty) => {
-      sizeBytes = await importStream(empty, chunks);
+      sizeBytes = await importStream(empty, chunks, sink);
       filledMs = performance.now();
     });
     onSynced((performance.now() - filledMs) / 1000);
     // An earlier copy may be in the middle of its installation.
     const kept = this.#generations.get(index) ?? generation;
     this.#generations.set(index, kept);
+    if (kept === generation) this.#filled = sink && { index, sink };
     const named = this.#naming.then(() => writePointer(path, generationNumber(kept.path)));
     this.#naming = named.catch(() => undefined);
     if (kept !== generation) await replacer.discard(generation);
@@ -52,15 +56,21 @@ export class ReceivedDatabases {
     return sizeBytes;
   }
 
-  /** Replaces the content of the store, also with what an earlier process has received. */
-  async install(index: number): Promise<void> {
+  /**
+   * Replaces the content of the store, also with what an earlier process has received. Returns the
+   * sink that was given exactly these records, if there is one.
+   */
+  async install(index: number): Promise<Sink | undefined> {
     const path = this.#pathOf(index);
     const number = await readReceivedPointer(path);
-    if (number === undefined) return importSnapshot(this.#store, path);
+    if (number === undefined) return importSnapshot(this.#store, path).then(() => undefined);
     const { replacer } = this.#store;
-    return replacer.replaceWith(
-      async () => this.#generations.get(index) ?? replacer.reopen(number),
-    );
+    let sink: Sink | undefined;
+    await replacer.replaceWith(async () => {
+      if (this.#filled?.index === index) sink = this.#filled.sink;
+      return this.#generations.get(index) ?? replacer.reopen(number);
+    });
+    return sink;
   }
 
   /** Discards the streamed databases up to an index, which the store has reached. */
@@ -68,6 +78,7 @@ export class ReceivedDatabases {
     for (const [index, generation] of this.#generations) {
       if (index > upTo) continue;
       this.#generations.delete(index);
+      if (this.#filled?.index === index) this.#filled = undefined;
       await rm(this.#pathOf(index), { force: true });
       await this.#store.replacer.discard(generation);
     }

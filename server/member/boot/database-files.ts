@@ -1,6 +1,8 @@
 // Locates databases in transit: they are files beside the member's raft snapshots.
+
 import { rm } from 'node:fs/promises';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
+import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
@@ -10,7 +12,9 @@ import { RECEIVED_LOOK_MS } from '../parts/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
 
 export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Databases {
-  const received = new ReceivedDatabases(store, (index) => snapshots.databasePath(index));
+  const received = new ReceivedDatabases<IndexBuilder>(store, (index) =>
+    snapshots.databasePath(index),
+  );
   // Raft may ignore a snapshot, and its open database takes memory.
   const releaseOnceBehind = (index: number): void => {
     if (!received.has(index)) return;
@@ -23,8 +27,10 @@ export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Da
   };
   return {
     openExports: (logger) => new SnapshotExports({ store, directory: snapshots.path, logger }),
-    receive: (body, index, mayRest, onSynced) =>
-      received.receive(body, index, mayRest, onSynced).finally(() => releaseOnceBehind(index)),
+    receive: (body, index, mayRest, onSynced, builder) =>
+      received
+        .receive(body, index, mayRest, onSynced, builder)
+        .finally(() => releaseOnceBehind(index)),
     install: (index) => received.install(index),
     release: async (index) => {
       await received.release(index);

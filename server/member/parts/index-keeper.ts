@@ -29,7 +29,8 @@ import {
 
 export interface IndexKeeperDeps {
   readonly store: Pick<MvccStore, 'beginImage' | 'stats' | 'index' | 'compactRevision'>;
-  readonly backend: Pick<RocksBackend, 'beginImage' | 'hasImage'>;
+  readonly backend: Pick<RocksBackend, 'beginImage' | 'hasImage'> &
+    Partial<Pick<RocksBackend, 'openReadCount'>>;
   /** The lease of a key, 0n for none. */
   readonly leaseOf: LeaseOf;
   readonly clock: Clock;
@@ -178,7 +179,9 @@ export class IndexKeeper {
         busyMs += tookMs;
         if (piece === undefined || this.#isGivenUp(changes)) break;
         await file.write(piece);
-        if (!this.#isStopping && !this.#isIdle) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
+        // Someone waits for a snapshot or a compaction, and nobody for the image.
+        const isBusy = !this.#isIdle || (backend.openReadCount?.() ?? 0) > 0;
+        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
       }
     } catch (error) {
       await file.abandon().catch(() => undefined);

@@ -142,3 +142,9 @@ export const CPU_INFO_BYTES: number = 8 * 1024;
 
 /** How often it is checked whether the log has overtaken a received snapshot. */
 export const RECEIVED_LOOK_MS = 10_000;
+
+/**
+ * A member with at most so many records, about 10 MB of index, indexes a snapshot as it arrives. A
+ * larger one would need memory for two indexes, so it reads the snapshot again afterwards.
+ */
+export const SMALL_INDEX_RECORDS_MAX = 100_000;

@@ -1,9 +1,11 @@
 // What a member needs of its storage, whether that is a disk (open-storage.ts) or memory
 // (server/embed). Types only: nothing here loads RocksDB.
+
 import type { Backend } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Member } from '../../cluster/member.ts';
 import type { IndexImage } from '../../mvcc/image-reader.ts';
+import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
@@ -60,9 +62,10 @@ export interface Databases {
     index: number,
     mayRest: () => boolean,
     onSynced: (seconds: number) => void,
+    builder?: IndexBuilder,
   ): Promise<number>;
-  /** Replaces the content of the store with what was received. */
-  install(index: number): Promise<void>;
+  /** Replaces the content of the store with what was received, and returns its builder if used. */
+  install(index: number): Promise<IndexBuilder | undefined>;
   /** Deletes what was received up to that snapshot. */
   release(index: number): Promise<void>;
 }

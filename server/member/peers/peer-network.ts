@@ -24,6 +24,7 @@ import type {
 } from '../../cluster/transport/types.ts';
 import type { FirstLook } from '../../listen/types.ts';
 import type { Logging } from '../../log/logging.ts';
+import { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LeaseAccess } from '../../node/lease-access.ts';
 import { type Message, MessageType, type SnapshotMetadata } from '../../raft/types.ts';
 import { v2SnapshotData } from '../boot/v2-content.ts';
@@ -31,6 +32,7 @@ import { checkPromotion } from '../parts/call-access.ts';
 import {
   APPLY_POLL_MS,
   APPLY_WAIT_MS,
+  SMALL_INDEX_RECORDS_MAX,
   SNAPSHOT_CATCH_UP_MS,
   SNAPSHOT_LOOK_MS,
 } from '../parts/limits.ts';
@@ -181,11 +183,13 @@ function createSnapshotPort(member: MemberParts, logging: Logging): SnapshotPort
       const index = message.snapshot?.metadata.index ?? 0;
       const { snapDbSaveSeconds, snapDbFsyncSeconds } = member.metrics;
       const startMs = performance.now();
+      const { size, historyCount } = member.store.index;
       const sizeBytes = await member.storage.databases.receive(
         body,
         index,
         () => isDispensable(member.book),
         (seconds) => snapDbFsyncSeconds.observe(seconds),
+        size + historyCount <= SMALL_INDEX_RECORDS_MAX ? new IndexBuilder() : undefined,
       );
       snapDbSaveSeconds.observe((performance.now() - startMs) / 1000);
       logger.info('received and saved database snapshot', {

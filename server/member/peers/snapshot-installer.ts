@@ -7,6 +7,7 @@ import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { parseV2Store } from '../../cluster/v2-store-reader.ts';
+import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { BACKGROUND_SLICE_MS } from '../../node/limits.ts';
 import type { SnapshotInstaller } from '../../node/ports.ts';
@@ -71,7 +72,7 @@ async function install(
   logger.info('applying snapshot', { 'incoming-leader-snapshot-index': index });
   await FAILPOINTS.raftBeforeApplySnap.passed();
   await FAILPOINTS.applyBeforeOpenSnapshot.passed();
-  await storage.databases.install(index);
+  const builder = await storage.databases.install(index);
   await FAILPOINTS.applyAfterOpenSnapshot.passed();
   const position = readPosition(storage.backend);
   assert(
@@ -79,7 +80,7 @@ async function install(
     `the snapshot is of index ${index}, its database of ${position.index}`,
   );
   lessor.restore();
-  await restoreStore(parts);
+  await restoreStore(parts, builder);
   alarms.restore();
   auth.restore();
   book.restore();
@@ -98,8 +99,11 @@ async function install(
 }
 
 /** Reads the new store in slices: requests that need no data go on meanwhile. */
-function restoreStore({ store, lessor }: InstallerParts): Promise<void> {
-  const job = store.restore((key, lease) => lessor.attach(key, lease));
+function restoreStore(
+  { store, lessor }: InstallerParts,
+  builder: IndexBuilder | undefined,
+): Promise<void> {
+  const job = store.restore((key, lease) => lessor.attach(key, lease), undefined, builder);
   return new Promise((resolve, reject) => {
     const slice = (): void => {
       const endMs = performance.now() + BACKGROUND_SLICE_MS;

@@ -24,6 +24,11 @@ export class BboltStreamReader {
     this.#onPair = onPair;
   }
 
+  /** All pairs have been handed on. */
+  get isPastLeaves(): boolean {
+    return this.#page >= this.#leavesEnd;
+  }
+
   /** Throws BboltError. */
   take(chunk: Uint8Array): void {
     let rest = chunk;

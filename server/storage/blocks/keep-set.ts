@@ -67,7 +67,9 @@ export class KeepSet {
     if (group === undefined) return false;
     this.#groups.delete(group.firstMain);
     this.#firstMain = group.firstMain;
-    this.#marks = group.marks.subarray(0, group.length).sort();
+    // Doubles that are not negative sort like their bits, and V8 sorts integers faster.
+    new BigUint64Array(group.marks.buffer, 0, group.length).sort();
+    this.#marks = group.marks.subarray(0, group.length);
     this.#at = 0;
     return true;
   }

@@ -39,7 +39,7 @@ export class MemoryDatabases {
     return file.sizeBytes();
   }
 
-  async install(index: number): Promise<void> {
+  async install(index: number): Promise<undefined> {
     const file = must(this.#received.get(index), 'the database of a snapshot');
     this.#store.replaceContents(new BboltReader(file));
   }

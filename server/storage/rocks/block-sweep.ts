@@ -9,7 +9,13 @@ import type { Revision } from '../blocks/revision-key.ts';
 import type { SweptBatch } from '../blocks/sweeper.ts';
 import type { BlockLayout } from './block-layout.ts';
 import { buffersOf, freeBuffers } from './free-buffers.ts';
-import { CHUNKS_IN_FLIGHT, FLUSH_POLL_MS, SWEEP_BLOCKS, SWEEP_BYTES } from './limits.ts';
+import {
+  CHUNKS_IN_FLIGHT,
+  FLUSH_POLL_MS,
+  HASH_SWEEP_BYTES,
+  SWEEP_BLOCKS,
+  SWEEP_BYTES,
+} from './limits.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { StoreThread } from './store-thread.ts';
 
@@ -37,6 +43,7 @@ export class BlockSweep implements Sweep {
   readonly #thread: StoreThread;
   readonly #readAhead: ReadAhead;
   readonly #batchesMax: number;
+  readonly #batchBytes: number;
   /** Sent to the sweeper, oldest first. */
   readonly #batches: Batch[] = [];
   /** Where the next batch begins; undefined after the last. */
@@ -51,6 +58,7 @@ export class BlockSweep implements Sweep {
     this.#host = host;
     this.#readAhead = new ReadAhead(layout.directory, layout.generation);
     this.#batchesMax = inThread ? CHUNKS_IN_FLIGHT : 1;
+    this.#batchBytes = inThread && !rule.isCompaction ? HASH_SWEEP_BYTES : SWEEP_BYTES;
     this.#thread = new StoreThread(layout.generation, layout.generation, inThread);
     this.#watch(this.#thread.call('beginSweep', rule));
   }
@@ -106,7 +114,7 @@ export class BlockSweep implements Sweep {
       if (entry.firstMain > revision) return false;
       if (isCompaction || entry.firstMain <= compactRevision) readBytes += entry.payloadBytes;
       list.push(entry);
-      return entries.push(entry) < SWEEP_BLOCKS && readBytes < SWEEP_BYTES;
+      return entries.push(entry) < SWEEP_BLOCKS && readBytes < this.#batchBytes;
     });
     const last = entries.at(-1);
     this.#next = last && { main: last.lastMain, sub: last.lastSub + 1 };

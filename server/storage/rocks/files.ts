@@ -43,17 +43,16 @@ export async function replaceFile(file: string, content: string): Promise<void> 
 }
 
 /**
- * The file whose name has the highest number, as `name` captures it. Not read on the loop: RocksDB
+ * The files whose names have the highest numbers, the newest first. Not read on the loop: RocksDB
  * may hold the directory while it makes files.
  */
-export async function newestFile(directory: string, name: RegExp): Promise<string | undefined> {
-  let newest: string | undefined;
-  let newestNumber = -1;
-  for (const found of await readdir(directory)) {
-    const number = Number.parseInt(name.exec(found)?.[1] ?? '-1', 10);
-    if (number <= newestNumber) continue;
-    newest = found;
-    newestNumber = number;
-  }
-  return newest;
+export async function newestFiles(
+  directory: string,
+  name: RegExp,
+  count: number,
+): Promise<string[]> {
+  return (await readdir(directory))
+    .filter((found) => name.test(found))
+    .sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10))
+    .slice(0, count);
 }

@@ -27,6 +27,7 @@ import {
   writePointer,
 } from './pointer.ts';
 import { makeAsideFolder, setAside } from './set-aside.ts';
+import { removeInPieces } from './space-release.ts';
 import { refuseNewerFormat } from './store-format.ts';
 import { moveStrangers } from './strangers.ts';
 
@@ -135,11 +136,11 @@ export class GenerationDirectory {
     this.#liveNumber = number;
   }
 
-  /** Closes a generation that is not live and removes its files. */
-  async discard(generation: Generation): Promise<void> {
+  /** Closes a generation that is not live and removes its files, slowly until `hurry` aborts. */
+  async discard(generation: Generation, hurry: AbortSignal = AbortSignal.abort()): Promise<void> {
     // One that ran out of space reports that again when it is closed.
     await generation.close().catch(() => undefined);
-    await rm(generation.path, { recursive: true, force: true });
+    await removeInPieces(generation.path, hurry);
   }
 
   /** Removes what a crash left. Only for who knows that the live generation is the right one. */

@@ -30,10 +30,17 @@ import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
-import { BALLAST_BYTES, BALLAST_COUNT, MEMTABLES_PER_FLUSH, PRELOADS_MAX } from './limits.ts';
+import {
+  BALLAST_BYTES,
+  BALLAST_COUNT,
+  MEMTABLES_PER_FLUSH,
+  PRELOADS_MAX,
+  RELEASE_LOOK_BYTES,
+} from './limits.ts';
 import { LogWriteback } from './log-writeback.ts';
 import { BALLAST_KEY } from './meta-buckets.ts';
 import { RowStream } from './row-stream.ts';
+import { SpaceRelease } from './space-release.ts';
 import { SyncedLogsFile } from './synced-logs.ts';
 import { TableWriteback } from './table-writeback.ts';
 import { openOptionsOf } from './tuning.ts';
@@ -66,6 +73,9 @@ export class Generation {
   readonly #syncedLogs: SyncedLogsFile;
   readonly #writeback: TableWriteback;
   readonly #logWriteback: LogWriteback;
+  /** From the first large write on. */
+  #space: SpaceRelease | undefined = undefined;
+  #bytesSinceLook = 0;
   /** Bytes of revisions put since the last write. */
   #putBytes: number;
   #preloadCount = 0;
@@ -326,6 +336,10 @@ export class Generation {
     return activeBytes > this.flushBytes / 2;
   }
 
+  whenLogCaughtUp(): Promise<void> {
+    return this.#logWriteback.whenCaughtUp();
+  }
+
   /** Bytes of the files, logs included. */
   async physicalSizeBytes(): Promise<number> {
     let sizeBytes = 0;
@@ -358,6 +372,7 @@ export class Generation {
       ...this.#syncs,
       this.#writeback.whenIdle(),
       this.#logWriteback.whenIdle(),
+      this.#space?.close(),
     ]);
     await new Promise<void>((resolve, reject) => {
       native.db_close(this.#db, (error) => {
@@ -377,11 +392,25 @@ export class Generation {
     native.batch_clear(batch);
     this.#wasWritten = true;
     this.#logWriteback.wrote(this.#putBytes);
+    this.#lookForFiles();
     this.#revisionBytes += this.#putBytes;
     this.#putBytes = 0;
     // About when RocksDB flushes the revisions: the logs then hold two flushes at most.
     if (this.#revisionBytes >= this.flushBytes) this.#flushMeta();
     this.#writeback.wake();
+  }
+
+  #lookForFiles(): void {
+    this.#bytesSinceLook += this.#putBytes;
+    // A small disk needs its space back at once, and has small files.
+    if (this.#bytesSinceLook < RELEASE_LOOK_BYTES || this.flushBytes < FLUSH_BYTES_MAX) return;
+    this.#bytesSinceLook = 0;
+    this.#space ??= new SpaceRelease(this.path, (name) =>
+      native
+        .db_get_property(this.#db, 'rocksdb.sstables')
+        .includes(` ${Number.parseInt(name, 10)}:`),
+    );
+    void this.#space.look();
   }
 
   /** False also while it is being closed. */

@@ -113,10 +113,30 @@ export const COMMIT_POLL_MS = 1;
 
 /**
  * A table being written is synced whenever this much was added: a log's sync on the same disk then
- * waits for so much at most. 4 to 8 MiB gave the shortest waits; less makes more syncs than a disk
- * likes.
+ * waits for about so much, 2 ms on a fast disk. The same holds for RocksDB's log.
  */
-export const WRITEBACK_PIECE_BYTES: number = 4 * 1024 * 1024;
+export const WRITEBACK_PIECE_BYTES: number = 1024 * 1024;
+
+/** A bulk writer waits for the sync of RocksDB's log when it is this far ahead. */
+export const UNSYNCED_BULK_BYTES_MAX: number = 3 * WRITEBACK_PIECE_BYTES;
+
+/** Tables that may be written at once: a flush and a compaction, with those of meta between. */
+export const GROWING_TABLES_MAX = 4;
+
+/** A deleted file is freed in pieces of about 3 ms, faster than RocksDB can write new ones. */
+export const RELEASE_PIECE_BYTES: number = 4 * 1024 * 1024;
+export const RELEASE_PAUSE_MS = 1;
+
+/** Deleted files that wait for their turn. More would keep too much of the disk. */
+export const WAITING_FILES_MAX = 8;
+
+/** Files that are kept open for that: those worth it, of a store of up to 8 GiB. */
+export const HELD_FILE_BYTES_MIN: number = 2 * RELEASE_PIECE_BYTES;
+export const HELD_FILES_MAX = 128;
+
+/** New and deleted files are looked for after so much time, or so many bytes of writes. */
+export const RELEASE_LOOK_MS = 1000;
+export const RELEASE_LOOK_BYTES: number = 16 * 1024 * 1024;
 
 /** How often it is looked whether a table has grown. */
 export const WRITEBACK_POLL_MS = 3;
@@ -163,6 +183,9 @@ export const CHUNKS_IN_FLIGHT = 4;
 /** A batch of a sweep. The event loop writes what is left of it in a millisecond at most. */
 export const SWEEP_BLOCKS = 512;
 export const SWEEP_BYTES: number = 512 * 1024;
+
+/** The same for a hash in a thread, which leaves the event loop nothing to write. */
+export const HASH_SWEEP_BYTES: number = 4 * SWEEP_BYTES;
 
 /** Rounds in which a defragmentation's thread copies what was written during the round before. */
 export const COPY_ROUNDS_MAX = 16;

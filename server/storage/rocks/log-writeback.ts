@@ -6,8 +6,8 @@
 // It is help only: RocksDB syncs what is left itself, and sees every error itself.
 
 import path from 'node:path';
-import { newestFile, syncFile } from './files.ts';
-import { WRITEBACK_PIECE_BYTES } from './limits.ts';
+import { newestFiles, syncFile } from './files.ts';
+import { UNSYNCED_BULK_BYTES_MAX, WRITEBACK_PIECE_BYTES } from './limits.ts';
 
 const LOG_NAME = /^([0-9]+)\.log$/;
 
@@ -35,6 +35,12 @@ export class LogWriteback {
     });
   }
 
+  /** For a bulk writer, whose pieces would grow if it were faster than the disk. */
+  async whenCaughtUp(): Promise<void> {
+    if (this.#unsyncedBytes < UNSYNCED_BULK_BYTES_MAX) return;
+    await this.#running;
+  }
+
   /** Resolves once nothing in the directory is touched any more. */
   whenIdle(): Promise<void> {
     return this.#running ?? Promise.resolve();
@@ -42,7 +48,7 @@ export class LogWriteback {
 
   async #syncNewest(): Promise<void> {
     try {
-      const name = await newestFile(this.#directory, LOG_NAME);
+      const [name] = await newestFiles(this.#directory, LOG_NAME, 1);
       if (name !== undefined) await this.#sync(path.join(this.#directory, name));
     } catch {
       // A directory or file that cannot be read or synced: RocksDB's to report.

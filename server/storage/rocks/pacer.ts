@@ -26,6 +26,7 @@ export class Pacer {
    * thread.
    */
   async pauseFor(generation: Generation): Promise<void> {
+    await generation.whenLogCaughtUp();
     while (generation.isBehind()) {
       await sleep(FLUSH_POLL_MS);
       this.#startedAt = performance.now();

@@ -194,7 +194,9 @@ export class Replacer {
 
   #retire(generation: Generation): void {
     this.#retiring.add(generation);
-    const retired = generation.whenIdle().then(() => this.#generations.discard(generation));
+    const retired = generation
+      .whenIdle()
+      .then(() => this.#generations.discard(generation, this.#closing.signal));
     retired.catch((error: unknown) => {
       this.#logger.warn('failed to remove an old generation of the store', {
         path: generation.path,

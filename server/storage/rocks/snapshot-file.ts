@@ -2,9 +2,12 @@
 // another etcd into it. Both work with bounded memory and never hold the event loop while the store
 // is in use.
 
+import type { RevisionRecord } from '../../../lib/base/backend.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
 import { type BboltFile, writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { STREAM_CHUNK_BYTES } from '../bbolt/limits.ts';
+import { BboltStreamReader } from '../bbolt/stream-reader.ts';
+import { isTombstoneKey, mainOf, subOf } from '../blocks/revision-key.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { buffersOf } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
@@ -103,12 +106,26 @@ function databaseBytes(file: string): number {
   }
 }
 
+/** Is given each record of a streamed database, which is valid only during that call. */
+export interface RecordSink {
+  add(record: RevisionRecord): void;
+}
+
 /** Fills an empty generation from a streamed database, as it arrives. Returns its size. */
 export async function importStream(
   empty: Generation,
   body: AsyncIterable<Uint8Array>,
+  sink?: RecordSink,
 ): Promise<number> {
   const thread = await StoreThread.open(empty, empty, Number.POSITIVE_INFINITY);
+  const reader = new BboltStreamReader(([key, value]) =>
+    sink?.add({ main: mainOf(key), sub: subOf(key), tombstone: isTombstoneKey(key), value }),
+  );
+  const send = async (bytes: Uint8Array): Promise<Uint8Array> => {
+    const validated = await thread.call('importChunk', bytes, buffersOf([bytes]));
+    if (sink !== undefined && !reader.isPastLeaves) reader.take(validated);
+    return validated;
+  };
   const sent: Promise<Uint8Array>[] = [];
   let chunk: Uint8Array = new Uint8Array(STREAM_CHUNK_BYTES);
   let sizeBytes = 0;
@@ -121,14 +138,14 @@ export async function importStream(
         at += part.length;
         sizeBytes += part.length;
         if (usedBytes + part.length < STREAM_CHUNK_BYTES) continue;
-        const taken = thread.call('importChunk', chunk, buffersOf([chunk]));
-        // Every later call fails with it.
+        const taken = send(chunk);
+        // It is awaited later.
         taken.catch(nothing);
         const spare = sent.push(taken) < CHUNKS_IN_FLIGHT ? undefined : await sent.shift();
         chunk = spare ?? new Uint8Array(STREAM_CHUNK_BYTES);
       }
     }
-    await thread.call('importChunk', chunk.subarray(0, sizeBytes % STREAM_CHUNK_BYTES));
+    await Promise.all([...sent, send(chunk.subarray(0, sizeBytes % STREAM_CHUNK_BYTES))]);
     await thread.call('endImport', undefined);
     return sizeBytes;
   } finally {

@@ -5,11 +5,11 @@
 // It is help only: RocksDB syncs every table itself, and sees every error itself: the system
 // reports them to each open file.
 
-import { closeSync, fdatasync, fstatSync, openSync } from 'node:fs';
+import { close, fdatasync, fstatSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
-import { newestFile } from './files.ts';
-import { WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from './limits.ts';
+import { newestFiles } from './files.ts';
+import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from './limits.ts';
 
 const TABLE_NAME = /^([0-9]+)\.sst$/;
 
@@ -46,33 +46,36 @@ export class TableWriteback {
   }
 
   async #follow(): Promise<void> {
-    let table: OpenTable | undefined;
+    const tables = new Map<string, OpenTable>();
     try {
       while (this.#isFlushing()) {
-        // A flush just begun may not have its file yet; then this is an old one, which does not
-        // grow.
-        const name = await newestFile(this.#directory, TABLE_NAME);
-        if (name !== undefined && name !== table?.name) {
-          table?.close();
-          table = new OpenTable(this.#directory, name);
-        }
-        if (table === undefined || !(await table.syncPiece(this.#sync))) await pause();
+        // Some of them are old, and do not grow.
+        const names = await newestFiles(this.#directory, TABLE_NAME, GROWING_TABLES_MAX);
+        for (const [name, table] of tables)
+          if (!names.includes(name) && tables.delete(name)) table.close();
+        for (const name of names)
+          if (!tables.has(name)) tables.set(name, new OpenTable(this.#directory, name));
+        await this.#syncPieces([...tables.values()]);
       }
     } catch {
       // A directory or file that cannot be read: then RocksDB does without help.
     } finally {
-      table?.close();
+      for (const table of tables.values()) table.close();
     }
+  }
+
+  async #syncPieces(tables: readonly OpenTable[]): Promise<void> {
+    let hasGrown = false;
+    for (const table of tables) if (await table.syncPiece(this.#sync)) hasGrown = true;
+    if (!hasGrown) await pause();
   }
 }
 
 class OpenTable {
-  readonly name: string;
   readonly #fd: number;
   #syncedBytes: number;
 
   constructor(directory: string, name: string) {
-    this.name = name;
     this.#fd = openSync(path.join(directory, name), 'r');
     this.#syncedBytes = 0;
   }
@@ -90,7 +93,8 @@ class OpenTable {
   }
 
   close(): void {
-    closeSync(this.#fd);
+    // Closing a deleted file frees its space, which may take long.
+    close(this.#fd, () => undefined);
   }
 }
 

@@ -1,0 +1,67 @@
+// Builds the index from records in ascending order: from the store, or as a snapshot arrives.
+
+import type { RevisionRecord } from '../../lib/base/backend.ts';
+import type { IndexImage } from './image-reader.ts';
+import { KeyIndex } from './key-index.ts';
+import { KeyValueReader } from './key-value.ts';
+
+export class IndexBuilder {
+  readonly index: KeyIndex;
+  /** Lease of every live key that has one, by index row. */
+  readonly leases: Map<number, bigint>;
+  /** The revision at which its image was begun; 0 without one. */
+  readonly imageRevision: number;
+  /** Where the next record may be. */
+  nextMain: number;
+  nextSub = 0;
+  revision: number;
+  recordCount = 0;
+  readonly #reader: KeyValueReader = new KeyValueReader();
+  /** The image may know records up to this revision. */
+  readonly #imageEnd: number;
+
+  /** With an image, only the records that came after its beginning are needed. */
+  constructor(image?: IndexImage) {
+    this.index = image?.index ?? new KeyIndex();
+    this.leases = image?.leases ?? new Map();
+    this.#imageEnd = image?.ended ?? 0;
+    this.imageRevision = image?.begun ?? 0;
+    this.revision = image?.begun ?? 1;
+    this.nextMain = this.imageRevision + 1;
+  }
+
+  /** Keeps no reference to the record. Throws CorruptRecordError. */
+  add(record: RevisionRecord): void {
+    this.nextMain = record.main;
+    this.nextSub = record.sub + 1;
+    this.revision = record.main;
+    this.recordCount++;
+    const reader = this.#reader;
+    reader.read(record.value);
+    if (record.main <= this.#imageEnd && this.#isInImage(record)) return;
+    if (record.tombstone) {
+      this.index.restoreTombstone(reader.key(), record.main, record.sub);
+      if (this.leases.size > 0) this.leases.delete(this.index.find(reader.key()));
+    } else {
+      // etcdutl snapshot restore --bump-revision leaves a record with no bytes at all. etcd holds
+      // it for a put of the empty key, which no request can name, and keeps it in every digest;
+      // version 0 would say it was deleted.
+      const version = Math.max(reader.version, 1);
+      const row = this.index.restorePut(
+        reader.key(),
+        record.main,
+        record.sub,
+        reader.create,
+        version,
+      );
+      if (reader.hasLease) this.leases.set(row, reader.lease());
+      else if (this.leases.size > 0) this.leases.delete(row);
+    }
+  }
+
+  /** The walk that made the image came by the key after the record was written. */
+  #isInImage({ main, sub }: RevisionRecord): boolean {
+    const row = this.index.find(this.#reader.key());
+    return row !== 0 && this.index.isKnown(row, main, sub);
+  }
+}
