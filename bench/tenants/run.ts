@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { printLine } from '../../lib/process/output.ts';
 import { scriptOptions } from '../../lib/process/script-options.ts';
+import { buildBaseline } from '../runner/baseline-build.ts';
+import { rootDirectory } from '../runner/environment.ts';
 import { tableLines } from '../runner/markdown-table.ts';
 import { withCluster } from '../runner/server-processes.ts';
 import { MEMBER_FLAGS, measureCost, type Variant } from './costs.ts';
@@ -14,14 +16,15 @@ import { measureNeighbours } from './neighbours.ts';
 const USAGE = `Usage: npm run bench:tenants -- [options]
   --only TEXT       "neighbours", or part of the name of a cost
   --rounds N        default: 3
-  --seconds N       of one round (default: 2)
+  --seconds N       of one round (default: 4)
   --etcd PATH       default: that of test/compat/fetch-etcd.sh
-  --baseline PATH   bin/etcd of a build without fair scheduling, to measure its cost`;
+  --baseline PATH   bin/etcd of a build without fair scheduling, to measure its cost
+                    (default: the released build)`;
 
 const options = scriptOptions(USAGE, {
   only: { type: 'string', default: '' },
   rounds: { type: 'string', default: '3' },
-  seconds: { type: 'string', default: '2' },
+  seconds: { type: 'string', default: '4' },
   etcd: { type: 'string', default: '.cache/etcd-debian/root/usr/bin/etcd' },
   baseline: { type: 'string' },
 });
@@ -60,8 +63,8 @@ async function compareCosts(): Promise<void> {
     ['quotas for 1,000 tenants', { ...busy, tenants: 1000, depth: 1 }, { hasQuotas: true }],
     ['audit of all writes', busy, { flags: [`--audit-log-path=${join(directory, 'audit.log')}`] }],
   ];
-  if (options.baseline !== undefined) {
-    const old = { ...busy, binary: options.baseline };
+  if ('fairness'.includes(options.only) || options.only.startsWith('fairness')) {
+    const old = { ...busy, binary: options.baseline ?? buildBaseline(rootDirectory()) };
     pairs.push(
       ['fairness, no authentication', { ...old, hasAuth: false }, { binary: OURS }],
       ['fairness, no overload', { ...old, tenants: 10, depth: 1 }, { binary: OURS }],

@@ -10,6 +10,9 @@ export const READ_SLICE_KEYS = 5000;
  */
 export const READ_SLICE_VALUES = 32;
 
+/** Bytes that a step of a range aims at, once it knows the size of its values. */
+export const READ_SLICE_BYTES: number = 256 * 1024;
+
 /** A part of a streamed range ends at this size, whatever its keys were expected to take. */
 export const CHUNK_BYTES_MAX: number = 4 * 1024 * 1024;
 

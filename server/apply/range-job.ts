@@ -15,6 +15,7 @@ import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import {
   ANSWER_BYTES_MAX,
+  READ_SLICE_BYTES,
   READ_SLICE_KEYS,
   READ_SLICE_VALUES,
   ROW_BYTES,
@@ -71,6 +72,8 @@ export class RangeJob {
   #valuesBytes = 0;
   /** Fewer where long values are compared. */
   #sortRows: number = SORT_SLICE_ROWS;
+  /** Values of the next step; fewer where they are large. */
+  #stepValues: number = READ_SLICE_VALUES;
 
   /**
    * `now`: what "now" means to this range, unless it is what the store shows. Throws compacted or
@@ -118,6 +121,11 @@ export class RangeJob {
     }
   }
 
+  /** Learns the size of the values from one of them, for a read that others must not wait for. */
+  beginSmall(): void {
+    this.#stepValues = 1;
+  }
+
   /** Nothing more is asked of this job. */
   close(): void {
     giveColumns(this.#columns);
@@ -132,7 +140,7 @@ export class RangeJob {
       this.#filteredRows = columns.count;
     }
     if (!isFound) return undefined;
-    const rowsAtOnce = request.sortTarget === SortTarget.value ? 1 : READ_SLICE_VALUES;
+    const rowsAtOnce = request.sortTarget === SortTarget.value ? 1 : this.#stepValues;
     if (request.countOnly || columns.count <= rowsAtOnce) {
       const result = assembleRange(this.#store, request, columns);
       this.#measure(result.kvs, 0);
@@ -196,10 +204,13 @@ export class RangeJob {
     const more = limit > 0 && count > limit;
     const wanted = more ? limit : count;
     const from = kvs.length;
-    const to = Math.min(wanted, from + READ_SLICE_VALUES);
+    const to = Math.min(wanted, from + this.#stepValues);
     if (this.#values === undefined) this.#loadRows(from, to);
     else this.#takeValues(this.#values.stored, from, to);
+    const beforeBytes = this.#sizeBytes;
     this.#measure(kvs, from);
+    const fitting = Math.ceil((READ_SLICE_BYTES * (to - from)) / (this.#sizeBytes - beforeBytes));
+    this.#stepValues = Math.min(fitting, READ_SLICE_VALUES);
     if (to < wanted) return undefined;
     noteRowsSize(kvs, this.#sizeBytes);
     return { kind: 'range', kvs, more, count: total, revision: storeRevision };

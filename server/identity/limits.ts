@@ -6,6 +6,9 @@ export const SIMPLE_TOKEN_LETTERS = 16;
 /** etcd: simple_token.go simpleTokenTTLDefault, for a --auth-token-ttl of 0. */
 export const TOKEN_TTL_SECONDS_DEFAULT = 300;
 
+/** Simple tokens of all users, about 50 MB: 700 logins a second at the default TTL. */
+export const SIMPLE_TOKENS_MAX = 200_000;
+
 /** etcd: simple_token.go simpleTokenTTLResolution. */
 export const TOKEN_SWEEP_MS = 1000;
 

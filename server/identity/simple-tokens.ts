@@ -3,9 +3,10 @@
 // server/auth/simple_token.go.
 
 import { randomInt } from 'node:crypto';
+import { must } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Identity, Login } from '../auth/types.ts';
-import { SIMPLE_TOKEN_LETTERS, TOKEN_TTL_SECONDS_DEFAULT } from './limits.ts';
+import { SIMPLE_TOKEN_LETTERS, SIMPLE_TOKENS_MAX, TOKEN_TTL_SECONDS_DEFAULT } from './limits.ts';
 import type { IssuedLogin, Tokens } from './tokens.ts';
 
 interface Holder {
@@ -75,6 +76,7 @@ export class SimpleTokens implements Tokens {
     const tokens = this.#tokensOf.get(name);
     if (tokens === undefined) this.#tokensOf.set(name, new Set([token]));
     else tokens.add(token);
+    if (this.#holders.size > SIMPLE_TOKENS_MAX) this.#evict();
     return token;
   }
 
@@ -109,6 +111,12 @@ export class SimpleTokens implements Tokens {
       this.#holders.delete(token);
       this.#holders.set(token, holder);
     }
+  }
+
+  /** The user with the most tokens loses its oldest, as if that had expired. */
+  #evict(): void {
+    const [token = ''] = [...this.#tokensOf.values()].reduce((a, b) => (b.size > a.size ? b : a));
+    this.#delete(token, must(this.#holders.get(token), 'a token has a holder'));
   }
 
   #delete(token: string, { identity }: Holder): void {

@@ -12,7 +12,7 @@ import {
   AUDIT_BUFFER_BYTES,
   AUDIT_CLOSE_MS,
   AUDIT_FLUSH_MS,
-  AUDIT_PIECE_LENGTH,
+  AUDIT_PIECE_BYTES,
   AUDIT_RETRY_MS,
 } from './limits.ts';
 import { backupName } from './log-rotation.ts';
@@ -20,6 +20,12 @@ import { tidyBackups } from './rotating-file.ts';
 
 const STDOUT = 1;
 const FILE_MODE = 0o600;
+
+export interface AuditLine {
+  readonly sizeBytesMax: number;
+  /** Returns the offset after the line. */
+  writeTo(out: Buffer, at: number): number;
+}
 
 export class AuditFile {
   lineCount = 0;
@@ -32,7 +38,9 @@ export class AuditFile {
   readonly #isFile: boolean;
   #fd: number;
   #fileBytes: number;
-  #text = '';
+  /** Takes the next lines, after its first `#usedBytes`. */
+  #piece: Buffer = Buffer.alloc(0);
+  #usedBytes = 0;
   readonly #pieces: Buffer[] = [];
   #bufferedBytes = 0;
   #gapLines = 0;
@@ -55,18 +63,22 @@ export class AuditFile {
   }
 
   get isFull(): boolean {
-    return this.#isFailing || this.#bufferedBytes >= AUDIT_BUFFER_BYTES;
+    return this.#isFailing || this.#bufferedBytes + this.#usedBytes >= AUDIT_BUFFER_BYTES;
   }
 
-  write(line: string): void {
-    if (this.#isClosed || this.#gapLines > 0 || this.#bufferedBytes >= 2 * AUDIT_BUFFER_BYTES) {
+  write(line: AuditLine): void {
+    if (
+      this.#isClosed ||
+      this.#gapLines > 0 ||
+      this.#bufferedBytes + this.#usedBytes >= 2 * AUDIT_BUFFER_BYTES
+    ) {
       this.droppedCount++;
       this.#gapLines++;
       return;
     }
     this.lineCount++;
-    this.#text += line;
-    if (this.#text.length >= AUDIT_PIECE_LENGTH) this.#seal();
+    this.#reserve(line.sizeBytesMax);
+    this.#usedBytes = line.writeTo(this.#piece, this.#usedBytes);
     this.#flushing ??= this.#flush();
   }
 
@@ -88,25 +100,34 @@ export class AuditFile {
       void Promise.resolve(this.#flushing).then(() => close(this.#fd, ignore));
   }
 
+  #reserve(sizeBytes: number): void {
+    if (this.#usedBytes + sizeBytes <= this.#piece.length) return;
+    this.#seal();
+    this.#piece = Buffer.allocUnsafe(Math.max(sizeBytes, AUDIT_PIECE_BYTES));
+  }
+
   #seal(): void {
-    const piece = Buffer.from(this.#text);
-    this.#text = '';
-    this.#pieces.push(piece);
-    this.#bufferedBytes += piece.length;
+    this.#pieces.push(this.#piece.subarray(0, this.#usedBytes));
+    this.#piece = this.#piece.subarray(this.#usedBytes);
+    this.#bufferedBytes += this.#usedBytes;
+    this.#usedBytes = 0;
   }
 
   async #flush(): Promise<void> {
     do {
       await sleep(AUDIT_FLUSH_MS);
       this.#seal();
-      const bytes = Buffer.concat(this.#pieces.splice(0));
-      await this.#append(bytes);
-      this.#bufferedBytes -= bytes.length;
+      for (const piece of this.#pieces.splice(0)) {
+        await this.#append(piece);
+        this.#bufferedBytes -= piece.length;
+      }
       if (this.#gapLines > 0) {
-        this.#text += `${JSON.stringify({ time: new Date(), dropped: this.#gapLines })}\n`;
+        const gap = `${JSON.stringify({ time: new Date(), dropped: this.#gapLines })}\n`;
+        this.#reserve(gap.length);
+        this.#usedBytes += this.#piece.write(gap, this.#usedBytes);
         this.#gapLines = 0;
       }
-    } while (!this.#isClosed && (this.#text !== '' || this.#pieces.length > 0));
+    } while (!this.#isClosed && (this.#usedBytes > 0 || this.#pieces.length > 0));
     this.#flushing = undefined;
   }
 

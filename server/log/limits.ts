@@ -33,11 +33,11 @@ export const AUDIT_BUFFER_BYTES: number = 8 * 1024 * 1024;
 /** Audit lines are collected for so long, and a killed member loses them. */
 export const AUDIT_FLUSH_MS = 50;
 
-/** Lines become bytes in pieces of this length, while they are still in the processor's cache. */
-export const AUDIT_PIECE_LENGTH: number = 16 * 1024;
-
 /** Between two attempts to write to a full disk. */
 export const AUDIT_RETRY_MS = 200;
 
 /** How long a stop waits for the audit log. */
 export const AUDIT_CLOSE_MS = 2000;
+
+/** Audit lines are collected in buffers of this size: mostly one for each write. */
+export const AUDIT_PIECE_BYTES: number = 1024 * 1024;

@@ -33,7 +33,7 @@ import { QuotaSupport } from './peers/quota-support.ts';
 import { type OpenAudit, openAudit } from './services/open-audit.ts';
 import { openTracing } from './services/open-tracing.ts';
 import { createLeaseAccess, createServices, type Services } from './services/services.ts';
-import { limitConnections, warnOfBypasses } from './services/tenancy.ts';
+import { warnOfBypasses } from './services/tenancy.ts';
 import { listenerSockets } from './sockets/listener-sockets.ts';
 import { listenerTls } from './sockets/listener-tls.ts';
 import { logPeerCertificate, peerClientTls } from './sockets/peer-client-tls.ts';
@@ -123,7 +123,7 @@ export class RunningServer {
         this.#serve = resolve;
       });
       // Replaying a long log takes long: whoever asks hears that the member lives.
-      const options = listenOptions(member, this.#logging, servesHttp2);
+      const options = listenOptions(member, this.#services, this.#logging, servesHttp2);
       await openListeners(config, this.#services, options, this.#open);
       member.node.start();
       this.#host.onListening?.();
@@ -346,12 +346,13 @@ function createChecks(
 
 function listenOptions(
   member: MemberParts,
+  { tenancy }: Services,
   logging: Logging,
   servesHttp2: Promise<void>,
 ): ListenOptions {
   const { config, registry } = member;
   return {
-    onAccepted: limitConnections(member, logging.logger(CALLER)),
+    onAccepted: tenancy.connections.accept,
     logger: logging.logger('listen/listen.ts'),
     clock: SYSTEM_CLOCK,
     registry,

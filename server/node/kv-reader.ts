@@ -136,8 +136,12 @@ export class KvReader {
     caller: ReadCaller | undefined,
   ): void {
     const job = this.#attempt(() => new RangeJob(this.#store, request));
-    if (isEtcdError(job)) done(job);
-    else this.#sliced.begin(job, done, caller);
+    if (isEtcdError(job)) {
+      done(job);
+      return;
+    }
+    if (caller?.account !== undefined) job.beginSmall();
+    this.#sliced.begin(job, done, caller);
   }
 
   #txnInSlices(

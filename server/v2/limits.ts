@@ -15,6 +15,12 @@ export const IMAGE_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Waiting requests of one member: each holds a connection and about 2 KB. */
 export const WATCHERS_MAX = 10_000;
 
+/** Writes in progress once there are users: with theirs, below the lag at which all are refused. */
+export const SHARED_WRITES_MAX = 512;
+
+/** Writes that wait for one of those places. */
+export const WAITING_WRITES_MAX = 4096;
+
 /** Longer keys cost every walk to them; etcd has no limit but the one of a URL. */
 export const KEY_BYTES_MAX = 4096;
 

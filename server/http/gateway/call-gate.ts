@@ -12,11 +12,12 @@ export interface WaitingCall {
 
 export class CallGate {
   readonly #open: FairShare;
-  readonly #places: FairShare = new FairShare(WAITING_CALLS_MAX);
+  readonly #places: FairShare;
   readonly #waiting: Set<WaitingCall> = new Set();
   #isServing = false;
 
-  constructor(openMax: number) {
+  constructor(openMax: number, waitingMax: number = WAITING_CALLS_MAX) {
+    this.#places = new FairShare(waitingMax);
     this.#open = new FairShare(openMax);
   }
 

@@ -7,8 +7,9 @@ import type { Caller } from '../../node/proposals.ts';
 import { refuse, V2Code, type V2Refusal } from '../../v2/errors.ts';
 import { isCreation, type V2Event } from '../../v2/event.ts';
 import { eventJson } from '../../v2/event-json.ts';
-import { WATCHERS_MAX } from '../../v2/limits.ts';
+import { SHARED_WRITES_MAX, WAITING_WRITES_MAX, WATCHERS_MAX } from '../../v2/limits.ts';
 import type { V2Outcome } from '../../v2/store.ts';
+import { CallGate } from '../gateway/call-gate.ts';
 import type { Respond } from '../responses.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { V2Access } from './access.ts';
@@ -25,10 +26,12 @@ export class KeysRoute {
   readonly #ports: V2Ports;
   readonly #access: V2Access;
   readonly #watchers: FairShare = new FairShare(WATCHERS_MAX);
+  readonly #writes: CallGate = new CallGate(SHARED_WRITES_MAX, WAITING_WRITES_MAX);
 
   constructor(ports: V2Ports, access: V2Access) {
     this.#ports = ports;
     this.#access = access;
+    this.#writes.serve();
   }
 
   handle(http: HttpRequest, respond: Respond): void {
@@ -47,19 +50,20 @@ export class KeysRoute {
         caller.finished = true;
       };
     }
+    const owner = addressOwner(http.remoteAddress ?? '');
     if (!this.#access.isNeeded) {
-      this.#do(asked, respond, caller);
+      this.#do(asked, respond, caller, this.#ports.hasV3Users?.() === true ? owner : undefined);
       return;
     }
     const key = http.path.slice(KEYS_PATH.length);
     void this.#access.mayUse(http, key, asked.request.recursive).then((isAllowed) => {
       if (caller.finished) return;
-      if (isAllowed) this.#do(asked, respond, caller, addressOwner(http.remoteAddress ?? ''));
+      if (isAllowed) this.#do(asked, respond, caller, owner);
       else respond(this.#refusal(refuse(V2Code.unauthorized, 'Insufficient credentials', 0)));
     });
   }
 
-  #do(asked: KeyRequest, respond: Respond, caller: Caller, owner?: Owner): void {
+  #do(asked: KeyRequest, respond: Respond, caller: Caller, owner: Owner): void {
     const { request } = asked;
     const answer = (outcome: V2Outcome): void => respond(this.#answer(outcome, asked));
     if (request.method === 'GET' || request.method === 'HEAD') {
@@ -67,9 +71,26 @@ export class KeysRoute {
       else if (request.quorum && request.method === 'GET')
         readAfterAll(this.#ports, request, answer);
       else answer(this.#read(request));
-    } else {
+    } else if (owner === undefined) {
       writeThroughLog(this.#ports, request, answer, caller);
+    } else {
+      this.#writeInTurn(request, answer, caller, owner);
     }
+  }
+
+  #writeInTurn(
+    request: Request,
+    answer: (outcome: V2Outcome) => void,
+    caller: Caller,
+    owner: string,
+  ): void {
+    const done = (outcome: V2Outcome): void => {
+      // Writes that are refused at once would otherwise begin each other recursively.
+      this.#ports.scheduler.soon(() => this.#writes.leave(write));
+      answer(outcome);
+    };
+    const write = { owner, begin: () => writeThroughLog(this.#ports, request, done, caller) };
+    if (!this.#writes.enter(write)) answer(raftRefusal(`${owner} has too many writes waiting`));
   }
 
   #read({ path, recursive }: Request): V2Outcome {

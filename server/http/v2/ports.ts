@@ -51,6 +51,8 @@ export interface V2Ports {
   readonly memberId: bigint;
   /** In hexadecimal. */
   readonly clusterId: string;
+  /** Whether the v3 API has users, whom v2 clients must not crowd out. */
+  hasV3Users?(): boolean;
   raftView(): RaftView;
   /** The wall clock, in nanoseconds since 1970. */
   nowNs(): bigint;

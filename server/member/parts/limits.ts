@@ -148,3 +148,12 @@ export const RECEIVED_LOOK_MS = 10_000;
  * larger one would need memory for two indexes, so it reads the snapshot again afterwards.
  */
 export const SMALL_INDEX_RECORDS_MAX = 100_000;
+
+/** The part of a budget that users share. The rest is for root, or for the member itself. */
+export const SHARED_PART: number = 7 / 8;
+
+/** Connections beyond the shares, as a part of the open-file limit: 16 of 1,024. */
+export const ROOT_CONNECTIONS_PART: number = 1 / 64;
+
+/** Time on such a connection for a handshake, a login and root's first call. */
+export const ROOT_LOGIN_MS = 5000;

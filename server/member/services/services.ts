@@ -93,7 +93,11 @@ export function createServices(
   const reader = new KvReader(store, time, requests, slow);
   const health = new HealthState();
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
-  const tenancy = createTenancy(member, () => grpc.room);
+  const tenancy = createTenancy(
+    member,
+    () => grpc.room,
+    logging.logger('member/services/tenancy.ts'),
+  );
   const auditor = audit && createAuditor(member, audit);
   const grpc: GrpcServer = createGrpcServer(member, logging, { tracing, recent, tenancy });
   const revision = (): number => store.revision;

@@ -1,6 +1,5 @@
 // Divides a member's budgets among its users, and warns of ways around them.
 
-import type { Socket } from 'node:net';
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
@@ -19,25 +18,31 @@ import { registerTenantMetrics } from '../../rpc/tenants/tenant-metrics.ts';
 import { TenantReports } from '../../rpc/tenants/tenant-reports.ts';
 import { WatchShare } from '../../rpc/tenants/watch-share.ts';
 import type { WatchServiceDeps } from '../../rpc/watch-service.ts';
-import { GRPC_OVERHEAD_BYTES, WATCH_HEAP_RATIO } from '../parts/limits.ts';
+import { GRPC_OVERHEAD_BYTES, SHARED_PART, WATCH_HEAP_RATIO } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
-
-/** The part of a budget that users share. The rest is for root, or for the member itself. */
-const SHARED_PART = 7 / 8;
+import { ConnectionShare } from '../sockets/connection-share.ts';
 
 export interface Tenancy {
   readonly admission: Admission;
+  readonly connections: ConnectionShare;
   readonly reports: TenantReports;
   readonly openShare: NonNullable<WatchServiceDeps['openShare']>;
   readonly ownerOf: (request: HttpRequest) => Owner;
 }
 
-export function createTenancy(member: MemberParts, room: () => AnswerRoom): Tenancy {
+export function createTenancy(
+  member: MemberParts,
+  room: () => AnswerRoom,
+  logger: Logger,
+): Tenancy {
   const { auth, access, config, registry } = member;
   const settings = member.node.applier.tenants;
+  const filesMax = fileDescriptorLimit() ?? Number.POSITIVE_INFINITY;
+  const connections = new ConnectionShare({ ...timeOf(member.host), auth, logger, filesMax });
   const admission = new Admission({
+    onRootCall: connections.onRootCall,
     ...timeOf(member.host),
     auth,
     settings,
@@ -59,6 +64,7 @@ export function createTenancy(member: MemberParts, room: () => AnswerRoom): Tena
   };
   return {
     admission,
+    connections,
     reports,
     openShare: (call, stream) => new WatchShare(budgets, stream, () => admission.tenantOf(call)),
     ownerOf: (request) => (auth.isEnabled ? admission.tenantOf(asCall(request)).owner : undefined),
@@ -69,26 +75,6 @@ export function createTenancy(member: MemberParts, room: () => AnswerRoom): Tena
 export function asCall(request: HttpRequest): NamedCall {
   const fields = metadataOf(request.headers);
   return { peer: peerOf(request), metadata: (name) => fields.find(([key]) => key === name)?.[1] };
-}
-
-/** Keeps file descriptors for the store and the peers and, with users, for other addresses. */
-export function limitConnections(
-  { auth }: MemberParts,
-  logger: Logger,
-  filesMax: number = fileDescriptorLimit() ?? Number.POSITIVE_INFINITY,
-): (socket: Socket) => void {
-  const share = new FairShare(SHARED_PART * filesMax);
-  return (socket) => {
-    const owner = auth.isEnabled ? socket.remoteAddress : undefined;
-    if (share.take(owner)) {
-      socket.once('close', () => share.release(owner));
-      return;
-    }
-    logger.warn('refused a connection: too many are open for the limit of open files', {
-      'remote-addr': socket.remoteAddress,
-    });
-    socket.destroy();
-  };
 }
 
 export function warnOfBypasses({ auth, config, v2 }: MemberParts, logger: Logger): void {

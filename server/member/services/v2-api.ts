@@ -28,6 +28,7 @@ export function createV2Api(
     traffic: member.v2Traffic ?? new V2Traffic(wallNs()),
     memberId: storage.metadata.nodeId,
     clusterId: storage.metadata.clusterId.toString(16),
+    hasV3Users: () => member.auth.isEnabled,
     raftView: () => node.raftView(),
     nowNs: wallNs,
   });

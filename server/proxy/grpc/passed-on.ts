@@ -18,6 +18,7 @@ const UNARY: Readonly<Record<string, string>> = {
     'AuthEnable AuthDisable AuthStatus Authenticate UserAdd UserGet UserList UserDelete ' +
     'UserChangePassword UserGrantRole UserRevokeRole RoleAdd RoleGet RoleList RoleDelete ' +
     'RoleGrantPermission RoleRevokePermission',
+  'etcdtspb.Tenants': 'SetLimits SetQuota Settings Usage',
   'v3lockpb.Lock': 'Lock Unlock',
   'v3electionpb.Election': 'Campaign Proclaim Leader Resign',
 };

@@ -29,8 +29,7 @@ export interface AuditCaller {
 }
 
 export function callerJson({ user, address, via }: AuditCaller): string {
-  // Joined, the string is flat and cheap to copy into each line.
-  return ['"user":', textJson(user), ',"address":', textJson(address), `,"via":"${via}"`].join('');
+  return `"user":${textJson(user)},"address":${textJson(address)},"via":"${via}"`;
 }
 
 /** Fields, each with a leading comma. */
@@ -40,6 +39,15 @@ export function subjectJson({ ranges, target }: AuditSubject): string {
     ([name, value]) => `"${name}":${typeof value === 'string' ? textJson(value) : value}`,
   );
   return `${rangesJson(ranges)},"target":{${fields.join(',')}}`;
+}
+
+/** The key of a subject that has nothing else, if JSON can take it as it is. */
+export function plainKeyOf({ ranges, target }: AuditSubject): Uint8Array | undefined {
+  const first = ranges[0];
+  if (first === undefined || first.op !== undefined || target !== undefined) return undefined;
+  const { key, rangeEnd } = first;
+  if ((rangeEnd?.length ?? 0) > 0 || key.length > AUDIT_TEXT_BYTES_MAX) return undefined;
+  return copyIfPlain(key) ? key : undefined;
 }
 
 export function textJson(text: string): string {

@@ -1,31 +1,22 @@
 // Writes one line for each request that the audit policy selects, when the request ends.
 
+import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
-import { EtcdError, GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
-import {
-  decodeLeaseGrantResponse,
-  readResponseHeader,
-  type WatchCreateRequest,
-} from '../../../lib/proto/gen/rpc.ts';
-import { Reader } from '../../../lib/proto/reader.ts';
+import { EtcdError, GrpcStatus } from '../../../lib/base/errors.ts';
+import type { WatchCreateRequest } from '../../../lib/proto/gen/rpc.ts';
 import { CODE_NAMES } from '../grpc/grpc-metrics.ts';
-import type { CallRecord, GrpcCall, GrpcMethod, GrpcPeer, ServiceTable } from '../grpc/types.ts';
+import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable } from '../grpc/types.ts';
 import { failCall } from '../status.ts';
 import type { RequestCall } from '../tenants/tenant.ts';
-import {
-  type AuditCaller,
-  type AuditSubject,
-  callerJson,
-  subjectJson,
-  textJson,
-} from './audit-event.ts';
+import type { AuditCaller, AuditSubject } from './audit-event.ts';
 import type { AuditPolicy } from './audit-policy.ts';
-import { auditedMethod, hexId, subjectOf } from './request-subjects.ts';
+import { LineHead, PendingLine } from './pending-line.ts';
+import { auditedMethod, subjectOf } from './request-subjects.ts';
 
 export interface AuditSink {
   /** True while lines arrive faster than they can be written, or cannot be written at all. */
   readonly isFull: boolean;
-  write(line: string): void;
+  write(line: PendingLine): void;
 }
 
 export interface AuditorDeps {
@@ -38,10 +29,8 @@ export interface AuditorDeps {
 
 export class Auditor {
   readonly #deps: AuditorDeps;
-  /** The fields of the last caller on each connection. */
-  readonly #callers: WeakMap<GrpcPeer, { user: string; json: string }> = new WeakMap();
   #timeMs = 0;
-  #timeJson = '';
+  #time: Uint8Array = EMPTY_BYTES;
 
   constructor(deps: AuditorDeps) {
     this.#deps = deps;
@@ -74,11 +63,7 @@ export class Auditor {
     { result, revision }: { readonly result: string; readonly revision: number },
   ): void {
     if (!this.#deps.policy.selects(caller.user, subject)) return;
-    this.write(
-      `${callerJson(caller)},"method":${textJson(method)}${subjectJson(subject)}`,
-      revision,
-      result,
-    );
+    new PendingLine(new LineHead(caller, method), subject, this.#write).endWith(result, revision);
   }
 
   /** Logs the creation of a watcher, and returns the reason to refuse it, if any. */
@@ -95,16 +80,15 @@ export class Auditor {
     return refusal;
   }
 
-  write(fields: string, revision: number, result: string): void {
+  readonly #write = (line: PendingLine): void => {
     const nowMs = this.#deps.clock.wallMs();
     if (nowMs !== this.#timeMs) {
       this.#timeMs = nowMs;
-      this.#timeJson = ['{"time":"', new Date(nowMs).toISOString(), '",'].join('');
+      this.#time = Buffer.from(`{"time":"${new Date(nowMs).toISOString()}",`);
     }
-    this.#deps.sink.write(
-      `${this.#timeJson}${fields},"revision":${revision},"result":"${result}"}\n`,
-    );
-  }
+    line.time = this.#time;
+    this.#deps.sink.write(line);
+  };
 
   #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
     const { policy, nameOf } = this.#deps;
@@ -115,7 +99,7 @@ export class Auditor {
       return method;
     // A method is only given calls of its own kind.
     const run = method.handle as (call: RequestCall) => void;
-    const methodJson = `,"method":"${name}"`;
+    const headOf = cachedHeads(name);
     const handle = (call: RequestCall): void => {
       const subject = subjectOf(audited, call.message);
       const user = subject.kind === 'login' ? String(subject.target?.['user'] ?? '') : nameOf(call);
@@ -125,21 +109,24 @@ export class Auditor {
         return;
       }
       if (policy.selects(user, subject)) {
-        const fields = this.#callerJson(call.peer, user) + methodJson + subjectJson(subject);
-        call.record = new PendingLine(this, name, fields);
+        call.record = new PendingLine(headOf(call.peer, user), subject, this.#write);
       }
       run(call);
     };
     return { kind: method.kind, handle };
   }
+}
 
-  #callerJson(peer: GrpcPeer, user: string): string {
-    const known = this.#callers.get(peer);
-    if (known?.user === user) return known.json;
-    const json = callerJson(callerAt(peer, user));
-    if (peer.isGateway !== true) this.#callers.set(peer, { user, json });
-    return json;
-  }
+/** Remembers the last caller of a method on each connection. */
+function cachedHeads(method: string): (peer: GrpcPeer, user: string) => LineHead {
+  const heads = new WeakMap<GrpcPeer, LineHead>();
+  return (peer, user) => {
+    const known = heads.get(peer);
+    if (known?.user === user) return known;
+    const head = new LineHead(callerAt(peer, user), method);
+    if (peer.isGateway !== true) heads.set(peer, head);
+    return head;
+  };
 }
 
 function callerAt({ remoteAddress, isGateway, isConsole }: GrpcPeer, user: string): AuditCaller {
@@ -148,44 +135,4 @@ function callerAt({ remoteAddress, isGateway, isConsole }: GrpcPeer, user: strin
     address: remoteAddress,
     via: isConsole ? 'console' : isGateway ? 'gateway' : 'grpc',
   };
-}
-
-/** Responses of our own services, whose first field is not etcd's header. */
-const HEADERLESS = /^(?:HotKeys|PrefixSizes|Settings|Usage)$/;
-const TAG_HEADER = 10;
-
-class PendingLine implements CallRecord {
-  readonly #auditor: Auditor;
-  readonly #method: string;
-  #fields: string;
-  #revision = 0;
-
-  constructor(auditor: Auditor, method: string, fields: string) {
-    this.#auditor = auditor;
-    this.#method = method;
-    this.#fields = fields;
-  }
-
-  onResponse(response: unknown): void {
-    if (this.#revision > 0 || typeof response !== 'object' || response === null) return;
-    if (response instanceof Uint8Array) {
-      this.#readBytes(response);
-      return;
-    }
-    if ('revision' in response) this.#revision = Number(response.revision);
-    if ('succeeded' in response) this.#fields += `,"succeeded":${response.succeeded}`;
-  }
-
-  onEnd(status: GrpcStatusCode): void {
-    this.#auditor.write(this.#fields, this.#revision, CODE_NAMES[status] ?? '');
-  }
-
-  #readBytes(bytes: Uint8Array): void {
-    if (bytes[0] !== TAG_HEADER || HEADERLESS.test(this.#method)) return;
-    const reader = new Reader(bytes, 1, bytes.length);
-    this.#revision = readResponseHeader(reader, reader.end()).revision;
-    if (this.#method === 'LeaseGrant') {
-      this.#fields += `,"lease":"${hexId(decodeLeaseGrantResponse(bytes).id)}"`;
-    }
-  }
 }

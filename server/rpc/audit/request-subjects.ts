@@ -1,7 +1,7 @@
 // Reads from each gRPC request what the audit log may say of it. Fields are picked by name, so a
 // value or a password cannot get in.
 
-import { prefixRangeEnd } from '../../../lib/base/bytes.ts';
+import { EMPTY_BYTES, prefixRangeEnd } from '../../../lib/base/bytes.ts';
 import {
   decodeCampaignRequest,
   decodeLeaderRequest,
@@ -34,14 +34,13 @@ import {
   decodeMemberRemoveRequest,
   decodeMemberUpdateRequest,
   decodeMoveLeaderRequest,
-  decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
   type RequestOp,
   type TxnRequest,
 } from '../../../lib/proto/gen/rpc.ts';
 import { decodeAccountLimits, decodePrefixQuota } from '../../../lib/proto/gen/tenants.ts';
-import { DecodeError } from '../../../lib/proto/reader.ts';
+import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import { TXN_OPS_IN_ALL_MAX } from '../limits.ts';
 import { queueRange } from '../queue/requests.ts';
 import { hasMoreOps } from '../txn-size.ts';
@@ -54,6 +53,7 @@ export interface AuditedMethod {
   readonly describe?: (message: Uint8Array) => Details;
 }
 
+const TAG_PUT_KEY = 10;
 const NO_RANGES: readonly AuditRange[] = [];
 
 function method<T>(
@@ -76,7 +76,7 @@ const member = ({ id }: { id: bigint }): Details => ({ target: { member: hexId(i
 const METHODS: Readonly<Record<string, AuditedMethod>> = {
   Range: method('read', decodeRangeRequest, range),
   RangeStream: method('read', decodeRangeRequest, range),
-  Put: method('write', decodePutRequest, range),
+  Put: { kind: 'write', describe: describePut },
   DeleteRange: method('write', decodeDeleteRangeRequest, range),
   Txn: { kind: 'write', describe: describeTxn },
   Compact: method('admin', decodeCompactionRequest, ({ revision }) => ({ target: { revision } })),
@@ -154,6 +154,18 @@ export function subjectOf({ kind, describe }: AuditedMethod, message: Uint8Array
 
 export function hexId(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);
+}
+
+/** Reads only the key, for speed. Of several the last counts, as it does for the handler. */
+function describePut(message: Uint8Array): AuditSubject {
+  const reader = new Reader(message, 0, message.length);
+  let key = EMPTY_BYTES;
+  while (reader.pos < message.length) {
+    const tag = reader.tag();
+    if (tag === TAG_PUT_KEY) key = reader.view();
+    else reader.skip(tag);
+  }
+  return { kind: 'write', ranges: [{ key }] };
 }
 
 /** Writes come first, so that a line that is cut keeps them. */

@@ -6,10 +6,11 @@ import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { MESSAGE_BYTES_PER_TURN, MESSAGES_PER_TURN } from './limits.ts';
 import { ServerCall } from './server-call.ts';
-import type { BidiCall, BidiListener, BidiMethod, CancelListener } from './types.ts';
+import type { BidiCall, BidiListener, BidiMethod, CancelListener, MessageGate } from './types.ts';
 
 export class BidiServerCall extends ServerCall implements BidiCall {
   override readonly kind = 'bidi' as const;
+  gate: MessageGate | undefined = undefined;
   #listener: BidiListener | undefined = undefined;
   #paused = false;
   #delivering = false;
@@ -37,6 +38,10 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
+    this.#deliverHeld();
+  }
+
+  onTurn(): void {
     this.#deliverHeld();
   }
 
@@ -112,7 +117,9 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   }
 
   #deliverLater(): void {
-    if (this.#held.sizeBytes > 0 && !this.#paused) setImmediate(() => this.#deliverHeld());
+    if (this.#held.sizeBytes === 0 || this.#paused) return;
+    if (this.gate?.isOpen === false) this.gate.wait(this);
+    else setImmediate(() => this.#deliverHeld());
   }
 
   /** Hands on what has just arrived; what a pause or the turn's share leaves is held. */
@@ -134,6 +141,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     try {
       for (let count = 0; at < bytes.length && count < MESSAGES_PER_TURN; count++) {
         if (this.finished || this.#paused || this.#deliveredBytes >= MESSAGE_BYTES_PER_TURN) break;
+        if (this.gate?.isOpen === false) break;
         at = this.#deliverOne(bytes, at);
       }
     } catch (error) {

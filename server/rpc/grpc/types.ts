@@ -51,6 +51,8 @@ export interface CallAccount {
 
 /** Follows one call for the audit log. */
 export interface CallRecord {
+  /** The caller, or the name that a login tries. */
+  readonly user: string;
   /** The response of a unary call, decoded or as bytes. */
   onResponse(response: unknown): void;
   onEnd(status: GrpcStatusCode): void;
@@ -199,9 +201,21 @@ export interface ServerStreamListener extends CancelListener {
   onDrain(call: SendingCall): void;
 }
 
+export interface WaitingStream {
+  onTurn(): void;
+}
+
+/** Decides when the streams that share it may hand on their messages. */
+export interface MessageGate {
+  readonly isOpen: boolean;
+  /** To be called while it is closed. */
+  wait(stream: WaitingStream): void;
+}
+
 /** Messages both ways. */
 export interface BidiCall extends SendingCall {
   readonly kind: 'bidi';
+  gate?: MessageGate | undefined;
   /**
    * No onMessage and no onHalfClose until `resume`; what arrives meanwhile stays within the
    * stream's receive window, so the peer is slowed down and memory is bounded.

@@ -11,6 +11,7 @@ import type { AuthStore } from '../../auth/auth-store.ts';
 import type { BidiMethod, GrpcCall, GrpcMethod, ServiceTable } from '../grpc/types.ts';
 import { FairScheduler } from './fair-scheduler.ts';
 import { ANONYMOUS_BODY_BYTES_MAX, SWEEP_INTERVAL_MS } from './limits.ts';
+import type { MessageKind } from './message-turns.ts';
 import { StreamGuard } from './stream-guard.ts';
 import { type RequestCall, Tenant } from './tenant.ts';
 
@@ -26,8 +27,10 @@ export interface AdmissionDeps {
   /** For unfinished requests, and as much again for queued ones. */
   readonly requestBytesMax: number;
   readonly endsStreams: boolean;
+  readonly onRootCall: (remoteAddress: string) => void;
 }
 
+const RENEWAL = '/etcdserverpb.Lease/LeaseKeepAlive';
 const LOGIN = '/etcdserverpb.Auth/Authenticate';
 
 /** These wait in queues of their own. */
@@ -62,8 +65,8 @@ export class Admission {
   }
 
   /** To be called while authentication is on. */
-  tenantOf(call: NamedCall): Tenant {
-    return this.ofUser(this.#deps.nameOf(call)) ?? this.#ofAddress(call);
+  tenantOf(call: NamedCall, user: string = this.#deps.nameOf(call)): Tenant {
+    return this.ofUser(user) ?? this.#ofAddress(call);
   }
 
   /** With its current limits; undefined for a user that does not exist. */
@@ -92,7 +95,8 @@ export class Admission {
   }
 
   #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
-    if (method.kind === 'bidi') return this.#wrapBidi(method);
+    if (method.kind === 'bidi')
+      return this.#wrapBidi(method, path === RENEWAL ? 'renewal' : 'other');
     const { auth } = this.#deps;
     // A method is only given calls of its own kind.
     const run = method.handle as (call: RequestCall) => void;
@@ -101,15 +105,19 @@ export class Admission {
     const isLogin = path === LOGIN;
     const handle = (call: RequestCall): void => {
       guard?.add(call);
-      if (!auth.isEnabled) run(call);
-      else
-        this.#fair.submit(isLogin ? this.#ofAddress(call) : this.tenantOf(call), call, run, isIdle);
+      if (!auth.isEnabled) {
+        run(call);
+        return;
+      }
+      const tenant = isLogin ? this.#ofAddress(call) : this.tenantOf(call, call.record?.user);
+      if (tenant.isRoot) this.#deps.onRootCall(call.peer.remoteAddress);
+      this.#fair.submit(tenant, call, run, isIdle);
     };
     return { kind: method.kind, handle };
   }
 
-  /** Messages of streams are counted, and never queued or refused: they include lease renewals. */
-  #wrapBidi(method: BidiMethod): BidiMethod {
+  /** Messages of streams pass the queue and are never refused: they include lease renewals. */
+  #wrapBidi(method: BidiMethod, kind: MessageKind): BidiMethod {
     const { auth, nameOf, clock } = this.#deps;
     const open: BidiMethod['open'] = (call) => {
       const listener = method.open(call);
@@ -123,7 +131,11 @@ export class Admission {
             call.charge(tenant, 0);
             tenant.requests++;
             tenant.receivedBytes += message.length;
-            this.#fair.markActive(tenant, clock.monotonicMs());
+          }
+          if (auth.isEnabled) {
+            const sender = tenant ?? this.#ofAddress(call);
+            if (sender.isRoot) this.#deps.onRootCall(call.peer.remoteAddress);
+            call.gate = this.#fair.countMessage(sender, kind, message.length, clock.monotonicMs());
           }
           listener.onMessage(call, message);
         },

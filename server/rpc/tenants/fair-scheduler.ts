@@ -15,6 +15,7 @@ import {
   LONE_RUNNING_COST_MAX,
   PACE_MS,
   QUEUED_CALL_BYTES,
+  QUIET_MS,
   REFUSAL_DELAY_MS,
   REFUSAL_INTERVAL_MS,
   ROOT_ACTIVE_MS,
@@ -22,6 +23,7 @@ import {
   TURN_COST,
   WINDOW_COST,
 } from './limits.ts';
+import { type MessageKind, MessageTurns } from './message-turns.ts';
 import type { QueuedRequest, RequestCall, Tenant } from './tenant.ts';
 
 interface DelayedRefusal {
@@ -43,6 +45,9 @@ export class FairScheduler {
   #lastUser: Tenant | undefined = undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
   #otherMs = Number.NEGATIVE_INFINITY;
+  /** The last user who called with nothing in progress, and when. */
+  #quietUser: Tenant | undefined = undefined;
+  #quietMs = Number.NEGATIVE_INFINITY;
 
   constructor(scheduler: Scheduler, queuedBytesMax: number) {
     this.#scheduler = scheduler;
@@ -50,7 +55,7 @@ export class FairScheduler {
   }
 
   /** Others yield to this tenant for a while. Nobody yields to a caller who has not logged in. */
-  markActive(tenant: Tenant, nowMs: number): void {
+  #markActive(tenant: Tenant, nowMs: number): void {
     if (tenant.isRoot) this.#rootMs = nowMs;
     if (tenant.isRoot || tenant.user === '') return;
     if (tenant !== this.#lastUser) this.#otherMs = this.#lastMs;
@@ -61,7 +66,7 @@ export class FairScheduler {
   /** Runs the request now or later, or refuses it. */
   submit(tenant: Tenant, call: RequestCall, run: QueuedRequest['run'], isIdle: boolean): void {
     const sizeBytes = call.message.length;
-    this.markActive(tenant, call.startedMs);
+    this.#markActive(tenant, call.startedMs);
     call.charge(tenant, 0);
     const limit = tenant.receive(sizeBytes, call.startedMs);
     if (limit !== undefined) {
@@ -69,6 +74,7 @@ export class FairScheduler {
     } else if (tenant.isRoot) {
       run(call);
     } else if (tenant.queue.length === 0 && this.#mayStart(tenant)) {
+      if (tenant.runningCost === 0) this.#markQuiet(tenant);
       this.#start(tenant, call, isIdle);
       run(call);
     } else if (this.#memory.take(tenant.owner, sizeBytes + QUEUED_CALL_BYTES)) {
@@ -78,6 +84,20 @@ export class FairScheduler {
     } else {
       fail({ call, limit: tenant.describe('its share of the request queue') });
     }
+  }
+
+  /** Counts a stream message, and returns what decides on the next one. */
+  countMessage(
+    tenant: Tenant,
+    kind: MessageKind,
+    sizeBytes: number,
+    nowMs: number,
+  ): MessageTurns | undefined {
+    this.#markActive(tenant, nowMs);
+    if (tenant.isRoot || this.#isAlone(tenant)) return undefined;
+    tenant.messages[kind] ??= new MessageTurns(this.#scheduler, kind);
+    tenant.messages[kind].count(sizeBytes);
+    return tenant.messages[kind];
   }
 
   /** A request has ended. */
@@ -95,10 +115,26 @@ export class FairScheduler {
     );
   }
 
+  #markQuiet(tenant: Tenant): void {
+    tenant.pacedCost = 0;
+    if (tenant.user === '') return;
+    this.#quietUser = tenant;
+    this.#quietMs = this.#lastMs;
+  }
+
+  #yields(tenant: Tenant): boolean {
+    return (
+      tenant.queue.length > 0 &&
+      tenant !== this.#quietUser &&
+      this.#lastMs - this.#quietMs < QUIET_MS
+    );
+  }
+
   #hasSlot(tenant: Tenant): boolean {
     const { runningCost } = tenant;
     if (this.#isAlone(tenant)) return runningCost < LONE_RUNNING_COST_MAX;
-    if (runningCost >= WINDOW_COST && tenant.pacedCost >= WINDOW_COST) return false;
+    if (tenant.pacedCost >= WINDOW_COST && (runningCost >= WINDOW_COST || this.#yields(tenant)))
+      return false;
     // The rule of FairShare, with a minimum that no backlog of others takes away.
     return runningCost < Math.max(TURN_COST, RUNNING_COST_MAX - this.#runningCost);
   }

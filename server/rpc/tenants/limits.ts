@@ -13,6 +13,21 @@ export const TURN_COST = 8;
 export const WINDOW_COST = 16;
 export const PACE_MS = 1;
 
+/**
+ * For so long after the request of a user who had none in progress, a user with a backlog gets only
+ * that pace. At full load, processors and disk would delay the quiet user whatever the order.
+ */
+export const QUIET_MS = 250;
+
+/** So many bytes of a response cost as much as a request. */
+export const RESPONSE_UNIT_BYTES: number = 8 * COST_UNIT_BYTES;
+
+/**
+ * Stream messages of one user in a turn while others are active, under a millisecond of each kind.
+ * Even with turns of 10 ms, that renews 50,000 leases a second.
+ */
+export const TURN_MESSAGES = { renewal: 512, other: 64 } as const;
+
 /** What all users may have in progress; below the apply lag at which writes are refused. */
 export const RUNNING_COST_MAX = 4096;
 

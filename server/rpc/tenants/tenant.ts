@@ -5,7 +5,8 @@ import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { type AccountLimits, createAccountLimits } from '../../../lib/proto/gen/tenants.ts';
 import type { CallAccount, ServerStreamCall, UnaryCall } from '../grpc/types.ts';
-import { PROMPT_REFUSALS_PER_SECOND } from './limits.ts';
+import { PROMPT_REFUSALS_PER_SECOND, RESPONSE_UNIT_BYTES } from './limits.ts';
+import type { MessageKind, MessageTurns } from './message-turns.ts';
 
 export type RequestCall = UnaryCall | ServerStreamCall;
 
@@ -56,6 +57,7 @@ export class Tenant implements CallAccount {
   turn = 0;
   /** Cost started since its allowance beyond the window was last renewed. */
   pacedCost = 0;
+  readonly messages: Partial<Record<MessageKind, MessageTurns>> = {};
   readonly queue: QueuedRequest[] = [];
   readonly #requestRate: RateBucket = new RateBucket();
   readonly #byteRate: RateBucket = new RateBucket();
@@ -102,7 +104,10 @@ export class Tenant implements CallAccount {
 
   onSent(sizeBytes: number, isLimited: boolean): void {
     this.sentBytes += sizeBytes;
-    if (isLimited) this.#byteRate.spent += sizeBytes;
+    if (!isLimited) return;
+    this.#byteRate.spent += sizeBytes;
+    if (sizeBytes >= RESPONSE_UNIT_BYTES)
+      this.turnCost += Math.floor(sizeBytes / RESPONSE_UNIT_BYTES);
   }
 
   onFinished(cost: number, status: GrpcStatusCode): void {

@@ -113,12 +113,12 @@ export const COMMIT_POLL_MS = 1;
 
 /**
  * A table being written is synced whenever this much was added: a log's sync on the same disk then
- * waits for about so much, 2 ms on a fast disk. The same holds for RocksDB's log.
+ * waits for about so much, 1 ms on a fast disk. The same holds for RocksDB's log.
  */
-export const WRITEBACK_PIECE_BYTES: number = 1024 * 1024;
+export const WRITEBACK_PIECE_BYTES: number = 512 * 1024;
 
 /** A bulk writer waits for the sync of RocksDB's log when it is this far ahead. */
-export const UNSYNCED_BULK_BYTES_MAX: number = 3 * WRITEBACK_PIECE_BYTES;
+export const UNSYNCED_BULK_BYTES_MAX: number = 8 * WRITEBACK_PIECE_BYTES;
 
 /** Tables that may be written at once: a flush and a compaction, with those of meta between. */
 export const GROWING_TABLES_MAX = 4;

@@ -33,7 +33,7 @@ export const FILL_SLICE_BYTES: number = 256 << 10;
  * Zeros are synced after this many bytes, so that an append's own sync never waits for more of
  * them.
  */
-export const FILL_ROUND_BYTES: number = 1 << 20;
+export const FILL_ROUND_BYTES: number = 512 << 10;
 
 /** Zeros ahead of the log: room for a thousand small writes, and little to write at once. */
 export const FILL_LEAD_BYTES: number = 4 << 20;

@@ -157,7 +157,7 @@ it('rotates between lines and keeps the newest files', async () => {
   const path = temporary('audit.log');
   const file = new AuditFile(path, { ...ROTATION, fileBytesMax: 3 }, SILENT_LOGGER);
   for (let i = 0; i < 5; i++) {
-    file.write(`${i}\n`);
+    file.write(lineOf(`${i}\n`));
     await expect.poll(() => linesOf(path)).toEqual([i]);
   }
   await file.close();
@@ -173,10 +173,10 @@ it('rotates between lines and keeps the newest files', async () => {
 it('records how many lines it dropped when the disk fell behind', async () => {
   const path = temporary('audit.log');
   const file = new AuditFile(path, ROTATION, SILENT_LOGGER);
-  for (let i = 0; i < 20; i++) file.write(`"${'x'.repeat(2 ** 20)}"\n`);
+  for (let i = 0; i < 20; i++) file.write(lineOf(`"${'x'.repeat(2 ** 20)}"\n`));
   expect(file.isFull).toBe(true);
   await expect.poll(() => file.isFull).toBe(false);
-  file.write('"after"\n');
+  file.write(lineOf('"after"\n'));
   await file.close();
   expect(linesOf(path).slice(16)).toMatchObject([{ dropped: 4 }, 'after']);
 });
@@ -196,3 +196,7 @@ it.runIf(existsSync('/dev/full'))(
     expect((await quiet.kv.get('/quiet/a')).kvs[0].version).toBe(2);
   },
 );
+
+function lineOf(text) {
+  return { sizeBytesMax: text.length, writeTo: (out, at) => at + out.write(text, at) };
+}

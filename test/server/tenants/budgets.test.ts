@@ -8,16 +8,18 @@ import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
-import { PASSWORDS_WAITING_MAX } from '../../../server/identity/limits.ts';
+import { PASSWORDS_WAITING_MAX, SIMPLE_TOKENS_MAX } from '../../../server/identity/limits.ts';
 import { Passwords } from '../../../server/identity/passwords.ts';
+import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
 import { WaitingCalls } from '../../../server/identity/waiting-calls.ts';
-import { limitConnections } from '../../../server/member/services/tenancy.ts';
+import { ConnectionShare } from '../../../server/member/sockets/connection-share.ts';
 import { SlicedReads } from '../../../server/node/sliced-reads.ts';
 import { DecompressQueue } from '../../../server/rpc/grpc/decompress-queue.ts';
 import { Places } from '../../../server/rpc/queue/places.ts';
 import { FairScheduler } from '../../../server/rpc/tenants/fair-scheduler.ts';
 import {
   ACTIVE_MS,
+  QUIET_MS,
   RUNNING_COST_MAX,
   TURN_COST,
   WINDOW_COST,
@@ -87,25 +89,49 @@ const SLOTS = {
       });
       return isBegun;
     },
-  connections:
-    (accept = limitConnections({ auth: { isEnabled: true } }, SILENT_LOGGER, 100)) =>
-    (remoteAddress) => {
-      let isOpen = true;
-      accept({
-        remoteAddress,
-        once: nothing,
-        destroy: () => {
-          isOpen = false;
-        },
-      });
-      return isOpen;
-    },
 };
 
 it.each(Object.keys(SLOTS))('divides %s', (name) => {
   const take = SLOTS[name]();
   expect(fill(() => take('noisy'))).toBeGreaterThan(1);
   expect([take('quiet'), take(ROOT_OWNER), take('noisy')]).toEqual([true, true, false]);
+});
+
+it('divides connections, and lets root in from the address of a noisy tenant', () => {
+  const scheduler = manualScheduler();
+  const share = new ConnectionShare({
+    auth: { isEnabled: true },
+    logger: SILENT_LOGGER,
+    scheduler,
+    filesMax: 128,
+  });
+  const open = new Set();
+  const connect = (remoteAddress, remotePort) => {
+    const name = `${remoteAddress}:${remotePort}`;
+    open.add(name);
+    share.accept({ remoteAddress, remotePort, once: nothing, destroy: () => open.delete(name) });
+  };
+  for (let port = 0; port < 500; port++) connect('noisy', port);
+  expect(open.size).toBe(56 + 2);
+  connect('quiet', 1);
+  connect('noisy', 1000);
+  share.onRootCall('noisy:1000');
+  for (let port = 500; port < 600; port++) connect('noisy', port);
+  scheduler.turn();
+  expect([...open].slice(56)).toEqual(['quiet:1', 'noisy:1000']);
+});
+
+it('drops the oldest simple token of the user who has the most', () => {
+  const tokens = new SimpleTokens(300, { monotonicMs: () => 0 });
+  tokens.enable();
+  for (let index = 0; index <= SIMPLE_TOKENS_MAX; index++)
+    tokens.assign({ name: index === 0 ? 'quiet' : 'noisy', simpleToken: 't', index, revision: 1 });
+  expect(tokens.count).toBe(SIMPLE_TOKENS_MAX);
+  expect([0, 1, 2].map((i) => tokens.holderOf(`t.${i}`, 1)?.name)).toEqual([
+    'quiet',
+    undefined,
+    'noisy',
+  ]);
 });
 
 it('divides the scans of the console', async () => {
@@ -199,6 +225,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
     return rig;
   };
   return {
+    fair,
     turn: scheduler.turn,
     noisy: tenantOf('noisy'),
     quiet: tenantOf('quiet'),
@@ -228,6 +255,56 @@ it('paces a user whose requests do not finish', () => {
   expect(noisy.started).toBe(WINDOW_COST);
   for (let i = 0; i < 3; i++) turn();
   expect(noisy.started).toBe(2 * WINDOW_COST);
+});
+
+it.each([
+  [0, WINDOW_COST],
+  [QUIET_MS, 3 * TURN_COST],
+])(
+  '%i ms after a quiet request, starts %i of a backlog before the next pace',
+  (afterMs, started) => {
+    const { turn, noisy, quiet } = schedulerRig();
+    quiet.send(1);
+    noisy.send(1000);
+    quiet.tenant.onFinished(1, 0);
+    quiet.send(1);
+    noisy.send(1, afterMs);
+    for (let i = 0; i < 2; i++) {
+      noisy.tenant.onFinished(TURN_COST, 0);
+      turn();
+    }
+    expect(noisy.started).toBe(started);
+  },
+);
+
+it('makes a user wait for some turns after a large response', () => {
+  const { turn, noisy, quiet } = schedulerRig();
+  quiet.send(1);
+  noisy.tenant.onSent(2 ** 20, true);
+  noisy.send(1);
+  expect(fill(() => turn() ?? noisy.started === 0)).toBe(3);
+});
+
+it('lets the streams of a user take turns, apart from its renewals and from other users', () => {
+  const { fair, turn, noisy, quiet, root } = schedulerRig();
+  const send = ({ tenant }, kind = 'other') => fair.countMessage(tenant, kind, 10, 0);
+  send(quiet);
+  const gate = send(noisy);
+  const order = [];
+  const flood = (name) => ({
+    onTurn() {
+      order.push(`${name} ${fill(() => gate.isOpen && send(noisy))}`);
+      gate.wait(this);
+    },
+  });
+  for (const name of 'ab') flood(name).onTurn();
+  for (let i = 0; i < 3; i++) turn();
+  expect(order).toEqual(['a 63', 'b 0', 'a 64', 'b 64', 'a 64']);
+  expect([send(quiet).isOpen, send(noisy, 'renewal').isOpen, send(root)]).toEqual([
+    true,
+    true,
+    undefined,
+  ]);
 });
 
 it('does not hold back a user who is alone', () => {
