@@ -63,7 +63,11 @@ export class AuditFile {
   }
 
   get isFull(): boolean {
-    return this.#isFailing || this.#bufferedBytes + this.#usedBytes >= AUDIT_BUFFER_BYTES;
+    return (
+      this.#isFailing ||
+      this.#gapLines > 0 ||
+      this.#bufferedBytes + this.#usedBytes >= AUDIT_BUFFER_BYTES
+    );
   }
 
   write(line: AuditLine): void {

@@ -35,6 +35,7 @@ const LOGIN = '/etcdserverpb.Auth/Authenticate';
 
 /** These wait in queues of their own. */
 const IDLE_METHODS = /\/(?:Authenticate|Lock|Campaign|Observe|HotKeys)$/;
+const WRITE_METHODS = /\/(?:Put|DeleteRange|Txn|LeaseGrant|LeaseRevoke)$/;
 
 export class Admission {
   readonly users: Map<string, Tenant> = new Map();
@@ -101,7 +102,7 @@ export class Admission {
     // A method is only given calls of its own kind.
     const run = method.handle as (call: RequestCall) => void;
     const guard = method.kind === 'serverStream' ? this.#guard : undefined;
-    const isIdle = IDLE_METHODS.test(path);
+    const kind = IDLE_METHODS.test(path) ? 'idle' : WRITE_METHODS.test(path) ? 'write' : 'other';
     const isLogin = path === LOGIN;
     const handle = (call: RequestCall): void => {
       guard?.add(call);
@@ -111,7 +112,7 @@ export class Admission {
       }
       const tenant = isLogin ? this.#ofAddress(call) : this.tenantOf(call, call.record?.user);
       if (tenant.isRoot) this.#deps.onRootCall(call.peer.remoteAddress);
-      this.#fair.submit(tenant, call, run, isIdle);
+      this.#fair.submit(tenant, call, run, kind);
     };
     return { kind: method.kind, handle };
   }

@@ -22,9 +22,11 @@ import {
   RUNNING_COST_MAX,
   TURN_COST,
   WINDOW_COST,
+  YIELD_MS_MAX,
+  YIELDING_COST,
 } from './limits.ts';
 import { type MessageKind, MessageTurns } from './message-turns.ts';
-import type { QueuedRequest, RequestCall, Tenant } from './tenant.ts';
+import type { QueuedRequest, RequestCall, RequestKind, Tenant } from './tenant.ts';
 
 interface DelayedRefusal {
   readonly call: RequestCall;
@@ -64,7 +66,7 @@ export class FairScheduler {
   }
 
   /** Runs the request now or later, or refuses it. */
-  submit(tenant: Tenant, call: RequestCall, run: QueuedRequest['run'], isIdle: boolean): void {
+  submit(tenant: Tenant, call: RequestCall, run: QueuedRequest['run'], kind: RequestKind): void {
     const sizeBytes = call.message.length;
     this.#markActive(tenant, call.startedMs);
     call.charge(tenant, 0);
@@ -75,10 +77,10 @@ export class FairScheduler {
       run(call);
     } else if (tenant.queue.length === 0 && this.#mayStart(tenant)) {
       if (tenant.runningCost === 0) this.#markQuiet(tenant);
-      this.#start(tenant, call, isIdle);
+      this.#start(tenant, call, kind);
       run(call);
     } else if (this.#memory.take(tenant.owner, sizeBytes + QUEUED_CALL_BYTES)) {
-      tenant.queue.push({ call, message: copyToSlab(call.message), run, isIdle });
+      tenant.queue.push({ call, message: copyToSlab(call.message), run, kind });
       this.#backlogged.add(tenant);
       this.#planTurn();
     } else {
@@ -123,18 +125,18 @@ export class FairScheduler {
   }
 
   #yields(tenant: Tenant): boolean {
+    const next = tenant.queue[0];
+    if (next?.kind !== 'write' || tenant === this.#quietUser) return false;
     return (
-      tenant.queue.length > 0 &&
-      tenant !== this.#quietUser &&
-      this.#lastMs - this.#quietMs < QUIET_MS
+      this.#lastMs - this.#quietMs < QUIET_MS && this.#lastMs - next.call.startedMs < YIELD_MS_MAX
     );
   }
 
   #hasSlot(tenant: Tenant): boolean {
     const { runningCost } = tenant;
     if (this.#isAlone(tenant)) return runningCost < LONE_RUNNING_COST_MAX;
-    if (tenant.pacedCost >= WINDOW_COST && (runningCost >= WINDOW_COST || this.#yields(tenant)))
-      return false;
+    if (runningCost >= WINDOW_COST && tenant.pacedCost >= WINDOW_COST) return false;
+    if (tenant.pacedCost >= YIELDING_COST && this.#yields(tenant)) return false;
     // The rule of FairShare, with a minimum that no backlog of others takes away.
     return runningCost < Math.max(TURN_COST, RUNNING_COST_MAX - this.#runningCost);
   }
@@ -148,12 +150,12 @@ export class FairScheduler {
     return tenant.turnCost < TURN_COST;
   }
 
-  #start(tenant: Tenant, call: RequestCall, isIdle: boolean): void {
+  #start(tenant: Tenant, call: RequestCall, kind: RequestKind): void {
     const cost = 1 + Math.floor(call.message.length / COST_UNIT_BYTES);
     tenant.turnCost += cost;
     // Turns are counted only when they matter, which saves a quiet member the callback.
     if (tenant.turnCost >= TURN_COST) this.#planTurn();
-    if (isIdle) return;
+    if (kind === 'idle') return;
     tenant.runningCost += cost;
     tenant.pacedCost += cost;
     this.#runningCost += cost;
@@ -187,11 +189,11 @@ export class FairScheduler {
   };
 
   #startQueued(tenant: Tenant): void {
-    const { call, message, run, isIdle } = tenant.queue.shift() as QueuedRequest;
+    const { call, message, run, kind } = tenant.queue.shift() as QueuedRequest;
     this.#memory.release(tenant.owner, message.length + QUEUED_CALL_BYTES);
     if (call.finished) return;
     call.message = message;
-    this.#start(tenant, call, isIdle);
+    this.#start(tenant, call, kind);
     try {
       run(call);
     } catch (error) {

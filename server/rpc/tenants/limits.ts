@@ -14,10 +14,14 @@ export const WINDOW_COST = 16;
 export const PACE_MS = 1;
 
 /**
- * For so long after the request of a user who had none in progress, a user with a backlog gets only
- * that pace. At full load, processors and disk would delay the quiet user whatever the order.
+ * For so long after the request of a user who had none in progress, a backlog of writes starts only
+ * at YIELDING_COST in each PACE_MS. A busy disk would delay the quiet user whatever the order.
  */
 export const QUIET_MS = 250;
+export const YIELDING_COST = 12;
+
+/** No write waits longer for that reason, so that it does not cap the rate a user can offer. */
+export const YIELD_MS_MAX = 100;
 
 /** So many bytes of a response cost as much as a request. */
 export const RESPONSE_UNIT_BYTES: number = 8 * COST_UNIT_BYTES;

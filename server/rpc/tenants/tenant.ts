@@ -10,12 +10,14 @@ import type { MessageKind, MessageTurns } from './message-turns.ts';
 
 export type RequestCall = UnaryCall | ServerStreamCall;
 
+/** An idle request may wait for long without doing work, so it does not count as in progress. */
+export type RequestKind = 'idle' | 'write' | 'other';
+
 export interface QueuedRequest {
   readonly call: RequestCall;
   readonly message: Uint8Array;
   readonly run: (call: RequestCall) => void;
-  /** It may wait for long without doing work, so it does not count as in progress. */
-  readonly isIdle: boolean;
+  readonly kind: RequestKind;
 }
 
 /** A token bucket that holds one second of its rate. A large request leaves it in debt. */

@@ -23,6 +23,8 @@ import {
   RUNNING_COST_MAX,
   TURN_COST,
   WINDOW_COST,
+  YIELD_MS_MAX,
+  YIELDING_COST,
 } from '../../../server/rpc/tenants/limits.ts';
 import { Tenant } from '../../../server/rpc/tenants/tenant.ts';
 
@@ -210,7 +212,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
       tenant,
       started: 0,
       refused: 0,
-      send: (count, startedMs = 0) => {
+      send: (count, startedMs = 0, kind = 'other') => {
         for (let i = 0; i < count; i++) {
           const call = {
             startedMs,
@@ -218,7 +220,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
             charge: nothing,
             fail: () => rig.refused++,
           };
-          fair.submit(tenant, call, () => rig.started++, false);
+          fair.submit(tenant, call, () => rig.started++, kind);
         }
       },
     };
@@ -258,24 +260,19 @@ it('paces a user whose requests do not finish', () => {
 });
 
 it.each([
-  [0, WINDOW_COST],
-  [QUIET_MS, 3 * TURN_COST],
-])(
-  '%i ms after a quiet request, starts %i of a backlog before the next pace',
-  (afterMs, started) => {
-    const { turn, noisy, quiet } = schedulerRig();
-    quiet.send(1);
-    noisy.send(1000);
-    quiet.tenant.onFinished(1, 0);
-    quiet.send(1);
-    noisy.send(1, afterMs);
-    for (let i = 0; i < 2; i++) {
-      noisy.tenant.onFinished(TURN_COST, 0);
-      turn();
-    }
-    expect(noisy.started).toBe(started);
-  },
-);
+  ['writes beside a quiet user', 'write', 0, 0, YIELDING_COST],
+  ['reads', 'other', 0, 0, 2 * TURN_COST],
+  ['writes long after a quiet request', 'write', QUIET_MS, QUIET_MS, 2 * TURN_COST],
+  ['writes that have waited long', 'write', 0, YIELD_MS_MAX, 2 * TURN_COST],
+])('paces a backlog of %s', (_, ...[kind, sentMs, nowMs, started]) => {
+  const { turn, noisy, quiet } = schedulerRig();
+  noisy.send(1);
+  quiet.send(1);
+  noisy.send(1000, sentMs, kind);
+  noisy.send(1, nowMs, kind);
+  turn();
+  expect(noisy.started).toBe(started);
+});
 
 it('makes a user wait for some turns after a large response', () => {
   const { turn, noisy, quiet } = schedulerRig();
