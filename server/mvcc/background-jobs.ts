@@ -234,7 +234,7 @@ export class HashKvJob extends RecordWalk {
 
   /** Gives up, so that compactions may go on. */
   cancel(): void {
-    this.sweepRun?.sweep?.close();
+    this.sweepRun?.close();
     if (this.done) return;
     this.#canceled = true;
     this.#host.finishHash(this);

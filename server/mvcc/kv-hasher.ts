@@ -5,8 +5,8 @@
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
+import { TOMBSTONE_KEY_BYTES, writeRevisionKey } from '../../lib/base/revision-key.ts';
 import { COMPACTION_HASHES_MAX } from './limits.ts';
-import { REVISION_BYTES, writeRevision } from './stored-revision.ts';
 
 const BUCKET_NAME = utf8Bytes('key');
 
@@ -22,7 +22,8 @@ export class KeyValueHasher {
   readonly #compactRevision: number;
   readonly #revision: number;
   readonly #keepIsEmpty: boolean;
-  readonly #name: Uint8Array = new Uint8Array(REVISION_BYTES + 1);
+  readonly #name: Uint8Array = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  readonly #nameView: DataView = new DataView(this.#name.buffer);
   #crc: number;
 
   /**
@@ -48,7 +49,7 @@ export class KeyValueHasher {
     // etcd: releases before 3.5.16 delete the tombstone at the compact revision, later ones keep
     // it.
     if (record.main === this.#compactRevision && record.tombstone) return;
-    const length = writeRevision(this.#name, record.main, record.sub, record.tombstone);
+    const length = writeRevisionKey(this.#nameView, 0, record.main, record.sub, record.tombstone);
     this.#crc = crc32c(this.#crc, this.#name, 0, length);
     this.#crc = crc32c(this.#crc, record.value);
   }

@@ -122,7 +122,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.#backend = backend ?? this.#backend;
     // The revisions stay until the new ones are known: a watcher created meanwhile begins after
     // what was there.
-    this.#compactions[0]?.sweepRun?.sweep?.close();
+    this.#compactions[0]?.sweepRun?.close();
     this.#compactions = [];
     this.#hashJobs = 0;
     this.#hashes.clear();

@@ -33,6 +33,19 @@ export class SweepRun {
     return this.#state === 'busy' || this.#state === 'pending';
   }
 
+  get isOpen(): boolean {
+    return this.#sweep !== undefined;
+  }
+
+  /** Calls back when an open sweep that is blocked can advance. */
+  whenReady(wake: () => void): void {
+    this.#sweep?.whenReady(wake);
+  }
+
+  close(): void {
+    this.#sweep?.close();
+  }
+
   /** True when it is over. */
   step(): boolean {
     const sweep = this.#sweep ?? this.#backend.openSweep?.(this.#rule);

@@ -159,7 +159,7 @@ export class Background {
     const slice = (): void => this.#compactSlice();
     if (isPausing) this.#scheduler.after(this.#options.compactionPauseMs, slice);
     else if (!job.maySweep) this.#scheduler.after(0, slice);
-    else if (!hasWriters || job.sweepRun?.sweep === undefined) this.#resume(job, slice);
+    else if (!hasWriters || job.sweepRun?.isOpen !== true) this.#resume(job, slice);
     else
       this.#scheduler.after(
         Math.max(SWEEP_REST_MS_MIN, SWEEP_REST_PARTS * (nowMs - startMs)),
@@ -170,8 +170,8 @@ export class Background {
   /** Runs the next slice of a job as soon as it can advance. */
   #resume({ sweepRun: run }: RecordWalk, slice: () => void): void {
     if (run?.isBlocked !== true) this.#scheduler.soon(slice);
-    else if (run.sweep === undefined) this.#scheduler.after(SWEEP_RETRY_MS, slice);
-    else run.sweep.whenReady(() => this.#scheduler.soon(slice));
+    else if (!run.isOpen) this.#scheduler.after(SWEEP_RETRY_MS, slice);
+    else run.whenReady(() => this.#scheduler.soon(slice));
   }
 
   /** The steps of one slice: more of them when much was written since the last one. */
@@ -234,14 +234,14 @@ export class Background {
       job.cancel();
       return;
     }
-    if (job.maySweep && job.sweepRun?.sweep === undefined) this.#commit();
+    if (job.maySweep && job.sweepRun?.isOpen !== true) this.#commit();
     const endMs = this.#clock.monotonicMs() + HOUSEWORK_SLICE_MS;
     while (!job.step(HASH_STEP_RECORDS)) {
       if (this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true) continue;
       this.#resume(job, () => this.#hashSlice(job, done));
       return;
     }
-    job.sweepRun?.sweep?.close();
+    job.sweepRun?.close();
     if (job.result !== undefined) done(job.result);
     // The store was replaced under the job: the new one has a hash of its own.
     else this.hashKv(0, done);

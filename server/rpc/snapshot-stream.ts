@@ -5,10 +5,15 @@
 import { createHash, type Hash } from 'node:crypto';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
-import { encodeSnapshotResponse } from '../../lib/proto/gen/rpc.ts';
+import {
+  type SnapshotResponse,
+  sizeSnapshotResponse,
+  writeSnapshotResponse,
+} from '../../lib/proto/gen/rpc.ts';
 import type {
   CancelReason,
   GrpcCall,
+  MessageEncoder,
   SendingCall,
   ServerStreamCall,
   ServerStreamListener,
@@ -30,6 +35,11 @@ export interface SnapshotSource {
 
 /** `done` comes once, perhaps at once. The result ends the work that nobody waits for any more. */
 export type SnapshotOpener = (done: (result: SnapshotSource | Error) => void) => Cancel;
+
+const ENCODER: MessageEncoder<SnapshotResponse> = {
+  sizeBytes: sizeSnapshotResponse,
+  write: writeSnapshotResponse,
+};
 
 export class SnapshotStream implements ServerStreamListener {
   readonly #call: ServerStreamCall;
@@ -120,7 +130,7 @@ export class SnapshotStream implements ServerStreamListener {
 
   #end(digest: Uint8Array): void {
     if (this.#call.finished) return;
-    this.#call.sendBytes(this.#response(0, digest));
+    this.#call.send(ENCODER, this.#response(0, digest));
     this.#call.end();
     this.#close();
   }
@@ -135,16 +145,11 @@ export class SnapshotStream implements ServerStreamListener {
     const piece = this.#unsent.subarray(0, SNAPSHOT_PIECE_BYTES);
     this.#unsent = this.#unsent.subarray(piece.length);
     this.#sentBytes += piece.length;
-    return this.#call.sendBytes(this.#response(totalBytes - this.#sentBytes, piece));
+    return this.#call.send(ENCODER, this.#response(totalBytes - this.#sentBytes, piece));
   }
 
-  #response(remainingBytes: number, blob: Uint8Array): Uint8Array {
-    return encodeSnapshotResponse({
-      header: undefined,
-      remainingBytes,
-      blob,
-      version: this.#version,
-    });
+  #response(remainingBytes: number, blob: Uint8Array): SnapshotResponse {
+    return { header: undefined, remainingBytes, blob, version: this.#version };
   }
 
   #awaitDrain(): void {

@@ -41,7 +41,7 @@ export const EXPORT_LOOK_MS = 100;
  * Bytes of an export that are read at once: worth a turn of the event loop, and little enough for
  * many transfers at once.
  */
-export const EXPORT_PIECE_BYTES: number = 256 * 1024;
+export const EXPORT_PIECE_BYTES: number = 512 * 1024;
 
 /**
  * Bytes of a received database that are synced at once: a sync of the log beside it waits for so

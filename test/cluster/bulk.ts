@@ -56,12 +56,19 @@ async function besideEtcd(cluster: TestCluster): Promise<string> {
   });
   await cluster.foundWith([first]);
   await fill(first);
+  const { id: lease } = await first.client.leases.grant(3600);
+  for (const key of ['leased', 'freed', 'deleted']) await first.client.kv.put(key, '', { lease });
+  await first.client.kv.put('freed', '');
+  await first.client.kv.delete('deleted');
+  await first.client.kv.compact((await first.status()).header.revision, { physical: true });
   for (const kind of ['etcd', 'ours'] as const) {
     const joiner = await cluster.create({ name: kind, kind });
     const [id] = await Promise.all([cluster.join(joiner, true), churn(first, random)]);
     await cluster.promote(id);
     assert.match(joiner.log, /received and saved database snapshot/);
   }
+  // Each member deletes the keys that it found on the lease in its snapshot.
+  await first.client.leases.revoke(lease);
   for (let round = 0; round < 3; round++) {
     const { revision } = (await first.status()).header;
     await Promise.all([

@@ -16,13 +16,13 @@ import {
   subjectJson,
   textJson,
 } from './audit-event.ts';
+import { REVISION_DIGITS_MAX } from './limits.ts';
 import { hexId } from './request-subjects.ts';
 
 /** Responses of our own services, whose first field is not etcd's header. */
 const HEADERLESS = /^(?:HotKeys|PrefixSizes|Settings|Usage)$/;
 const TAG_HEADER = 10;
 const ZERO = 0x30;
-const DIGITS_MAX = 16;
 const KEY_FIELD = ',"key":"';
 const REVISION_AFTER_KEY: Uint8Array = utf8Bytes('","revision":');
 const ENDINGS: readonly Uint8Array[] = CODE_NAMES.map(endingOf);
@@ -66,7 +66,7 @@ export class PendingLine implements CallRecord {
 
   get sizeBytesMax(): number {
     const subjectBytes = this.#key?.length ?? 3 * this.#fields.length;
-    const endBytes = REVISION_AFTER_KEY.length + DIGITS_MAX + this.#ending.length;
+    const endBytes = REVISION_AFTER_KEY.length + REVISION_DIGITS_MAX + this.#ending.length;
     return this.time.length + this.#head.bytes.length + subjectBytes + endBytes;
   }
 

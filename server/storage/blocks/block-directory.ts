@@ -5,10 +5,11 @@
 // tail, are not saved until they fill a page: a start finds them by reading those blocks.
 
 import { assert, at } from '../../../lib/base/assert.ts';
+import { concatBytes } from '../../../lib/base/bytes.ts';
+import { isBefore } from '../../../lib/base/revision-key.ts';
 import type { BlockEntry } from './block.ts';
 import { EntryList } from './entry-list.ts';
 import { PAGE_ENTRIES, UNSAVED_BLOCK_BYTES_MAX } from './limits.ts';
-import { isBefore } from './revision-key.ts';
 
 /** Pages ascend by id as they do by revision. */
 export interface DirectoryPage {
@@ -50,6 +51,11 @@ export class BlockDirectory {
         if (!visit(entries.at(i))) return;
       }
     }
+  }
+
+  /** A copy of all entries, as the bytes of an EntryList. */
+  toBytes(): Uint8Array {
+    return concatBytes(this.#pages.map(({ entries }) => entries.bytes));
   }
 
   append(entry: BlockEntry): void {

@@ -1,9 +1,9 @@
 // Packs ascending records into blocks; block.ts describes their format.
 
 import { crc32c } from '../../../lib/base/crc32c.ts';
+import { TOMBSTONE_KEY_BYTES, writeRevisionKey } from '../../../lib/base/revision-key.ts';
 import { Block, END_BYTES, TRAILER_BYTES } from './block.ts';
 import { BLOCK_BYTES_MAX, BLOCK_RECORDS_ENOUGH, SMALL_BLOCK_BYTES } from './limits.ts';
-import { TOMBSTONE_KEY_BYTES, writeRevisionKey } from './revision-key.ts';
 
 export class BlockPacker {
   readonly #emit: (block: Block) => void;

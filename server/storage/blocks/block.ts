@@ -8,7 +8,13 @@
 
 import { assert } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
-import { isBefore, mainOf, REVISION_KEY_BYTES, subOf, uint32At } from './revision-key.ts';
+import {
+  isBefore,
+  mainOf,
+  REVISION_KEY_BYTES,
+  subOf,
+  uint32At,
+} from '../../../lib/base/revision-key.ts';
 
 export const END_BYTES = 4;
 export const TRAILER_BYTES = 8;

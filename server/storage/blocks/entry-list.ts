@@ -2,8 +2,8 @@
 // its first and last revision as four doubles, then count, size and checksum as u32; little endian.
 
 import { assert } from '../../../lib/base/assert.ts';
+import { isBefore } from '../../../lib/base/revision-key.ts';
 import type { BlockEntry } from './block.ts';
-import { isBefore } from './revision-key.ts';
 
 const ENTRY_BYTES = 44;
 

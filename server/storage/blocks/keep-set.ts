@@ -2,8 +2,8 @@
 // any order, and then taken out in ascending order.
 
 import { assert } from '../../../lib/base/assert.ts';
+import { isBefore } from '../../../lib/base/revision-key.ts';
 import { KEEP_GROUP_MAINS } from './limits.ts';
-import { isBefore } from './revision-key.ts';
 
 const TWO_32 = 0x1_0000_0000;
 

@@ -4,11 +4,11 @@
 import { at } from '../../../lib/base/assert.ts';
 import type { SweepRule } from '../../../lib/base/backend.ts';
 import { combineCrc32c, crc32c } from '../../../lib/base/crc32c.ts';
+import { isBefore } from '../../../lib/base/revision-key.ts';
 import type { Block, BlockEntry } from './block.ts';
 import { BlockPacker } from './block-packer.ts';
 import { KeepSet } from './keep-set.ts';
 import { SMALL_BLOCK_BYTES } from './limits.ts';
-import { isBefore } from './revision-key.ts';
 
 /** `count` blocks of a batch, from `start` on, are to be replaced with `blocks`. */
 export interface BlockEdit {

@@ -7,8 +7,6 @@ import {
   type RevisionRecord,
 } from '../../../lib/base/backend.ts';
 import { copyBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
-import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
-import { BboltError } from '../bbolt/page.ts';
 import {
   isRevisionKey,
   isTombstoneKey,
@@ -17,7 +15,9 @@ import {
   RevisionKeyScratch,
   subOf,
   TOMBSTONE_KEY_BYTES,
-} from '../blocks/revision-key.ts';
+} from '../../../lib/base/revision-key.ts';
+import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
+import { BboltError } from '../bbolt/page.ts';
 import { Accounting } from '../rocks/accounting.ts';
 import { MetaBuckets } from '../rocks/meta-buckets.ts';
 import type { ViewedStore } from '../rocks/store-hash.ts';

@@ -3,11 +3,11 @@
 
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { isBlockKey, type Revision, RevisionKeyScratch } from '../../../lib/base/revision-key.ts';
 import { Block, type BlockEntry, spans } from '../blocks/block.ts';
 import { BlockDirectory, type DirectoryPage } from '../blocks/block-directory.ts';
 import { BlockPacker } from '../blocks/block-packer.ts';
 import { SMALL_BLOCK_BYTES } from '../blocks/limits.ts';
-import { isBlockKey, type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
 import { BlockReader, readBlocks } from './block-reader.ts';
 import { StoreOpenError } from './errors.ts';
 import type { Generation } from './generation.ts';

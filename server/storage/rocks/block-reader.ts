@@ -2,14 +2,14 @@
 
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { RevisionKeyScratch } from '../../../lib/base/revision-key.ts';
 import { Block, type BlockEntry, spans } from '../blocks/block.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
-import { RevisionKeyScratch } from '../blocks/revision-key.ts';
 import { StoreFatalError } from './errors.ts';
 import { freeBuffers } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
 import type { ScanRange } from './layout.ts';
-import { FREED_BLOCKS_MIN, READ_BLOCKS_MAX } from './limits.ts';
+import { DENSE_USED_PART, FREED_BLOCKS_MIN, READ_BLOCKS_MAX } from './limits.ts';
 import { ReadAhead } from './read-ahead.ts';
 
 const keyPool: RevisionKeyScratch[] = [];
@@ -32,12 +32,42 @@ interface Wanted {
   readonly places: number[];
 }
 
+interface ManyRequest {
+  readonly mains: ArrayLike<number>;
+  readonly subs: ArrayLike<number>;
+  readonly values: (Uint8Array | undefined)[];
+  /** The request uses at least half of the records of its blocks. */
+  readonly isDense: boolean;
+}
+
+/** Sets the values at some places of a request. True when none of them refers to the block. */
+function takeValues(
+  block: Block,
+  places: readonly number[],
+  { mains, subs, values, isDense }: ManyRequest,
+): boolean {
+  let usedBytes = 0;
+  let i = -1;
+  for (const place of places) {
+    i = block.indexOf(mains[place] as number, subs[place] as number, false, i + 1);
+    if (i < 0) continue;
+    values[place] = block.value(i);
+    usedBytes += block.start(i + 1) - block.start(i);
+  }
+  // A cached view would keep the unused rest of the block in memory.
+  if ((isDense ? DENSE_USED_PART : 2) * usedBytes >= block.payloadBytes) return false;
+  for (const place of places) values[place] = values[place]?.slice();
+  return true;
+}
+
 export class BlockReader {
   readonly #generation: Generation;
   readonly #directory: BlockDirectory;
   readonly #readAhead: ReadAhead;
   /** The block of the last single read: the next one often asks for a neighbour. */
   #recent: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
+  /** The block in which the last list ended, and its next step may begin. It is never freed. */
+  #listed: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
   /** Bytes of blocks that nothing refers to. */
   #spent: Uint8Array[] = [];
 
@@ -49,6 +79,11 @@ export class BlockReader {
 
   /** To be called when a block changes. */
   forget(): void {
+    this.#listed = undefined;
+    this.#forgetRecent();
+  }
+
+  #forgetRecent(): void {
     if (this.#recent !== undefined) this.#free(this.#recent.block);
     this.#recent = undefined;
   }
@@ -60,7 +95,7 @@ export class BlockReader {
       const block = at(readBlocks(this.#generation, [entry]), 0);
       if (block.count === 1)
         return block.indexOf(main, sub, tombstone) < 0 ? undefined : block.value(0);
-      this.forget();
+      this.#forgetRecent();
       this.#recent = { entry, block };
     }
     const { block } = this.#recent;
@@ -72,22 +107,23 @@ export class BlockReader {
     if (mains.length === 1) return [this.get(at(mains, 0), at(subs, 0), false)];
     const values = new Array<Uint8Array | undefined>(mains.length).fill(undefined);
     const wanted = this.#group(mains, subs);
-    for (let first = 0; first < wanted.length; first += READ_BLOCKS_MAX) {
+    const isDense = 2 * mains.length >= wanted.reduce((sum, { entry }) => sum + entry.count, 0);
+    const request = { mains, subs, values, isDense };
+    const head = wanted[0];
+    const listed = this.#listed;
+    const isContinued =
+      head !== undefined &&
+      listed !== undefined &&
+      spans(listed.entry, head.entry.lastMain, head.entry.lastSub);
+    if (isContinued) takeValues(listed.block, head.places, request);
+    for (let first = isContinued ? 1 : 0; first < wanted.length; first += READ_BLOCKS_MAX) {
       const entries = wanted.slice(first, first + READ_BLOCKS_MAX).map(({ entry }) => entry);
       for (const [n, block] of this.#read(entries).entries()) {
-        const { places } = at(wanted, first + n);
-        let usedBytes = 0;
-        let i = -1;
-        for (const place of places) {
-          i = block.indexOf(mains[place] as number, subs[place] as number, false, i + 1);
-          if (i < 0) continue;
-          values[place] = block.value(i);
-          usedBytes += block.start(i + 1) - block.start(i);
-        }
-        // A cached view would keep the unused rest of the block in memory.
-        if (2 * usedBytes >= block.payloadBytes) continue;
-        for (const place of places) values[place] = values[place]?.slice();
-        this.#free(block);
+        const { entry, places } = at(wanted, first + n);
+        const areCopies = takeValues(block, places, request);
+        if (first + n === wanted.length - 1 && places.length < block.count)
+          this.#listed = { entry, block };
+        else if (areCopies) this.#free(block);
       }
     }
     return values;

@@ -2,10 +2,10 @@
 // the blocks that a compaction gets back.
 
 import type { Sweep, SweepRule } from '../../../lib/base/backend.ts';
+import type { Revision } from '../../../lib/base/revision-key.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { Block, type BlockEntry } from '../blocks/block.ts';
 import { EntryList } from '../blocks/entry-list.ts';
-import type { Revision } from '../blocks/revision-key.ts';
 import type { SweptBatch } from '../blocks/sweeper.ts';
 import type { BlockLayout } from './block-layout.ts';
 import { buffersOf, freeBuffers } from './free-buffers.ts';

@@ -5,9 +5,6 @@ import { statfsSync } from 'node:fs';
 import { at } from '../../../lib/base/assert.ts';
 import { META_BUCKETS } from '../../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
-import { BboltReader, type Pair } from '../bbolt/bbolt-reader.ts';
-import type { BucketSource } from '../bbolt/bbolt-writer.ts';
-import { Block } from '../blocks/block.ts';
 import {
   isBefore,
   isBlockKey,
@@ -16,7 +13,10 @@ import {
   mainOf,
   type Revision,
   subOf,
-} from '../blocks/revision-key.ts';
+} from '../../../lib/base/revision-key.ts';
+import { BboltReader, type Pair } from '../bbolt/bbolt-reader.ts';
+import type { BucketSource } from '../bbolt/bbolt-writer.ts';
+import { Block } from '../blocks/block.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { Accounting } from './accounting.ts';
 import { BlockLayout } from './block-layout.ts';
@@ -29,7 +29,7 @@ import { MetaKeyScratch, STAT_KEY } from './meta-buckets.ts';
 import { Pacer } from './pacer.ts';
 
 /** Buckets and their pairs, wherever they come from. Pairs come in ascending order. */
-export type BucketSources = AsyncIterable<BucketSource> | Iterable<BucketSource>;
+type BucketSources = AsyncIterable<BucketSource> | Iterable<BucketSource>;
 
 export class GenerationFiller {
   readonly #generation: Generation;

@@ -16,6 +16,14 @@ export function freeBuffers(arrays: readonly Uint8Array[]): void {
   closedPort.postMessage(undefined, buffersOf(arrays));
 }
 
+/**
+ * V8 discards all optimized code that uses typed arrays when the first buffer is detached. At a
+ * start there is none; on a busy member, requests would wait for it to be compiled again.
+ */
+export function detachFirstBuffer(): void {
+  freeBuffers([new Uint8Array(new ArrayBuffer(1))]);
+}
+
 /** For a transfer list. */
 export function buffersOf(arrays: readonly ArrayBufferView[]): ArrayBuffer[] {
   // The store keeps no data in shared memory.

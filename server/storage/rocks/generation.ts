@@ -27,7 +27,7 @@ import native from '@nxtedition/rocksdb/binding.js';
 import { assert, must } from '../../../lib/base/assert.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import { type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
+import { type Revision, RevisionKeyScratch } from '../../../lib/base/revision-key.ts';
 import { codeOf, StoreFatalError } from './errors.ts';
 import { syncFile } from './files.ts';
 import {

@@ -2,7 +2,7 @@
 // (formats 1 and 2).
 
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
-import type { Revision } from '../blocks/revision-key.ts';
+import type { Revision } from '../../../lib/base/revision-key.ts';
 
 export type RecordName = Omit<RevisionRecord, 'value'>;
 

@@ -97,7 +97,10 @@ export class Replacer {
     if (this.#spare.delete(generation)) await this.#generations.discard(generation);
   }
 
-  /** Installs the generation that `prepare` returns; see RocksBackend.replaceContents. */
+  /**
+   * Installs the generation that `prepare` returns. The old content stays in use until then, and
+   * for good when that fails. Writes meanwhile are lost, so the caller stops applying first.
+   */
   replaceWith(prepare: () => Promise<Generation>): Promise<void> {
     assert(this.#replacing === undefined, 'the content is already being replaced');
     this.#replacing = this.#replaceWith(prepare).finally(() => {

@@ -15,12 +15,16 @@ import type {
 } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
+import {
+  REVISION_KEY_BYTES,
+  type Revision,
+  TOMBSTONE_KEY_BYTES,
+} from '../../../lib/base/revision-key.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
-import { REVISION_KEY_BYTES, type Revision, TOMBSTONE_KEY_BYTES } from '../blocks/revision-key.ts';
 import { BlockLayout } from './block-layout.ts';
 import { BlockSweep, type SweepHost } from './block-sweep.ts';
-import { type BucketSources, GenerationFiller } from './fill-generation.ts';
+import { detachFirstBuffer } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';
 import { ImageFile, KeptImage, removeImage } from './kept-image.ts';
@@ -128,6 +132,7 @@ export class RocksBackend implements Backend {
   static async open(options: RocksBackendOptions): Promise<RocksBackend> {
     const { directory, logger, check, onImage } = options;
     loadNativeCrc();
+    detachFirstBuffer();
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
       flushBytes: flushBytesOn(directory, options.flushBytes ?? FLUSH_BYTES_MAX),
       check,
@@ -353,19 +358,6 @@ export class RocksBackend implements Backend {
    */
   defragment(): Promise<void> {
     return this.replacer.defragment();
-  }
-
-  /**
-   * Replaces everything by the buckets given. The old content stays in use until the new one is
-   * complete and durable, and stays in use for good when this fails (GenerationBuildError). What is
-   * written meanwhile is lost with the old content, so the caller stops applying first.
-   */
-  replaceContents(buckets: BucketSources): Promise<void> {
-    return this.replacer.replaceWith(() =>
-      this.replacer.build((empty, signal) =>
-        new GenerationFiller(empty, signal).importBuckets(buckets),
-      ),
-    );
   }
 
   /** Whether the next start will find an image. */

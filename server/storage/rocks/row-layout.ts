@@ -10,7 +10,7 @@ import {
   type Revision,
   RevisionKeyScratch,
   subOf,
-} from '../blocks/revision-key.ts';
+} from '../../../lib/base/revision-key.ts';
 import { StoreFatalError } from './errors.ts';
 import type { Generation } from './generation.ts';
 import type { Layout, RecordName, ScanRange } from './layout.ts';

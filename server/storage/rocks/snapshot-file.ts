@@ -3,11 +3,11 @@
 // is in use.
 
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { isTombstoneKey, mainOf, subOf } from '../../../lib/base/revision-key.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
 import { type BboltFile, writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { STREAM_CHUNK_BYTES } from '../bbolt/limits.ts';
 import { BboltStreamReader } from '../bbolt/stream-reader.ts';
-import { isTombstoneKey, mainOf, subOf } from '../blocks/revision-key.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { buffersOf } from './free-buffers.ts';
 import type { Generation } from './generation.ts';
@@ -84,7 +84,7 @@ async function exportHere(
 
 /**
  * Replaces everything in the store by the content of a bbolt database. See
- * RocksBackend.replaceContents.
+ * Replacer.replaceWith.
  */
 export async function importSnapshot(store: RocksBackend, file: string): Promise<void> {
   const sizeBytes = databaseBytes(file);

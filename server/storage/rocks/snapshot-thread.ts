@@ -3,8 +3,8 @@
 import { must } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { nextTurn } from '../../../lib/process/real-timers.ts';
 import type { BboltFile } from '../bbolt/bbolt-writer.ts';
-import { LeafCounter } from '../bbolt/stream-layout.ts';
 import { SnapshotExportError } from './errors.ts';
 import { buffersOf } from './free-buffers.ts';
 import { CHUNKS_IN_FLIGHT, VIEW_GATE_MS, VIEW_GATE_TRIES } from './limits.ts';
@@ -50,19 +50,20 @@ export class SnapshotReader {
   static async open(options: ViewOptions, isHashed: boolean): Promise<SnapshotReader | undefined> {
     const { blockDirectory } = options.store;
     if (blockDirectory === undefined) return undefined;
-    const leaves = new LeafCounter();
+    let entries = EMPTY_BYTES;
     const onView = (): void => {
-      blockDirectory.walk(0, 0, (entry) => {
-        leaves.add(entry);
-        return true;
-      });
+      entries = blockDirectory.toBytes();
       options.onView();
     };
     const thread = await startWithView({ ...options, onView });
     if (thread === undefined) return undefined;
     try {
-      const plan = { leafCount: leaves.leafCount, leafPages: leaves.pageCount, isHashed };
-      return new SnapshotReader(thread, await thread.call('beginExport', plan));
+      const totalBytes = await thread.call(
+        'beginExport',
+        { entries, isHashed },
+        buffersOf([entries]),
+      );
+      return new SnapshotReader(thread, totalBytes);
     } catch (cause) {
       await thread.close();
       return fail(cause);
@@ -73,6 +74,8 @@ export class SnapshotReader {
   async read(sizeBytes: number): Promise<Uint8Array> {
     if (this.#at === this.#chunk.length) {
       this.#ask();
+      // A fast reader would otherwise take megabytes in one turn, while requests wait.
+      await nextTurn();
       this.#chunk = await must(this.#chunks.shift(), 'a chunk was asked for').catch(fail);
       this.#at = 0;
     }

@@ -3,12 +3,13 @@
 
 import { must } from '../../../lib/base/assert.ts';
 import type { SweepRule } from '../../../lib/base/backend.ts';
+import type { Revision } from '../../../lib/base/revision-key.ts';
 import { type BboltFile, writeBboltFile } from '../bbolt/bbolt-writer.ts';
+import { LeafCounter } from '../bbolt/stream-layout.ts';
 import { BboltStreamReader } from '../bbolt/stream-reader.ts';
-import { BboltStreamWriter, type StreamPlan } from '../bbolt/stream-writer.ts';
+import { BboltStreamWriter } from '../bbolt/stream-writer.ts';
 import type { Block } from '../blocks/block.ts';
 import { EntryList } from '../blocks/entry-list.ts';
-import type { Revision } from '../blocks/revision-key.ts';
 import { Sweeper, type SweptBatch } from '../blocks/sweeper.ts';
 import { readBlocks } from './block-reader.ts';
 import { GenerationFiller } from './fill-generation.ts';
@@ -88,8 +89,18 @@ export class StoreTasks {
     return writeBboltFile(file, must(this.#view, 'a view is open').buckets(), { durable });
   }
 
-  /** Returns the size of the database. */
-  async beginExport(plan: StreamPlan): Promise<number> {
+  /** `entries`: the directory of the view. Returns the size of the database. */
+  async beginExport({
+    entries,
+    isHashed,
+  }: {
+    entries: Uint8Array;
+    isHashed: boolean;
+  }): Promise<number> {
+    const list = new EntryList(entries);
+    const leaves = new LeafCounter();
+    for (let i = 0; i < list.length; i++) leaves.add(list.at(i));
+    const plan = { leafCount: leaves.leafCount, leafPages: leaves.pageCount, isHashed };
     const view = must(this.#view, 'a view is open');
     this.#writer = await BboltStreamWriter.begin(plan, view.buckets(), view.blocks());
     return this.#writer.totalBytes;

@@ -2,9 +2,9 @@
 // buckets, the sizes and the last revision.
 
 import { equalBytes } from '../../../lib/base/bytes.ts';
+import { isRevisionKey } from '../../../lib/base/revision-key.ts';
 import type { DirectoryPage } from '../blocks/block-directory.ts';
 import { EntryList } from '../blocks/entry-list.ts';
-import { isRevisionKey } from '../blocks/revision-key.ts';
 import { Accounting } from './accounting.ts';
 import { BlockLayout } from './block-layout.ts';
 import { StoreOpenError } from './errors.ts';

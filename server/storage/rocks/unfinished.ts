@@ -3,7 +3,7 @@
 // ends them. A start that finds the mark takes all records from that revision on back: the log has
 // the transaction, and it is applied again from the beginning.
 
-import { mainOf, type Revision, RevisionKeyScratch } from '../blocks/revision-key.ts';
+import { mainOf, type Revision, RevisionKeyScratch } from '../../../lib/base/revision-key.ts';
 import type { Generation } from './generation.ts';
 import { type Layout, scanFrom } from './layout.ts';
 import { SLICE_ROWS } from './limits.ts';

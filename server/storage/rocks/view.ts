@@ -4,11 +4,11 @@
 import { at } from '../../../lib/base/assert.ts';
 import { META_BUCKETS, type MetaBucket } from '../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { isBlockKey, type Revision } from '../../../lib/base/revision-key.ts';
 import type { Pair } from '../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../bbolt/bbolt-writer.ts';
 import type { BlockSource } from '../bbolt/stream-writer.ts';
 import { Block } from '../blocks/block.ts';
-import { isBlockKey, type Revision } from '../blocks/revision-key.ts';
 import { StoreFatalError } from './errors.ts';
 import { freeBuffers } from './free-buffers.ts';
 import type { Generation } from './generation.ts';

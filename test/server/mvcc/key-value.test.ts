@@ -6,17 +6,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concatBytes, EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { writeRevisionKey } from '../../../lib/base/revision-key.ts';
 import {
   CorruptRecordError,
   KeyValueReader,
   KeyValueWriter,
   storedKey,
 } from '../../../server/mvcc/key-value.ts';
-import {
-  decodeMainRevision,
-  encodeMainRevision,
-  writeRevision,
-} from '../../../server/mvcc/stored-revision.ts';
+import { decodeMainRevision, encodeMainRevision } from '../../../server/mvcc/stored-revision.ts';
 
 const writer = new KeyValueWriter();
 const reader = new KeyValueReader();
@@ -120,9 +117,9 @@ describe('KeyValue', () => {
 describe('stored revision', () => {
   it('is 17 bytes, 18 for a tombstone', () => {
     const bytes = new Uint8Array(18);
-    expect(writeRevision(bytes, 3, 0, true)).toBe(18);
+    expect(writeRevisionKey(new DataView(bytes.buffer), 0, 3, 0, true)).toBe(18);
     expect(hex(bytes)).toBe('00000000000000035f000000000000000074');
-    expect(writeRevision(bytes, 2, 1, false)).toBe(17);
+    expect(writeRevisionKey(new DataView(bytes.buffer), 0, 2, 1, false)).toBe(17);
     expect(hex(bytes.subarray(0, 17))).toBe('00000000000000025f0000000000000001');
   });
 

@@ -94,6 +94,13 @@ describe('calls through the proxy', () => {
     expect(bytes).toBeGreaterThan(10_000);
   });
 
+  it('set a quota, and name it in a refusal', async () => {
+    const { kv, tenants } = proxy.client;
+    await tenants.setQuota('quota/', { maxKeys: 1 });
+    await kv.put('quota/a', '');
+    await expect(kv.put('quota/b', '')).rejects.toThrow('is limited to 1 keys');
+  });
+
   it('name the proxy when they ask for members', async () => {
     const { members } = await proxy.client.cluster.memberList();
     expect(members.map(({ clientUrls }) => clientUrls)).toEqual([[proxy.address]]);

@@ -46,12 +46,13 @@ async function receiver() {
   async function* pieces(bytes) {
     for (let at = 0; at < bytes.length; at += 5001) yield bytes.subarray(at, at + 5001);
   }
-  const receive = (bytes) =>
+  const receive = (bytes, sink) =>
     databases.receive(
       pieces(bytes),
       7,
       () => false,
       () => undefined,
+      sink,
     );
   const files = () => [...readdirSync(root), ...readdirSync(directory)];
   return { directory, store, pathOf, databases, receive, files };
@@ -73,6 +74,31 @@ it.each([0, 1, 1200])('streams and installs %i records', async (recordCount) => 
   await other.databases.release(7);
   expect(await hashStore(other.store)).toBe(await hashStore(store));
   expect(other.store.sizeInUseBytes()).toBe(store.sizeInUseBytes());
+});
+
+it('returns the sink of the copy that it installs, with all its records', async () => {
+  const { receive, databases, store } = await receiver();
+  const nameOf = ({ main, sub, tombstone, value }) => [
+    main,
+    sub,
+    tombstone,
+    value.length,
+    value[0],
+  ];
+  const sink = (names = []) => ({ names, add: (record) => names.push(nameOf(record)) });
+  await receive((await streamed(700)).bytes, sink());
+  await receive((await streamed(10)).bytes, sink());
+  const { names } = await databases.install(7);
+  expect(names).toHaveLength(700);
+  expect(names).toEqual(store.scanRevisions(0, 0, 1e9, 1000).map(nameOf));
+});
+
+it('leaves nothing of a snapshot whose sink refuses a record', async () => {
+  const { receive, files } = await receiver();
+  const before = files();
+  const add = ({ main }) => expect(main).not.toBe(345);
+  await expect(receive((await streamed(700)).bytes, { add })).rejects.toThrow('345');
+  expect(files()).toEqual(before);
 });
 
 it('installs after a restart and a defragmentation', async () => {

@@ -8,6 +8,7 @@ import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
+import { KeysRoute } from '../../../server/http/v2/keys-route.ts';
 import { PASSWORDS_WAITING_MAX, SIMPLE_TOKENS_MAX } from '../../../server/identity/limits.ts';
 import { Passwords } from '../../../server/identity/passwords.ts';
 import { SimpleTokens } from '../../../server/identity/simple-tokens.ts';
@@ -27,6 +28,7 @@ import {
   YIELDING_COST,
 } from '../../../server/rpc/tenants/limits.ts';
 import { Tenant } from '../../../server/rpc/tenants/tenant.ts';
+import { SHARED_WRITES_MAX, WAITING_WRITES_MAX, WATCHERS_MAX } from '../../../server/v2/limits.ts';
 
 const nothing = () => undefined;
 
@@ -134,6 +136,53 @@ it('drops the oldest simple token of the user who has the most', () => {
     undefined,
     'noisy',
   ]);
+});
+
+function v2Rig(method, query) {
+  const scheduler = manualScheduler();
+  const proposed = [];
+  const route = new KeysRoute(
+    {
+      scheduler,
+      store: { watch: () => ({ cancel: nothing, past: [] }) },
+      proposer: { prepare: nothing, submit: (_, listener) => proposed.push(listener) },
+      hasV3Users: () => true,
+      nowNs: () => 0n,
+      raftView: () => ({}),
+    },
+    { isNeeded: false },
+  );
+  const isTaken = (remoteAddress) => {
+    let status = 200;
+    const request = {
+      method,
+      query: new URLSearchParams(query),
+      remoteAddress,
+      path: '/v2/keys/a',
+      headers: {},
+      body: new Uint8Array(0),
+    };
+    route.handle(request, (response) => {
+      status = response.status;
+    });
+    return status === 200;
+  };
+  return { isTaken, proposed, turn: scheduler.turn };
+}
+
+it('divides v2 watchers', () => {
+  const { isTaken } = v2Rig('GET', 'wait=true');
+  expect([fill(() => isTaken('noisy')), isTaken('quiet')]).toEqual([WATCHERS_MAX / 2, true]);
+});
+
+it('divides v2 writes', () => {
+  const { isTaken, proposed, turn } = v2Rig('PUT', 'value=1');
+  expect(fill(() => isTaken('noisy'))).toBe((SHARED_WRITES_MAX + WAITING_WRITES_MAX) / 2);
+  isTaken('quiet');
+  expect(proposed).toHaveLength(SHARED_WRITES_MAX / 2 + 1);
+  for (const listener of proposed.splice(0)) listener.onOutcome({});
+  turn();
+  expect(proposed).toHaveLength(SHARED_WRITES_MAX / 2);
 });
 
 it('divides the scans of the console', async () => {

@@ -29,6 +29,31 @@ it('serves lists beside a tenant that does not read its own', async () => {
   expect(log.join()).not.toContain('dropped a response');
 });
 
+it('answers every message of a flood on several streams, a few in each turn', async () => {
+  const { etcd, quiet, root, login } = await sharedEtcd();
+  const token = await login('noisy');
+  const requests = async () =>
+    (await root.tenants.usage(etcd.url, { user: 'noisy' })).users[0]?.requests ?? 0;
+  await quiet.kv.put('/quiet/a', '');
+  await requests();
+  const request = rawConnection(etcd.url);
+  const cancel = '\0\0\0\0\x02\x12\0';
+  for (let i = 0; i < 10; i++)
+    request('/etcdserverpb.Watch/Watch', { token }).resume().write(cancel.repeat(5000));
+  let servedMeanwhile = 0;
+  while ((await requests()) < 50_000) servedMeanwhile++;
+  expect(servedMeanwhile).toBeGreaterThan(20);
+  expect(await requests()).toBe(50_000);
+});
+
+it('lists large and small values of a tenant in steps, complete and in order', async () => {
+  const { quiet } = await sharedEtcd();
+  const sizes = [600_000, 0, 1, 600_000, 2, 3];
+  for (const [i, size] of sizes.entries()) await quiet.kv.put(`/quiet/${i}`, 'x'.repeat(size));
+  const { kvs } = await quiet.kv.get('/quiet/', { prefix: true });
+  expect(kvs.map(({ value }) => value.length)).toEqual(sizes);
+});
+
 const MB = Buffer.alloc(1e6, 'A');
 const UNFINISHED = {
   'HTTP/1.1': (url, refused) => {

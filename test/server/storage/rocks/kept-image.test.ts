@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { KeptImage } from '../../../../server/storage/rocks/kept-image.ts';
 import { type PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { openStore, temporaryDirectory } from './temporary-store.ts';
+import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 
 const PIECES = [new Uint8Array(100_000).fill(7), Uint8Array.of(1, 2, 3), new Uint8Array(0)];
 const GENERATION = '0000000000000001';
@@ -142,7 +142,7 @@ describe('kept image', () => {
     expect(store.hasImage).toBe(false);
     expect(await late.publish()).toBe(false);
     expect(found(store)).toBe('none');
-    const replaced = store.replaceContents([]);
+    const replaced = replaceContents(store, []);
     expect(await store.beginImage()).toBeUndefined();
     await replaced;
     expect(await (await write(store)).publish()).toBe(true);

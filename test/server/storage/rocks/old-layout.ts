@@ -1,7 +1,7 @@
 // Opens a store in the layout of formats 1 and 2, in which it stays until it is defragmented.
 
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
-import { RevisionKeyScratch } from '../../../../server/storage/blocks/revision-key.ts';
+import { RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
 /** Makes a closed store whose only record, at revision 2, is a row. */

@@ -15,7 +15,7 @@ import { GenerationBuildError } from '../../../../server/storage/rocks/errors.ts
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { exportSnapshot, importSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
 import { contentOf } from './store-content.ts';
-import { openStore, temporaryDirectory } from './temporary-store.ts';
+import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 
 const ETCDUTL = process.env['ETCDUTL_BIN'] ?? '/usr/bin/etcdutl';
 const hasEtcdutl = await access(ETCDUTL).then(
@@ -116,7 +116,7 @@ describe('snapshots', () => {
       const store = await filledStore(10);
       const before = contentOf(store);
       const buckets: BucketSource[] = [{ name: utf8Bytes('key'), batches: [pairs] }];
-      const failed = store.replaceContents(buckets);
+      const failed = replaceContents(store, buckets);
       await expect(failed).rejects.toThrow(GenerationBuildError);
       await expect(failed).rejects.toThrow(text);
       expect(contentOf(store)).toEqual(before);
@@ -127,7 +127,7 @@ describe('snapshots', () => {
 
   it('leave out buckets nobody reads', async () => {
     const store = await filledStore(10);
-    await store.replaceContents([
+    await replaceContents(store, [
       { name: utf8Bytes('future'), batches: [[[utf8Bytes('k'), utf8Bytes('v')]]] },
       { name: utf8Bytes('key'), batches: [[good]] },
     ]);

@@ -50,6 +50,16 @@ describe('TableWriteback', () => {
     expect(sizes).toEqual([piece, 2 * piece + 1, piece]);
   });
 
+  it('follows a compaction beside a newer flush', async () => {
+    const piece = WRITEBACK_PIECE_BYTES;
+    grow('000009.sst', 2 * piece);
+    grow('000010.sst', piece);
+    const { writeback, sizes } = flushWith([() => undefined, () => undefined]);
+    writeback.wake();
+    await writeback.whenIdle();
+    expect(sizes).toEqual([piece, 2 * piece]);
+  });
+
   it('waits for less than a piece, and ends with the flush', async () => {
     grow('000001.sst', WRITEBACK_PIECE_BYTES - 1);
     let asked = 0;

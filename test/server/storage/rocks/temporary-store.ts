@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { GenerationFiller } from '../../../../server/storage/rocks/fill-generation.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
 const directories: string[] = [];
@@ -31,4 +32,10 @@ export async function openStore(directory?: string): Promise<RocksBackend> {
   stores.push(store);
   await store.removeLeftovers();
   return store;
+}
+
+export function replaceContents({ replacer }, buckets) {
+  return replacer.replaceWith(() =>
+    replacer.build((empty, signal) => new GenerationFiller(empty, signal).importBuckets(buckets)),
+  );
 }

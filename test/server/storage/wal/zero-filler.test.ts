@@ -64,9 +64,9 @@ describe('zeros ahead of the log', () => {
       tasks.shift()?.();
       fileSystem.finishSyncs();
     }
-    // 4 MiB in slices of 256 KiB, a sync after every MiB.
+    // 4 MiB in slices of 256 KiB, a sync after every second one.
     expect(writeCount).toBe(16);
-    expect(fileSystem.syncCount).toBe(4);
+    expect(fileSystem.syncCount).toBe(8);
   });
 
   it('do without when the disk is full, the log goes on', () => {

@@ -63,6 +63,10 @@ export class RevisionKeyScratch {
   }
 }
 
+export function hasRevisionForm(bytes: Uint8Array): boolean {
+  return bytes.length >= REVISION_KEY_BYTES && bytes[8] === SEPARATOR;
+}
+
 /** True for a byte string with the layout above and revisions a number can hold. */
 export function isRevisionKey(key: Uint8Array): boolean {
   if (key[8] !== SEPARATOR) return false;
