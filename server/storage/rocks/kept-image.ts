@@ -8,10 +8,10 @@
 // It is written under another name, synced and renamed, so the file is the one before or this one,
 // whole; a piece that the disk changed since does not fit its checksum. The writing goes on while
 // the member serves: it is asynchronous, and synced in pieces like a table (table-writeback.ts).
-// The file goes with its generation.
+// A defragmentation takes the file along.
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
-import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
+import { type FileHandle, link, open, rename, rm, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
@@ -157,6 +157,12 @@ export function removeImage(directory: string): void {
   const file = path.join(directory, IMAGE_FILE);
   rmSync(file, { force: true });
   rmSync(temporaryOf(file), { force: true });
+}
+
+/** Gives the image, if there is one, to a durable copy of the same records. */
+export async function linkImage(from: string, to: string): Promise<void> {
+  // Without it a start only takes longer.
+  await link(path.join(from, IMAGE_FILE), path.join(to, IMAGE_FILE)).catch(() => undefined);
 }
 
 function temporaryOf(file: string): string {

@@ -9,6 +9,7 @@ import { copyLiveRecords } from './defragment.ts';
 import { GenerationBuildError, StoreFatalError } from './errors.ts';
 import type { Generation } from './generation.ts';
 import type { GenerationDirectory } from './generation-directory.ts';
+import { linkImage } from './kept-image.ts';
 import type { Layout } from './layout.ts';
 import { loadState, type StoredState } from './stored-state.ts';
 import { Successor } from './successor.ts';
@@ -136,6 +137,7 @@ export class Replacer {
       this.#host.writeAlsoTo(successor);
       layout = await copyLiveRecords({ live: this.#host.live(), state, successor, whenCommitted });
       await successor.sync();
+      await linkImage(this.#host.live().path, successor.generation.path);
       this.#checkSuccessor(successor);
     } catch (cause) {
       this.#host.writeAlsoTo(undefined);

@@ -427,7 +427,7 @@ export class RocksBackend implements Backend {
   }
 
   #switchTo(generation: Generation): void {
-    this.#hasImage = false;
+    this.#hasImage = KeptImage.isKept(generation.path);
     this.#live = generation;
   }
 

@@ -134,17 +134,18 @@ describe('kept image', () => {
     }
   });
 
-  it('is of one database: a defragmentation leaves none, and keeps none that was being written', async () => {
+  it('survives a defragmentation unless it was being written, and no replacement', async () => {
     const directory = await keptStore();
     const store = await openStore(directory);
     const late = await write(store);
     await store.defragment();
-    expect(store.hasImage).toBe(false);
+    expect(store.hasImage).toBe(true);
     expect(await late.publish()).toBe(false);
-    expect(found(store)).toBe('none');
+    expect(found(store)).toEqual(PIECES);
     const replaced = replaceContents(store, []);
     expect(await store.beginImage()).toBeUndefined();
     await replaced;
+    expect([store.hasImage, found(store)]).toEqual([false, 'none']);
     expect(await (await write(store)).publish()).toBe(true);
     await store.close();
     expect((await readdir(directory, { recursive: true })).join()).toContain('index.image');
