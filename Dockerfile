@@ -31,6 +31,7 @@ FROM scratch
 COPY --from=build /rootfs /
 ENV PATH=/usr/local/bin:/usr/bin:/bin
 ENV UV_THREADPOOL_SIZE=8
+ENV MALLOC_ARENA_MAX=2
 ENV NODE_ENV=production
 LABEL org.opencontainers.image.title="etcd-ts"
 LABEL org.opencontainers.image.description="A drop-in etcd, its command line tools, and the operator that runs it on Kubernetes"

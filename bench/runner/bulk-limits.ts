@@ -6,7 +6,7 @@ import { Connection } from '../load/connection.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { EventCounter } from '../load/watch-load.ts';
 import { openWatchers } from '../load/watchers.ts';
-import { compact, hashKv } from './admin.ts';
+import { compact, defragment, hashKv, snapshot } from './admin.ts';
 import { ALL_KEYS, awaitEvents } from './fan-out.ts';
 import { SIZES } from './large.ts';
 import { fill, runLoad, runLoadDuring } from './load-process.ts';
@@ -22,6 +22,7 @@ const AFTER_FILL_MS = 12_000;
 const PUTS_BEFORE_RESTART = 50_000;
 const CHURN_KEYS = 100_000;
 const COMPACTION_INTERVAL_MS = 15_000;
+const COMPACTIONS_PER_BACKUP = 8;
 
 /** The fill takes minutes, so all rounds share it. */
 export function runRestarts(binary: string, emit: Emit, keyCount: number): Promise<void> {
@@ -58,10 +59,14 @@ export function runMemoryLimit(binary: string, emit: Emit, seconds: number): Pro
         cluster,
         [...load, '--seconds', `${2 * seconds}`],
         async () => {
+          let compactionCount = 0;
           for (const endAt = performance.now() + 1000 * seconds; performance.now() < endAt; ) {
             await sleep(COMPACTION_INTERVAL_MS);
             await hashKv(connection);
             await compact(connection, true);
+            if (++compactionCount % COMPACTIONS_PER_BACKUP !== 0) continue;
+            await snapshot(connection);
+            await defragment(connection);
           }
         },
       );

@@ -44,8 +44,9 @@ export function imageConfig(): ImageConfig {
   return {
     Env: [
       'PATH=/usr/local/bin:/usr/bin:/bin',
-      // Syncs of the log share libuv's threads with the store; see bin/etcd.
+      // bin/etcd has the reasons for these two.
       'UV_THREADPOOL_SIZE=8',
+      'MALLOC_ARENA_MAX=2',
       'NODE_ENV=production',
     ],
     User: `${USER_ID}:${USER_ID}`,
