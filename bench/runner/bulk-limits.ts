@@ -11,12 +11,12 @@ import { ALL_KEYS, awaitEvents } from './fan-out.ts';
 import { SIZES } from './large.ts';
 import { fill, runLoad, runLoadDuring } from './load-process.ts';
 import { LoneMember } from './lone-member.ts';
+import { SHARED_FILL_ROUNDS } from './rounds.ts';
 import type { Emit } from './samples.ts';
 import { MANY } from './scenarios.ts';
 import { withCluster } from './server-processes.ts';
 
 const MIB = 2 ** 20;
-const RESTARTS = 3;
 /** Lets ours begin an image of its index, which a member that has run for a while has. */
 const AFTER_FILL_MS = 12_000;
 const PUTS_BEFORE_RESTART = 50_000;
@@ -24,7 +24,6 @@ const CHURN_KEYS = 100_000;
 const COMPACTION_INTERVAL_MS = 15_000;
 const COMPACTIONS_PER_BACKUP = 8;
 
-/** The fill takes minutes, so all rounds share it. */
 export function runRestarts(binary: string, emit: Emit, keyCount: number): Promise<void> {
   return withCluster(binary, 1, async (cluster) => {
     await fill(cluster, keyCount, SIZES);
@@ -34,7 +33,7 @@ export function runRestarts(binary: string, emit: Emit, keyCount: number): Promi
       await cluster.idleRssBytes();
       await runLoad(cluster, [...puts, '--total', `${PUTS_BEFORE_RESTART}`]);
     };
-    for (let round = 0; round < RESTARTS; round++) {
+    for (let round = 0; round < SHARED_FILL_ROUNDS; round++) {
       await write();
       await cluster.kill(0);
       emit('start after kill -9, ms', await cluster.startMembers());
@@ -85,13 +84,15 @@ export function runMemoryLimit(binary: string, emit: Emit, seconds: number): Pro
 export function runCatchUp(binary: string, emit: Emit, eventCount: number): Promise<void> {
   return LoneMember.run(binary, async (member) => {
     await fill(member.cluster, eventCount, SIZES);
-    await member.cluster.idleRssBytes();
-    const listener = new EventCounter();
-    const connections = await member.connectMany(1);
-    const startedAt = performance.now();
-    const requestOf = () => ({ ...ALL_KEYS, startRevision: 1 });
-    await openWatchers(connections, { count: 1, requestOf, listener });
-    await awaitEvents(listener, eventCount);
-    emit('rate', (1000 * eventCount) / (performance.now() - startedAt));
+    for (let round = 0; round < SHARED_FILL_ROUNDS; round++) {
+      await member.cluster.idleRssBytes();
+      const listener = new EventCounter();
+      const connections = await member.connectMany(1);
+      const startedAt = performance.now();
+      const requestOf = () => ({ ...ALL_KEYS, startRevision: 1 });
+      await openWatchers(connections, { count: 1, requestOf, listener });
+      await awaitEvents(listener, eventCount);
+      emit('rate', (1000 * eventCount) / (performance.now() - startedAt));
+    }
   });
 }

@@ -27,7 +27,7 @@ export interface Experiment {
   readonly isOursOnly?: true;
   /** It runs beside the released build instead of etcd. */
   readonly isBesideBaseline?: true;
-  /** It is so long that it has one round. */
+  /** It is so long that it runs once, or has rounds of its own. */
   readonly isOnce?: true;
   /** One round, of one program or of all together. */
   readonly run:
@@ -78,6 +78,7 @@ export const BULK_EXPERIMENTS: readonly Experiment[] = [
     about: 'RangeStream of SIZE keys with values of 1 KiB',
     size: 1_000_000,
     isBesideBaseline: true,
+    isOnce: true,
     run: runRangeStream,
   },
   {
@@ -86,6 +87,7 @@ export const BULK_EXPERIMENTS: readonly Experiment[] = [
     about: 'a watcher catches up on SIZE events',
     size: 1_000_000,
     isBesideBaseline: true,
+    isOnce: true,
     run: runCatchUp,
   },
   {

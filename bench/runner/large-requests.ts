@@ -15,6 +15,7 @@ import { usageOf } from '../load/process-usage.ts';
 import { Path } from '../load/task.ts';
 import { fill, runProber } from './load-process.ts';
 import { LoneMember } from './lone-member.ts';
+import { SHARED_FILL_ROUNDS } from './rounds.ts';
 import type { Emit } from './samples.ts';
 
 const ALL_KEYS = { key: Buffer.from('k'), rangeEnd: Buffer.from('l') };
@@ -39,11 +40,20 @@ export function runRangeStream(binary: string, emit: Emit, keyCount: number): Pr
     await readAll(connection, Path.rangeStream, 0);
     await fill(member.cluster, keyCount, SIZES);
     const growthBytes = await member.growthDuring(async () => {
-      const before = usageOf(member.cluster.pids).cpuSeconds;
-      const { sizeBytes, firstMs, totalMs } = await readAll(connection, Path.rangeStream, keyCount);
-      emit('MB/s', sizeBytes / 1000 / totalMs);
-      emit('first chunk ms', firstMs);
-      emit('CPU us per key', (1e6 * (usageOf(member.cluster.pids).cpuSeconds - before)) / keyCount);
+      for (let round = 0; round < SHARED_FILL_ROUNDS; round++) {
+        const before = usageOf(member.cluster.pids).cpuSeconds;
+        const { sizeBytes, firstMs, totalMs } = await readAll(
+          connection,
+          Path.rangeStream,
+          keyCount,
+        );
+        emit('MB/s', sizeBytes / 1000 / totalMs);
+        emit('first chunk ms', firstMs);
+        emit(
+          'CPU us per key',
+          (1e6 * (usageOf(member.cluster.pids).cpuSeconds - before)) / keyCount,
+        );
+      }
     });
     emit('growth MB', growthBytes / 1e6);
   });

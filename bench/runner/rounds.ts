@@ -9,3 +9,6 @@ export function orderOf<T>(systems: readonly T[], round: number): readonly T[] {
 export function elapsedText(): string {
   return `${Math.round(performance.now() / 1000)} s`;
 }
+
+/** Rounds of an experiment whose fill takes much longer than they do, so that they share it. */
+export const SHARED_FILL_ROUNDS = 3;
