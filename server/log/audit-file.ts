@@ -14,6 +14,7 @@ import {
   AUDIT_FLUSH_MS,
   AUDIT_PIECE_BYTES,
   AUDIT_RETRY_MS,
+  AUDIT_SPARE_PIECES,
 } from './limits.ts';
 import { backupName } from './log-rotation.ts';
 import { tidyBackups } from './rotating-file.ts';
@@ -41,6 +42,8 @@ export class AuditFile {
   /** Takes the next lines, after its first `#usedBytes`. */
   #piece: Buffer = Buffer.alloc(0);
   #usedBytes = 0;
+  /** Buffers that were written. New memory costs more than the lines that fill it. */
+  readonly #spares: Buffer[] = [];
   readonly #pieces: Buffer[] = [];
   #bufferedBytes = 0;
   #gapLines = 0;
@@ -107,12 +110,14 @@ export class AuditFile {
   #reserve(sizeBytes: number): void {
     if (this.#usedBytes + sizeBytes <= this.#piece.length) return;
     this.#seal();
-    this.#piece = Buffer.allocUnsafe(Math.max(sizeBytes, AUDIT_PIECE_BYTES));
+    const spare = sizeBytes <= AUDIT_PIECE_BYTES ? this.#spares.pop() : undefined;
+    this.#piece = spare ?? Buffer.allocUnsafeSlow(Math.max(sizeBytes, AUDIT_PIECE_BYTES));
   }
 
   #seal(): void {
+    if (this.#usedBytes === 0) return;
     this.#pieces.push(this.#piece.subarray(0, this.#usedBytes));
-    this.#piece = this.#piece.subarray(this.#usedBytes);
+    this.#piece = Buffer.alloc(0);
     this.#bufferedBytes += this.#usedBytes;
     this.#usedBytes = 0;
   }
@@ -124,6 +129,7 @@ export class AuditFile {
       for (const piece of this.#pieces.splice(0)) {
         await this.#append(piece);
         this.#bufferedBytes -= piece.length;
+        if (this.#spares.length < AUDIT_SPARE_PIECES) this.#spares.push(Buffer.from(piece.buffer));
       }
       if (this.#gapLines > 0) {
         const gap = `${JSON.stringify({ time: new Date(), dropped: this.#gapLines })}\n`;

@@ -41,3 +41,6 @@ export const AUDIT_CLOSE_MS = 2000;
 
 /** Audit lines are collected in buffers of this size: mostly one for each write. */
 export const AUDIT_PIECE_BYTES: number = 1024 * 1024;
+
+/** One is filled while the other is written. */
+export const AUDIT_SPARE_PIECES = 2;
