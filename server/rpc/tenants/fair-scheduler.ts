@@ -184,6 +184,8 @@ export class FairScheduler {
 
   readonly #onPace = (): void => {
     this.#isPacing = false;
+    // Only requests tell the time, and a backlog must age without new ones.
+    this.#lastMs += PACE_MS;
     for (const tenant of this.#backlogged) tenant.pacedCost = 0;
     this.#planTurn();
   };

@@ -47,15 +47,18 @@ function takeValues(
   { mains, subs, values, isDense }: ManyRequest,
 ): boolean {
   let usedBytes = 0;
+  let isRun = isDense;
   let i = -1;
   for (const place of places) {
-    i = block.indexOf(mains[place] as number, subs[place] as number, false, i + 1);
+    const next = i + 1;
+    i = block.indexOf(mains[place] as number, subs[place] as number, false, next);
+    if (usedBytes > 0 && i !== next) isRun = false;
     if (i < 0) continue;
     values[place] = block.value(i);
     usedBytes += block.start(i + 1) - block.start(i);
   }
   // A cached view would keep the unused rest of the block in memory.
-  if ((isDense ? DENSE_USED_PART : 2) * usedBytes >= block.payloadBytes) return false;
+  if ((isRun ? DENSE_USED_PART : 2) * usedBytes >= block.payloadBytes) return false;
   for (const place of places) values[place] = values[place]?.slice();
   return true;
 }

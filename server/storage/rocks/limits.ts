@@ -171,7 +171,7 @@ export const COPY_FREE_BYTES_MIN: number = 64 * 1024 * 1024;
 /** Blocks in one call of RocksDB, which looks up 32 keys at a time itself. */
 export const READ_BLOCKS_MAX = 32;
 
-/** A list's next step takes the rest of a block, so it keeps views from one part in so many on. */
+/** Adjacent records of a list are not copied if they fill this part of their block, or more. */
 export const DENSE_USED_PART = 8;
 
 /** Blocks that are freed together: one call costs as much as a read. */

@@ -323,6 +323,24 @@ it.each([
   expect(noisy.started).toBe(started);
 });
 
+it('stops yielding with a backlog to which nothing is added', () => {
+  const { turn, noisy, quiet } = schedulerRig();
+  noisy.send(1);
+  quiet.send(1);
+  noisy.send(10_000, 0, 'write');
+  const startedIn = (turns) => {
+    const before = noisy.started;
+    for (let i = 0; i < turns; i++) {
+      noisy.tenant.onFinished(noisy.tenant.runningCost, 0);
+      turn();
+    }
+    return noisy.started - before;
+  };
+  expect(startedIn(20)).toBeLessThan(20 * TURN_COST);
+  startedIn(3 * YIELD_MS_MAX);
+  expect(startedIn(20)).toBe(20 * TURN_COST);
+});
+
 it('makes a user wait for some turns after a large response', () => {
   const { turn, noisy, quiet } = schedulerRig();
   quiet.send(1);
