@@ -197,8 +197,8 @@ describe('a sliced range', () => {
     reader.range(rangeOf('\0', '\0'), (answer) => {
       result = answer;
     });
-    const rows = READ_SLICE_VALUES * Math.ceil(2 ** 31 / 800_004 / READ_SLICE_VALUES);
-    expect(loads).toHaveLength(rows / READ_SLICE_VALUES);
+    const rows = Math.ceil(2 ** 31 / 800_004);
+    expect(loads).toEqual([READ_SLICE_VALUES, ...Array(rows - READ_SLICE_VALUES).fill(1)]);
     expect(result).toMatchObject({
       code: 'answerTooLarge',
       // Rows have four bytes of frame each.
