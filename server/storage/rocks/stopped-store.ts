@@ -6,10 +6,11 @@
 // sees, and removes names, which here are links. Logs are copied because opening cuts off a damaged
 // end. The lock is a link as well, so a running member is noticed.
 
-import { constants } from 'node:fs';
-import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { constants, createReadStream, createWriteStream } from 'node:fs';
+import { access, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { lockedError, StoreOpenError } from './errors.ts';
 import { Generation } from './generation.ts';
@@ -100,7 +101,8 @@ async function linkFiles(from: string, to: string): Promise<void> {
     const source = path.join(from, name);
     const target = path.join(to, name);
     if (TABLE_NAME.test(name)) await symlink(source, target);
-    else if (name !== LOCK) await copyFile(source, target);
+    // Not copyFile, which never returns if a running member truncates the file meanwhile.
+    else if (name !== LOCK) await pipeline(createReadStream(source), createWriteStream(target));
   }
 }
 

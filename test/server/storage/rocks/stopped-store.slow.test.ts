@@ -105,7 +105,11 @@ describe.each([
     const writer = spawn(process.execPath, ['--import', LOADER, WRITER, directory, mode], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    const exited = once(writer, 'exit');
+    const exited = once(writer, 'close');
+    let lastOutput = '';
+    writer.stdout.on('data', (chunk) => {
+      lastOutput = String(chunk).slice(-300);
+    });
     try {
       await once(writer.stdout, 'data');
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -114,8 +118,8 @@ describe.each([
           message: `data directory ${directory} is used by another process`,
         });
       }
-      await once(writer.stdout, 'data');
-      expect(writer.exitCode).toBeNull();
+      await Promise.race([once(writer.stdout, 'data'), exited]);
+      expect(writer.exitCode ?? writer.signalCode, lastOutput).toBeNull();
     } finally {
       writer.kill('SIGKILL');
       await exited;
