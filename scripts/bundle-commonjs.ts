@@ -10,7 +10,7 @@ export const SERVER_ENTRY: Entries = { etcd: 'server/cli/main.ts' };
 
 /** Threads and processes that a member starts by name, from the directory of its own code. */
 export const WORKER_ENTRIES: Entries = {
-  'store-worker': 'server/storage/rocks/store-worker.ts',
+  'store-worker': 'server/storage/rocks/bulk/store-worker.ts',
   'verify-base': 'server/archive/verify-base.ts',
 };
 

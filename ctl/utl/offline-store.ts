@@ -12,8 +12,8 @@ import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { FIRST_WITH_STORAGE_VERSION, markStorage } from '../../server/cluster/storage-version.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import { recordFormat } from '../../server/storage/rocks/opening/store-format.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
-import { recordFormat } from '../../server/storage/rocks/store-format.ts';
 import { LOCK_LOOK_MS } from './limits.ts';
 import { MetaKey } from './revision-record.ts';
 

@@ -13,11 +13,11 @@ import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
+import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
-import { holdsWrites } from '../../server/storage/rocks/generation-directory.ts';
+import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { openStoppedStore } from '../../server/storage/rocks/opening/stopped-store.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
-import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
-import { openStoppedStore } from '../../server/storage/rocks/stopped-store.ts';
 import { openPartFile } from '../part-file.ts';
 import { MetaKey } from './revision-record.ts';
 

@@ -19,12 +19,15 @@ import { writeOut } from '../../lib/process/output.ts';
 import { readTenantRecords } from '../../server/auth/tenant-records.ts';
 import { indexOf } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
+import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
-import { hasStore } from '../../server/storage/rocks/generation-directory.ts';
-import { readReceivedPointer } from '../../server/storage/rocks/pointer.ts';
+import { hasStore } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { readReceivedPointer } from '../../server/storage/rocks/generations/pointer.ts';
+import {
+  openStoppedStore,
+  type StoppedStore,
+} from '../../server/storage/rocks/opening/stopped-store.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
-import { exportSnapshot } from '../../server/storage/rocks/snapshot-file.ts';
-import { openStoppedStore, type StoppedStore } from '../../server/storage/rocks/stopped-store.ts';
 import { parseSnapDatabaseName } from '../../server/storage/snap/snap-file.ts';
 import { PROGRESS_LINE_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';

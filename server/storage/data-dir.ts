@@ -6,8 +6,8 @@ import { dirname, relative } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf, systemReason } from '../../lib/base/message-of.ts';
 import { makeDirectoriesSync } from '../../lib/process/files.ts';
-import { GENERATION_NAME } from './rocks/pointer.ts';
-import { refuseNewerFormat } from './rocks/store-format.ts';
+import { GENERATION_NAME } from './rocks/generations/pointer.ts';
+import { refuseNewerFormat } from './rocks/opening/store-format.ts';
 
 /** Where the parts of a member's data are. */
 export interface DataPaths {

@@ -5,10 +5,14 @@ import { rm } from 'node:fs/promises';
 import { concatBytes } from '../../lib/base/bytes.ts';
 import { PAGE_BYTES } from './bbolt/limits.ts';
 import { META_PAGES, readStreamMark } from './bbolt/stream-layout.ts';
-import type { Generation } from './rocks/generation.ts';
-import { generationNumber, readReceivedPointer, writePointer } from './rocks/pointer.ts';
+import { importSnapshot, importStream, type RecordSink } from './rocks/bulk/snapshot-file.ts';
+import type { Generation } from './rocks/generations/generation.ts';
+import {
+  generationNumber,
+  readReceivedPointer,
+  writePointer,
+} from './rocks/generations/pointer.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
-import { importSnapshot, importStream, type RecordSink } from './rocks/snapshot-file.ts';
 import { receiveDatabase } from './snapshot-receive.ts';
 
 export class ReceivedDatabases<Sink extends RecordSink> {

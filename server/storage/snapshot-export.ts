@@ -18,10 +18,10 @@ import {
   PEER_EXPORTS_WAITING_MAX,
 } from './limits.ts';
 import { PlaceQueue } from './place-queue.ts';
+import { exportSnapshot } from './rocks/bulk/snapshot-file.ts';
+import { SnapshotReader } from './rocks/bulk/snapshot-thread.ts';
+import { isWorthThread } from './rocks/bulk/store-thread.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
-import { exportSnapshot } from './rocks/snapshot-file.ts';
-import { SnapshotReader } from './rocks/snapshot-thread.ts';
-import { isWorthThread } from './rocks/store-thread.ts';
 
 /** An export that is ready to be read. */
 export interface SnapshotBytes {

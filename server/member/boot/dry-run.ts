@@ -7,7 +7,7 @@ import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../../lib
 import type { ServerConfig } from '../../config/config.ts';
 import { type DatabaseFacts, readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths, inspectDataDir } from '../../storage/data-dir.ts';
-import { holdsWrites } from '../../storage/rocks/generation-directory.ts';
+import { holdsWrites } from '../../storage/rocks/generations/generation-directory.ts';
 import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { freeBytesOf } from '../../storage/snapshot-export.ts';
 import { Wal } from '../../storage/wal/wal.ts';

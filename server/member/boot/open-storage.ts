@@ -25,9 +25,9 @@ import {
   holdsWrites,
   isStoreLocked,
   type StoreCheck,
-} from '../../storage/rocks/generation-directory.ts';
+} from '../../storage/rocks/generations/generation-directory.ts';
+import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
 import { RocksBackend, type RocksBackendOptions } from '../../storage/rocks/rocks-backend.ts';
-import { recordFormat } from '../../storage/rocks/store-format.ts';
 import { SnapDirectory, type SnapMetrics } from '../../storage/snap/snap-directory.ts';
 import { releaseReserve } from '../../storage/wal/reserve-names.ts';
 import { setLogAside } from '../../storage/wal/set-log-aside.ts';

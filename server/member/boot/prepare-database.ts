@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
+import { importSnapshot } from '../../storage/rocks/bulk/snapshot-file.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
-import { importSnapshot } from '../../storage/rocks/snapshot-file.ts';
 import type { FoundLog } from './raft-log.ts';
 
 const BYTES_PER_MEGABYTE = 1024 * 1024;

@@ -11,7 +11,7 @@ import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import type { HealthState } from '../../rpc/health-service.ts';
 import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
-import { hashStore } from '../../storage/rocks/store-hash.ts';
+import { hashStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import { requestDowngrade } from './downgrade.ts';

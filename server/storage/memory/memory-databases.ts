@@ -5,7 +5,7 @@ import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../bbolt/bbolt-writer.ts';
 import { EXPORT_PIECE_BYTES } from '../limits.ts';
-import { BUCKET_NAMES } from '../rocks/view.ts';
+import { BUCKET_NAMES } from '../rocks/bulk/view.ts';
 import type { ExportedSnapshot, SnapshotExports } from '../snapshot-export.ts';
 import { MemoryFile } from './memory-file.ts';
 import type { MemoryStore } from './memory-store.ts';

@@ -18,10 +18,10 @@ import {
 } from '../../../lib/base/revision-key.ts';
 import type { BboltReader, Pair } from '../bbolt/bbolt-reader.ts';
 import { BboltError } from '../bbolt/page.ts';
-import { Accounting } from '../rocks/accounting.ts';
-import { MetaBuckets } from '../rocks/meta-buckets.ts';
-import type { ViewedStore } from '../rocks/store-hash.ts';
-import { BUCKET_NAMES, type BucketName } from '../rocks/view.ts';
+import type { ViewedStore } from '../rocks/bulk/store-hash.ts';
+import { BUCKET_NAMES, type BucketName } from '../rocks/bulk/view.ts';
+import { Accounting } from '../rocks/records/accounting.ts';
+import { MetaBuckets } from '../rocks/records/meta-buckets.ts';
 import { RevisionList } from './revision-list.ts';
 
 export class MemoryStore implements Backend, ViewedStore {

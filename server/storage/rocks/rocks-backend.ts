@@ -22,24 +22,24 @@ import {
 } from '../../../lib/base/revision-key.ts';
 import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
 import type { BlockDirectory } from '../blocks/block-directory.ts';
-import { BlockLayout } from './block-layout.ts';
-import { BlockSweep, type SweepHost } from './block-sweep.ts';
+import { BlockSweep, type SweepHost } from './bulk/block-sweep.ts';
+import { isWorthThread } from './bulk/store-thread.ts';
+import { BackendView } from './bulk/view.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
-import type { Generation } from './generation.ts';
-import { GenerationDirectory, type StoreCheck } from './generation-directory.ts';
-import { ImageFile, KeptImage, removeImage } from './kept-image.ts';
+import type { Generation } from './generations/generation.ts';
+import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
+import { ImageFile, KeptImage, removeImage } from './generations/index-checkpoint.ts';
+import { Replacer } from './generations/replacer.ts';
+import type { Successor } from './generations/successor.ts';
+import { flushBytesOn } from './generations/tuning.ts';
 import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS, SWEEP_THREAD_FLUSH_BYTES_MIN } from './limits.ts';
-import { MetaKeyScratch, STAT_KEY } from './meta-buckets.ts';
 import { loadNativeCrc } from './native-crc.ts';
-import { Replacer } from './replacer.ts';
-import { RevisionReader } from './revision-reader.ts';
-import { StagedRevisions } from './staged-revisions.ts';
-import { isWorthThread } from './store-thread.ts';
-import { loadState, type StoredState } from './stored-state.ts';
-import type { Successor } from './successor.ts';
-import { flushBytesOn } from './tuning.ts';
-import { markUnfinished, unmarkUnfinished } from './unfinished.ts';
-import { BackendView } from './view.ts';
+import { BlockLayout } from './records/block-layout.ts';
+import { MetaKeyScratch, STAT_KEY } from './records/meta-buckets.ts';
+import { markUnfinished, unmarkUnfinished } from './records/partial-transactions.ts';
+import { RevisionReader } from './records/revision-reader.ts';
+import { StagedRevisions } from './records/staged-revisions.ts';
+import { loadState, type StoredState } from './records/stored-state.ts';
 
 /**
  * An image of the index on its way to the disk; one call at a time. Everything throws what the disk

@@ -12,7 +12,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
-import { writePointer } from '../../../../server/storage/rocks/pointer.ts';
+import { writePointer } from '../../../../server/storage/rocks/generations/pointer.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -7,7 +7,7 @@ import {
   judgeLogs,
   type LogSummary,
   type ManifestView,
-} from '../../../../server/storage/rocks/judge-logs.ts';
+} from '../../../../server/storage/rocks/opening/validate-logs.ts';
 
 /** Tables hold all before 12.log, and the column of small records all before 13.log. */
 const MANIFEST: ManifestView = {

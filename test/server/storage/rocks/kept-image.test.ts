@@ -8,7 +8,7 @@ import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
-import { KeptImage } from '../../../../server/storage/rocks/kept-image.ts';
+import { KeptImage } from '../../../../server/storage/rocks/generations/index-checkpoint.ts';
 import { type PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WRITEBACK_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
-import { LogWriteback } from '../../../../server/storage/rocks/log-writeback.ts';
+import { LogWriteback } from '../../../../server/storage/rocks/writeback/log-writeback.ts';
 
 let directory = '';
 let synced: string[] = [];

@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { BlockDirectory } from '../../../../server/storage/blocks/block-directory.ts';
-import { ReadAhead } from '../../../../server/storage/rocks/read-ahead.ts';
+import { ReadAhead } from '../../../../server/storage/rocks/records/read-ahead.ts';
 
 function preloadsOf(step, tookMs) {
   const directory = new BlockDirectory([]);

@@ -18,7 +18,10 @@ import {
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { RELEASE_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
-import { removeInPieces, SpaceRelease } from '../../../../server/storage/rocks/space-release.ts';
+import {
+  removeInPieces,
+  SpaceRelease,
+} from '../../../../server/storage/rocks/writeback/space-release.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
 const LARGE = 3 * RELEASE_PIECE_BYTES;

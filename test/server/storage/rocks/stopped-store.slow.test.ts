@@ -11,9 +11,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import { openStoppedStore } from '../../../../server/storage/rocks/opening/stopped-store.ts';
+import { SYNCED_FILE } from '../../../../server/storage/rocks/opening/synced-logs.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { openStoppedStore } from '../../../../server/storage/rocks/stopped-store.ts';
-import { SYNCED_FILE } from '../../../../server/storage/rocks/synced-logs.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 

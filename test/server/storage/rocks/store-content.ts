@@ -1,7 +1,7 @@
 // Owns reading everything a backend holds in a form tests can compare.
 
 import { type Backend, META_BUCKETS } from '../../../../lib/base/backend.ts';
-import type { BackendView, BucketName } from '../../../../server/storage/rocks/view.ts';
+import type { BackendView, BucketName } from '../../../../server/storage/rocks/bulk/view.ts';
 
 /** Every record and pair as text, in order. */
 export function contentOf(backend: Backend): string[] {

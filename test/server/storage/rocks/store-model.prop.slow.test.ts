@@ -13,9 +13,12 @@ import { crc32c } from '../../../../lib/base/crc32c.ts';
 import { Prng } from '../../../../lib/base/prng.ts';
 import { MvccStore } from '../../../../server/mvcc/store.ts';
 import { MemoryStore } from '../../../../server/storage/memory/memory-store.ts';
+import {
+  exportSnapshot,
+  importSnapshot,
+} from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
+import { hashStore } from '../../../../server/storage/rocks/bulk/store-hash.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
-import { exportSnapshot, importSnapshot } from '../../../../server/storage/rocks/snapshot-file.ts';
-import { hashStore } from '../../../../server/storage/rocks/store-hash.ts';
 import { hashKv, range } from '../../../support/mvcc-harness.ts';
 import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WRITEBACK_PIECE_BYTES } from '../../../../server/storage/rocks/limits.ts';
-import { TableWriteback } from '../../../../server/storage/rocks/table-writeback.ts';
+import { TableWriteback } from '../../../../server/storage/rocks/writeback/table-writeback.ts';
 
 let directory = '';
 

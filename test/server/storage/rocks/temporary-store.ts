@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
-import { GenerationFiller } from '../../../../server/storage/rocks/fill-generation.ts';
+import { GenerationFiller } from '../../../../server/storage/rocks/bulk/fill-generation.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
 const directories: string[] = [];

@@ -1,0 +1,126 @@
+// Runs the tasks of store-tasks.ts in a worker thread, one after another, and keeps their databases
+// open meanwhile. Work that is too small to repay a thread runs on the event loop, in slices.
+
+import { Worker } from 'node:worker_threads';
+import type { Borrower, Generation } from '../generations/generation.ts';
+import { THREAD_WORK_BYTES_MIN } from '../limits.ts';
+import { StoreTasks } from './store-tasks.ts';
+import { canRunThreads, threadScript } from './thread-script.ts';
+
+export type TaskName = keyof StoreTasks;
+type InputOf<N extends TaskName> = Parameters<StoreTasks[N]>[0];
+type OutputOf<N extends TaskName> = Awaited<ReturnType<StoreTasks[N]>>;
+
+export interface TaskCall {
+  readonly name: TaskName;
+  readonly input: unknown;
+}
+
+export type TaskReply = { readonly output: unknown } | { readonly error: string };
+
+/** What a thread attaches to. */
+export type GenerationHandle = Pick<Generation, 'handle' | 'path' | 'flushBytes'>;
+
+export function isWorthThread(workBytes: number): boolean {
+  return workBytes >= THREAD_WORK_BYTES_MIN && canRunThreads();
+}
+
+export function runTask(tasks: StoreTasks, { name, input }: TaskCall): unknown {
+  // StoreThread.call has checked the input against the name.
+  return tasks[name](input as never);
+}
+
+export class StoreThread implements Borrower {
+  readonly whenClosed: Promise<void>;
+  readonly #abort: AbortController = new AbortController();
+  readonly #runner: Worker | StoreTasks;
+  readonly #waiting: ((reply: TaskReply) => void)[] = [];
+  #hasCrashed = false;
+  /** The last task on the event loop. */
+  #running: Promise<unknown> = Promise.resolve();
+
+  /** The tasks read `source` and write `target`, which may be the same. */
+  constructor(source: Generation, target: Generation, inThread: boolean) {
+    const { signal } = this.#abort;
+    this.#runner = inThread
+      ? this.#start([source, target])
+      : new StoreTasks(source, target, signal);
+    this.whenClosed = new Promise((resolve) => {
+      signal.addEventListener('abort', () => resolve(this.#stop()));
+    });
+    source.lend(this);
+    target.lend(this);
+  }
+
+  /** For about `workBytes` of data. It runs on the event loop also where no thread starts. */
+  static async open(
+    source: Generation,
+    target: Generation,
+    workBytes: number,
+  ): Promise<StoreThread> {
+    if (isWorthThread(workBytes)) {
+      const thread = new StoreThread(source, target, true);
+      await thread.call('ping', undefined).catch(() => thread.close());
+      if (!thread.#hasCrashed) return thread;
+    }
+    return new StoreThread(source, target, false);
+  }
+
+  get isClosed(): boolean {
+    return this.#abort.signal.aborted;
+  }
+
+  /** Rejects when the task fails, or the thread is closed first. */
+  async call<N extends TaskName>(
+    name: N,
+    input: InputOf<N>,
+    transfer: ArrayBuffer[] = [],
+  ): Promise<OutputOf<N>> {
+    this.#abort.signal.throwIfAborted();
+    // The task of that name has returned it.
+    return (await this.#run({ name, input }, transfer)) as OutputOf<N>;
+  }
+
+  close(): Promise<void> {
+    this.#abort.abort(new Error('the store was closed while it was read'));
+    return this.whenClosed;
+  }
+
+  #run(call: TaskCall, transfer: ArrayBuffer[]): Promise<unknown> {
+    const runner = this.#runner;
+    if (runner instanceof StoreTasks) {
+      this.#running = this.#running.then(() => {
+        this.#abort.signal.throwIfAborted();
+        return runTask(runner, call);
+      });
+      return this.#running;
+    }
+    return new Promise((resolve, reject) => {
+      runner.postMessage(call, transfer);
+      this.#waiting.push((reply) => {
+        if ('error' in reply) reject(new Error(reply.error));
+        else resolve(reply.output);
+      });
+    });
+  }
+
+  #start(generations: readonly Generation[]): Worker {
+    const workerData = generations.map(
+      ({ handle, path, flushBytes }): GenerationHandle => ({ handle, path, flushBytes }),
+    );
+    const worker = new Worker(threadScript('store-worker'), { workerData, name: 'store' });
+    worker.on('message', (reply: TaskReply) => this.#waiting.shift()?.(reply));
+    worker.on('error', (error) => {
+      this.#hasCrashed = !this.isClosed;
+      this.#abort.abort(error);
+    });
+    return worker;
+  }
+
+  async #stop(): Promise<void> {
+    const error: string = this.#abort.signal.reason.message;
+    for (const reply of this.#waiting.splice(0)) reply({ error });
+    if (this.#runner instanceof StoreTasks) await this.#running.catch(() => undefined);
+    else await this.#runner.terminate();
+  }
+}

@@ -1,0 +1,48 @@
+// The worker thread of store-thread.ts: it attaches to open databases and runs the tasks it is
+// sent.
+
+import { constants, getPriority, setPriority } from 'node:os';
+import { parentPort, workerData } from 'node:worker_threads';
+import { at, must } from '../../../../lib/base/assert.ts';
+import { messageOf } from '../../../../lib/base/message-of.ts';
+import { Generation } from '../generations/generation.ts';
+import { THREAD_PRIORITY } from '../limits.ts';
+import { loadNativeCrc } from '../native-crc.ts';
+import { StoreTasks } from './store-tasks.ts';
+import { type GenerationHandle, runTask, type TaskCall, type TaskReply } from './store-thread.ts';
+
+const port = must(parentPort, 'this is a thread');
+const handles: readonly GenerationHandle[] = workerData;
+const generations = handles.map((one) => Generation.attach(one.handle, one.path, one.flushBytes));
+// A thread is terminated instead of aborted.
+const tasks = new StoreTasks(at(generations, 0), at(generations, 1), new AbortController().signal);
+let running: Promise<unknown> = Promise.resolve();
+let isYielding = false;
+
+loadNativeCrc();
+port.on('message', (call: TaskCall) => {
+  // The event loop stands still for these two.
+  if (call.name !== 'ping' && call.name !== 'openView') yieldToOthers();
+  // After a failure, all later tasks fail with it.
+  running = running.then(async () => {
+    const output = await runTask(tasks, call);
+    port.postMessage({ output } satisfies TaskReply, buffersIn(output));
+  });
+  running.catch((error: unknown) =>
+    port.postMessage({ error: messageOf(error) } satisfies TaskReply),
+  );
+});
+
+/** Where processors are short, requests go first. */
+function yieldToOthers(): void {
+  // Elsewhere it would be the priority of the whole process.
+  if (isYielding || process.platform !== 'linux') return;
+  isYielding = true;
+  setPriority(Math.min(getPriority() + THREAD_PRIORITY, constants.priority.PRIORITY_LOW));
+}
+
+/** Tasks give up the bytes that they return. */
+function buffersIn(value: unknown): ArrayBuffer[] {
+  if (ArrayBuffer.isView(value)) return value.buffer instanceof ArrayBuffer ? [value.buffer] : [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(buffersIn) : [];
+}

@@ -1,0 +1,353 @@
+// Owns the directory of generations: `<directory>/<16 hex digits>/` is one database, the file
+// CURRENT names the live one. Replacing the whole database is: build the next generation beside it,
+// sync it, replace CURRENT, remove the old. A crash leaves at most directories nobody names.
+//
+//   CURRENT: 0000000000000001        live
+//   0000000000000001/                live database
+//   0000000000000002/                being built, or left over by a crash: not live until CURRENT names it
+//
+// Opening reads first (look, inspect-generation.ts) and changes nothing unless all of it fits
+// together.
+
+import { copyFile, mkdir, readdir, readFile, rm, truncate } from 'node:fs/promises';
+import path from 'node:path';
+import type { Logger } from '../../../../lib/base/logger.ts';
+import { messageOf } from '../../../../lib/base/message-of.ts';
+import { makeDirectories, syncDirectory } from '../../../../lib/process/files.ts';
+import { codeOf, lockedError, StoreOpenError } from '../errors.ts';
+import { syncFile } from '../files.ts';
+import { type GenerationVerdict, inspectGeneration } from '../opening/inspect-generation.ts';
+import type { LastWrites } from '../opening/last-writes.ts';
+import { moveStrangers } from '../opening/name-conflicts.ts';
+import { makeAsideFolder, setAside } from '../opening/set-aside.ts';
+import { refuseNewerFormat } from '../opening/store-format.ts';
+import { removeInPieces } from '../writeback/space-release.ts';
+import { Generation } from './generation.ts';
+import {
+  GENERATION_NAME,
+  generationName,
+  generationNumber,
+  parsePointer,
+  writePointer,
+} from './pointer.ts';
+
+const CURRENT = 'CURRENT';
+
+type EarlyEnd = Extract<GenerationVerdict, { kind: 'early' }>;
+
+/** What a directory says about its live generation. */
+interface Found {
+  readonly liveNumber: number;
+  /** Nothing names it: a store that is being made. */
+  readonly isNamed: boolean;
+  /** The name has its checksum. */
+  readonly isChecked: boolean;
+}
+
+/**
+ * Tells from what was written last why a store must not be opened; undefined when it may be.
+ */
+export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
+
+export interface OpenHooks {
+  /** See Generation.flushBytes. */
+  readonly flushBytes: number;
+  readonly check: StoreCheck | undefined;
+  /** Runs while a thread opens the database in that directory; it may only read. */
+  readonly meanwhile: ((directory: string) => void) | undefined;
+}
+
+export class GenerationDirectory {
+  readonly path: string;
+  readonly #logger: Logger;
+  readonly #flushBytes: number;
+  #liveNumber: number;
+  /** Of the generation created last. */
+  #lastNumber = 0;
+  /**
+   * Something was wrong or could not be checked: what is not needed is put aside instead of
+   * removed.
+   */
+  #isOdd: boolean;
+
+  private constructor(directory: string, logger: Logger, found: Found, flushBytes: number) {
+    this.path = directory;
+    this.#flushBytes = flushBytes;
+    this.#logger = logger;
+    this.#liveNumber = found.liveNumber;
+    this.#isOdd = found.isNamed && !found.isChecked;
+  }
+
+  /**
+   * Opens the live generation, or makes the first one of a new directory. Throws StoreOpenError and
+   * StoreFormatError.
+   */
+  static async open(
+    directory: string,
+    logger: Logger,
+    hooks: OpenHooks,
+  ): Promise<{ generations: GenerationDirectory; live: Generation }> {
+    refuseNewerFormat(directory);
+    const before = await namedGeneration(directory);
+    try {
+      const found = await look(directory);
+      const generations = new GenerationDirectory(directory, logger, found, hooks.flushBytes);
+      const live = await generations.#openLive(found, hooks);
+      return { generations, live };
+    } catch (cause) {
+      if (cause instanceof StoreOpenError && cause.failure !== 'unreadable') throw cause;
+      await refuseIfReplaced(directory, before);
+      // RocksDB's texts have line ends in them.
+      const reason = messageOf(cause).replace(/\s+/g, ' ').trim();
+      const message = `the store in ${directory} cannot be opened: ${reason}`;
+      throw new StoreOpenError('unreadable', message, { cause });
+    }
+  }
+
+  /** An empty generation beside the live one. */
+  async create(): Promise<Generation> {
+    // One that is not live may hold a received snapshot.
+    const numbers = (await listGenerations(this.path)).map(generationNumber);
+    this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
+    const directory = this.#pathOf(this.#lastNumber);
+    try {
+      await mkdir(directory);
+      await syncDirectory(this.path);
+      return await Generation.create(directory, this.#flushBytes);
+    } catch (error) {
+      await rm(directory, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  /** Opens a complete generation that is not live. Throws StoreOpenError. */
+  async reopen(number: number): Promise<Generation> {
+    const directory = this.#pathOf(number);
+    if ((await inspectGeneration(directory)).kind !== 'whole') {
+      throw new StoreOpenError('unreadable', `the snapshot in ${directory} is missing or damaged`);
+    }
+    return Generation.open(directory, this.#flushBytes);
+  }
+
+  /** Makes a generation the live one, durably. It must be synced. */
+  async makeCurrent(generation: Generation): Promise<void> {
+    const number = generationNumber(generation.path);
+    await writePointer(path.join(this.path, CURRENT), number);
+    this.#liveNumber = number;
+  }
+
+  /** Closes a generation that is not live and removes its files, slowly until `hurry` aborts. */
+  async discard(generation: Generation, hurry: AbortSignal = AbortSignal.abort()): Promise<void> {
+    // One that ran out of space reports that again when it is closed.
+    await generation.close().catch(() => undefined);
+    await removeInPieces(generation.path, hurry);
+  }
+
+  /** Removes what a crash left. Only for who knows that the live generation is the right one. */
+  async removeLeftovers(): Promise<void> {
+    const live = generationName(this.#liveNumber);
+    await rm(path.join(this.path, `${CURRENT}.tmp`), { force: true });
+    const names = await readdir(this.path);
+    const leftovers = names.filter((name) => GENERATION_NAME.test(name) && name !== live);
+    if (this.#isOdd && leftovers.length > 0) await this.#putAside(leftovers);
+    else {
+      for (const name of leftovers) await rm(path.join(this.path, name), { recursive: true });
+    }
+    if (!this.#isOdd) return;
+    await writePointer(path.join(this.path, CURRENT), this.#liveNumber);
+    this.#isOdd = false;
+  }
+
+  async #openLive({ isNamed }: Found, { check, meanwhile }: OpenHooks): Promise<Generation> {
+    const directory = this.#pathOf(this.#liveNumber);
+    const verdict = await inspectUnlocked(directory, this.path);
+    if (verdict.kind === 'none' && isNamed) {
+      throw new StoreOpenError('unreadable', `${directory} holds no database`);
+    }
+    const reason = verdict.kind === 'whole' ? check?.(verdict.lastWrites) : undefined;
+    if (reason !== undefined) throw new StoreOpenError('unfitting', reason);
+    await moveStrangers(this.path, directory, this.#logger);
+    if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
+    if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
+    const open = verdict.kind === 'none' ? Generation.create : Generation.open;
+    const opening = open(directory, this.#flushBytes);
+    meanwhile?.(directory);
+    const live = await opening.catch((cause: unknown) => {
+      throw isLocked(cause) ? lockedError(this.path, cause) : cause;
+    });
+    try {
+      // Whoever replaces a generation closes the old one after naming the new, so holding the lock
+      // of the one that is still named proves that nobody else is at work here, and that leftovers
+      // are nobody's work.
+      const named = await readPointer(this.path);
+      if (named?.generation !== (isNamed ? this.#liveNumber : undefined)) {
+        throw lockedError(this.path);
+      }
+      if (!isNamed) {
+        await live.sync();
+        await writePointer(path.join(this.path, CURRENT), this.#liveNumber);
+      }
+    } catch (error) {
+      await live.close();
+      throw error;
+    }
+    return live;
+  }
+
+  /** Leaves of the logs what can be used. The raft log has the rest. */
+  async #endEarly(directory: string, { reason, damaged, unusable }: EarlyEnd): Promise<void> {
+    const folder = await makeAsideFolder(this.path);
+    this.#logger.warn('the end of the store is lost; restoring it from the write-ahead log', {
+      path: directory,
+      reason,
+      'put-aside': folder,
+    });
+    for (const { name, goodBytes } of damaged) {
+      const file = path.join(directory, name);
+      await copyFile(file, path.join(folder, name));
+      await syncFile(path.join(folder, name));
+      await truncate(file, goodBytes);
+      await syncFile(file);
+    }
+    // From the last one on: what is left after a crash still ends where it can be used.
+    for (const { name } of unusable.toReversed()) {
+      await setAside(path.join(directory, name), folder);
+    }
+    this.#isOdd = true;
+  }
+
+  async #putAside(names: readonly string[]): Promise<void> {
+    const folder = await makeAsideFolder(this.path);
+    for (const name of names) await setAside(path.join(this.path, name), folder);
+    this.#logger.warn('set aside unreferenced generations of the store', {
+      generations: names,
+      path: folder,
+    });
+  }
+
+  #pathOf(generation: number): string {
+    return path.join(this.path, generationName(generation));
+  }
+}
+
+/**
+ * The generation that holds the data of a store that exists: the live one, or the only one where
+ * CURRENT is missing or damaged. Throws StoreOpenError.
+ */
+export async function findGeneration(
+  directory: string,
+): Promise<{ readonly name: string; readonly isNamed: boolean }> {
+  const named = await namedGeneration(directory);
+  const [only, ...others] = await listGenerations(directory);
+  if (named === undefined && only !== undefined && others.length === 0) {
+    return { name: only, isNamed: false };
+  }
+  const { isNamed, liveNumber } = await look(directory);
+  if (isNamed) return { name: generationName(liveNumber), isNamed };
+  throw new StoreOpenError('unreadable', `${path.join(directory, CURRENT)} is missing`);
+}
+
+/** The number of the live generation; undefined where CURRENT is missing or damaged. */
+export async function namedGeneration(directory: string): Promise<number | undefined> {
+  return (await readPointer(directory).catch(() => undefined))?.generation;
+}
+
+/**
+ * Throws StoreOpenError 'locked' unless the generation that was live `before` still is. The lock
+ * belongs to a generation, so a process that replaces one leaves it unlocked and half removed.
+ */
+export async function refuseIfReplaced(
+  directory: string,
+  before: number | undefined,
+): Promise<void> {
+  if (before !== undefined && (await namedGeneration(directory)) !== before) {
+    throw lockedError(directory);
+  }
+}
+
+/** Whether there is a store, whatever its state. */
+export async function hasStore(directory: string): Promise<boolean> {
+  const names = await readdir(directory).catch(() => []);
+  return names.some((name) => name === CURRENT || GENERATION_NAME.test(name));
+}
+
+/** Whether another process has a store open. Changes nothing. */
+export async function isStoreLocked(directory: string): Promise<boolean> {
+  const live = await findGeneration(directory).catch(() => undefined);
+  return live?.isNamed === true && (await Generation.isLocked(path.join(directory, live.name)));
+}
+
+/** Whether a store was ever written to. Reads only. Throws StoreOpenError when that is not sure. */
+export async function holdsWrites(directory: string): Promise<boolean> {
+  refuseNewerFormat(directory);
+  const { liveNumber } = await look(directory);
+  const verdict = await inspectGeneration(path.join(directory, generationName(liveNumber)));
+  return verdict.kind !== 'none' && !(verdict.kind === 'whole' && verdict.isEmpty);
+}
+
+async function listGenerations(directory: string): Promise<string[]> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw error;
+  });
+  return entries
+    .filter((entry) => entry.isDirectory() && GENERATION_NAME.test(entry.name))
+    .map((entry) => entry.name);
+}
+
+/** Which generation is live. Reads only. Throws StoreOpenError when that is not sure. */
+async function look(directory: string): Promise<Found> {
+  const generations = await listGenerations(directory);
+  const pointer = await readPointer(directory);
+  const file = path.join(directory, CURRENT);
+  if (pointer === undefined) {
+    // Only a first generation that was never named may be there; with others there, CURRENT was
+    // lost.
+    if (generations.every((name) => name === generationName(1))) {
+      return { liveNumber: 1, isNamed: false, isChecked: false };
+    }
+    throw new StoreOpenError('unreadable', `${file} is missing${choiceOf(generations)}`);
+  }
+  const { generation: liveNumber, isChecked } = pointer;
+  if (generations.includes(generationName(liveNumber))) {
+    return { liveNumber, isNamed: true, isChecked };
+  }
+  throw new StoreOpenError(
+    'unreadable',
+    `${file} names ${generationName(liveNumber)}, which is not there${choiceOf(generations)}`,
+  );
+}
+
+/** Undefined without a CURRENT. */
+async function readPointer(directory: string): Promise<ReturnType<typeof parsePointer>> {
+  const file = path.join(directory, CURRENT);
+  const text = await readFile(file, 'latin1').catch((error: unknown) => {
+    if (codeOf(error) === 'ENOENT') return undefined;
+    if (codeOf(error) === 'EISDIR')
+      throw new StoreOpenError('unreadable', `${file} is a directory`);
+    throw error;
+  });
+  if (text === undefined) return undefined;
+  const pointer = parsePointer(text);
+  if (pointer !== undefined) return pointer;
+  throw new StoreOpenError('unreadable', `${file} is damaged: it does not name a generation`);
+}
+
+function choiceOf(generations: readonly string[]): string {
+  return generations.length === 0 ? '' : `; there is ${generations.join(', ')}`;
+}
+
+/** While another process has the directory open, what is read of it may not fit together. */
+async function inspectUnlocked(directory: string, store: string): Promise<GenerationVerdict> {
+  // A file that was listed may be gone. What the disk throws otherwise, it throws again below.
+  const first = await inspectGeneration(directory).catch(() => undefined);
+  if (first?.kind === 'whole' || first?.kind === 'none') return first;
+  if (await Generation.isLocked(directory)) throw lockedError(store);
+  const verdict = await inspectGeneration(directory);
+  if (verdict.kind === 'lost') throw new StoreOpenError('unreadable', verdict.reason);
+  return verdict;
+}
+
+function isLocked(error: unknown): boolean {
+  return codeOf(error) === 'LEVEL_LOCKED';
+}

@@ -1,0 +1,450 @@
+// Owns one open RocksDB database: a directory of its own, two columns (revisions and small
+// buckets), one batch being built. Knows nothing of generations replacing each
+// other, of staged reads or of sizes.
+//
+// Why two columns: revisions only ever grow at the end, so their files never overlap and RocksDB
+// moves them down its levels without rewriting a byte; one small record overwritten with each batch
+// in the same column would spoil that. Measured, 1 M records of 340 bytes: 1.0 bytes written per
+// byte put.
+//
+// The price: a log file stays until both columns have flushed what it holds, and the meta column
+// gets a few bytes per commit, so that after a million puts in large commits all logs were still
+// there, to be replayed by the next start. The native layer has no call to flush a column; two
+// large records do it.
+
+import { readdirSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import path from 'node:path';
+import type {
+  ColumnChoice,
+  Columns,
+  External,
+  IteratorOptions,
+  OpenOptions,
+  Rows,
+} from '@nxtedition/rocksdb/binding.js';
+import native from '@nxtedition/rocksdb/binding.js';
+import { assert, must } from '../../../../lib/base/assert.ts';
+import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
+import { messageOf } from '../../../../lib/base/message-of.ts';
+import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { codeOf, StoreFatalError } from '../errors.ts';
+import { syncFile } from '../files.ts';
+import {
+  BALLAST_BYTES,
+  BALLAST_COUNT,
+  MEMTABLES_PER_FLUSH,
+  PRELOADS_MAX,
+  RELEASE_LOOK_BYTES,
+} from '../limits.ts';
+import { SyncedLogsFile } from '../opening/synced-logs.ts';
+import { BALLAST_KEY } from '../records/meta-buckets.ts';
+import { RowStream } from '../records/row-stream.ts';
+import { LogWriteback } from '../writeback/log-writeback.ts';
+import { SpaceRelease } from '../writeback/space-release.ts';
+import { TableWriteback } from '../writeback/table-writeback.ts';
+import { openOptionsOf } from './tuning.ts';
+
+export type ColumnName = 'revisions' | 'meta';
+
+/** Somebody who reads the database over time. */
+export interface Borrower {
+  readonly whenClosed: Promise<void>;
+  close(): Promise<void>;
+}
+
+export class Generation {
+  readonly path: string;
+  /** Bytes of revisions that RocksDB flushes to one table. */
+  readonly flushBytes: number;
+  readonly #db: External;
+  readonly #columns: Columns;
+  readonly #batch: External;
+  /**
+   * The revisions are the default column, which the native layer takes fastest: as no option at
+   * all.
+   */
+  readonly #metaChoice: ColumnChoice;
+  readonly #scanOptions: IteratorOptions;
+  /** Bytes of revisions written since the meta column was last made to flush. */
+  #revisionBytes: number;
+  readonly #borrowers: Set<Borrower>;
+  readonly #syncs: Set<Promise<void>>;
+  readonly #syncedLogs: SyncedLogsFile;
+  readonly #writeback: TableWriteback;
+  readonly #logWriteback: LogWriteback;
+  /** From the first large write on. */
+  #space: SpaceRelease | undefined = undefined;
+  #bytesSinceLook = 0;
+  /** Bytes of revisions put since the last write. */
+  #putBytes: number;
+  #preloadCount = 0;
+  #wasWritten = false;
+  #closing: Promise<void> | undefined;
+
+  private constructor(directory: string, db: External, columns: Columns, flushBytes: number) {
+    this.path = directory;
+    this.flushBytes = flushBytes;
+    this.#db = db;
+    this.#columns = columns;
+    this.#batch = native.batch_init();
+    this.#metaChoice = { column: columns.meta };
+    this.#scanOptions = {
+      gte: undefined,
+      lt: undefined,
+      column: columns.default,
+      keyEncoding: 'buffer',
+      valueEncoding: 'buffer',
+      fillCache: false,
+    };
+    this.#revisionBytes = 0;
+    this.#borrowers = new Set();
+    this.#syncs = new Set();
+    this.#syncedLogs = new SyncedLogsFile(directory);
+    this.#writeback = new TableWriteback(
+      directory,
+      () => this.#isFlushing() || this.#isCompacting(),
+    );
+    this.#logWriteback = new LogWriteback(directory);
+    this.#putBytes = 0;
+    this.#closing = undefined;
+  }
+
+  /** Opens the database in a directory. Throws what the native layer throws. */
+  static open(directory: string, flushBytes: number): Promise<Generation> {
+    return Generation.#open(directory, flushBytes, {});
+  }
+
+  /** Makes a database in a directory whose parent exists. Throws what the native layer throws. */
+  static create(directory: string, flushBytes: number): Promise<Generation> {
+    return Generation.#open(directory, flushBytes, { createIfMissing: true });
+  }
+
+  /** Whether another process has the database of a directory open. Changes nothing. */
+  static async isLocked(directory: string): Promise<boolean> {
+    // RocksDB takes the lock before it looks whether there is a database, and gives up where there
+    // is one.
+    const opening = Generation.#open(directory, FLUSH_BYTES_MAX, { errorIfExists: true });
+    const opened = await opening.catch((error: unknown) => error);
+    if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
+    await opened.close();
+    return false;
+  }
+
+  static async #open(
+    directory: string,
+    flushBytes: number,
+    mode: Pick<OpenOptions, 'createIfMissing' | 'errorIfExists'>,
+  ): Promise<Generation> {
+    const options = { ...openOptionsOf(flushBytes), ...mode };
+    const db = native.db_init(directory);
+    const columns = await new Promise<Columns>((resolve, reject) => {
+      native.db_open(db, options, (error, opened) => {
+        if (error === null) resolve(opened);
+        else reject(error);
+      });
+    });
+    return new Generation(directory, db, columns, flushBytes);
+  }
+
+  /**
+   * A database another thread of this process has open, to be read here: `handle` is that one's. It
+   * must stay open until this thread is done (`lend`) and is not closed here.
+   */
+  static attach(
+    handle: bigint,
+    directory: string,
+    flushBytes: number = FLUSH_BYTES_MAX,
+  ): Generation {
+    const db = native.db_init(handle);
+    const columns = native.db_open(db, openOptionsOf(flushBytes), () => undefined);
+    return new Generation(
+      directory,
+      db,
+      must(columns, 'the database behind a handle is open'),
+      flushBytes,
+    );
+  }
+
+  /** What another thread attaches by. */
+  get handle(): bigint {
+    return native.db_get_handle(this.#db);
+  }
+
+  /**
+   * Keeps the database open for a borrower until that closes; closing the database closes the
+   * borrower first.
+   */
+  lend(borrower: Borrower): void {
+    assert(this.#closing === undefined, 'a closed store is not lent');
+    this.#borrowers.add(borrower);
+    void borrower.whenClosed.then(() => this.#borrowers.delete(borrower));
+  }
+
+  get borrowerCount(): number {
+    return this.#borrowers.size;
+  }
+
+  putRevision(key: Uint8Array, value: Uint8Array): void {
+    this.#putBytes += key.length + value.length;
+    native.batch_put(this.#batch, key, value, undefined);
+  }
+
+  deleteRevision(key: Uint8Array): void {
+    native.batch_del(this.#batch, key, undefined);
+  }
+
+  putMeta(key: Uint8Array, value: Uint8Array): void {
+    native.batch_put(this.#batch, key, value, this.#metaChoice);
+  }
+
+  deleteMeta(key: Uint8Array): void {
+    native.batch_del(this.#batch, key, this.#metaChoice);
+  }
+
+  /**
+   * Writes the batch and starts the next. It survives the process, but not the machine until
+   * `sync`.
+   */
+  write(): void {
+    this.#write(this.#batch);
+  }
+
+  getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
+    assert(this.#closing === undefined, 'read of a closed store');
+    try {
+      // null would mean cut short by a deadline or a size limit, and neither is set.
+      return native.db_get_many_sync(this.#db, keys, undefined) as (Uint8Array | undefined)[];
+    } catch (cause) {
+      throw this.#readError(cause);
+    }
+  }
+
+  /** At most `limit` rows of a column with from <= key < to, key and value in turn. */
+  scan(
+    column: ColumnName,
+    from: Uint8Array | undefined,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): Rows {
+    assert(this.#closing === undefined, 'read of a closed store');
+    const options = this.#scanOptions;
+    options.gte = from;
+    options.lt = to;
+    options.column = this.#column(column);
+    try {
+      const iterator = native.iterator_init(this.#db, options);
+      const rows = native.iterator_nextv_sync(iterator, limit);
+      native.iterator_close(iterator);
+      return rows;
+    } catch (cause) {
+      throw this.#readError(cause);
+    }
+  }
+
+  /** The key of the newest revision. */
+  lastRevisionKey(): Uint8Array | undefined {
+    try {
+      const iterator = native.iterator_init(this.#db, {
+        gte: undefined,
+        lt: undefined,
+        column: this.#columns.default,
+        keyEncoding: 'buffer',
+        valueEncoding: 'buffer',
+        fillCache: false,
+        reverse: true,
+      });
+      const { rows } = native.iterator_nextv_sync(iterator, 1);
+      native.iterator_close(iterator);
+      return rows[0];
+    } catch (cause) {
+      throw this.#readError(cause);
+    }
+  }
+
+  /** Has another thread read `count` rows from a revision on, for the system's cache. */
+  preload(main: number, sub: number, count: number): void {
+    // A start reads without returning to the event loop, so it never hears that one has ended.
+    if (this.#preloadCount >= PRELOADS_MAX && this.#wasWritten) return;
+    const from = new RevisionKeyScratch().encodeBlock(main, sub);
+    const stream = new RowStream(this.#db, this.#columns.default, from, false);
+    this.lend(stream);
+    this.#preloadCount++;
+    // An error is for the reader of those rows to find.
+    const end = (): Promise<void> => {
+      this.#preloadCount--;
+      return stream.close();
+    };
+    void stream.next(count).then(end, end);
+  }
+
+  /** The rows that hold the revisions from one on; see openStream. */
+  openRevisions({ main, sub }: Revision): RowStream {
+    return this.openStream('revisions', new RevisionKeyScratch().encode(main, sub, false));
+  }
+
+  /** Rows of a column from a key on, as they are now, to be read over time. Must be closed. */
+  openStream(column: ColumnName, from: Uint8Array | undefined): RowStream {
+    assert(this.#closing === undefined, 'read of a closed store');
+    const stream = new RowStream(this.#db, this.#column(column), from);
+    this.lend(stream);
+    return stream;
+  }
+
+  /**
+   * Makes all writes so far survive a loss of power. RocksDB syncs its table files itself; what
+   * remains are its log files, to which every write has gone already, so syncing these files is
+   * enough and needs no native thread. A log that disappears meanwhile was replaced by synced
+   * tables.
+   */
+  sync(): Promise<void> {
+    assert(this.#closing === undefined, 'sync of a closed store');
+    const syncing = this.#sync().finally(() => this.#syncs.delete(syncing));
+    this.#syncs.add(syncing);
+    return syncing;
+  }
+
+  async #sync(): Promise<void> {
+    try {
+      // Listed before anything is awaited: a log made later holds only later writes.
+      const logs = readdirSync(this.path).filter((name) => name.endsWith('.log'));
+      const synced = new Map<string, number>();
+      for (const log of logs) {
+        const sizeBytes = await syncFile(path.join(this.path, log), { mayBeMissing: true });
+        if (sizeBytes !== undefined) synced.set(log, sizeBytes);
+      }
+      await this.#syncedLogs.add(synced);
+    } catch (cause) {
+      throw new StoreFatalError(`cannot sync ${this.path}: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /**
+   * True when more bulk writes now would soon block the thread: RocksDB stops writers when a
+   * memtable is full before the one before it is on disk. Served writes never come near that rate;
+   * copying and importing do.
+   */
+  isBehind(): boolean {
+    if (!this.#isFlushing()) return false;
+    // A flush that has failed never ends, and the next write reports why.
+    if (native.db_get_property(this.#db, 'rocksdb.background-errors') !== '0') return false;
+    const activeBytes = Number(
+      native.db_get_property(this.#db, 'rocksdb.cur-size-active-mem-table'),
+    );
+    // The preset for small memtables flushes two at once and lets up to six wait.
+    if (this.flushBytes < FLUSH_BYTES_MAX) return this.#waitingMemtables() > MEMTABLES_PER_FLUSH;
+    return activeBytes > this.flushBytes / 2;
+  }
+
+  whenLogCaughtUp(): Promise<void> {
+    return this.#logWriteback.whenCaughtUp();
+  }
+
+  /** Bytes of the files, logs included. */
+  async physicalSizeBytes(): Promise<number> {
+    let sizeBytes = 0;
+    for (const name of await readdir(this.path)) {
+      const found = await stat(path.join(this.path, name)).catch(() => undefined);
+      sizeBytes += found?.size ?? 0;
+    }
+    return sizeBytes;
+  }
+
+  /** Waits until nobody reads it any more. */
+  async whenIdle(): Promise<void> {
+    for (const borrower of this.#borrowers) await borrower.whenClosed;
+  }
+
+  /** Ends whoever reads it. */
+  async closeBorrowers(): Promise<void> {
+    await Promise.all([...this.#borrowers].map((borrower) => borrower.close()));
+  }
+
+  /** Closes the borrowers and the database. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    await this.closeBorrowers();
+    await Promise.allSettled([
+      ...this.#syncs,
+      this.#writeback.whenIdle(),
+      this.#logWriteback.whenIdle(),
+      this.#space?.close(),
+    ]);
+    await new Promise<void>((resolve, reject) => {
+      native.db_close(this.#db, (error) => {
+        if (error === null) resolve();
+        else reject(error);
+      });
+    });
+  }
+
+  #write(batch: External): void {
+    assert(this.#closing === undefined, 'write to a closed store');
+    try {
+      native.batch_write(this.#db, batch, undefined);
+    } catch (cause) {
+      throw new StoreFatalError(`cannot write to ${this.path}: ${messageOf(cause)}`, { cause });
+    }
+    native.batch_clear(batch);
+    this.#wasWritten = true;
+    this.#logWriteback.wrote(this.#putBytes);
+    this.#lookForFiles();
+    this.#revisionBytes += this.#putBytes;
+    this.#putBytes = 0;
+    // About when RocksDB flushes the revisions: the logs then hold two flushes at most.
+    if (this.#revisionBytes >= this.flushBytes) this.#flushMeta();
+    this.#writeback.wake();
+  }
+
+  #lookForFiles(): void {
+    this.#bytesSinceLook += this.#putBytes;
+    // A small disk needs its space back at once, and has small files.
+    if (this.#bytesSinceLook < RELEASE_LOOK_BYTES || this.flushBytes < FLUSH_BYTES_MAX) return;
+    this.#bytesSinceLook = 0;
+    this.#space ??= new SpaceRelease(this.path, (name) =>
+      native
+        .db_get_property(this.#db, 'rocksdb.sstables')
+        .includes(` ${Number.parseInt(name, 10)}:`),
+    );
+    void this.#space.look();
+  }
+
+  /** False also while it is being closed. */
+  #isFlushing(): boolean {
+    if (this.#closing !== undefined) return false;
+    return (
+      this.#waitingMemtables() >= (this.flushBytes < FLUSH_BYTES_MAX ? MEMTABLES_PER_FLUSH : 1)
+    );
+  }
+
+  #isCompacting(): boolean {
+    if (this.#closing !== undefined) return false;
+    return Number(native.db_get_property(this.#db, 'rocksdb.num-running-compactions')) > 0;
+  }
+
+  #waitingMemtables(): number {
+    return Number(native.db_get_property(this.#db, 'rocksdb.num-immutable-mem-table'));
+  }
+
+  #flushMeta(): void {
+    this.#revisionBytes = 0;
+    const ballast = new Uint8Array(BALLAST_BYTES);
+    const batch = native.batch_init();
+    for (let i = 0; i < BALLAST_COUNT; i++) {
+      native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
+      this.#write(batch);
+    }
+  }
+
+  #readError(cause: unknown): StoreFatalError {
+    return new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
+  }
+
+  #column(column: ColumnName): External {
+    return column === 'meta' ? this.#columns.meta : this.#columns.default;
+  }
+}

@@ -1,0 +1,221 @@
+// Owns replacing the whole database while it is in use, for a defragmentation or an installed
+// snapshot: the next generation is built beside the live one, made durable, and then switched to;
+// the old one goes when nobody reads it any more. defragment.ts does the copying.
+
+import { AssertionError, assert } from '../../../../lib/base/assert.ts';
+import type { Logger } from '../../../../lib/base/logger.ts';
+import { messageOf } from '../../../../lib/base/message-of.ts';
+import { copyLiveRecords } from '../bulk/defragment.ts';
+import { GenerationBuildError, StoreFatalError } from '../errors.ts';
+import type { Layout } from '../records/layout.ts';
+import { loadState, type StoredState } from '../records/stored-state.ts';
+import type { Generation } from './generation.ts';
+import type { GenerationDirectory } from './generation-directory.ts';
+import { linkImage } from './index-checkpoint.ts';
+import { Successor } from './successor.ts';
+
+/** The backend whose database is replaced. */
+export interface ReplacerHost {
+  live(): Generation;
+  state(): StoredState;
+  /** Resolves when no compaction sweeps. */
+  whenSwept(): Promise<void>;
+  /** Resolves in a moment without staged writes, or after an abort. */
+  whenCommitted(signal: AbortSignal): Promise<void>;
+  /** Undefined: to the live generation alone again. */
+  writeAlsoTo(successor: Successor | undefined): void;
+  switchTo(generation: Generation): void;
+  /** The live generation has other contents than the one before: staged writes are void. */
+  startOver(state: StoredState): void;
+}
+
+export class Replacer {
+  readonly #generations: GenerationDirectory;
+  readonly #logger: Logger;
+  readonly #host: ReplacerHost;
+  /** Old generations that are still read by views. */
+  readonly #retiring: Set<Generation> = new Set();
+  /** Generations that are being built, or wait to be installed. */
+  readonly #spare: Set<Generation> = new Set();
+  #defragmenting: Promise<void> | undefined = undefined;
+  #replacing: Promise<void> | undefined = undefined;
+  readonly #closing: AbortController = new AbortController();
+
+  constructor(generations: GenerationDirectory, logger: Logger, host: ReplacerHost) {
+    this.#generations = generations;
+    this.#logger = logger;
+    this.#host = host;
+  }
+
+  /** The generation will not be the live one for long, or not be open. */
+  get isChanging(): boolean {
+    return (
+      this.#closing.signal.aborted ||
+      this.#defragmenting !== undefined ||
+      this.#replacing !== undefined
+    );
+  }
+
+  /** See RocksBackend.defragment. */
+  defragment(): Promise<void> {
+    this.#defragmenting ??= this.#defragment().finally(() => {
+      this.#defragmenting = undefined;
+    });
+    return this.#defragmenting;
+  }
+
+  /**
+   * Fills a new generation and makes it durable, for `replaceWith` or `discard`. Throws
+   * GenerationBuildError, and nothing is left of it then.
+   */
+  async build(
+    fill: (empty: Generation, signal: AbortSignal) => Promise<void>,
+  ): Promise<Generation> {
+    const { signal } = this.#closing;
+    const generation = await this.#createGeneration();
+    this.#spare.add(generation);
+    try {
+      signal.throwIfAborted();
+      await fill(generation, signal);
+      signal.throwIfAborted();
+      await generation.sync();
+      return generation;
+    } catch (cause) {
+      await this.discard(generation);
+      throw asBuildError(cause);
+    }
+  }
+
+  /** Opens a generation that an earlier process has built. */
+  async reopen(number: number): Promise<Generation> {
+    const generation = await this.#generations.reopen(number);
+    this.#spare.add(generation);
+    return generation;
+  }
+
+  /** Removes a generation that was built, unless it was installed. */
+  async discard(generation: Generation): Promise<void> {
+    if (this.#spare.delete(generation)) await this.#generations.discard(generation);
+  }
+
+  /**
+   * Installs the generation that `prepare` returns. The old content stays in use until then, and
+   * for good when that fails. Writes meanwhile are lost, so the caller stops applying first.
+   */
+  replaceWith(prepare: () => Promise<Generation>): Promise<void> {
+    assert(this.#replacing === undefined, 'the content is already being replaced');
+    this.#replacing = this.#replaceWith(prepare).finally(() => {
+      this.#replacing = undefined;
+    });
+    return this.#replacing;
+  }
+
+  /** Gives up the work under way. Afterwards only the live generation is open. */
+  async close(): Promise<void> {
+    this.#closing.abort(new GenerationBuildError('the store is closing'));
+    await Promise.all([this.#host.live(), ...this.#spare].map((one) => one.closeBorrowers()));
+    await Promise.allSettled([this.#defragmenting, this.#replacing]);
+    // The raft log may have recorded their snapshot, so the next start decides on them.
+    await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
+    await Promise.all(
+      [...this.#retiring].map((generation) => this.#generations.discard(generation)),
+    );
+  }
+
+  async #defragment(): Promise<void> {
+    await this.#replacing?.catch(() => undefined);
+    await this.#host.whenSwept();
+    const successor = new Successor(await this.#createGeneration());
+    const state = this.#host.state();
+    const whenCommitted = async (): Promise<void> => {
+      await this.#host.whenCommitted(this.#closing.signal);
+      this.#checkSuccessor(successor);
+    };
+    let layout: Layout;
+    try {
+      this.#checkSuccessor(successor);
+      this.#host.writeAlsoTo(successor);
+      layout = await copyLiveRecords({ live: this.#host.live(), state, successor, whenCommitted });
+      await successor.sync();
+      await linkImage(this.#host.live().path, successor.generation.path);
+      this.#checkSuccessor(successor);
+    } catch (cause) {
+      this.#host.writeAlsoTo(undefined);
+      await this.#generations.discard(successor.generation);
+      throw asBuildError(cause);
+    }
+    await this.#makeCurrent(successor.generation);
+    if (successor.failure !== undefined) {
+      throw new StoreFatalError(`cannot write the store: ${messageOf(successor.failure)}`);
+    }
+    this.#host.writeAlsoTo(undefined);
+    state.layout = layout;
+    successor.accounting.follow(state.accounting.inUseBytes);
+    state.accounting = successor.accounting;
+    this.#switchTo(successor.generation);
+  }
+
+  async #replaceWith(prepare: () => Promise<Generation>): Promise<void> {
+    await this.#defragmenting?.catch(() => undefined);
+    const generation = await prepare();
+    this.#closing.signal.throwIfAborted();
+    const state = await loadState(generation);
+    assert(this.#spare.delete(generation), 'a generation is installed once');
+    await this.#makeCurrent(generation);
+    this.#switchTo(generation);
+    this.#host.startOver(state);
+  }
+
+  async #createGeneration(): Promise<Generation> {
+    this.#closing.signal.throwIfAborted();
+    try {
+      return await this.#generations.create();
+    } catch (cause) {
+      throw asBuildError(cause);
+    }
+  }
+
+  /**
+   * After a failure here nobody knows which generation the next start finds, so it is not one to
+   * survive.
+   */
+  async #makeCurrent(generation: Generation): Promise<void> {
+    try {
+      await this.#generations.makeCurrent(generation);
+    } catch (cause) {
+      throw new StoreFatalError(`cannot switch the store: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  #checkSuccessor(successor: Successor): void {
+    this.#closing.signal.throwIfAborted();
+    if (successor.failure !== undefined) throw asBuildError(successor.failure);
+  }
+
+  #switchTo(generation: Generation): void {
+    this.#retire(this.#host.live());
+    this.#host.switchTo(generation);
+  }
+
+  #retire(generation: Generation): void {
+    this.#retiring.add(generation);
+    const retired = generation
+      .whenIdle()
+      .then(() => this.#generations.discard(generation, this.#closing.signal));
+    retired.catch((error: unknown) => {
+      this.#logger.warn('failed to remove an old generation of the store', {
+        path: generation.path,
+        error: messageOf(error),
+      });
+    });
+    void retired.finally(() => this.#retiring.delete(generation)).catch(() => undefined);
+  }
+}
+
+function asBuildError(cause: unknown): GenerationBuildError {
+  if (cause instanceof AssertionError) throw cause;
+  if (cause instanceof GenerationBuildError) return cause;
+  return new GenerationBuildError(`cannot build the next generation: ${messageOf(cause)}`, {
+    cause,
+  });
+}

@@ -1,0 +1,64 @@
+// The generation that a defragmentation fills. Until the copy has caught up it only notes what is
+// deleted; from then on it gets every write, beside the live one. Its failures are its own: the
+// live generation goes on without it.
+
+import { Accounting } from '../records/accounting.ts';
+import type { Layout, RecordName } from '../records/layout.ts';
+import { STAT_KEY } from '../records/meta-buckets.ts';
+import type { StagedRevisions } from '../records/staged-revisions.ts';
+import type { Generation } from './generation.ts';
+
+export class Successor {
+  readonly generation: Generation;
+  readonly accounting: Accounting = new Accounting(0, 0);
+  /** Records that were deleted during the copy, which may have them. */
+  readonly deletions: RecordName[] = [];
+  #layout: Layout | undefined = undefined;
+  #failure: unknown = undefined;
+
+  constructor(generation: Generation) {
+    this.generation = generation;
+  }
+
+  /** The first write that failed, or undefined. */
+  get failure(): unknown {
+    return this.#failure;
+  }
+
+  /** The generation, once it takes every write. */
+  get mirror(): Generation | undefined {
+    return this.#layout && this.generation;
+  }
+
+  /** `layout` has the same records as the live generation now. */
+  follow(layout: Layout): void {
+    this.#layout = layout;
+  }
+
+  /** `inUseBytes` is that of the live generation. */
+  putSizes(inUseBytes: number): void {
+    this.accounting.follow(inUseBytes);
+    this.mirror?.putMeta(STAT_KEY, this.accounting.settle());
+  }
+
+  write(staged: StagedRevisions): void {
+    if (this.#layout === undefined) {
+      for (const name of staged.deletions) this.deletions.push(name);
+      return;
+    }
+    try {
+      if (this.#failure === undefined) staged.writeTo(this.#layout);
+    } catch (error) {
+      this.#failure = error;
+    }
+  }
+
+  /** Syncs; a failure is noted, not thrown. */
+  async sync(): Promise<void> {
+    try {
+      await this.mirror?.sync();
+    } catch (error) {
+      this.#failure ??= error;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+// Chooses RocksDB's options for the memory and the disk that a member has.
+//
+// The binding can set the size of a memtable only through a preset that also compresses the older
+// tables with zstd. That costs processor time, so it is used only where memory or disk is small.
+
+import { statfsSync } from 'node:fs';
+import path from 'node:path';
+import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js';
+import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
+import {
+  BACKGROUND_THREADS,
+  FLUSH_BYTES_MIN,
+  FLUSHES_PER_SMALL_DISK,
+  META_CACHE_BYTES,
+  META_MEMTABLE_BYTES,
+  SMALL_DISK_BYTES_MAX,
+} from '../limits.ts';
+
+/**
+ * Lowers the size of a flush on a small disk: a flush needs free space for its table before it
+ * releases the log, and the member exits when it fails. `directory` need not exist yet.
+ */
+export function flushBytesOn(directory: string, wantedBytes: number): number {
+  const diskBytes = diskBytesOf(path.resolve(directory));
+  if (diskBytes === 0 || diskBytes > SMALL_DISK_BYTES_MAX) return wantedBytes;
+  const fittingBytes = Math.max(FLUSH_BYTES_MIN, Math.floor(diskBytes / FLUSHES_PER_SMALL_DISK));
+  return Math.min(wantedBytes, fittingBytes);
+}
+
+/**
+ * The revisions have no filters, since nothing looks for a block that is not there, and no cache,
+ * since mvcc caches hot values and the operating system the files.
+ */
+export function openOptionsOf(flushBytes: number): OpenOptions {
+  // The preset gives a memtable a quarter of its budget, and flushes two together.
+  const preset: ColumnOptions =
+    flushBytes < FLUSH_BYTES_MAX
+      ? { compaction: 'level', memtableMemoryBudget: 2 * flushBytes }
+      : {};
+  return {
+    createIfMissing: false,
+    parallelism: BACKGROUND_THREADS,
+    walCompression: false,
+    compression: false,
+    cacheSize: 0,
+    columns: {
+      default: { compression: false, cacheSize: 0, optimize: 'range-lookup', ...preset },
+      meta: {
+        compression: false,
+        compaction: 'level',
+        memtableMemoryBudget: META_MEMTABLE_BYTES,
+        cacheSize: META_CACHE_BYTES,
+      },
+    },
+  };
+}
+
+/** 0 where it is not known. */
+function diskBytesOf(directory: string): number {
+  try {
+    const { blocks, bsize } = statfsSync(directory);
+    return blocks * bsize;
+  } catch {
+    const parent = path.dirname(directory);
+    return parent === directory ? 0 : diskBytesOf(parent);
+  }
+}

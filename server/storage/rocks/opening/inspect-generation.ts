@@ -1,0 +1,118 @@
+// Owns looking into the directory of one database before RocksDB may open it, since RocksDB writes
+// and removes files when it does, and takes some of what is missing for never written. Reads only.
+// What RocksDB checks itself, before it writes, is left to it: that all tables are there, of the
+// right size, with whole indexes.
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { messageOf } from '../../../../lib/base/message-of.ts';
+import { TAIL_RECORDS } from '../limits.ts';
+import { FormatError } from './field-reader.ts';
+import { LastWrites } from './last-writes.ts';
+import { Manifest } from './manifest.ts';
+import { newReadBuffer, RecordLog } from './record-log.ts';
+import { readSyncedLogs } from './synced-logs.ts';
+import { judgeLogs, type LogSummary, type LogsVerdict } from './validate-logs.ts';
+
+export type GenerationVerdict =
+  | Exclude<LogsVerdict, { kind: 'whole' }>
+  | (Extract<LogsVerdict, { kind: 'whole' }> & { readonly lastWrites: LastWrites })
+  /** No database yet: its creation never began or did not end. */
+  | { readonly kind: 'none' };
+
+const CURRENT = 'CURRENT';
+const CURRENT_CONTENT = /^(MANIFEST-([0-9]+))\n$/;
+const LOG_NAME = /^([0-9]+)\.log$/;
+const ROCKSDB_NAME = /^(?:CURRENT|MANIFEST-[0-9]+|[0-9]+\.(?:log|sst))$/;
+const DATA_NAME = /^[0-9]+\.(?:log|sst)$/;
+/**
+ * A log's record begins with its sequence number (8 bytes) and how many writes it has (4 bytes).
+ */
+const BATCH_HEAD_BYTES = 12;
+const COLUMNS = ['default', 'meta'];
+
+/** Throws what the disk throws. */
+export async function inspectGeneration(directory: string): Promise<GenerationVerdict> {
+  const entries = existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [];
+  // It may stand in place of a file with data, so it is not moved as other strangers are.
+  const folder = entries.find((entry) => entry.isDirectory() && ROCKSDB_NAME.test(entry.name));
+  if (folder !== undefined) return lost(`${path.join(directory, folder.name)} is a directory`);
+  const names = entries.map(({ name }) => name);
+  if (!names.includes(CURRENT)) {
+    if (!names.some((name) => DATA_NAME.test(name))) return { kind: 'none' };
+    return lost(`${path.join(directory, CURRENT)} is missing`);
+  }
+  const [, manifestName = '', manifestNumber = ''] =
+    CURRENT_CONTENT.exec(readFileSync(path.join(directory, CURRENT), 'latin1')) ?? [];
+  if (manifestName === '') return lost(`${path.join(directory, CURRENT)} is damaged`);
+  const manifestFile = path.join(directory, manifestName);
+  if (!names.includes(manifestName)) return lost(`${manifestFile} is missing`);
+  let manifest: Manifest;
+  try {
+    manifest = Manifest.read(manifestFile, Number(manifestNumber));
+  } catch (error) {
+    if (error instanceof FormatError) return lost(`${manifestFile}: ${messageOf(error)}`);
+    throw error;
+  }
+  const buffer = newReadBuffer();
+  const logs = names
+    .map((name) => ({ name, number: Number(LOG_NAME.exec(name)?.[1] ?? -1) }))
+    .filter(({ number }) => number >= manifest.firstLogNumber)
+    .sort((a, b) => a.number - b.number)
+    .map(({ name, number }) => readLog(path.join(directory, name), { name, number, buffer }));
+  const hasTables = names.some((name) => name.endsWith('.sst'));
+  if (!hasColumns(manifest) && (hasTables || logs.some(({ first }) => first !== undefined))) {
+    return lost(`${manifestFile} was cut`);
+  }
+  const verdict = judgeLogs(manifest, logs, await readSyncedLogs(directory));
+  if (verdict.kind === 'lost') return lost(`${directory}: ${verdict.reason}`);
+  if (verdict.kind === 'early') return verdict;
+  return { ...verdict, lastWrites: new LastWrites(directory, logs, columnOf(manifest, 'meta')) };
+}
+
+function lost(reason: string): GenerationVerdict {
+  return { kind: 'lost', reason };
+}
+
+/**
+ * RocksDB would make a column that a cut manifest does not know, and remove the tables of the one
+ * that was.
+ */
+function hasColumns({ columns }: Manifest): boolean {
+  const names = [...columns.values()].map(({ name }) => name);
+  return COLUMNS.every((name) => names.includes(name));
+}
+
+function columnOf({ columns }: Manifest, name: string): number | undefined {
+  return [...columns].find(([, column]) => column.name === name)?.[0];
+}
+
+function readLog(
+  file: string,
+  { name, number, buffer }: { name: string; number: number; buffer: Buffer },
+): LogSummary {
+  const log = new RecordLog(file, BATCH_HEAD_BYTES, buffer);
+  let first: number | undefined;
+  let next: number | undefined;
+  let goodBytes = 0;
+  const starts = new Array<number>(TAIL_RECORDS).fill(0);
+  const summary = (end: LogSummary['end']): LogSummary => {
+    return { name, number, end, goodBytes, tailStart: Math.min(...starts), first, next };
+  };
+  try {
+    for (let i = 0, record = log.next(); record !== undefined; i++, record = log.next()) {
+      const isBatch = record.length === BATCH_HEAD_BYTES;
+      const sequence = isBatch ? record.readUInt32LE(4) * 2 ** 32 + record.readUInt32LE(0) : -1;
+      if (!isBatch || (next !== undefined && sequence !== next)) {
+        return summary('damaged');
+      }
+      first ??= sequence;
+      next = sequence + record.readUInt32LE(8);
+      starts[i % TAIL_RECORDS] = goodBytes;
+      goodBytes = log.goodBytes;
+    }
+    return summary(log.end);
+  } finally {
+    log.close();
+  }
+}

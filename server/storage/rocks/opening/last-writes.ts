@@ -1,0 +1,83 @@
+// Owns what RocksDB's logs say was written last under a key of the small buckets. So a start knows
+// how far the store has come before RocksDB opens it, which changes the directory.
+//
+// A record of a log is one batch: sequence number (8 bytes), count (4 bytes), then the writes.
+// RocksDB: db/write_batch.cc.
+
+import path from 'node:path';
+import type { MetaBucket } from '../../../../lib/base/backend.ts';
+import { copyBytes, equalBytes } from '../../../../lib/base/bytes.ts';
+import { MetaKeyScratch } from '../records/meta-buckets.ts';
+import { Fields } from './field-reader.ts';
+import { RecordLog } from './record-log.ts';
+import type { LogSummary } from './validate-logs.ts';
+
+/** The kinds of writes that our batches have. */
+const Write = { delete: 0, put: 1, deleteOfColumn: 4, putOfColumn: 5 } as const;
+const BATCH_HEAD_BYTES = 12;
+
+export class LastWrites {
+  readonly #directory: string;
+  readonly #logs: readonly LogSummary[];
+  readonly #column: number | undefined;
+
+  constructor(directory: string, logs: readonly LogSummary[], column: number | undefined) {
+    this.#directory = directory;
+    this.#logs = logs;
+    this.#column = column;
+  }
+
+  /**
+   * The value that was put last under a key, as far as the logs have it. Undefined when they do
+   * not: the value is in the store then, where only RocksDB finds it. Throws what the disk throws.
+   */
+  get(bucket: MetaBucket, key: Uint8Array): Uint8Array | undefined {
+    const stored = new MetaKeyScratch().encode(bucket, key);
+    for (const { name, tailStart, goodBytes } of this.#logs.toReversed()) {
+      const value =
+        this.#find(name, tailStart, goodBytes, stored) ??
+        // Many small writes may have followed, as a compaction makes them. An older log has an
+        // older value.
+        this.#find(name, 0, tailStart, stored);
+      if (value !== undefined) return value;
+    }
+    return undefined;
+  }
+
+  #find(name: string, start: number, end: number, key: Uint8Array): Uint8Array | undefined {
+    if (start >= end) return undefined;
+    const log = new RecordLog(path.join(this.#directory, name), Number.POSITIVE_INFINITY);
+    try {
+      log.skipTo(start);
+      let value: Uint8Array | undefined;
+      while (log.goodBytes < end) {
+        const batch = log.next();
+        if (batch === undefined) break;
+        value = lastPut(new Fields(batch.subarray(BATCH_HEAD_BYTES)), this.#column, key) ?? value;
+      }
+      return value;
+    } finally {
+      log.close();
+    }
+  }
+}
+
+function lastPut(
+  fields: Fields,
+  column: number | undefined,
+  key: Uint8Array,
+): Uint8Array | undefined {
+  let found: Uint8Array | undefined;
+  while (!fields.isAtEnd) {
+    const kind = fields.varint();
+    const isOfColumn = kind === Write.putOfColumn || kind === Write.deleteOfColumn;
+    const written = isOfColumn ? fields.varint() : 0;
+    const writtenKey = fields.bytes();
+    if (kind === Write.delete || kind === Write.deleteOfColumn) continue;
+    if (kind !== Write.put && kind !== Write.putOfColumn) return undefined;
+    const value = fields.bytes();
+    // The next record is read into the same memory.
+    if (written === column && equalBytes(writtenKey, key)) found = copyBytes(value);
+  }
+  return found;
+}

@@ -1,0 +1,198 @@
+// Owns reading what RocksDB's manifest says about its logs: from which one on they hold writes that
+// are in no table yet. A manifest is a sequence of edits, each a list of tagged fields; fields that
+// say nothing about logs are stepped over.
+//
+// RocksDB: db/version_edit.h and version_edit.cc.
+
+import { utf8Text } from '../../../../lib/base/bytes.ts';
+import { MANIFEST_EDIT_BYTES_MAX } from '../limits.ts';
+import { Fields, FormatError } from './field-reader.ts';
+import { RecordLog } from './record-log.ts';
+
+export interface ManifestColumn {
+  readonly name: string;
+  /** What it holds of the logs before this one is in tables. */
+  logNumber: number;
+  hasTables: boolean;
+}
+
+const Tag = {
+  comparator: 1,
+  logNumber: 2,
+  nextFileNumber: 3,
+  lastSequence: 4,
+  compactCursor: 5,
+  deletedFile: 6,
+  prevLogNumber: 9,
+  minLogNumberToKeep: 10,
+  newFile4: 103,
+  columnFamily: 200,
+  columnFamilyAdd: 201,
+  columnFamilyDrop: 202,
+  maxColumnFamily: 203,
+  inAtomicGroup: 300,
+  /** A tag with this bit is followed by a length, for readers that do not know it. */
+  skippable: 1 << 13,
+} as const;
+
+/** The last custom field of a table. */
+const CUSTOM_END = 1;
+
+/** What one edit says. */
+interface Edit {
+  columnId: number;
+  addedName: string | undefined;
+  isDropped: boolean;
+  logNumber: number | undefined;
+  minLogNumber: number | undefined;
+  lastSequence: number | undefined;
+  hasTable: boolean;
+}
+
+export class Manifest {
+  /** Its own, which grows like those of logs and tables. */
+  readonly number: number;
+  readonly columns: Map<number, ManifestColumn>;
+  /** Sequence number of the newest write that is in a table. */
+  tablesSequence: number;
+  #minLogNumber: number;
+  /** For every log number that a column got here: `tablesSequence` after that. */
+  readonly #sequences: Map<number, number>;
+
+  private constructor(number: number) {
+    this.number = number;
+    this.columns = new Map([[0, { name: 'default', logNumber: 0, hasTables: false }]]);
+    this.tablesSequence = 0;
+    this.#minLogNumber = 0;
+    this.#sequences = new Map();
+  }
+
+  /**
+   * Reads a manifest up to a torn edit, as RocksDB does. Throws FormatError and what the disk
+   * throws.
+   */
+  static read(file: string, number: number): Manifest {
+    const manifest = new Manifest(number);
+    const log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
+    try {
+      for (let edit = log.next(); edit !== undefined; edit = log.next()) {
+        manifest.#apply(decodeEdit(edit));
+      }
+      if (log.end === 'damaged') throw new FormatError(`damaged at byte ${log.goodBytes}`);
+      if (log.goodBytes === 0) throw new FormatError('empty');
+    } finally {
+      log.close();
+    }
+    return manifest;
+  }
+
+  /** The first log that may hold writes which are in no table. */
+  get firstLogNumber(): number {
+    const numbers = [...this.columns.values()].map(({ logNumber }) => logNumber);
+    return Math.max(this.#minLogNumber, Math.min(...numbers));
+  }
+
+  /**
+   * Whether there was a log of exactly that number. Opening a database makes its manifest and names
+   * a number below those of the logs to come; later edits name logs.
+   */
+  get isFirstLogNamed(): boolean {
+    return this.firstLogNumber > this.number;
+  }
+
+  /**
+   * Where the first log is not named: the write that it goes on after. Everything up to it is in
+   * tables.
+   */
+  get firstLogAfter(): number {
+    return this.#sequences.get(this.firstLogNumber) ?? 0;
+  }
+
+  #apply(edit: Edit): void {
+    this.tablesSequence = Math.max(this.tablesSequence, edit.lastSequence ?? 0);
+    if (edit.isDropped) this.columns.delete(edit.columnId);
+    if (edit.addedName !== undefined) {
+      this.columns.set(edit.columnId, { name: edit.addedName, logNumber: 0, hasTables: false });
+    }
+    const column = this.columns.get(edit.columnId);
+    if (column !== undefined) {
+      column.hasTables ||= edit.hasTable;
+      column.logNumber = Math.max(column.logNumber, edit.logNumber ?? 0);
+    }
+    this.#minLogNumber = Math.max(this.#minLogNumber, edit.minLogNumber ?? 0);
+    if (edit.logNumber !== undefined) this.#sequences.set(edit.logNumber, this.tablesSequence);
+  }
+}
+
+function decodeEdit(bytes: Uint8Array): Edit {
+  const fields = new Fields(bytes);
+  const edit: Edit = {
+    columnId: 0,
+    addedName: undefined,
+    isDropped: false,
+    logNumber: undefined,
+    minLogNumber: undefined,
+    lastSequence: undefined,
+    hasTable: false,
+  };
+  while (!fields.isAtEnd) decodeField(fields.varint(), fields, edit);
+  return edit;
+}
+
+function decodeField(tag: number, fields: Fields, edit: Edit): void {
+  switch (tag) {
+    case Tag.logNumber:
+      edit.logNumber = fields.varint();
+      return;
+    case Tag.minLogNumberToKeep:
+      edit.minLogNumber = fields.varint();
+      return;
+    case Tag.lastSequence:
+      edit.lastSequence = fields.varint();
+      return;
+    case Tag.columnFamily:
+      edit.columnId = fields.varint();
+      return;
+    case Tag.columnFamilyAdd:
+      edit.addedName = utf8Text(fields.bytes());
+      return;
+    case Tag.columnFamilyDrop:
+      edit.isDropped = true;
+      return;
+    case Tag.newFile4:
+      edit.hasTable = true;
+      skipTable(fields);
+      return;
+    case Tag.comparator:
+      fields.bytes();
+      return;
+    case Tag.nextFileNumber:
+    case Tag.prevLogNumber:
+    case Tag.maxColumnFamily:
+    case Tag.inAtomicGroup:
+      fields.varint();
+      return;
+    case Tag.deletedFile:
+      fields.varint();
+      fields.varint();
+      return;
+    case Tag.compactCursor:
+      fields.varint();
+      fields.bytes();
+      return;
+    default:
+      if ((tag & Tag.skippable) === 0) throw new FormatError(`a field of unknown kind ${tag}`);
+      fields.bytes();
+  }
+}
+
+/**
+ * Level, number, size, smallest and largest key, smallest and largest sequence number, then custom
+ * fields.
+ */
+function skipTable(fields: Fields): void {
+  for (let i = 0; i < 3; i++) fields.varint();
+  for (let i = 0; i < 2; i++) fields.bytes();
+  for (let i = 0; i < 2; i++) fields.varint();
+  while (fields.varint() !== CUSTOM_END) fields.bytes();
+}

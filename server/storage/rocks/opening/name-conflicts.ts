@@ -1,0 +1,36 @@
+// Owns freeing the names that the store needs: a directory where it writes a file, or a file where
+// it creates a directory. The store did not create these, so they are moved and never deleted.
+
+import { mkdtemp, readdir } from 'node:fs/promises';
+import path from 'node:path';
+import type { Logger } from '../../../../lib/base/logger.ts';
+import { codeOf } from '../errors.ts';
+import { GENERATION_NAME } from '../generations/pointer.ts';
+import { IMAGE_FILE } from '../limits.ts';
+import { ASIDE_DIRECTORY, setAside } from './set-aside.ts';
+import { SYNCED_FILE } from './synced-logs.ts';
+
+const FILES = ['CURRENT', SYNCED_FILE, IMAGE_FILE].flatMap((name) => [name, `${name}.tmp`]);
+
+/** Moves each into a new folder of the store; not into `aside`, whose old folders are deleted. */
+export async function moveStrangers(store: string, live: string, logger: Logger): Promise<void> {
+  for (const stranger of [...(await strangersIn(store)), ...(await strangersIn(live))]) {
+    const folder = await mkdtemp(path.join(store, 'invalid-'));
+    await setAside(stranger, folder);
+    logger.warn('moved an invalid file whose name the store needs', { path: stranger, to: folder });
+  }
+}
+
+async function strangersIn(directory: string): Promise<string[]> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) => {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw error;
+  });
+  return entries
+    .filter((entry) =>
+      entry.isDirectory()
+        ? FILES.includes(entry.name)
+        : entry.isFile() && (entry.name === ASIDE_DIRECTORY || GENERATION_NAME.test(entry.name)),
+    )
+    .map(({ name }) => path.join(directory, name));
+}

@@ -1,0 +1,177 @@
+// Owns reading RocksDB's record format, in which its logs and manifests are written, up to the
+// first record that is not good. RocksDB reads on behind some kinds of damage and says nothing;
+// here the end is the end.
+//
+//   blocks of 32 KiB, each: crc-32c (4 bytes) | length (2) | type (1) | payload ...       little endian
+//   type: 1 a whole record, 2 first part, 3 middle part, 4 last part; fewer than 7 bytes in the end of a block are unused
+//
+// RocksDB: db/log_format.h, db/log_reader.cc.
+
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { crc32c } from '../../../../lib/base/crc32c.ts';
+import { BOOK_READ_BYTES } from '../limits.ts';
+
+const BLOCK_BYTES = 32 * 1024;
+const HEADER_BYTES = 7;
+const FULL = 1;
+const FIRST = 2;
+const MIDDLE = 3;
+const LAST = 4;
+const CRC_DELTA = 0xa282ead8;
+
+/**
+ * What is behind the last good record:
+ *   clean    nothing
+ *   torn     the beginning of a record, or zeros: what a process or machine leaves that ends while it writes
+ *   damaged  bytes that no crash of the process explains
+ */
+export type RecordLogEnd = 'clean' | 'torn' | 'damaged';
+
+export class RecordLog {
+  readonly sizeBytes: number;
+  /** Where the last good record ends. */
+  goodBytes: number;
+  /** What `next` ended at; 'clean' until then. */
+  end: RecordLogEnd;
+  readonly #descriptor: number;
+  readonly #buffer: Buffer;
+  /** Offset in the file of the buffer's first byte. */
+  #bufferStart: number;
+  #bufferBytes: number;
+  #position: number;
+  #kept: Buffer;
+  #keptBytes: number;
+  readonly #keptBytesMax: number;
+
+  /**
+   * Of every record the first `keptBytesMax` bytes are given out. `buffer` is for one log at a
+   * time.
+   */
+  constructor(file: string, keptBytesMax: number, buffer: Buffer = newReadBuffer()) {
+    this.#descriptor = openSync(file, 'r');
+    this.sizeBytes = fstatSync(this.#descriptor).size;
+    this.goodBytes = 0;
+    this.end = 'clean';
+    this.#buffer = buffer;
+    this.#bufferStart = 0;
+    this.#bufferBytes = 0;
+    this.#position = 0;
+    this.#kept = Buffer.allocUnsafe(Math.min(keptBytesMax, BLOCK_BYTES));
+    this.#keptBytes = 0;
+    this.#keptBytesMax = keptBytesMax;
+  }
+
+  /**
+   * The beginning of the next record, valid until the next call; undefined behind the last good
+   * one.
+   */
+  next(): Buffer | undefined {
+    this.#keptBytes = 0;
+    for (let isBegun = false; ; isBegun = true) {
+      const type = this.#nextPart();
+      if (type === undefined) {
+        if (isBegun && this.end === 'clean') this.end = 'torn';
+        return undefined;
+      }
+      if ((type === FULL || type === FIRST) === isBegun) {
+        this.end = 'damaged';
+        return undefined;
+      }
+      if (type === FIRST || type === MIDDLE) continue;
+      this.goodBytes = this.#position;
+      return this.#kept.subarray(0, this.#keptBytes);
+    }
+  }
+
+  /** Goes on with the record that begins at an offset; only before the first call of `next`. */
+  skipTo(offset: number): void {
+    this.#position = offset;
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+
+  /**
+   * Takes one part of a record over and returns its type; undefined at the end, which is then
+   * known.
+   */
+  #nextPart(): number | undefined {
+    const blockLeft = BLOCK_BYTES - (this.#position % BLOCK_BYTES);
+    if (blockLeft < HEADER_BYTES) this.#position += blockLeft;
+    const blockEnd = (Math.floor(this.#position / BLOCK_BYTES) + 1) * BLOCK_BYTES;
+    const left = Math.min(blockEnd, this.sizeBytes) - this.#position;
+    if (left <= 0) return undefined;
+    if (left < HEADER_BYTES) return this.#fail('torn');
+    this.#fill();
+    const at = this.#position - this.#bufferStart;
+    const buffer = this.#buffer;
+    const length = buffer.readUInt16LE(at + 4);
+    const type = buffer[at + 6] ?? 0;
+    const from = at + HEADER_BYTES;
+    if (type === 0) return this.#fail(this.#isZeroFrom(this.#position) ? 'torn' : 'damaged');
+    if (HEADER_BYTES + length > left) {
+      return this.#fail(blockEnd >= this.sizeBytes ? 'torn' : 'damaged');
+    }
+    const crc = crc32c(0, buffer, at + 6, from + length);
+    if (type > LAST || unmasked(buffer.readUInt32LE(at)) !== crc) return this.#fail('damaged');
+    this.#keep(buffer, from, length);
+    this.#position += HEADER_BYTES + length;
+    return type;
+  }
+
+  #fail(end: RecordLogEnd): undefined {
+    this.end = end;
+  }
+
+  /** Brings the block of the position into the buffer. */
+  #fill(): void {
+    if (this.#position < this.#bufferStart + this.#bufferBytes) return;
+    this.#bufferStart = Math.floor(this.#position / BLOCK_BYTES) * BLOCK_BYTES;
+    this.#bufferBytes = readFully(this.#descriptor, this.#buffer, this.#bufferStart);
+  }
+
+  #keep(buffer: Buffer, from: number, length: number): void {
+    const count = Math.min(length, this.#keptBytesMax - this.#keptBytes);
+    if (count === 0) return;
+    const neededBytes = this.#keptBytes + count;
+    if (neededBytes > this.#kept.length) {
+      const grown = Buffer.allocUnsafe(2 * neededBytes);
+      this.#kept.copy(grown, 0, 0, this.#keptBytes);
+      this.#kept = grown;
+    }
+    buffer.copy(this.#kept, this.#keptBytes, from, from + count);
+    this.#keptBytes = neededBytes;
+  }
+
+  #isZeroFrom(position: number): boolean {
+    const piece = Buffer.allocUnsafe(BLOCK_BYTES);
+    for (let at = position; at < this.sizeBytes; at += piece.length) {
+      const count = readFully(this.#descriptor, piece, at);
+      for (let i = 0; i < count; i++) if (piece[i] !== 0) return false;
+    }
+    return true;
+  }
+}
+
+/** What a log is read through; one for many logs saves the system from clearing as many. */
+export function newReadBuffer(): Buffer {
+  return Buffer.allocUnsafe(BOOK_READ_BYTES);
+}
+
+/** Reads until the target is full or the file ends. */
+function readFully(descriptor: number, target: Buffer, position: number): number {
+  let count = 0;
+  while (count < target.length) {
+    const more = readSync(descriptor, target, count, target.length - count, position + count);
+    if (more === 0) break;
+    count += more;
+  }
+  return count;
+}
+
+/** RocksDB stores checksums rotated, with a constant added. */
+function unmasked(stored: number): number {
+  const rotated = (stored - CRC_DELTA) >>> 0;
+  return ((rotated >>> 17) | (rotated << 15)) >>> 0;
+}

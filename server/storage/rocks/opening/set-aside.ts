@@ -1,0 +1,30 @@
+// Owns the folder for what was found odd in a store and is in the way: it is kept for whoever looks
+// into it, and does not pile up. `<directory>/aside/2026-12-18T15.04.05Z/` holds what one start put
+// there.
+
+import { readdir, rename, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { makeDirectories, syncDirectory } from '../../../../lib/process/files.ts';
+import { ASIDE_COUNT_MAX } from '../limits.ts';
+
+export const ASIDE_DIRECTORY = 'aside';
+
+/** A new folder in a store's directory, durable; the oldest ones beyond a few are removed. */
+export async function makeAsideFolder(directory: string): Promise<string> {
+  const aside = path.join(directory, ASIDE_DIRECTORY);
+  const name = new Date().toISOString().replaceAll(':', '.');
+  const folder = path.join(aside, name);
+  await makeDirectories(folder, 0o700);
+  const old = (await readdir(aside)).sort().slice(0, -ASIDE_COUNT_MAX);
+  for (const one of old) await rm(path.join(aside, one), { recursive: true, force: true });
+  await syncDirectory(aside);
+  await syncDirectory(directory);
+  return folder;
+}
+
+/** Moves a file or directory into a folder of `makeAsideFolder`. */
+export async function setAside(file: string, folder: string): Promise<void> {
+  await rename(file, path.join(folder, path.basename(file)));
+  await syncDirectory(folder);
+  await syncDirectory(path.dirname(file));
+}

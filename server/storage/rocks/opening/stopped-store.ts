@@ -1,0 +1,124 @@
+// Owns reading the store of a member that is not running, for tools: nothing in its directory is
+// created, removed or changed. RocksDB cannot open a database without writing to its directory, so
+// it gets one of its own, in which the tables are links and the other files copies.
+//
+// RocksDB never changes a table that it finds: it writes new files, under numbers above all it
+// sees, and removes names, which here are links. Logs are copied because opening cuts off a damaged
+// end. The lock is a link as well, so a running member is noticed.
+
+import { constants, createReadStream, createWriteStream } from 'node:fs';
+import { access, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { Logger } from '../../../../lib/base/logger.ts';
+import { lockedError, StoreOpenError } from '../errors.ts';
+import { Generation } from '../generations/generation.ts';
+import {
+  findGeneration,
+  namedGeneration,
+  refuseIfReplaced,
+} from '../generations/generation-directory.ts';
+import { writePointer } from '../generations/pointer.ts';
+import { RocksBackend } from '../rocks-backend.ts';
+import { refuseNewerFormat } from './store-format.ts';
+
+const TABLE_NAME = /^[0-9]+\.sst$/;
+const LOCK = 'LOCK';
+
+/** The store of a stopped member. */
+export interface StoppedStore {
+  /** Everything the member's last process had committed. Writes to it are lost. */
+  readonly store: RocksBackend;
+  /** False when CURRENT was missing or damaged, and the only generation was read. */
+  readonly isNamed: boolean;
+  /** Closes the store and removes the temporary directory. */
+  close(): Promise<void>;
+}
+
+export interface StoppedStoreOptions {
+  /** `<data-dir>/member/rocks` of the member. */
+  readonly directory: string;
+  readonly logger: Logger;
+  /**
+   * Where a temporary directory may be made (default: the system's). It needs room for RocksDB's
+   * logs.
+   */
+  readonly temporaryDirectory?: string;
+}
+
+/**
+ * Throws StoreOpenError: 'locked' while the member runs, 'unreadable' for a store that is missing
+ * or damaged; and StoreFormatError.
+ */
+export async function openStoppedStore(options: StoppedStoreOptions): Promise<StoppedStore> {
+  const directory = path.resolve(options.directory);
+  refuseNewerFormat(directory);
+  const before = await namedGeneration(directory);
+  let opened: StoppedStore | undefined;
+  try {
+    opened = await openCopy(directory, options);
+    await refuseIfReplaced(directory, before);
+    return opened;
+  } catch (error) {
+    await opened?.close();
+    await refuseIfReplaced(directory, before);
+    throw error;
+  }
+}
+
+async function openCopy(directory: string, options: StoppedStoreOptions): Promise<StoppedStore> {
+  const { name, isNamed } = await findGeneration(directory);
+  const parent = options.temporaryDirectory ?? tmpdir();
+  const temporary = await mkdtemp(path.join(parent, 'etcd-store-'));
+  const remove = (): Promise<void> => rm(temporary, { recursive: true, force: true });
+  try {
+    await writePointer(path.join(temporary, 'CURRENT'), Number.parseInt(name, 16));
+    const [from, to] = [path.join(directory, name), path.join(temporary, name)];
+    await mkdir(to, { mode: 0o700 });
+    // First, because the files of a running member come and go while they are listed.
+    if (await isLinkedLockTaken(from, to)) throw lockedError(temporary);
+    await linkFiles(from, to);
+    const store = await RocksBackend.open({ directory: temporary, logger: options.logger });
+    const close = async (): Promise<void> => {
+      await store.close();
+      await remove();
+    };
+    return { store, isNamed, close };
+  } catch (error) {
+    await remove();
+    throw error instanceof StoreOpenError ? ofDirectory(error, temporary, directory) : error;
+  }
+}
+
+/** Links the lock, and tells whether another process has it. */
+async function isLinkedLockTaken(from: string, to: string): Promise<boolean> {
+  const lock = path.join(from, LOCK);
+  // The lock of a file system that is mounted for reading cannot be taken, and nobody has it.
+  if (!(await isWritable(lock))) return false;
+  await symlink(lock, path.join(to, LOCK));
+  return Generation.isLocked(to);
+}
+
+async function linkFiles(from: string, to: string): Promise<void> {
+  for (const name of await readdir(from)) {
+    const source = path.join(from, name);
+    const target = path.join(to, name);
+    if (TABLE_NAME.test(name)) await symlink(source, target);
+    // Not copyFile, which never returns if a running member truncates the file meanwhile.
+    else if (name !== LOCK) await pipeline(createReadStream(source), createWriteStream(target));
+  }
+}
+
+function isWritable(file: string): Promise<boolean> {
+  return access(file, constants.W_OK).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** The same error, told of the directory that the caller knows. */
+function ofDirectory(error: StoreOpenError, temporary: string, directory: string): StoreOpenError {
+  const message = error.message.replaceAll(temporary, directory);
+  return new StoreOpenError(error.failure, message, { cause: error });
+}

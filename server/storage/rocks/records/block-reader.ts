@@ -1,0 +1,195 @@
+// Reads records out of the blocks of a generation.
+
+import { at } from '../../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { Block, type BlockEntry, spans } from '../../blocks/block.ts';
+import type { BlockDirectory } from '../../blocks/block-directory.ts';
+import { StoreFatalError } from '../errors.ts';
+import { freeBuffers } from '../free-buffers.ts';
+import type { Generation } from '../generations/generation.ts';
+import { DENSE_USED_PART, FREED_BLOCKS_MIN, READ_BLOCKS_MAX } from '../limits.ts';
+import type { ScanRange } from './layout.ts';
+import { ReadAhead } from './read-ahead.ts';
+
+const keyPool: RevisionKeyScratch[] = [];
+
+/** Throws StoreFatalError for a block that is missing. */
+export function readBlocks(generation: Generation, entries: readonly BlockEntry[]): Block[] {
+  if (entries.length === 0) return [];
+  while (keyPool.length < entries.length) keyPool.push(new RevisionKeyScratch());
+  const keys = entries.map((entry, i) => at(keyPool, i).encodeBlock(entry.lastMain, entry.lastSub));
+  return generation.getMany(keys).map((bytes, i) => {
+    if (bytes !== undefined) return new Block(bytes);
+    const { lastMain } = at(entries, i);
+    throw new StoreFatalError(`cannot read ${generation.path}: revision ${lastMain} is missing`);
+  });
+}
+
+/** A block, and the positions in a request of the records that are wanted from it. */
+interface Wanted {
+  readonly entry: BlockEntry;
+  readonly places: number[];
+}
+
+interface ManyRequest {
+  readonly mains: ArrayLike<number>;
+  readonly subs: ArrayLike<number>;
+  readonly values: (Uint8Array | undefined)[];
+  /** The request uses at least half of the records of its blocks. */
+  readonly isDense: boolean;
+}
+
+/** Sets the values at some places of a request. True when none of them refers to the block. */
+function takeValues(
+  block: Block,
+  places: readonly number[],
+  { mains, subs, values, isDense }: ManyRequest,
+): boolean {
+  let usedBytes = 0;
+  let isRun = isDense;
+  let i = -1;
+  for (const place of places) {
+    const next = i + 1;
+    i = block.indexOf(mains[place] as number, subs[place] as number, false, next);
+    if (usedBytes > 0 && i !== next) isRun = false;
+    if (i < 0) continue;
+    values[place] = block.value(i);
+    usedBytes += block.start(i + 1) - block.start(i);
+  }
+  // A cached view would keep the unused rest of the block in memory.
+  if ((isRun ? DENSE_USED_PART : 2) * usedBytes >= block.payloadBytes) return false;
+  for (const place of places) values[place] = values[place]?.slice();
+  return true;
+}
+
+export class BlockReader {
+  readonly #generation: Generation;
+  readonly #directory: BlockDirectory;
+  readonly #readAhead: ReadAhead;
+  /** The block of the last single read: the next one often asks for a neighbour. */
+  #recent: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
+  /** The block in which the last list ended, and its next step may begin. It is never freed. */
+  #listed: { readonly entry: BlockEntry; readonly block: Block } | undefined = undefined;
+  /** Bytes of blocks that nothing refers to. */
+  #spent: Uint8Array[] = [];
+
+  constructor(generation: Generation, directory: BlockDirectory) {
+    this.#generation = generation;
+    this.#directory = directory;
+    this.#readAhead = new ReadAhead(directory, generation);
+  }
+
+  /** To be called when a block changes. */
+  forget(): void {
+    this.#listed = undefined;
+    this.#forgetRecent();
+  }
+
+  #forgetRecent(): void {
+    if (this.#recent !== undefined) this.#free(this.#recent.block);
+    this.#recent = undefined;
+  }
+
+  get(main: number, sub: number, tombstone: boolean): Uint8Array | undefined {
+    if (this.#recent === undefined || !spans(this.#recent.entry, main, sub)) {
+      const entry = this.#directory.from(main, sub);
+      if (entry === undefined) return undefined;
+      const block = at(readBlocks(this.#generation, [entry]), 0);
+      if (block.count === 1)
+        return block.indexOf(main, sub, tombstone) < 0 ? undefined : block.value(0);
+      this.#forgetRecent();
+      this.#recent = { entry, block };
+    }
+    const { block } = this.#recent;
+    const i = block.indexOf(main, sub, tombstone);
+    return i < 0 ? undefined : block.value(i).slice();
+  }
+
+  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
+    if (mains.length === 1) return [this.get(at(mains, 0), at(subs, 0), false)];
+    const values = new Array<Uint8Array | undefined>(mains.length).fill(undefined);
+    const wanted = this.#group(mains, subs);
+    const isDense = 2 * mains.length >= wanted.reduce((sum, { entry }) => sum + entry.count, 0);
+    const request = { mains, subs, values, isDense };
+    const head = wanted[0];
+    const listed = this.#listed;
+    const isContinued =
+      head !== undefined &&
+      listed !== undefined &&
+      spans(listed.entry, head.entry.lastMain, head.entry.lastSub);
+    if (isContinued) takeValues(listed.block, head.places, request);
+    for (let first = isContinued ? 1 : 0; first < wanted.length; first += READ_BLOCKS_MAX) {
+      const entries = wanted.slice(first, first + READ_BLOCKS_MAX).map(({ entry }) => entry);
+      for (const [n, block] of this.#read(entries).entries()) {
+        const { entry, places } = at(wanted, first + n);
+        const areCopies = takeValues(block, places, request);
+        if (first + n === wanted.length - 1 && places.length < block.count)
+          this.#listed = { entry, block };
+        else if (areCopies) this.#free(block);
+      }
+    }
+    return values;
+  }
+
+  scan({ fromMain, fromSub, toMain, limit }: ScanRange): RevisionRecord[] {
+    const records: RevisionRecord[] = [];
+    let [main, sub] = [fromMain, fromSub];
+    while (records.length < limit) {
+      const entries: BlockEntry[] = [];
+      let count = records.length;
+      this.#directory.walk(main, sub, (entry) => {
+        if (entry.firstMain > toMain) return false;
+        count += entry.count;
+        return entries.push(entry) < READ_BLOCKS_MAX && count < limit;
+      });
+      const last = entries.at(-1);
+      if (last === undefined) break;
+      for (const [n, block] of this.#read(entries).entries()) {
+        for (let i = n === 0 ? block.firstFrom(main, sub) : 0; i < block.count; i++) {
+          const record = block.record(i);
+          if (record.main > toMain || records.push(record) === limit) return records;
+        }
+      }
+      [main, sub] = [last.lastMain, last.lastSub + 1];
+    }
+    return records;
+  }
+
+  #read(entries: readonly BlockEntry[]): Block[] {
+    const startMs = performance.now();
+    const blocks = readBlocks(this.#generation, entries);
+    this.#readAhead.note(entries, performance.now() - startMs);
+    return blocks;
+  }
+
+  /** Groups the revisions of a request by their block. */
+  #group(mains: ArrayLike<number>, subs: ArrayLike<number>): Wanted[] {
+    const wanted: Wanted[] = [];
+    // Blocks with equal checksums displace each other, and are read twice at worst.
+    const byChecksum = new Map<number, Wanted>();
+    let current: Wanted | undefined;
+    for (let place = 0; place < mains.length; place++) {
+      const main = mains[place] as number;
+      const sub = subs[place] as number;
+      if (current === undefined || !spans(current.entry, main, sub)) {
+        const entry = this.#directory.from(main, sub);
+        if (entry === undefined) continue;
+        current = byChecksum.get(entry.crc | 0);
+        if (current === undefined || !spans(current.entry, main, sub)) {
+          current = { entry, places: [] };
+          byChecksum.set(entry.crc | 0, current);
+          wanted.push(current);
+        }
+      }
+      current.places.push(place);
+    }
+    return wanted;
+  }
+
+  #free({ bytes }: Block): void {
+    if (this.#spent.push(bytes) < FREED_BLOCKS_MIN) return;
+    freeBuffers(this.#spent);
+    this.#spent = [];
+  }
+}

@@ -1,0 +1,58 @@
+// Reads revisions: what is staged first, then what is committed.
+
+import { at } from '../../../../lib/base/assert.ts';
+import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import type { Layout, ScanRange } from './layout.ts';
+import type { StagedRevisions } from './staged-revisions.ts';
+
+export class RevisionReader {
+  readonly #staged: StagedRevisions;
+
+  constructor(staged: StagedRevisions) {
+    this.#staged = staged;
+  }
+
+  get(layout: Layout, main: number, sub: number, tombstone: boolean): Uint8Array | undefined {
+    if (this.#staged.isDeleted(main, sub, tombstone)) return undefined;
+    return this.#staged.find(main, sub, tombstone) ?? layout.get(main, sub, tombstone);
+  }
+
+  getMany(
+    layout: Layout,
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+  ): (Uint8Array | undefined)[] {
+    const values = layout.getMany(mains, subs);
+    if (this.#staged.isEmpty) return values;
+    for (let i = 0; i < values.length; i++) {
+      const main = at(mains, i);
+      const sub = at(subs, i);
+      if (this.#staged.isDeleted(main, sub, false)) values[i] = undefined;
+      else values[i] ??= this.#staged.find(main, sub, false);
+    }
+    return values;
+  }
+
+  scan(layout: Layout, range: ScanRange): RevisionRecord[] {
+    const staged = this.#staged;
+    const records =
+      staged.deletions.length === 0 ? layout.scan(range) : this.#scanLive(layout, range);
+    staged.appendTo(records, range);
+    return records;
+  }
+
+  /** The committed records of a range without those whose deletion is staged. */
+  #scanLive(layout: Layout, range: ScanRange): RevisionRecord[] {
+    const records: RevisionRecord[] = [];
+    for (let rest = range; ; ) {
+      const found = layout.scan(rest);
+      for (const one of found) {
+        if (!this.#staged.isDeleted(one.main, one.sub, one.tombstone)) records.push(one);
+      }
+      const last = found.at(-1);
+      if (last === undefined || found.length < rest.limit) return records;
+      const limit = range.limit - records.length;
+      rest = { ...range, fromMain: last.main, fromSub: last.sub + 1, limit };
+    }
+  }
+}

@@ -1,0 +1,111 @@
+// Frees the disk space of large files in pieces. A file system that discards freed blocks holds up
+// every sync on the disk meanwhile, about 30 ms for one of RocksDB's files. So those files are kept
+// open, and truncated step by step once RocksDB has deleted them. After a crash the system frees
+// the rest.
+
+import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { clearInterval, setInterval, sleep } from '../../../../lib/process/real-timers.ts';
+import {
+  HELD_FILE_BYTES_MIN,
+  HELD_FILES_MAX,
+  RELEASE_LOOK_MS,
+  RELEASE_PAUSE_MS,
+  RELEASE_PIECE_BYTES,
+  WAITING_FILES_MAX,
+} from '../limits.ts';
+
+const LARGE_FILE = /^[0-9]+\.(?:log|sst)$/;
+
+export class SpaceRelease {
+  readonly #directory: string;
+  readonly #isInUse: (name: string) => boolean;
+  readonly #held: Map<string, FileHandle> = new Map();
+  readonly #closing: AbortController = new AbortController();
+  readonly #timer: NodeJS.Timeout;
+  #looking: Promise<void> | undefined = undefined;
+  #waitingCount = 0;
+  #releasing: Promise<void> = Promise.resolve();
+
+  /** `isInUse` protects a file that someone else has deleted under the running member. */
+  constructor(directory: string, isInUse: (name: string) => boolean) {
+    this.#directory = directory;
+    this.#isInUse = isInUse;
+    this.#timer = setInterval(() => void this.look(), RELEASE_LOOK_MS).unref();
+  }
+
+  /** Opens new files, and begins to release deleted ones. */
+  look(): Promise<void> {
+    this.#looking ??= this.#look()
+      .catch(ignore)
+      .finally(() => {
+        this.#looking = undefined;
+      });
+    return this.#looking;
+  }
+
+  /** Frees the rest at once. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#closing.abort();
+    await this.#looking;
+    await this.#releasing;
+    await Promise.allSettled([...this.#held.values()].map((file) => file.close()));
+  }
+
+  async #look(): Promise<void> {
+    const { signal } = this.#closing;
+    const names = new Set((await readdir(this.#directory)).filter((name) => LARGE_FILE.test(name)));
+    signal.throwIfAborted();
+    for (const [name, file] of this.#held) {
+      if (names.has(name) || this.#isInUse(name)) continue;
+      this.#held.delete(name);
+      this.#waitingCount++;
+      this.#releasing = this.#releasing.then(() => {
+        this.#waitingCount--;
+        return release(file, () => signal.aborted || this.#waitingCount > WAITING_FILES_MAX);
+      });
+    }
+    for (const name of names) {
+      if (this.#held.has(name) || this.#held.size >= HELD_FILES_MAX) continue;
+      const file = await openIfLarge(path.join(this.#directory, name));
+      if (file !== undefined) this.#held.set(name, file);
+    }
+  }
+}
+
+/** Removes the directory of a closed database. After an abort the rest goes at once. */
+export async function removeInPieces(directory: string, signal: AbortSignal): Promise<void> {
+  for (const name of await readdir(directory).catch(() => [])) {
+    const file = signal.aborted ? undefined : await openIfLarge(path.join(directory, name));
+    if (file === undefined) continue;
+    await rm(path.join(directory, name), { force: true }).finally(() =>
+      release(file, () => signal.aborted),
+    );
+  }
+  await rm(directory, { recursive: true, force: true });
+}
+
+async function openIfLarge(file: string): Promise<FileHandle | undefined> {
+  const sizeBytes = (await stat(file).catch(ignore))?.size ?? 0;
+  return sizeBytes < HELD_FILE_BYTES_MIN ? undefined : open(file, 'r+').catch(ignore);
+}
+
+async function release(file: FileHandle, isUrgent: () => boolean): Promise<void> {
+  try {
+    const { nlink, size } = await file.stat();
+    // It was moved, or a backup has a hard link to it.
+    if (nlink > 0) return;
+    for (let rest = size; rest > RELEASE_PIECE_BYTES && !isUrgent(); ) {
+      rest -= RELEASE_PIECE_BYTES;
+      await file.truncate(rest);
+      await sleep(RELEASE_PAUSE_MS);
+    }
+  } catch {
+    // Closing it frees the rest.
+  } finally {
+    await file.close().catch(ignore);
+  }
+}
+
+const ignore = (): undefined => undefined;

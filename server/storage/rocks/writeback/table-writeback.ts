@@ -1,0 +1,105 @@
+// Owns sending a table file to the disk while RocksDB still writes it. RocksDB makes 64 MiB of it
+// within a tenth of a second and syncs once, in the end; whoever syncs a log on the same disk
+// meanwhile waits for all of it. Synced in pieces the same bytes let others in between.
+//
+// It is help only: RocksDB syncs every table itself, and sees every error itself: the system
+// reports them to each open file.
+
+import { close, fdatasync, fstatSync, openSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout } from '../../../../lib/process/real-timers.ts';
+import { newestFiles } from '../files.ts';
+import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from '../limits.ts';
+
+const TABLE_NAME = /^([0-9]+)\.sst$/;
+
+/** Sends a file's content to the disk. */
+type SyncFile = (fd: number, done: (error: Error | null) => void) => void;
+
+export class TableWriteback {
+  readonly #directory: string;
+  readonly #isFlushing: () => boolean;
+  readonly #sync: SyncFile;
+  #running: Promise<void> | undefined;
+
+  /** `isFlushing`: whether RocksDB is writing a table now, in a flush or a compaction. */
+  constructor(directory: string, isFlushing: () => boolean, sync: SyncFile = fdatasync) {
+    this.#directory = directory;
+    this.#isFlushing = isFlushing;
+    this.#sync = sync;
+    this.#running = undefined;
+  }
+
+  /**
+   * To be called after a write; cheap. Follows the table that is being written, if there is one.
+   */
+  wake(): void {
+    if (this.#running !== undefined || !this.#isFlushing()) return;
+    this.#running = this.#follow().finally(() => {
+      this.#running = undefined;
+    });
+  }
+
+  /** Resolves once nothing in the directory is touched any more. */
+  whenIdle(): Promise<void> {
+    return this.#running ?? Promise.resolve();
+  }
+
+  async #follow(): Promise<void> {
+    const tables = new Map<string, OpenTable>();
+    try {
+      while (this.#isFlushing()) {
+        // Some of them are old, and do not grow.
+        const names = await newestFiles(this.#directory, TABLE_NAME, GROWING_TABLES_MAX);
+        for (const [name, table] of tables)
+          if (!names.includes(name) && tables.delete(name)) table.close();
+        for (const name of names)
+          if (!tables.has(name)) tables.set(name, new OpenTable(this.#directory, name));
+        await this.#syncPieces([...tables.values()]);
+      }
+    } catch {
+      // A directory or file that cannot be read: then RocksDB does without help.
+    } finally {
+      for (const table of tables.values()) table.close();
+    }
+  }
+
+  async #syncPieces(tables: readonly OpenTable[]): Promise<void> {
+    let hasGrown = false;
+    for (const table of tables) if (await table.syncPiece(this.#sync)) hasGrown = true;
+    if (!hasGrown) await pause();
+  }
+}
+
+class OpenTable {
+  readonly #fd: number;
+  #syncedBytes: number;
+
+  constructor(directory: string, name: string) {
+    this.#fd = openSync(path.join(directory, name), 'r');
+    this.#syncedBytes = 0;
+  }
+
+  /** False, with nothing done, while there is less than a piece. */
+  async syncPiece(sync: SyncFile): Promise<boolean> {
+    const sizeBytes = fstatSync(this.#fd).size;
+    if (sizeBytes - this.#syncedBytes < WRITEBACK_PIECE_BYTES) return false;
+    this.#syncedBytes = sizeBytes;
+    await new Promise<void>((resolve) => {
+      // An error is RocksDB's to report.
+      sync(this.#fd, () => resolve());
+    });
+    return true;
+  }
+
+  close(): void {
+    // Closing a deleted file frees its space, which may take long.
+    close(this.#fd, () => undefined);
+  }
+}
+
+function pause(): Promise<void> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, WRITEBACK_POLL_MS);
+  });
+}
