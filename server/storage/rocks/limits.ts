@@ -95,7 +95,9 @@ export const VIEW_GATE_TRIES = 20;
  */
 export const THREAD_PRIORITY = 5;
 
-/** The file of a generation that holds what the next start need not compute; index-checkpoint.ts. */
+/**
+ * The file of a generation that holds what the next start need not compute; index-checkpoint.ts.
+ */
 export const IMAGE_FILE = 'index.image';
 
 /**
