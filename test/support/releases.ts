@@ -1,0 +1,60 @@
+// Builds earlier releases from Git history, for tests of upgrades, rollbacks and compatibility.
+
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { mustRun, run } from './run.ts';
+
+/** The commit of each earlier release, oldest first. */
+export const RELEASES = {
+  '0.1.0': 'e957934dd4097538d7e20366935d4b79ee6a37ce',
+  '0.2.0': 'fc6872b162b681ab47b80fec97a79607e8d2cbf4',
+} as const;
+
+export type Release = keyof typeof RELEASES;
+
+export const EARLIER_RELEASES = Object.keys(RELEASES) as readonly Release[];
+
+const BUILD_TIMEOUT_MS = 900_000;
+
+/** The stamp is written last, so a build that was interrupted starts over. */
+const BUILD = `
+set -euo pipefail
+commit=$1 folder=$2
+[ -e "$folder/.built" ] && exit
+rm -rf "$folder"
+mkdir "$folder"
+git archive "$commit" | tar -x -C "$folder"
+cd "$folder"
+npm ci --include=dev --prefer-offline --no-audit --no-fund
+node scripts/build.mjs
+touch .built
+`;
+
+/**
+ * The folder of a checkout of `release`, with its own `node_modules` and `dist`, so that `bin/etcd`
+ * runs. All callers share it: do not change its sources.
+ */
+export async function builtRelease(
+  release: Release,
+  repository: string = resolve(import.meta.dirname, '../..'),
+): Promise<string> {
+  const commit = RELEASES[release];
+  const cache = join(repository, '.cache/releases');
+  mkdirSync(cache, { recursive: true });
+  const folder = join(realpathSync(cache), release);
+  if (existsSync(join(folder, '.built'))) return folder;
+
+  const found = await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: repository });
+  if (found.code !== 0) {
+    throw new Error(
+      `release ${release} is built from commit ${commit}, which ${repository} lacks: ` +
+        `use a full clone, or run "git fetch --unshallow"\n${found.stderr}`,
+    );
+  }
+  // The kernel releases the lock of a caller that is killed.
+  await mustRun('flock', [`${folder}.lock`, 'bash', '-c', BUILD, 'build', commit, folder], {
+    cwd: repository,
+    timeoutMs: BUILD_TIMEOUT_MS,
+  });
+  return folder;
+}
