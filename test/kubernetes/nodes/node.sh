@@ -14,6 +14,8 @@ mount -t tmpfs tmpfs /run
 mkdir -p /run/netns "$folder/log" "$folder/cni-state" /var/lib/cni
 mount --bind "$folder/log" /var/log
 mount --bind "$folder/cni-state" /var/lib/cni
+sh "${0%/*}/private-sysctls.sh" /run/sysctls
+sh "${0%/*}/shared-sysctls.sh"
 
 containerd --config "$folder/containerd.toml" >>"$folder/log/containerd.log" 2>&1 &
 until ctr --address "$folder/containerd.sock" version >/dev/null 2>&1; do sleep 0.1; done
