@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { putOp } from '../../client/op.ts';
+import { invariant } from '../support/failure.ts';
 import { ETCDUTL_BIN } from '../support/paths.ts';
 import { mustRun, run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
@@ -57,7 +58,7 @@ async function restoreMoments(cluster: TestCluster, archive: string): Promise<st
     // One by its revision, the others by their time.
     const target = i === 1 ? [`--to-revision=${moment.revision}`] : at(moment);
     const restored = await restore(cluster, archive, target, `moment-${i}`);
-    expect(restored === moment.text, `${target}: ${restored}, not ${moment.text}`);
+    invariant(restored === moment.text, `${target}: ${restored}, not ${moment.text}`);
   }
   await expectRefusals(cluster, archive);
   await expectRestored(cluster, archive, leases.length);
@@ -166,5 +167,5 @@ async function expectRestored(
   // Beside the archive of the old cluster it begins one of its own.
   await cluster.restart(member);
   const { leases } = await member.client.leases.list();
-  expect(leases.length === leaseCount, `${leases.length} leases of ${leaseCount}`);
+  invariant(leases.length === leaseCount, `${leases.length} leases of ${leaseCount}`);
 }

@@ -2,6 +2,7 @@
 // them restarted. Kills are measured against etcd's own in the same run.
 
 import { EtcdClient } from '../../client/client.ts';
+import { inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { SteadyLoad } from './steady-load.ts';
 import { delay, expect, type Kind, retried, TestCluster } from './test-cluster.ts';
@@ -95,7 +96,7 @@ async function stopLeaders(cluster: TestCluster): Promise<string> {
     const note = await endLoad(cluster, load);
     const most = percentile(pauses, 1);
     const all = pauses.map((pause) => pause.toFixed(0)).join(', ');
-    expect(most <= STOP_PAUSE_MS_MAX, `writes paused for ${all} ms`);
+    inTime(most <= STOP_PAUSE_MS_MAX, `writes paused for ${all} ms`);
     return `pauses of ${percentile(pauses, 0.5)} ms (median), ${most} ms (most); ${note}`;
   } finally {
     load.close();
@@ -135,7 +136,7 @@ function startLoad(cluster: TestCluster, putsPerSecond: number): Promise<SteadyL
 
 async function endLoad(cluster: TestCluster, load: SteadyLoad): Promise<string> {
   const wrong = await load.finish();
-  expect(wrong.length === 0, wrong.join('\n'));
+  invariant(wrong.length === 0, wrong.join('\n'));
   await cluster.compareHashes();
   return `${load.acknowledged} puts acknowledged, ${load.failures} unanswered (${load.reasons})`;
 }

@@ -1,6 +1,7 @@
 // Owns leases while leaders change: kept alive through followers they live on, and left alone they
 // end, not before their time, by whoever leads then.
 
+import { inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
@@ -129,10 +130,10 @@ async function leftAlone(
   );
   const goneMs = performance.now();
   const livedMs = goneMs - renewedMs;
-  expect(livedMs > TTL_SECONDS * 1000 - CLOCK_MS, `the lease lived for ${livedMs.toFixed()} ms`);
+  invariant(livedMs > TTL_SECONDS * 1000 - CLOCK_MS, `the lease lived for ${livedMs.toFixed()} ms`);
   // A new leader starts the time anew, so that nobody loses a lease to an election.
   expect(goneMs - changedMs > TTL_SECONDS * 1000 - CLOCK_MS, 'the new leader gave no extension');
-  expect(goneMs - led < (TTL_SECONDS + 3) * 1000, `it took ${goneMs - led} ms to end`);
+  inTime(goneMs - led < (TTL_SECONDS + 3) * 1000, `it took ${goneMs - led} ms to end`);
   const { ttl } = await asked.client.leases.timeToLive(id);
   expect(ttl === -1, `the lease has ${ttl} s left`);
   await cluster.compareHashes();

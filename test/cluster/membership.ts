@@ -6,6 +6,7 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { PEER_URLS_MAX } from '../../server/member/parts/limits.ts';
 import { lastLines } from '../support/attempt.ts';
+import { invariant } from '../support/failure.ts';
 import { withTimeout } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
 import { SteadyLoad } from './steady-load.ts';
@@ -168,7 +169,7 @@ async function growAndShrink(cluster: TestCluster): Promise<string> {
       await cluster.compareHashes();
     }
     const wrong = await load.finish();
-    expect(wrong.length === 0, wrong.join('\n'));
+    invariant(wrong.length === 0, wrong.join('\n'));
     const names = (await cluster.list()).map((member) => member.name);
     expect(names.join() === 'm4', `left are ${names.join()}`);
     return `${load.acknowledged} puts acknowledged, ${load.failures} unanswered`;

@@ -2,6 +2,7 @@
 // of the other member by member, in both directions, while puts and watches go on. Snapshots travel
 // in both directions too.
 
+import { invariant, NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { SteadyLoad } from './steady-load.ts';
 import { delay, expect, type Kind, retried, TestCluster, type TestMember } from './test-cluster.ts';
@@ -89,7 +90,7 @@ async function underLoad(
     await load.fill(3000);
     await change(load);
     const wrong = await load.finish();
-    expect(wrong.length === 0, wrong.join('\n'));
+    invariant(wrong.length === 0, wrong.join('\n'));
     await cluster.expectNoAlarms();
     return `${load.acknowledged} puts acknowledged, ${load.failures} unanswered`;
   } finally {
@@ -130,7 +131,7 @@ async function compareMembers(cluster: TestCluster): Promise<void> {
       }),
     );
     const texts = new Set(lists.map((list) => list.join('; ')));
-    expect(texts.size === 1, [...texts].join('\n'));
+    if (texts.size !== 1) throw new NotConverged([...texts].join('\n'));
   });
 }
 
@@ -189,7 +190,7 @@ async function replaceAll(cluster: TestCluster, from: Kind, to: Kind): Promise<s
   try {
     const note = await replaceUnderLoad(cluster, load, to);
     const wrong = await load.finish();
-    expect(wrong.length === 0, wrong.join('\n'));
+    invariant(wrong.length === 0, wrong.join('\n'));
     return `${load.acknowledged} puts acknowledged, ${load.failures} unanswered, ${note}`;
   } finally {
     load.close();

@@ -4,6 +4,7 @@
 // port is no such partition: the connections that the member dials do not pass it.
 
 import { Prng } from '../../lib/base/prng.ts';
+import { inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { foundBehind } from './reads.ts';
@@ -94,11 +95,11 @@ async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Prom
     const after = await indexOf(follower);
     expect(after === before, `${follower.name} went from ${before} to ${after}`);
     const lag = (await indexOf(leader)) - after;
-    expect(lag > 0, 'nothing was written meanwhile');
+    inTime(lag > 0, 'nothing was written meanwhile');
     expect((await leader.status()).raftTerm === raftTerm, 'there was an election');
     network.heal();
     const wrong = await load.finish();
-    expect(wrong.length === 0, wrong.join('\n'));
+    invariant(wrong.length === 0, wrong.join('\n'));
     await retried('equal hashes', () => cluster.compareHashes());
     return `${lag} entries behind`;
   } finally {

@@ -2,9 +2,10 @@
 // a read that began after a write was acknowledged sees that write or fails.
 
 import { Prng } from '../../lib/base/prng.ts';
+import { inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { PeerNetwork } from './peer-network.ts';
-import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { delay, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
 const ROUNDS = 10;
 const NAMES = ['a', 'b', 'c'];
@@ -57,8 +58,8 @@ async function partitionedReads(cluster: TestCluster): Promise<string> {
     stop.abort();
     await Promise.all(work);
     const { writes, reads, refused, wrong } = counters;
-    expect(wrong.length === 0, `seed ${seed}\n${wrong.slice(0, 10).join('\n')}`);
-    expect(writes > 50 && reads > 500, `only ${writes} writes and ${reads} reads`);
+    invariant(wrong.length === 0, `seed ${seed}\n${wrong.slice(0, 10).join('\n')}`);
+    inTime(writes > 50 && reads > 500, `only ${writes} writes and ${reads} reads`);
     await cluster.compareHashes();
     return `${writes} writes, ${reads} reads, ${refused} refused`;
   } finally {

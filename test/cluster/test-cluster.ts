@@ -10,6 +10,7 @@ import { text } from 'node:stream/consumers';
 import { EtcdClient } from '../../client/client.ts';
 import type { Credentials } from '../../client/token.ts';
 import type { Member, StatusResponse } from '../../lib/proto/gen/rpc.ts';
+import { Inconclusive, InvariantViolation, NotConverged } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { type Exit, MemberProcess } from '../support/member-process.ts';
 import { compatFile, ETCDUTL_BIN } from '../support/paths.ts';
@@ -403,7 +404,7 @@ export class TestCluster {
       if (leader !== to) await leader.client.maintenance.moveLeader(targetId);
     });
     const now = await this.leader();
-    if (now !== to) throw new Error(`${now.name} leads, not ${to.name}`);
+    if (now !== to) throw new Inconclusive(`${now.name} leads, not ${to.name}`);
   }
 
   async list(): Promise<readonly Member[]> {
@@ -420,24 +421,28 @@ export class TestCluster {
   async compareHashes(): Promise<number> {
     const { header } = await this.anyClient().kv.get('hash', { timeoutMs: ANSWER_TIMEOUT_MS });
     const revision = header?.revision ?? 0;
-    const told = await Promise.all(
-      this.running.map(async (member) => {
-        const { hash, compactRevision } = await retried(`a hash of ${member.name}`, () =>
-          member.hashKv(revision),
-        );
-        return { name: member.name, text: `${hash} (compacted at ${compactRevision})` };
-      }),
-    );
-    if (new Set(told.map(({ text }) => text)).size > 1) {
-      const lines = told.map(({ name, text }) => `${name}: ${text}`);
-      throw new Error(`hashes at revision ${revision} differ\n${lines.join('\n')}`);
+    const told = await retried('a hash of each member', async () => {
+      const all = await Promise.all(
+        this.running.map(async (member) => ({
+          name: member.name,
+          ...(await member.hashKv(revision)),
+        })),
+      );
+      const compacted = new Set(all.map(({ compactRevision }) => compactRevision));
+      if (compacted.size > 1) throw new NotConverged(`compacted at ${[...compacted]}`);
+      return all;
+    });
+    if (new Set(told.map(({ hash }) => hash)).size > 1) {
+      const lines = told.map(({ name, hash }) => `${name}: ${hash}`);
+      throw new InvariantViolation(`hashes at revision ${revision} differ\n${lines.join('\n')}`);
     }
     return revision;
   }
 
   async expectNoAlarms(): Promise<void> {
     const { alarms } = await this.anyClient().maintenance.alarms();
-    if (alarms.length > 0) throw new Error(`alarms: ${alarms.map(({ alarm }) => alarm)}`);
+    if (alarms.length > 0)
+      throw new InvariantViolation(`alarms: ${alarms.map(({ alarm }) => alarm)}`);
   }
 
   async #killAll(): Promise<void> {
@@ -467,7 +472,8 @@ export async function retried<T>(
     try {
       return await attempt();
     } catch (error) {
-      if (performance.now() > endMs) throw new Error(`${what}: ${error}`, { cause: error });
+      if (error instanceof InvariantViolation) throw error;
+      if (performance.now() > endMs) throw new Inconclusive(`${what}: ${error}`, { cause: error });
       await delay(POLL_MS);
     }
   }

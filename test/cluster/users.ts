@@ -15,6 +15,7 @@ import {
 } from '../../lib/proto/gen/rpc.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
+import { NotConverged } from '../support/failure.ts';
 import { compatFile } from '../support/paths.ts';
 import { RawCalls } from '../support/raw-calls.ts';
 import type { Tally } from '../support/tally.ts';
@@ -246,7 +247,8 @@ async function compareUsers(cluster: TestCluster): Promise<number> {
     rmSync(path);
   }
   const told = [...stored].map(([name, text]) => `${name}: ${text}`);
-  expect(new Set(stored.values()).size === 1, `users differ\n${told.join('\n')}`);
+  if (new Set(stored.values()).size !== 1)
+    throw new NotConverged(`users differ\n${told.join('\n')}`);
   return revision;
 }
 

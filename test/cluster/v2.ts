@@ -1,6 +1,7 @@
 // Owns the keys of the v2 API in a cluster of our members and Debian's: all of them have the same
 // keys, with the same indexes and expirations, whoever was away and came back.
 
+import { NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
@@ -59,7 +60,7 @@ async function compare(cluster: TestCluster): Promise<string> {
     const told = await Promise.all(cluster.running.map(readAll));
     const [first = ''] = told;
     expect(!first.includes('/ends/'), 'keys have not expired yet');
-    expect(new Set(told).size === 1, `members differ:\n${told.join('\n')}`);
+    if (new Set(told).size > 1) throw new NotConverged(`members differ:\n${told.join('\n')}`);
     return first.split(' ', 1)[0] ?? '';
   });
 }

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { foreignFailure } from '../support/foreign-failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { compatFile } from '../support/paths.ts';
@@ -27,7 +28,7 @@ async function runChecks(program: string, steps: Tally): Promise<void> {
     const result = await run(program, [member.endpoint], { timeoutMs: CHECKS_TIMEOUT_MS });
     for (const [, word, name = '', took, reason = ''] of result.stdout.matchAll(LINES)) {
       if (word === 'ok') steps.pass(name, took);
-      else steps.fail(name, reason);
+      else steps.fail(name, reason, foreignFailure(name, reason));
     }
     const isWhole = /^Go client: \d+ passed, \d+ failed$/m.test(result.stdout);
     if (!isWhole) throw new Error(`it did not end:\n${result.stdout}${result.stderr}`);

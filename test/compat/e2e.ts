@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { printLine } from '../../lib/process/output.ts';
 import { logKeeper } from '../support/attempt.ts';
+import { foreignFailure } from '../support/foreign-failure.ts';
 import { compatFile } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { mustRun } from '../support/run.ts';
@@ -119,7 +120,10 @@ async function runTest(line: string, places: Places, logs: string): Promise<stri
   const isSkipped = isHollow || /^--- SKIP: /m.test(log);
   const why = isSkipped ? 'skipped itself' : `ended with ${ended} after ${seconds} s`;
   const end = log.split('\n').slice(-LOG_LINES_SHOWN);
-  throw new Error([why, ...end.map((text) => text.slice(0, LOG_COLUMNS_SHOWN))].join('\n'));
+  throw foreignFailure(
+    line,
+    [why, ...end.map((text) => text.slice(0, LOG_COLUMNS_SHOWN))].join('\n'),
+  );
 }
 
 await main(process.argv.slice(2));

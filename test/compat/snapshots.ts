@@ -4,6 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { type MemberOptions, MemberProcess } from '../support/member-process.ts';
 import { mustRun } from '../support/run.ts';
@@ -173,5 +174,5 @@ async function contentOf(server: Server): Promise<string> {
 }
 
 function same(before: string, after: string): void {
-  if (before !== after) throw new Error(`before:\n${before}\nafter:\n${after}`);
+  if (before !== after) throw new InvariantViolation(`before:\n${before}\nafter:\n${after}`);
 }

@@ -5,6 +5,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { compatFile, ETCDCTL_BIN } from '../support/paths.ts';
@@ -115,7 +116,8 @@ async function playBlock(block: string, etcd: Side, ours: Side, script: Script):
   if (!script.compareHash) return '';
   const hash = await hashOf(etcd);
   const ourHash = await hashOf(ours);
-  if (hash !== ourHash) throw new Error(`${block}\nhash of etcd: ${hash}, ours: ${ourHash}`);
+  if (hash !== ourHash)
+    throw new InvariantViolation(`${block}\nhash of etcd: ${hash}, ours: ${ourHash}`);
   return '';
 }
 

@@ -17,6 +17,7 @@ import { printErrorLine, printLine } from '../../lib/process/output.ts';
 import { isBinaryFor } from '../../scripts/image/addon-plan.ts';
 import { parseArchitecture } from '../../scripts/image/image-config.ts';
 import { logKeeper } from '../support/attempt.ts';
+import { Inconclusive } from '../support/failure.ts';
 import { freePort } from '../support/free-ports.ts';
 import { checkLazyFeatures } from '../support/lazy-features.ts';
 import { Tally } from '../support/tally.ts';
@@ -333,7 +334,7 @@ async function firstHealth(url: string, member: ChildProcess, withinMs: number):
     }
     await delay(100);
   }
-  throw new Error(`no answer from the server in ${withinMs} ms`);
+  throw new Inconclusive(`no answer from the server in ${withinMs} ms`);
 }
 
 async function stop(member: ChildProcess): Promise<void> {

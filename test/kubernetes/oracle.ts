@@ -13,6 +13,7 @@
 //
 // Writes and quiet are rules too, but of the end: ledger.ts and quiet.ts.
 import { quorumOf } from '../../operator/reconcile/view/quorum.ts';
+import { Inconclusive, InvariantViolation } from '../support/failure.ts';
 import type { AnswerSample, EventSample, ListedSample, Sample } from './sample.ts';
 
 /** An answer stands for so long: members are asked over a busy machine. */
@@ -42,6 +43,14 @@ export interface Broken {
   readonly rule: Rule;
   readonly atMs: number;
   readonly what: string;
+}
+
+/** These are about how soon the operator reports. All others are safety rules. */
+const TIMED_RULES: readonly Rule[] = ['status', 'events', 'waits'];
+
+export function errorOf({ rule, what }: Broken): Error {
+  const text = `oracle: ${rule}: ${what}`;
+  return TIMED_RULES.includes(rule) ? new Inconclusive(text) : new InvariantViolation(text);
 }
 
 export interface OracleOptions {

@@ -1,6 +1,7 @@
 // Owns what a scenario is, how one is played, and how many at a time.
-import { messageOf } from '../../lib/base/message-of.ts';
-import type { Rule } from './oracle.ts';
+
+import { NotConverged } from '../support/failure.ts';
+import { errorOf, type Rule } from './oracle.ts';
 import { Stage } from './stage.ts';
 import { seconds, until } from './until.ts';
 import { Watcher } from './watcher.ts';
@@ -31,7 +32,7 @@ export interface Played {
   readonly seconds: number;
   readonly note: string;
   /** Why it failed; empty when it did not. */
-  readonly wrong: readonly string[];
+  readonly wrong: readonly unknown[];
 }
 
 /**
@@ -47,7 +48,7 @@ export async function playScenario(
   const namespace = `etcd-ts-test-${scenario.id.toLowerCase()}${time === 1 ? '' : `-${time}`}`;
   const stage = new Stage(world, namespace, without === undefined ? {} : { without });
   const sinceMs = performance.now();
-  const wrong: string[] = [];
+  const wrong: unknown[] = [];
   let note = '';
   try {
     await stage.open();
@@ -60,11 +61,13 @@ export async function playScenario(
     const { count, gapMs } = stage.writer.ledger;
     if (count > 0) note += `${note === '' ? '' : '; '}longest write gap ${seconds(gapMs)}`;
   } catch (error) {
-    wrong.push(messageOf(error));
+    wrong.push(error);
   }
-  for (const { rule, what } of stage.oracle.broken) wrong.push(`oracle: ${rule}: ${what}`);
+  wrong.push(...stage.oracle.broken.map(errorOf));
   const took = (performance.now() - sinceMs) / 1000;
-  await stage.close().catch((error: unknown) => wrong.push(`at the end: ${String(error)}`));
+  await stage
+    .close()
+    .catch((error: unknown) => wrong.push(new Error(`at the end: ${error}`, { cause: error })));
   return { seconds: took, note, wrong };
 }
 
@@ -117,10 +120,11 @@ async function playWatched(stage: Stage, scenario: Scenario): Promise<string> {
   try {
     const note = await scenario.play(stage);
     await stage.writer.stop();
-    await until(
-      'the watcher has seen every write',
-      () => ledger.missing(watcher?.keys ?? []).length === 0,
-    );
+    await until('the watcher has seen every write', () => {
+      const missing = ledger.missing(watcher?.keys ?? []);
+      if (missing.length > 0) throw new NotConverged(`it lacks ${missing.slice(0, 3)}`);
+      return true;
+    });
     return note;
   } finally {
     clearInterval(following);

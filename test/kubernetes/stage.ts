@@ -7,6 +7,7 @@ import type { Condition } from '../../operator/api/meta.ts';
 import type { ConditionReason, EventReason } from '../../operator/api/reasons.ts';
 import { type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
 import { EVENT_COMPONENT } from '../../operator/kube/event-recorder.ts';
+import { NotConverged } from '../support/failure.ts';
 import { Observer } from './observer.ts';
 import { figureOf } from './operator-process.ts';
 import { isUp, Oracle, type OracleOptions } from './oracle.ts';
@@ -385,7 +386,9 @@ export class Stage {
       await until(`${name} has every acknowledged write`, async () => {
         const missing = ledger.missing(await this.observer.probes.keys(name, WRITTEN_PREFIX));
         if (missing.length === 0) return true;
-        throw new Error(`${missing.length} of ${ledger.count} are missing: ${missing.slice(0, 3)}`);
+        throw new NotConverged(
+          `${missing.length} of ${ledger.count} are missing: ${missing.slice(0, 3)}`,
+        );
       });
     }
   }

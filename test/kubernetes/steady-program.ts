@@ -6,6 +6,7 @@ import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { Watcher } from '../../client/watch.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { NotConverged } from '../support/failure.ts';
 import { patience } from './until.ts';
 
 const PREFIX = 'steady/';
@@ -62,7 +63,7 @@ export class SteadyProgram {
     await this.#running;
     const [failures, seen, written] = [this.#failures, this.#seen.size, this.#written];
     if (failures.length > 0) throw new Error(`${failures.length} calls failed: ${failures[0]}`);
-    if (seen !== written) throw new Error(`${written} were written, ${seen} seen`);
+    if (seen !== written) throw new NotConverged(`${written} were written, ${seen} seen`);
     return `${written} writes and their events without a failed call`;
   }
 

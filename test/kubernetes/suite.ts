@@ -1,6 +1,7 @@
 // Owns which scenarios a run plays in a world, and telling how they went: one line for each.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { ROOT } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
@@ -62,7 +63,7 @@ export async function runScenarios(
       await tally.runBeside(`${scenario.id.padEnd(5)} ${scenario.title}`, async () => {
         times += 1;
         const { seconds, note, wrong } = await playScenario(world, scenario, times);
-        if (wrong.length > 0) throw new Error(wrong.join('\n'));
+        if (wrong.length > 0) throw new AggregateError(wrong, wrong.map(messageOf).join('\n'));
         return `${seconds.toFixed(0)} s${note === '' ? '' : `; ${note}`}`;
       });
     },

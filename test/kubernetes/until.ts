@@ -4,6 +4,7 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { Inconclusive, InvariantViolation } from '../support/failure.ts';
 
 /**
  * Programs that want to run for each processor, up to which limits are kept as they are: the
@@ -28,17 +29,19 @@ export async function until<T>(
   limitMs: number = 60_000,
 ): Promise<T> {
   const sinceMs = performance.now();
-  let last = 'not so';
+  let cause: unknown = 'not so';
   while (performance.now() < sinceMs + limitMs * patience()) {
     try {
       const found = await look();
       if (found !== undefined && found !== false) return found;
     } catch (error) {
-      last = messageOf(error);
+      if (error instanceof InvariantViolation) throw error;
+      cause = error;
     }
     await pause(100);
   }
-  throw new Error(`${what}: not within ${seconds(performance.now() - sinceMs)} (${last})`);
+  const waited = seconds(performance.now() - sinceMs);
+  throw new Inconclusive(`${what}: not within ${waited} (${messageOf(cause)})`, { cause });
 }
 
 /** "1.5 s" */

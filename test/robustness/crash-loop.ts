@@ -10,6 +10,7 @@ import { Prng } from '../../lib/base/prng.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
+import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
@@ -113,8 +114,9 @@ export class CrashLoop {
       const fatal = member.log.includes('"level":"fatal"');
       await member.kill();
       const wrong = await load.stop();
-      if (fatal) throw new Error(`the member logged a fatal error\n${member.log.slice(-2000)}`);
-      if (wrong.length > 0) throw new Error(wrong.join('\n'));
+      if (fatal)
+        throw new InvariantViolation(`the member logged a fatal error\n${member.log.slice(-2000)}`);
+      if (wrong.length > 0) throw new InvariantViolation(wrong.join('\n'));
       const written = this.#history.writeCount - before;
       return `${written} writes, ${this.#history.doubtCount} in doubt, ready in ${readyMs.toFixed(0)} ms`;
     } finally {
@@ -142,7 +144,7 @@ export class CrashLoop {
       compactRevision: this.#compactRevision,
       checkedRevision: this.#checkedRevision,
     });
-    if (wrong.length > 0) throw new Error(wrong.join('\n'));
+    if (wrong.length > 0) throw new InvariantViolation(wrong.join('\n'));
     this.#checkedRevision = revision;
   }
 
@@ -175,13 +177,14 @@ export class CrashLoop {
       if (exit.signal !== 'SIGTERM' && exit.code !== 0)
         throw new Error(`stopped with ${exit.code}`);
       const again = await this.#hashOfStart(this.#dataDir);
-      if (again !== hash) throw new Error(`hash ${hash} became ${again} by a restart`);
+      if (again !== hash) throw new InvariantViolation(`hash ${hash} became ${again} by a restart`);
       if (!this.#options.replay) return `hash ${hash}, ${this.#logFiles()}`;
       const copy = join(this.#root, 'replay');
       cpSync(this.#dataDir, copy, { recursive: true });
       rmSync(join(copy, 'member/rocks'), { recursive: true });
       const replayed = await this.#hashOfStart(copy);
-      if (replayed !== hash) throw new Error(`hash ${hash}, from the log alone ${replayed}`);
+      if (replayed !== hash)
+        throw new InvariantViolation(`hash ${hash}, from the log alone ${replayed}`);
       return `hash ${hash}, the same from the log alone`;
     } finally {
       this.#follower.unfollow();

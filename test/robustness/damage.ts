@@ -19,6 +19,7 @@ import { join } from 'node:path';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
 import { lastLines } from '../support/attempt.ts';
+import { invariant } from '../support/failure.ts';
 import { describe as describeExit, withTimeout } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
@@ -90,7 +91,7 @@ async function stopWithRequestsInFlight(scenario: Scenario): Promise<string> {
   const { header } = await scenario.calls(again).put(createPutRequest({ key, value: key }));
   const revision = header?.revision ?? 0;
   // Revision 1 is the empty store, 2 the first put, the last one ours.
-  expect(revision - 3 >= acknowledged, `${acknowledged} acknowledged, revision ${revision}`);
+  invariant(revision - 3 >= acknowledged, `${acknowledged} acknowledged, revision ${revision}`);
   return `${acknowledged} of ${puts.length} acknowledged, the others told`;
 }
 
@@ -154,7 +155,7 @@ async function damagedMiddle(scenario: Scenario): Promise<string> {
   const again = scenario.launch();
   const exit = await withTimeout(again.exited, END_TIMEOUT_MS);
   expect(exit?.code === 1, `ended with ${exit === undefined ? 'nothing' : describeExit(exit)}`);
-  expect(before.equals(readFileSync(file)), 'the damaged log was changed');
+  invariant(before.equals(readFileSync(file)), 'the damaged log was changed');
   return onlyFatal(again.log);
 }
 

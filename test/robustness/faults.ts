@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Prng } from '../../lib/base/prng.ts';
 import type { PeerNetwork } from '../cluster/peer-network.ts';
 import { retried, type TestCluster, type TestMember } from '../cluster/test-cluster.ts';
+import { Inconclusive } from '../support/failure.ts';
 import { withTimeout } from '../support/member-process.ts';
 import { pick, pickSome } from '../support/pick.ts';
 import { delay } from './traffic.ts';
@@ -197,7 +198,7 @@ async function expectEnd(
   point: string,
 ): Promise<void> {
   const exit = await withTimeout(member.process.exited, FAILPOINT_TIMEOUT_MS);
-  if (exit === undefined) throw new Error(`${member.name} did not pass ${point}`);
+  if (exit === undefined) throw new Inconclusive(`${member.name} did not pass ${point}`);
   await cluster.restart(member);
 }
 

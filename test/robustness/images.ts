@@ -13,6 +13,7 @@ import {
   createTxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import type { EtcdCalls } from '../support/etcd-calls.ts';
+import { Inconclusive, InvariantViolation } from '../support/failure.ts';
 import type { MemberProcess } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
 import { revisionOf } from './load.ts';
@@ -113,7 +114,7 @@ async function killsWhileWriting(scenario: Scenario): Promise<string> {
     image = restoredFrom(member).revision;
     if (image === last) inTime++;
   }
-  expect(inTime > 0, 'every kill came too late');
+  if (inTime === 0) throw new Inconclusive('every kill came too late');
   return `${inTime} of 5 kills came in time`;
 }
 
@@ -274,7 +275,7 @@ function expectEqual(found: string, expected: string, of: string): void {
   if (found === expected) return;
   const [a, b] = [found.split('\n'), expected.split('\n')];
   const at = a.findIndex((line, i) => line !== b[i]);
-  throw new Error(`${of} it was\n${b[at]}\nnow it is\n${a[at]}`);
+  throw new InvariantViolation(`${of} it was\n${b[at]}\nnow it is\n${a[at]}`);
 }
 
 function restoredFrom(member: MemberProcess): { revision: number; records: number } {

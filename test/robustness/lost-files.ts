@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Prng } from '../../lib/base/prng.ts';
+import { InvariantViolation, invariant } from '../support/failure.ts';
 import { type MemberProcess, withTimeout } from '../support/member-process.ts';
 import { run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
@@ -138,7 +139,7 @@ async function play(scenario: Scenario, longRun: LongRun, one: Case): Promise<st
     const reason = await tryStart(scenario, longRun);
     if (reason === undefined || reason.includes('cannot read')) return reason;
     const after = contentOf(dataDir);
-    expect(after === before, `${reason}: the start changed\n${before}\nto\n${after}`);
+    invariant(after === before, `${reason}: the start changed\n${before}\nto\n${after}`);
     rmSync(file, { force: true });
     await command('cp', '-a', join(original, one.file), file);
     const again = await tryStart(scenario, longRun);
@@ -193,6 +194,10 @@ async function tryStart(scenario: Scenario, longRun: LongRun): Promise<string | 
     await member.kill();
     return undefined;
   }
+  if (outcome instanceof InvariantViolation) {
+    await member.kill();
+    throw outcome;
+  }
   // A request may fail a moment before the process has ended.
   const exit = await withTimeout(member.exited, END_TIMEOUT_MS);
   await member.kill();
@@ -214,7 +219,7 @@ async function compare(
   const calls = scenario.calls(member);
   await scenario.compare(calls);
   const found = await calls.hashKv(revision);
-  expect(found.hash === hash, `hash ${found.hash} at revision ${revision}, it was ${hash}`);
+  invariant(found.hash === hash, `hash ${found.hash} at revision ${revision}, it was ${hash}`);
 }
 
 function flip(bytes: Buffer, random: Prng): Buffer {

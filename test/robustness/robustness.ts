@@ -14,6 +14,7 @@ import {
   TestCluster,
   type TestMember,
 } from '../cluster/test-cluster.ts';
+import { InvariantViolation } from '../support/failure.ts';
 import { pick } from '../support/pick.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { run } from '../support/run.ts';
@@ -176,7 +177,9 @@ class RobustnessRun {
       wrong.push(...checkWatch(watch, log, positionOf(watch)));
     wrong.push(...(await this.#watchAgain(log, end)));
     if (wrong.length > 0) {
-      throw new Error([`${wrong.length} wrong`, ...wrong.slice(0, WRONG_SHOWN)].join('\n'));
+      throw new InvariantViolation(
+        [`${wrong.length} wrong`, ...wrong.slice(0, WRONG_SHOWN)].join('\n'),
+      );
     }
     const answered = this.#traffic.answered;
     const short = this.#watchers.ended.length;

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '../../lib/base/prng.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
+import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { type MemberOptions, MemberProcess } from '../support/member-process.ts';
 import { LOAD_PREFIX, readKeys } from './checks.ts';
@@ -97,7 +98,7 @@ export class Scenario {
 }
 
 export function expectNothing(wrong: readonly string[]): void {
-  if (wrong.length > 0) throw new Error(wrong.slice(0, 20).join('\n'));
+  if (wrong.length > 0) throw new InvariantViolation(wrong.slice(0, 20).join('\n'));
 }
 
 /** Throws `text` unless it holds. */

@@ -11,6 +11,7 @@ import {
   type WatchResponse,
 } from '../../lib/proto/gen/rpc.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
+import { invariant } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
@@ -31,7 +32,7 @@ async function smoke(node: string, entry: string): Promise<string> {
   const second = await start();
   const calls = new EtcdCalls(second.endpoint);
   const { kvs } = await calls.range(createRangeRequest({ key: KEY }));
-  expect(utf8Text(kvs[0]?.value ?? KEY) === 'second', 'the value did not survive a crash');
+  invariant(utf8Text(kvs[0]?.value ?? KEY) === 'second', 'the value did not survive a crash');
   calls.close();
   const exit = await second.stop();
   expect(exit.signal === 'SIGTERM' || exit.code === 0, `ended with ${exit.code}`);
@@ -53,7 +54,7 @@ async function writeAndWatch(member: MemberProcess): Promise<void> {
   });
   await calls.put(createPutRequest({ key: KEY, value: utf8Bytes('second'), ignoreLease: true }));
   await seen;
-  expect(values.join(' ') === 'first second', `the watcher saw ${values.join(' ')}`);
+  invariant(values.join(' ') === 'first second', `the watcher saw ${values.join(' ')}`);
   await calls.hashKv();
   calls.close();
 }

@@ -2,6 +2,7 @@
 // what it started.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { InvariantViolation } from './failure.ts';
 
 /** Whatever was started last is what a failure is read from. */
 const LOGS_KEPT = 6;
@@ -15,6 +16,7 @@ export interface Try {
   readonly note: string;
   /** Undefined when it passed. */
   readonly reason: string | undefined;
+  readonly error?: unknown;
   readonly log: string;
 }
 
@@ -28,7 +30,11 @@ export async function attempt(check: Check): Promise<Try> {
     return { note, reason: undefined, log: logs.join('\n') };
   } catch (error) {
     const reason = error instanceof Error ? reasonOf(error) : String(error);
-    return { note: '', reason, log: logs.join('\n') };
+    const log = logs.join('\n');
+    // To its clients, a member that died of an assertion looks like a timeout.
+    const died = /^.*"level":"(?:fatal|panic)".*AssertionError.*/m.exec(log)?.[0];
+    if (died === undefined) return { note: '', reason, error, log };
+    return { note: '', reason: `${reason}\n${died}`, error: new InvariantViolation(died), log };
   }
 }
 

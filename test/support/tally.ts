@@ -1,11 +1,11 @@
-// Owns counting the checks of a suite that starts programs for minutes, outside vitest: one line
-// per check as it ends, a second try for what failed, and the closing lines, of which the last has
-// the counts. What fails twice fails the suite. What passes the second time is flaky: it counts
-// as passed, is printed with the logs of both tries, and belongs on the page test/flaky.md with
-// what it waited for.
+// Counts the checks of a suite that runs outside vitest: one line per check, then the totals. A
+// check whose set-up failed or whose time ran out gets a second try; any other failure is final
+// (see failure.ts). What passes the second time is flaky: it counts as passed, is printed with the
+// logs of both tries, and belongs in test/flaky.md.
 
 import { printLine } from '../../lib/process/output.ts';
 import { attempt, type Check, type Try } from './attempt.ts';
+import { kindOf } from './failure.ts';
 
 /**
  * More failures than this are no accidents, and trying all of them again would take the time that
@@ -21,6 +21,7 @@ export class Tally {
   readonly #flaky: string[];
   /** Why checks failed for good. */
   readonly #reasons: string[];
+  readonly #errors: unknown[] = [];
   /** Second tries that wait for the end. */
   readonly #waiting: (() => Promise<unknown>)[];
   #secondTriesLeft: number;
@@ -49,7 +50,8 @@ export class Tally {
     printLine(`ok    ${name}${inBrackets(note)}`);
   }
 
-  fail(name: string, reason: string): void {
+  fail(name: string, reason: string, error?: unknown): void {
+    this.#errors.push(error);
     this.#reasons.push(`${name}: ${reason}`);
     printLine(`FAIL  ${name}\n${indented(reason)}`);
   }
@@ -75,15 +77,14 @@ export class Tally {
   }
 
   /**
-   * Checks that build on each other: when one fails, all of them are run again from the
-   * beginning.
+   * Checks that build on each other: a second try runs all of them again.
    */
   async tell(name: string, story: Story): Promise<boolean> {
     let steps = new Tally(name, 0);
     const isRight = await this.run(name, async () => {
       steps = new Tally(name, 0);
-      await story(steps);
-      if (steps.failed > 0) throw new Error(steps.#reasons.join('\n'));
+      await story(steps).catch((error: unknown) => steps.run(name, () => Promise.reject(error)));
+      if (steps.failed > 0) throw new AggregateError(steps.#errors, steps.#reasons.join('\n'));
       return `${steps.#passed} steps`;
     });
     this.#passed += steps.#passed;
@@ -104,16 +105,17 @@ export class Tally {
     if (this.failed > 0 || this.#passed === 0) process.exitCode = 1;
   }
 
-  #deservesAnother(name: string, { reason }: Try): boolean {
+  #deservesAnother(name: string, { reason, error }: Try): boolean {
     if (reason === undefined || this.#secondTriesLeft === 0) return false;
+    if (kindOf(error) !== 'inconclusive') return false;
     this.#secondTriesLeft -= 1;
     printLine(`again ${name}\n${indented(reason)}`);
     return true;
   }
 
-  #count(name: string, { note, reason }: Try): boolean {
+  #count(name: string, { note, reason, error }: Try): boolean {
     if (reason === undefined) this.pass(name, note);
-    else this.fail(name, reason);
+    else this.fail(name, reason, error);
     return reason === undefined;
   }
 

@@ -8,7 +8,8 @@ import { subscribe } from 'node:diagnostics_channel';
 import { EtcdClient } from '../../../client/index.ts';
 import { within } from '../../../client/within.ts';
 import { printLine } from '../../../lib/process/output.ts';
-import { delay, expect, TestCluster } from '../../cluster/test-cluster.ts';
+import { delay, TestCluster } from '../../cluster/test-cluster.ts';
+import { inTime, invariant } from '../../support/failure.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
 import { type Change, type History, violations } from './history.ts';
@@ -68,7 +69,7 @@ async function play(cluster: TestCluster): Promise<string> {
     STALL_MS,
   );
   const found = violations(history, stored);
-  expect(found.length === 0, found.slice(0, 20).join('\n'));
+  invariant(found.length === 0, found.slice(0, 20).join('\n'));
   const sigkills = KILLS / SIGKILL_EVERY;
   return [
     `${sigkills} SIGKILLs of members, ${KILLS - sigkills} kills of relays`,
@@ -102,6 +103,6 @@ async function killAll(
 
 async function until(what: string, holds: () => boolean): Promise<void> {
   for (const beginMs = performance.now(); !holds(); await delay(5)) {
-    expect(performance.now() - beginMs < STALL_MS, `no ${what}`);
+    inTime(performance.now() - beginMs < STALL_MS, `no ${what}`);
   }
 }

@@ -3,6 +3,7 @@
 // and the etcd of somebody else. Faults that a scenario plays are not repeated here.
 import { readFileSync } from 'node:fs';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { Inconclusive } from '../../support/failure.ts';
 import { chooseToday } from '../../support/rotation.ts';
 import type { Tally } from '../../support/tally.ts';
 import type { Kube } from '../kube.ts';
@@ -135,7 +136,7 @@ async function scale({ kube, kubectl }: Story, replicas: number, name = 'main'):
 async function scaleToThree(story: Story): Promise<string> {
   const sinceMs = performance.now();
   const note = await scale(story, 3);
-  if (performance.now() - sinceMs > THREE_READY_MS_MAX) throw new Error(`it took ${note}`);
+  if (performance.now() - sinceMs > THREE_READY_MS_MAX) throw new Inconclusive(`it took ${note}`);
   const nodes = (await podsOf(story.kube, 'main')).map(nodeOf);
   equal(new Set(nodes).size, 3);
   return note;

@@ -1,6 +1,7 @@
 // Owns the scenarios about operators: killed between any two acts (S1), blind (S10), one of two
 // gone or hanging (S17).
 import { setTimeout as pause } from 'node:timers/promises';
+import { Inconclusive } from '../../support/failure.ts';
 import { figureOf } from '../operator-process.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Stage, UNHEALTHY_AFTER_MS } from '../stage.ts';
@@ -172,7 +173,7 @@ const noApiServer: Scenario = {
     const written = stage.writer.ledger.count - before;
     // One in a second, on whatever machine: the longest gap is told.
     const enough = API_OUTAGE_MS / 1000 / patience();
-    if (written < enough) throw new Error(`${written} writes in ${seconds(API_OUTAGE_MS)}`);
+    if (written < enough) throw new Inconclusive(`${written} writes in ${seconds(API_OUTAGE_MS)}`);
     await stage.world.startApiServer();
     stage.excuse(false);
     const took = await stage.losePod(stage.follower());

@@ -7,6 +7,7 @@ import type { Credentials } from '../../../client/token.ts';
 import type { Watcher } from '../../../client/watch.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { InvariantViolation, NotConverged } from '../../support/failure.ts';
 import { until } from '../until.ts';
 import type { Workspace } from './workspace.ts';
 
@@ -64,7 +65,7 @@ export class Traffic {
       if (this.#watchFailure !== undefined) throw this.#watchFailure;
       const missing = wanted.filter(([key, revision]) => this.#watched.get(key) !== revision);
       if (missing.length === 0) return true;
-      throw new Error(`${missing.length} are missing, first ${missing[0]}`);
+      throw new NotConverged(`${missing.length} are missing, first ${missing[0]}`);
     });
   }
 
@@ -108,7 +109,8 @@ export class Traffic {
       for await (const { events } of this.#watch) {
         for (const { kv } of events) {
           const revision = kv?.modRevision ?? 0;
-          if (revision <= last) throw new Error(`revision ${revision} came after ${last}`);
+          if (revision <= last)
+            throw new InvariantViolation(`revision ${revision} came after ${last}`);
           last = revision;
           this.#watched.set(Buffer.from(kv?.key ?? []).toString(), revision);
         }
@@ -139,9 +141,11 @@ export async function checkKeys(
           .map(({ key, modRevision }) => [Buffer.from(key).toString(), modRevision]),
       );
       const lost = [...present].filter(([key, revision]) => found.get(key) !== revision);
-      if (lost.length > 0) throw new Error(`${endpoint} lacks ${lost.length} keys: ${lost[0]}`);
+      if (lost.length > 0)
+        throw new NotConverged(`${endpoint} lacks ${lost.length} keys: ${lost[0]}`);
       const late = [...absent].filter(([key]) => found.has(key));
-      if (late.length > 0) throw new Error(`${endpoint} has ${late.length} later keys: ${late[0]}`);
+      if (late.length > 0)
+        throw new NotConverged(`${endpoint} has ${late.length} later keys: ${late[0]}`);
     } finally {
       client.close();
     }

@@ -10,6 +10,7 @@ import { openConnection } from '../../../operator/kube/connection.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
 import { debianEtcd } from '../../cluster/test-cluster.ts';
+import { NotConverged } from '../../support/failure.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
 import type { Tally } from '../../support/tally.ts';
 import { type ControlPlane, startApiServer } from '../control-plane.ts';
@@ -77,7 +78,7 @@ export async function runStorage(
       printLine(`      ${part}: ${times} (${seen})`);
       if (seen !== beside?.seen) wrong.push(`${part}: ${seen}, but with etcd ${beside?.seen}`);
     }
-    if (wrong.length > 0) throw new Error(wrong.join('\n'));
+    if (wrong.length > 0) throw new NotConverged(wrong.join('\n'));
     return `${count} objects`;
   });
 }
