@@ -5,6 +5,7 @@
 // small letters.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { nearestWords } from '../../lib/base/nearest-word.ts';
+import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
@@ -123,7 +124,7 @@ function readKey(
 function flagText(flag: Flag, value: unknown): string | undefined {
   switch (flag.kind) {
     case 'bool':
-      return typeof value === 'string' ? BOOLEANS[value.toLowerCase()] : undefined;
+      return maybeYamlBoolean(value)?.toString();
     case 'int':
     case 'uint':
     case 'uint32':
@@ -145,12 +146,6 @@ function flagText(flag: Flag, value: unknown): string | undefined {
       return scalarText(value);
   }
 }
-
-/** What YAML 1.1, which etcd reads, takes for booleans. */
-const BOOLEANS: Readonly<Record<string, string>> = {
-  ...{ true: 'true', yes: 'true', on: 'true', y: 'true' },
-  ...{ false: 'false', no: 'false', off: 'false', n: 'false' },
-};
 
 /** Without an exponent, whatever the size. */
 function integerText(value: number): string {

@@ -2,6 +2,7 @@
 
 import { compareBytes, prefixRangeEnd, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { hasPrefix } from '../../../lib/base/has-prefix.ts';
+import { maybeYamlBoolean } from '../../../lib/base/yaml-boolean.ts';
 import { AUDIT_KINDS, type AuditKind, type AuditRange, type AuditSubject } from './audit-event.ts';
 import { AUDIT_RULES_MAX } from './limits.ts';
 
@@ -79,8 +80,14 @@ function isOpenEnd(rangeEnd: Uint8Array): boolean {
 }
 
 function readRule(value: unknown, place: string): AuditRule {
-  const { log = true, ...lists } = fieldsOf(value, place, ['log', 'kinds', 'users', 'prefixes']);
-  if (typeof log !== 'boolean') throw new Error(`${place}.log must be true or false`);
+  const { log: given = true, ...lists } = fieldsOf(value, place, [
+    'log',
+    'kinds',
+    'users',
+    'prefixes',
+  ]);
+  const log = maybeYamlBoolean(given);
+  if (log === undefined) throw new Error(`${place}.log must be true or false`);
   const [kinds, users, prefixes] = ['kinds', 'users', 'prefixes'].map((name) =>
     textsOf(lists[name], `${place}.${name}`),
   );

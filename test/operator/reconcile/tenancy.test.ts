@@ -6,6 +6,7 @@ import { validateUser } from '../../../operator/api/etcd-user.ts';
 import { endsStreamsByDefault } from '../../../operator/reconcile/users/auth.ts';
 import { planTenancy, releaseQuotas } from '../../../operator/reconcile/users/tenancy.ts';
 import { tenancyEnv } from '../../../operator/specs/tenancy.ts';
+import { parseYaml } from '../../../server/config/yaml.ts';
 import { AuditPolicy } from '../../../server/rpc/audit/audit-policy.ts';
 
 const NO_LIMITS = { requestsPerSecond: 0, bytesPerSecond: 0, watchers: 0, leases: 0 };
@@ -76,7 +77,22 @@ it('passes an audit policy that Kubernetes does not expand', () => {
     spec: resolveSpec({ audit: { enabled: true, rules: [{ users: ['$(HOME)'] }] } }),
   });
   expect(value).not.toContain('$');
-  expect(new AuditPolicy(JSON.parse(value)).selects('$(HOME)', { kind: 'read', ranges: [] })).toBe(
+  expect(new AuditPolicy(parseYaml(value)).selects('$(HOME)', { kind: 'read', ranges: [] })).toBe(
     true,
   );
+});
+
+it('passes every field of spec.audit as a member reads it', () => {
+  const users = ['010', 'true', 'null', 'a: #b', '"\\', '监控'];
+  const rules = [
+    { users, log: false },
+    { kinds: ['read'], prefixes: ['/a'], log: true },
+  ];
+  const [, { value }] = tenancyEnv({
+    spec: resolveSpec({ audit: { enabled: true, whenFull: 'refuse', rules } }),
+  });
+  const policy = new AuditPolicy(parseYaml(value));
+  const read = { kind: 'read', ranges: [{ key: Buffer.from('/a') }] };
+  expect([...users, 'ada'].filter((user) => policy.selects(user, read))).toEqual(['ada']);
+  expect(policy.whenFull).toBe('refuse');
 });

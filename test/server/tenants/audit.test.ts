@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { bundleConsole } from '../../../scripts/bundle-console.ts';
+import { parseYaml } from '../../../server/config/yaml.ts';
 import { MODE_HEADER } from '../../../server/console/guard.ts';
 import { AuditFile } from '../../../server/log/audit-file.ts';
 import { AuditPolicy } from '../../../server/rpc/audit/audit-policy.ts';
@@ -114,9 +115,9 @@ it('names who did what through every API, without values or passwords', async ()
 });
 
 it('excludes a request only when all of its keys are excluded', () => {
-  const policy = new AuditPolicy({
-    rules: [{ prefixes: ['/tmp/'], log: false }, { users: ['ada'] }],
-  });
+  const policy = new AuditPolicy(
+    parseYaml('rules: [{prefixes: [/tmp/], log: false}, {users: [ada], log: true}]'),
+  );
   const selects = (user, ...ranges) =>
     policy.selects(user, {
       kind: 'write',
@@ -135,9 +136,19 @@ it('excludes a request only when all of its keys are excluded', () => {
 });
 
 it.each([
+  'rules:\r\n  - users: [no]\r\n    log: False\r\n  - log: yes\r\n',
+  '{"rules":[{"users":["no"],"log":false},{"log":true}]}',
+])('reads booleans, and leaves names as text, in %j', (text) => {
+  const policy = new AuditPolicy(parseYaml(text));
+  const selects = (user) => policy.selects(user, { kind: 'write', ranges: [] });
+  expect(['no', 'ada'].map(selects)).toEqual([false, true]);
+});
+
+it.each([
   ['rule: []', 'unknown field "rule"'],
   ['rules: [{kinds: [writes]}]', 'rules[0].kinds has "writes"'],
   ['rules: [{users: ada}]', 'rules[0].users must be a list'],
+  ['rules: [{log: never}]', 'rules[0].log must be true or false'],
   ['whenFull: block', 'drop or refuse'],
 ])('does not start with the policy %s', async (policy, message) => {
   await expect(
