@@ -13,7 +13,7 @@ import {
   type VerifyOptions,
 } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';
-import { setImmediate } from '../lib/process/real-timers.ts';
+import { setImmediate, setTimeout } from '../lib/process/real-timers.ts';
 import { checkOptions } from './arguments.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
@@ -264,8 +264,20 @@ export class Connection {
     void finding.then((failure) => {
       if (this.#closing.signal.aborted) return;
       this.#dialFailure = failure;
-      if (failure !== undefined) onDialFailure?.(failure);
+      if (onDialFailure === undefined) return;
+      if (failure !== undefined) onDialFailure(failure);
+      this.#probeLater();
     });
+  }
+
+  /** The channel keeps its state while its attempts fail, so no event would lead to a probe. */
+  #probeLater(): void {
+    const probedMs = this.#probedMs;
+    setTimeout(() => {
+      if (this.#ready || this.#closing.signal.aborted || this.#probedMs !== probedMs) return;
+      this.#probedMs = Number.NEGATIVE_INFINITY;
+      this.#probe();
+    }, PROBE_INTERVAL_MS).unref();
   }
 }
 
