@@ -6,6 +6,7 @@ import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { planRestore, type RestorePlan } from './restore-plan.ts';
 import type { Admin } from './restored-admin.ts';
+import { reportMembership } from './restored-membership.ts';
 
 export const RESTORE_FLAGS: readonly FlagSpec[] = [
   {
@@ -59,6 +60,8 @@ export interface RestoreTarget {
   readonly revisionBump: number;
   /** Gets the role root and this password, if the data requires authentication. */
   readonly admin?: Admin | undefined;
+  /** Called when the member's files are complete. */
+  readonly onWritten?: (sourceMemberCount: number) => void;
 }
 
 /** Throws ExitError. */
@@ -79,7 +82,8 @@ export function readRestoreFlags(flags: FlagSet): {
     initialClusterToken: flags.text('initial-cluster-token'),
     peerUrls: flags.text('initial-advertise-peer-urls'),
   });
-  return { places: { dataDir, walDir, revisionBump }, plan };
+  const onWritten = (count: number): void => reportMembership(plan, count);
+  return { places: { dataDir, walDir, revisionBump, onWritten }, plan };
 }
 
 /** For the log. */

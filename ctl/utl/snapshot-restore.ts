@@ -87,14 +87,16 @@ async function writeMember(
   const log = firstLog(plan);
   const progress = new Progress('restoring snapshot', 'bytes');
   try {
-    await withDatabase(options.snapshotPath, async (reader, file) => {
+    const sourceMemberCount = await withDatabase(options.snapshotPath, async (reader, file) => {
       if (!options.skipHashCheck) checkHash(file);
       progress.expect(file.sizeBytes());
       const sources = buckets(reader, { plan, log, options });
       await writeBboltFile(`${places.snap}/db`, told(sources, progress));
       saveRaftSnapshot(places.snap, { plan, log, reader });
+      return [...reader.pairs(MEMBERS_BUCKET)].length;
     });
     await writeLog(places.wal, plan, log);
+    options.onWritten?.(sourceMemberCount);
   } finally {
     progress.end();
   }

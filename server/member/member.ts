@@ -35,6 +35,7 @@ import type { Message, SoftState } from '../raft/types.ts';
 import { V2Traffic } from '../v2/traffic.ts';
 import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
+import { warnOfMissingMembers } from './boot/missing-members.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
 import { createCallAccess, openMemberTokens } from './parts/call-access.ts';
 import { ClusterChanges, type ClusterPortDeps } from './parts/cluster-changes.ts';
@@ -116,6 +117,10 @@ export async function createMember(
   });
   const v2 = openV2Store(storage, config);
   await adoptMembership(book, storage, logging.logger('member/boot/adopt-membership.ts'));
+  if (storage.isTakenOver) {
+    const logger = logging.logger('member/boot/missing-members.ts');
+    warnOfMissingMembers(config.initialCluster, book.members(), logger);
+  }
   refuseNewerCluster(book.clusterVersion);
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
