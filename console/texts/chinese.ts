@@ -46,7 +46,7 @@ export const CHINESE: typeof ENGLISH = {
     `本成员可连接 ${all} 个投票成员中的 ${reached} 个，法定人数为 ${needed}。`,
   noQuorumSince: (time) => `自 ${time} 起失去法定人数：写入会失败，显示的数据可能已过时`,
   noQuorumStep:
-    '启动无法连接的成员，或修复到其对等端口的网络。仅当多数成员永久丢失时，才用 `etcdutl snapshot restore` 重建集群。',
+    '启动无法连接的成员，或修复到其对等端口的网络。仅当多数成员永久丢失时，才停止其余成员，并用 `--force-new-cluster` 将 Raft 索引最高的成员启动一次。只有所有成员的数据都丢失时，才从备份恢复。',
   noLeaderSince: (time) => `自 ${time} 起没有领导者：写入会失败，显示的数据可能已过时`,
   noLeaderStep: '选举需要几秒钟。如果持续如此，请在成员日志中查找磁盘过慢或对等连接失败的记录。',
   degraded: '部分成员无法连接',

@@ -47,7 +47,7 @@ export const ENGLISH = {
   noQuorumSince: (time: string) =>
     `No quorum since ${time}: writes fail, and the data shown may be stale`,
   noQuorumStep:
-    'Start the unreachable members, or repair the network to their peer ports. Only if most are lost permanently, rebuild the cluster with `etcdutl snapshot restore`.',
+    'Start the unreachable members, or repair the network to their peer ports. Only if most are lost permanently, stop the rest and start the one with the highest Raft index once with `--force-new-cluster`. Restore a backup only if no member has its data.',
   noLeaderSince: (time: string) =>
     `No leader since ${time}: writes fail, and the data shown may be stale`,
   noLeaderStep:
