@@ -27,6 +27,12 @@ export const NUMBER: Kind = kind(
   'a number',
   (value) => typeof value === 'number' && !Number.isNaN(value),
 );
+/** The encoders drop a fraction. */
+export const FINITE: Kind = kind('a finite number', Number.isFinite);
+export const TTL: Kind = kind(
+  'a positive number',
+  (value) => Number.isFinite(value) && Number(value) > 0,
+);
 /** Lease IDs are signed, member IDs unsigned. */
 export const ID: Kind = kind(
   'a 64-bit bigint',
@@ -52,13 +58,14 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['url', 'endpoints'],
   ['servers', 'endpoints'],
   ['port', 'endpoints'],
-  ['auth', 'credentials'],
-  ['password', 'credentials'],
+  ['leaseid', 'lease'],
+  ['cafile', 'ca'],
+  ['certfile', 'cert'],
+  ['keyfile', 'key'],
   ['ex', 'ttlSeconds'],
   ['recursive', 'prefix'],
   ['withprefix', 'prefix'],
   ['rev', 'revision'],
-  ['revision', 'startRevision'],
   ['learner', 'isLearner'],
   ['if', 'compare'],
   ['then', 'success'],
@@ -88,6 +95,8 @@ export function check(name: string, value: unknown, { expected, test }: Kind): v
  * Other names pass, because programs share one object between calls and add fields of their own.
  */
 export function checkOptions(options: unknown, shape: Shape, name: string = 'options'): void {
+  // As in `isTree && { prefix: true }`.
+  if (options === false) return;
   if (!isObject(options) || SIGNAL.test(options)) {
     throw new TypeError(`${name} must be an object, got ${describe(options)}`);
   }
@@ -98,7 +107,10 @@ export function checkOptions(options: unknown, shape: Shape, name: string = 'opt
     if (typeof wanted === 'string') throw new TypeError(`${name}.${field} ${wanted}`);
     if (wanted !== undefined) check(`${name}.${field}`, value, wanted);
     else {
-      const meant = Object.keys(shape).find((known) => resembles(field, known));
+      const [meant] =
+        Object.entries(shape).find(([known, its]) =>
+          resembles(field, known, typeof its === 'string' || its.test(value)),
+        ) ?? [];
       if (meant === undefined || options[meant] !== undefined) continue;
       throw new TypeError(`${name}.${field} is unknown; did you mean ${meant}?`);
     }
@@ -120,8 +132,11 @@ function describe(value: unknown): string {
   return typeof value === 'object' ? (value.constructor?.name ?? 'object') : typeof value;
 }
 
-/** Equal but for case, underscores, a unit, or one typing error in a longer name. */
-function resembles(given: string, known: string): boolean {
+/**
+ * Equal but for case, underscores, a unit, or one typing error in a longer name. A changed or added
+ * letter often makes another word (`taken`, `limits`), so it counts only if the value fits too.
+ */
+function resembles(given: string, known: string, valueFits: boolean): boolean {
   const [a, b] = [stem(given), stem(known)];
   if (a === b || SYNONYMS.get(a) === known) return true;
   if (b.length < 5) return false;
@@ -129,9 +144,9 @@ function resembles(given: string, known: string): boolean {
   while (a[at] === b[at]) at++;
   const matchAfter = (inA: number, inB: number): boolean => a.slice(at + inA) === b.slice(at + inB);
   const isSwap = a[at] === b[at + 1] && a[at + 1] === b[at] && matchAfter(2, 2);
-  return isSwap || matchAfter(1, 1) || matchAfter(0, 1) || matchAfter(1, 0);
+  return isSwap || matchAfter(0, 1) || (valueFits && (matchAfter(1, 1) || matchAfter(1, 0)));
 }
 
 function stem(name: string): string {
-  return name.toLowerCase().replace(/[_-]|(?<=.)(?:ms|secs?|seconds|id|file)$/g, '');
+  return name.toLowerCase().replace(/[_-]|(?<=.)(?:ms|secs?|seconds)$/g, '');
 }

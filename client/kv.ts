@@ -29,8 +29,8 @@ import {
   CODEC,
   check,
   checkOptions,
+  FINITE,
   FUNCTION,
-  INTEGER,
   OBJECT,
   POSITIVE,
   type Shape,
@@ -349,7 +349,7 @@ export class Kv {
     revision: number,
     options: CallOptions & { readonly physical?: boolean } = {},
   ): Promise<CompactionResponse> {
-    check('revision', revision, INTEGER);
+    check('revision', revision, FINITE);
     checkOptions(options, { physical: BOOLEAN });
     const request = { revision, physical: options.physical ?? false };
     return this.#caller.unary(COMPACT, request, options);

@@ -16,7 +16,7 @@ import {
   type LeaseRevokeResponse,
   type LeaseTimeToLiveResponse,
 } from '../lib/proto/gen/rpc.ts';
-import { BOOLEAN, check, checkOptions, ID, INTEGER, NUMBER } from './arguments.ts';
+import { BOOLEAN, check, checkOptions, FINITE, ID, NUMBER } from './arguments.ts';
 import type { Caller } from './caller.ts';
 import { KeepAliveStream, type LeaseKeeper, type LeasePromise } from './keep-alive.ts';
 import type { KeySpace } from './key-space.ts';
@@ -65,7 +65,7 @@ export class Leases {
     ttlSeconds: number,
     options: CallOptions & { readonly id?: bigint } = {},
   ): Promise<LeaseGrantResponse> {
-    check('ttlSeconds', ttlSeconds, INTEGER);
+    check('ttlSeconds', ttlSeconds, FINITE);
     checkOptions(options, { id: ID });
     const { id = 0n } = options;
     // A second lease that nobody knows of has no keys, and expires.

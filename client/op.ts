@@ -148,7 +148,7 @@ export function txnRequest(options: TxnOptions): TxnRequest {
  * ```
  */
 export function getOp(key: BytesLike, options: GetOptions = {}): RequestOp {
-  return createRequestOp({ requestRange: rangeRequest(key, options) });
+  return createRequestOp({ requestRange: rangeRequest(key, unlessIndex(options)) });
 }
 
 /**
@@ -171,7 +171,7 @@ export function putOp(key: BytesLike, value: BytesLike, options: PutOptions = {}
  * ```
  */
 export function deleteOp(key: BytesLike, options: DeleteOptions = {}): RequestOp {
-  return createRequestOp({ requestDeleteRange: deleteRequest(key, options) });
+  return createRequestOp({ requestDeleteRange: deleteRequest(key, unlessIndex(options)) });
 }
 
 /**
@@ -192,9 +192,15 @@ export function txnOp(options: TxnOptions): RequestOp {
  * const exists = compareVersion('a', '>', 0);
  * ```
  */
-export function compareVersion(key: BytesLike, sign: CompareSign, version: number): Compare {
-  check('version', version, INTEGER);
-  return comparison(key, sign, { target: CompareTarget.version, version });
+export function compareVersion(
+  key: BytesLike,
+  sign: CompareSign,
+  version: number | undefined,
+): Compare {
+  return comparison(key, sign, {
+    target: CompareTarget.version,
+    version: operand('version', version),
+  });
 }
 
 /**
@@ -204,9 +210,15 @@ export function compareVersion(key: BytesLike, sign: CompareSign, version: numbe
  * const isMissing = compareCreate('a', '=', 0);
  * ```
  */
-export function compareCreate(key: BytesLike, sign: CompareSign, createRevision: number): Compare {
-  check('createRevision', createRevision, INTEGER);
-  return comparison(key, sign, { target: CompareTarget.create, createRevision });
+export function compareCreate(
+  key: BytesLike,
+  sign: CompareSign,
+  createRevision: number | undefined,
+): Compare {
+  return comparison(key, sign, {
+    target: CompareTarget.create,
+    createRevision: operand('createRevision', createRevision),
+  });
 }
 
 /**
@@ -216,9 +228,15 @@ export function compareCreate(key: BytesLike, sign: CompareSign, createRevision:
  * const isUnchanged = compareMod('a', '=', kv.modRevision);
  * ```
  */
-export function compareMod(key: BytesLike, sign: CompareSign, modRevision: number): Compare {
-  check('modRevision', modRevision, INTEGER);
-  return comparison(key, sign, { target: CompareTarget.mod, modRevision });
+export function compareMod(
+  key: BytesLike,
+  sign: CompareSign,
+  modRevision: number | undefined,
+): Compare {
+  return comparison(key, sign, {
+    target: CompareTarget.mod,
+    modRevision: operand('modRevision', modRevision),
+  });
 }
 
 /**
@@ -239,9 +257,13 @@ export function compareValue(key: BytesLike, sign: CompareSign, value: BytesLike
  * const isMine = compareLease('a', '=', session.leaseId);
  * ```
  */
-export function compareLease(key: BytesLike, sign: CompareSign, lease: bigint): Compare {
-  check('lease', lease, ID);
-  return comparison(key, sign, { target: CompareTarget.lease, lease });
+export function compareLease(
+  key: BytesLike,
+  sign: CompareSign,
+  lease: bigint | undefined,
+): Compare {
+  check('lease', lease ?? 0n, ID);
+  return comparison(key, sign, { target: CompareTarget.lease, lease: lease ?? 0n });
 }
 
 /**
@@ -260,4 +282,15 @@ export function compareRange(compare: Compare, options: KeyRangeOptions): Compar
 function comparison(key: BytesLike, sign: CompareSign, rest: Partial<Compare>): Compare {
   check('sign', sign, SIGN);
   return createCompare({ key: toBytes(key), result: RESULTS[sign], ...rest });
+}
+
+/** `kvs[0]?.modRevision` is undefined for a missing key, which etcd compares as 0. */
+function operand(name: string, value: number | undefined): number {
+  if (value !== Infinity) check(name, value ?? 0, INTEGER);
+  return value ?? 0;
+}
+
+/** `keys.map(getOp)` passes an index in place of the options. */
+function unlessIndex<Options>(options: Options): Options | undefined {
+  return typeof options === 'number' ? undefined : options;
 }

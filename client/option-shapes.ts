@@ -4,6 +4,7 @@ import {
   arrayOf,
   BOOLEAN,
   BYTES,
+  FINITE,
   FUNCTION,
   having,
   ID,
@@ -13,11 +14,11 @@ import {
   NUMBER,
   OBJECT,
   oneOf,
-  POSITIVE,
   type Shape,
   SIGNAL,
   STRING,
   STRINGS,
+  TTL,
 } from './arguments.ts';
 
 export const WAIT_OPTIONS: Shape = { signal: SIGNAL, timeoutMs: NUMBER };
@@ -37,17 +38,17 @@ export const RANGE_OPTIONS: Shape = { rangeEnd: BYTES, prefix: BOOLEAN, fromKey:
 export const GET_OPTIONS: Shape = {
   ...CALL_OPTIONS,
   ...RANGE_OPTIONS,
-  limit: INTEGER,
+  limit: NUMBER,
   revision: INTEGER,
   sortOrder: oneOf(Object.keys(SortOrder)),
   sortTarget: oneOf(Object.keys(SortTarget)),
   serializable: BOOLEAN,
   keysOnly: BOOLEAN,
   countOnly: BOOLEAN,
-  minModRevision: INTEGER,
-  maxModRevision: INTEGER,
-  minCreateRevision: INTEGER,
-  maxCreateRevision: INTEGER,
+  minModRevision: NUMBER,
+  maxModRevision: NUMBER,
+  minCreateRevision: NUMBER,
+  maxCreateRevision: NUMBER,
 };
 
 const ONE_VALUE = 'does not apply to a read of one value; use get or scan';
@@ -66,7 +67,7 @@ export const VALUE_OPTIONS: Shape = {
 export const PUT_OPTIONS: Shape = {
   ...CALL_OPTIONS,
   lease: ID,
-  ttlSeconds: POSITIVE,
+  ttlSeconds: TTL,
   prevKv: BOOLEAN,
   ignoreValue: BOOLEAN,
   ignoreLease: BOOLEAN,
@@ -81,7 +82,10 @@ export const DELETE_OPTIONS: Shape = {
   ...CALL_OPTIONS,
   ...RANGE_OPTIONS,
   prevKv: BOOLEAN,
-  limit: kind('left out, because a delete removes its whole range', (value) => value === 0),
+  limit: kind(
+    'left out, because a delete removes its whole range',
+    (value) => value === 0 || value === Infinity,
+  ),
 };
 
 export const COMPARISON: Kind = having('a comparison', 'key', 'target', 'result');
@@ -111,7 +115,7 @@ export const WATCH_OPTIONS: Shape = {
   token: STRING,
 };
 
-export const SESSION_OPTIONS: Shape = { ...WAIT_OPTIONS, ttlSeconds: INTEGER, leaseId: ID };
+export const SESSION_OPTIONS: Shape = { ...WAIT_OPTIONS, ttlSeconds: FINITE, leaseId: ID };
 
 export const TLS_OPTIONS: Shape = {
   ca: BYTES,
@@ -123,7 +127,9 @@ export const TLS_OPTIONS: Shape = {
 
 export const CLIENT_OPTIONS: Shape = {
   endpoints: STRINGS,
-  tls: kind('an object or a function', (value) => OBJECT.test(value) || FUNCTION.test(value)),
+  tls: kind('an object or a function', (value) =>
+    [OBJECT, FUNCTION, BOOLEAN].some(({ test }) => test(value)),
+  ),
   namespace: BYTES,
   credentials: OBJECT,
   dialTimeoutMs: NUMBER,

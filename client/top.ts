@@ -69,7 +69,7 @@ export class Top {
   async hotKeys(endpoint: string, options: HotKeysOptions): Promise<HotKeysResponse> {
     checkOptions(options, { prefix: BYTES });
     check('options.durationMs', options.durationMs, NUMBER);
-    check('options.limit', options.limit, INTEGER);
+    check('options.limit', options.limit, NUMBER);
     const { prefix = '', durationMs, limit } = options;
     const request = { prefix: toBytes(prefix), durationMs, limit };
     return this.#caller.unaryAt(endpoint, HOT_KEYS, request, patient(options));
@@ -84,7 +84,7 @@ export class Top {
    */
   async prefixSizes(options: PrefixSizesOptions): Promise<PrefixSizesResponse> {
     checkOptions(options, { prefix: BYTES, separator: BYTES, depth: INTEGER });
-    check('options.limit', options.limit, INTEGER);
+    check('options.limit', options.limit, NUMBER);
     const { prefix = '', separator = '/', depth = 1, limit } = options;
     const request = { prefix: toBytes(prefix), separator: toBytes(separator), depth, limit };
     return this.#caller.unary(PREFIX_SIZES, request, patient(options));

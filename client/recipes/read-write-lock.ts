@@ -14,12 +14,19 @@ import type { Session } from '../session.ts';
 export interface HeldLock extends AsyncDisposable {
   /** Larger than that of every holder that this one waited for. */
   readonly fencingToken: number;
-  /** Aborted when the lock's key is deleted, its session is lost, or it is released. */
-  readonly lost: AbortSignal;
+  /** The AbortSignal of an {@link AcquiredLock}. Your own implementation may leave it out. */
+  // biome-ignore lint/suspicious/noExplicitAny: 0.1.0's users omit it, 0.2.0's read it unchecked
+  readonly lost?: any;
   /** Holds in transactions as long as the lock is held. */
   isOwner(): Compare;
   /** Releases the lock. Never throws: after a failure the session is orphaned. */
   release(options?: CallOptions): Promise<void>;
+}
+
+/** What {@link ReadWriteLock} returns. */
+export interface AcquiredLock extends HeldLock {
+  /** Aborted when the lock's key is deleted, its session is lost, or it is released. */
+  readonly lost: AbortSignal;
 }
 
 /**
@@ -48,7 +55,7 @@ export class ReadWriteLock {
    * await using held = await lock.read({ signal });
    * ```
    */
-  read(options: TimedWaitOptions = {}): Promise<HeldLock> {
+  read(options: TimedWaitOptions = {}): Promise<AcquiredLock> {
     return this.#acquire('read', options);
   }
 
@@ -59,11 +66,11 @@ export class ReadWriteLock {
    * await using held = await lock.write({ signal });
    * ```
    */
-  write(options: TimedWaitOptions = {}): Promise<HeldLock> {
+  write(options: TimedWaitOptions = {}): Promise<AcquiredLock> {
     return this.#acquire('write', options);
   }
 
-  async #acquire(kind: 'read' | 'write', options: TimedWaitOptions): Promise<HeldLock> {
+  async #acquire(kind: 'read' | 'write', options: TimedWaitOptions): Promise<AcquiredLock> {
     const { client, leaseId } = this.#session;
     const key = `${this.#prefix}${kind}/${randomUUID()}`;
     const waiting = this.#session.until(timedWait(options));

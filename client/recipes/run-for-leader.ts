@@ -1,7 +1,7 @@
 // Keeps a process in an election: after each loss it campaigns again with a new session.
 import { setTimeout as wait } from 'node:timers/promises';
 import { GrpcStatus } from '../../lib/base/errors.ts';
-import { CLIENT, check, checkOptions, FUNCTION, POSITIVE, SIGNAL, STRING } from '../arguments.ts';
+import { CLIENT, check, checkOptions, FUNCTION, SIGNAL, STRING, TTL } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
 import { toCallFailure } from '../client-error.ts';
 import { Election, type Leading } from '../election.ts';
@@ -46,7 +46,7 @@ export async function runForLeader(
   check('name', name, STRING);
   check('value', value, STRING);
   check('work', work, FUNCTION);
-  checkOptions(options, { ttlSeconds: POSITIVE, signal: SIGNAL, onError: FUNCTION });
+  checkOptions(options, { ttlSeconds: TTL, signal: SIGNAL, onError: FUNCTION });
   const { ttlSeconds = SESSION_TTL_SECONDS } = options;
   const signal = options.signal ? AbortSignal.any([client.closed, options.signal]) : client.closed;
   let hasFinished = false;

@@ -78,7 +78,7 @@ export function sizeUint32(value: number): number {
 export function writeUint32(value: number, out: Uint8Array, offset: number): number {
   let o = offset;
   let rest = value;
-  while (rest > 0x7f) {
+  while (rest >= 0x80) {
     out[o++] = (rest & 0x7f) | 0x80;
     rest >>>= 7;
   }
