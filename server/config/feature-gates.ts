@@ -71,6 +71,16 @@ export function parseFeatureGates(text: string): FeatureGatesResult {
   return { kind: 'gates', gates: resolve(named) };
 }
 
+/** One text for the flag given twice. etcd: a group given again finds its gates set already. */
+export function joinFeatureGates(earlier: string, later: string): string {
+  const nameOf = (part: string): string => part.split('=')[0]?.trim() ?? '';
+  const settled = earlier
+    .split(',')
+    .map(nameOf)
+    .filter((name) => Object.hasOwn(GROUPS, name));
+  return [earlier, ...later.split(',').filter((part) => !settled.includes(nameOf(part)))].join(',');
+}
+
 function resolve(named: ReadonlyMap<string, boolean>): FeatureGates {
   const isEnabled = (name: string): boolean => {
     const gate = FEATURE_GATES[name];

@@ -5,6 +5,7 @@
 import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { flagHint } from '../../lib/base/nearest-word.ts';
 import { lookAlikeFlag } from '../../lib/base/pasted.ts';
+import { joinFeatureGates } from './feature-gates.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 
@@ -56,6 +57,8 @@ export function parseCommandLine(
 }
 
 function withEarlier(flag: Flag, earlier: FlagValue | undefined, value: FlagValue): FlagValue {
+  if (earlier === undefined) return value;
+  if (flag.kind === 'features') return joinFeatureGates(String(earlier), String(value));
   if (flag.options.appends !== true || !Array.isArray(earlier) || !Array.isArray(value))
     return value;
   return [...earlier, ...value];
