@@ -26,22 +26,25 @@ function objectsFor({ api }: World, format: number) {
     .running;
 }
 
-it.each([1, 2])('format %i: keeps members, volumes and ID, and rolls to this release', (format) => {
-  const world = new World({ replicas: 3 }, new Prng(1));
-  settle(world, []);
-  const { api } = world;
-  const running = objectsFor(world, format);
-  api.cluster = running.cluster;
-  for (const kind of KINDS) {
-    for (const object of running[kind]) api[kind].set(object.metadata.name, object);
-  }
-  const identities = () =>
-    [...api.members.values(), ...api.claims.values()].map(({ metadata }) => metadata.uid);
-  const before = identities();
-  settle(world, []);
-  expect(identities()).toEqual(before);
-  const { clusterID, conditions, members } = api.cluster?.status ?? {};
-  expect(clusterID).toBe(running.cluster.status.clusterID);
-  expect(conditions?.find(({ type }) => type === 'Ready')?.status).toBe('True');
-  expect(members?.map(({ image }) => image?.split(':')[1])).toEqual(Array(3).fill(`v${RELEASE}`));
-});
+it.each([1, 2, 3])(
+  'format %i: keeps members, volumes and ID, and rolls to this release',
+  (format) => {
+    const world = new World({ replicas: 3 }, new Prng(1));
+    settle(world, []);
+    const { api } = world;
+    const running = objectsFor(world, format);
+    api.cluster = running.cluster;
+    for (const kind of KINDS) {
+      for (const object of running[kind]) api[kind].set(object.metadata.name, object);
+    }
+    const identities = () =>
+      [...api.members.values(), ...api.claims.values()].map(({ metadata }) => metadata.uid);
+    const before = identities();
+    settle(world, []);
+    expect(identities()).toEqual(before);
+    const { clusterID, conditions, members } = api.cluster?.status ?? {};
+    expect(clusterID).toBe(running.cluster.status.clusterID);
+    expect(conditions?.find(({ type }) => type === 'Ready')?.status).toBe('True');
+    expect(members?.map(({ image }) => image?.split(':')[1])).toEqual(Array(3).fill(`v${RELEASE}`));
+  },
+);

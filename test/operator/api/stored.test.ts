@@ -20,6 +20,7 @@ const SCHEMAS = new Map(
 );
 
 function pruned(schema: Schema, value: unknown): unknown {
+  if (schema['x-kubernetes-preserve-unknown-fields'] === true) return value;
   if (Array.isArray(value)) return value.map((item) => pruned(schema.items ?? {}, item));
   if (typeof value !== 'object' || value === null) return value;
   const kept = Object.entries(value).flatMap(([name, field]) => {
@@ -52,7 +53,7 @@ it.each(STORED_SPECS)('a stored spec is read whole, and is valid: %j', (spec) =>
   expect(validateCluster(exampleCluster(spec))).toEqual([]);
 });
 
-it.each([1, 2])('the resources of format %i are read whole, and are valid', (format) => {
+it.each([1, 2, 3])('the resources of format %i are read whole, and are valid', (format) => {
   const file = new URL(`../../fixtures/formats/${format}-resources.json`, import.meta.url);
   const { running, samples } = JSON.parse(readFileSync(file, 'utf8'));
   expect(samples.length).toBeGreaterThan(4);

@@ -6,6 +6,7 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { EtcdClient } from '../../../client/index.ts';
 import { unpackFixture } from '../../support/format-fixtures.ts';
 import { ServerProcess } from '../../support/server-process.ts';
 import { Tool } from '../../support/tool-process.ts';
@@ -80,6 +81,28 @@ describe.each([1, 2, 3])('format %i', (format) => {
     );
   });
 });
+
+it.each(['data', 'backup.db', 'archive'])(
+  'keeps the quota and limits in the %s of 0.2.0',
+  async (name) => {
+    const folder = unpackFixture('3-tenants');
+    const path = join(folder, name);
+    const restore =
+      name === 'archive' ? ['restore', `--archive=${path}`] : ['snapshot', 'restore', path];
+    const member = await (name === 'data' ? prepare() : restored(...restore));
+    if (name === 'data') {
+      cpSync(path, member.dataDir, { recursive: true });
+      await member.restart();
+    }
+    await expectWhole(member, folder, 3);
+    const credentials = { user: 'shop', password: 'pw' };
+    await using shop = new EtcdClient({ endpoints: [member.endpoint], credentials });
+    await shop.kv.put('/shop/last', '');
+    await expect(shop.kv.put('/shop/more', '')).rejects.toThrow('is limited to 41 keys');
+    await shop.leases.grant(60);
+    await expect(shop.leases.grant(60)).rejects.toThrow('is limited to 2 leases');
+  },
+);
 
 it('restores an archive of format 2, and continues its chain', async () => {
   const folder = unpackFixture('2-member');
