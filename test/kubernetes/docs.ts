@@ -16,7 +16,7 @@ import { LoopbackKubelet } from './loopback-kubelet.ts';
 import { OperatorProcess } from './operator-process.ts';
 import { until } from './until.ts';
 
-const PAGES = [
+export const PAGES = [
   'first-cluster',
   'changing',
   'members',

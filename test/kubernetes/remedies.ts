@@ -75,7 +75,7 @@ export async function runRemedies(suite: RemediesStage): Promise<void> {
 }
 
 /** The first command below each heading of the third rank. */
-function remediesOf(page: string): ReadonlyMap<string, string> {
+export function remediesOf(page: string): ReadonlyMap<string, string> {
   const text = readFileSync(join(ROOT, 'docs/operator', `${page}.md`), 'utf8');
   const sections = text.matchAll(/^### (.+)\n[^#]*?^```sh\n(.+)\n```$/gm);
   return new Map([...sections].map(([, heading = '', command = '']) => [heading, command]));
