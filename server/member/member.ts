@@ -158,7 +158,12 @@ export async function createMember(
 }
 
 function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberStorage): MvccStore {
+  // A sweep runs at the speed of the disk, which is wrong where the user has chosen a pace.
+  const isPaced =
+    config.compactionBatchLimit !== COMPACTION_BATCH_LIMIT_DEFAULT ||
+    config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT;
   return new MvccStore(backend, {
+    engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
     watchSeed: randomInt(2 ** 32),
@@ -339,9 +344,6 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       warningApplyMs: config.warningApplyDurationMs,
       compactionBatchLimit: config.compactionBatchLimit,
       compactionPauseMs: config.compactionSleepIntervalMs,
-      isCompactionPaced:
-        config.compactionBatchLimit !== COMPACTION_BATCH_LIMIT_DEFAULT ||
-        config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT,
       commitIntervalMs: config.backendBatchIntervalMs,
       commitEntriesMax: config.backendBatchLimit,
     },

@@ -20,6 +20,7 @@ const ROWS_PER_RECORD = 4;
 export interface JobHost {
   readonly backend: Backend;
   readonly index: KeyIndex;
+  readonly engines: WalkEngines;
   /** Changes when the store is replaced: jobs of the old one are void. */
   readonly epoch: number;
   /** True when this compaction is the oldest one unfinished and no hash is being computed. */
@@ -58,18 +59,29 @@ class KeepProbe {
   }
 }
 
+/**
+ * How a job visits the records: one by one on the event loop, or in a sweep of whole blocks, for
+ * which its owner must be able to wait.
+ */
+export type WalkEngine = 'records' | 'sweep';
+
+export type WalkEngines = Readonly<Record<'compaction' | 'hash', WalkEngine>>;
+
 /** A walk over the records, of which a sweep may do the first part, as a rule all. */
 export abstract class RecordWalk {
-  /** To be set before the first step, by an owner that can wait for a thread. */
-  maySweep = false;
+  readonly engine: WalkEngine;
   sweepRun: SweepRun | undefined = undefined;
   protected main = 0;
   protected sub = 0;
   protected deletedRecords = 0;
 
+  constructor(backend: Backend, wanted: WalkEngine) {
+    this.engine = backend.openSweep === undefined ? 'records' : wanted;
+  }
+
   /** Not for an empty keep set, whose rules only the walk by records knows. */
   protected beginSweep(host: JobHost, hasher: KeyValueHasher, isCompaction: boolean): void {
-    if (!this.maySweep) return;
+    if (this.engine !== 'sweep') return;
     const { hash: crc, revision, compactRevision } = hasher.result();
     this.sweepRun = new SweepRun(host, { revision, compactRevision, isCompaction, crc });
   }
@@ -104,7 +116,7 @@ export class CompactionJob extends RecordWalk {
   #row = 1;
 
   constructor(host: JobHost, revision: number, previousRevision: number, hashIsComplete: boolean) {
-    super();
+    super(host.backend, host.engines.compaction);
     this.revision = revision;
     this.previousRevision = previousRevision;
     this.hashIsComplete = hashIsComplete;
@@ -195,7 +207,7 @@ export class HashKvJob extends RecordWalk {
     compactRevision: number,
     known: KeyValueHash | undefined,
   ) {
-    super();
+    super(host.backend, host.engines.hash);
     this.#host = host;
     this.#epoch = host.epoch;
     this.#revision = revision;

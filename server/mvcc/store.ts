@@ -7,7 +7,7 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
-import { CompactionJob, HashKvJob, type JobHost } from './background-jobs.ts';
+import { CompactionJob, HashKvJob, type JobHost, type WalkEngines } from './background-jobs.ts';
 import type { WatchSource } from './event-batch.ts';
 import { fitImage, type IndexImage } from './image-reader.ts';
 import { IndexBuilder } from './index-builder.ts';
@@ -37,6 +37,8 @@ export interface MvccOptions extends WatchOptions {
   readonly valueCacheBytes?: number | undefined;
   /** Records a compaction slice handles. */
   readonly compactionBatchLimit?: number;
+  /** By default, jobs walk record by record. */
+  readonly engines?: WalkEngines;
 }
 
 export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSource, ImageHost {
@@ -45,6 +47,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Records a compaction slice should be given. */
   readonly compactionBatchLimit: number;
   readonly watchHub: WatchHub;
+  readonly engines: WalkEngines;
   #backend: Backend;
   #index: KeyIndex = new KeyIndex();
   /** Meaning: an empty store is at revision 1, the first write gets 2. */
@@ -68,6 +71,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   constructor(backend: Backend, options: MvccOptions = {}) {
     this.cache = new ValueCache(options.valueCacheBytes ?? VALUE_CACHE_BYTES);
     this.compactionBatchLimit = options.compactionBatchLimit ?? COMPACTION_BATCH_LIMIT;
+    this.engines = options.engines ?? { compaction: 'records', hash: 'records' };
     this.#backend = backend;
     this.#txn = new WriteTxn(this);
     this.#cursor = new SelectCursor(this, this.#columns);

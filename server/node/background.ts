@@ -9,6 +9,7 @@ import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { CompactionJob, HashKvJob, RecordWalk } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
 import type { MvccStore } from '../mvcc/store.ts';
+import { HashTurns } from './hash-turns.ts';
 import {
   COMPACTED_PER_REVISION,
   COMPACTION_SLICE_MS_MAX,
@@ -29,9 +30,9 @@ export interface BackgroundOptions {
    */
   readonly compactionBatchLimit: number;
   readonly compactionPauseMs: number;
-  /** The user has chosen that pace, so a compaction does not sweep at the speed of the disk. */
-  readonly isCompactionPaced?: boolean;
 }
+
+type HashDone = (result: KeyValueHash | EtcdError) => void;
 
 type StepOutcome = 'working' | 'batch' | 'waiting' | 'done';
 
@@ -51,7 +52,9 @@ export class Background {
   #sliceRevision = 0;
   /** When a slice last found that the store had been written. */
   #writtenMs = Number.NEGATIVE_INFINITY;
-  #compactionWaiters: (() => void)[] = [];
+  #compactionWaiters: { readonly revision: number; readonly done: () => void }[] = [];
+  readonly #hashTurns: HashTurns;
+  #isDamaged = false;
   #isStopped = false;
 
   constructor(
@@ -73,6 +76,7 @@ export class Background {
     this.#metrics = deps.metrics;
     this.#options = options;
     this.#commit = commit;
+    this.#hashTurns = new HashTurns(deps, () => this.#isCompacting);
   }
 
   /** Runs every compaction that is scheduled; called after one was, and at start. */
@@ -84,21 +88,37 @@ export class Background {
     this.#scheduler.soon(() => this.#compactSlice());
   }
 
-  /** Calls back once no compaction is pending. */
+  /** Calls back once the compactions that are scheduled by now have finished. */
   waitCompactions(done: () => void): void {
     if (this.#store.pendingCompaction === undefined) done();
-    else this.#compactionWaiters.push(done);
+    else this.#compactionWaiters.push({ revision: this.#store.compactRevision, done });
   }
 
   /** Computes a HashKV. `done` gets compacted or futureRev when the revision cannot be hashed. */
-  hashKv(revision: number, done: (result: KeyValueHash | EtcdError) => void): void {
+  hashKv(revision: number, done: HashDone): void {
+    const later = (): void => this.waitCompactions(() => this.hashKv(revision, done));
+    if (this.#store.isHashPending(revision)) {
+      later();
+      return;
+    }
+    this.#hashTurns.enter(() =>
+      this.#hash(revision, (result) => {
+        this.#hashTurns.leave(this.#options.compactionPauseMs);
+        if (result === undefined) later();
+        else done(result);
+      }),
+    );
+  }
+
+  /** Returns undefined when the hash has to be computed later. */
+  #hash(revision: number, done: (result: KeyValueHash | EtcdError | undefined) => void): void {
     if (!this.#store.isReady) {
       done(new EtcdError('timeout'));
       return;
     }
     // etcd: answers with a digest that members who are done, or have not begun, do not have.
     if (this.#store.isHashPending(revision)) {
-      this.waitCompactions(() => this.hashKv(revision, done));
+      done(undefined);
       return;
     }
     let job: HashKvJob;
@@ -115,9 +135,8 @@ export class Background {
         this.#metrics.hashKvSeconds.observe((this.#clock.monotonicMs() - startMs) / 1000);
         done(result);
       });
-    job.maySweep = this.#store.backend.openSweep !== undefined && !job.done;
     // A sweep begins with a commit, which the caller may not expect.
-    if (job.maySweep) this.#scheduler.soon(slice);
+    if (job.engine === 'sweep' && !job.done) this.#scheduler.soon(slice);
     else slice();
   }
 
@@ -125,8 +144,13 @@ export class Background {
     this.#isStopped = true;
   }
 
+  /** The store is damaged: a walk over it would end the process. */
+  abandon(): void {
+    this.#isDamaged = true;
+  }
+
   #compactSlice(): void {
-    if (this.#isStopped) return;
+    if (this.#isStopped || this.#isDamaged) return;
     const job = this.#store.pendingCompaction;
     if (job === undefined) {
       this.#finishCompactions();
@@ -143,8 +167,7 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
-    job.maySweep = this.#store.backend.openSweep !== undefined && !this.#options.isCompactionPaced;
-    if (job.maySweep) this.#commit();
+    if (job.engine === 'sweep') this.#commit();
     if (this.#store.revision !== this.#sliceRevision) this.#writtenMs = startMs;
     const hasWriters = startMs - this.#writtenMs < WRITERS_ACTIVE_MS;
     const state = this.#compactSteps(job, startMs);
@@ -158,7 +181,7 @@ export class Background {
     const isPausing = state === 'batch' || state === 'waiting';
     const slice = (): void => this.#compactSlice();
     if (isPausing) this.#scheduler.after(this.#options.compactionPauseMs, slice);
-    else if (!job.maySweep) this.#scheduler.after(0, slice);
+    else if (job.engine === 'records') this.#scheduler.after(0, slice);
     else if (!hasWriters || job.sweepRun?.isOpen !== true) this.#resume(job, slice);
     else
       this.#scheduler.after(
@@ -183,7 +206,7 @@ export class Background {
     for (;;) {
       const state = this.#compactStep(job);
       if (job.sweepRun?.isBlocked === true) return state;
-      const isBehind = !job.maySweep && this.#batchRecords < dueRecords;
+      const isBehind = job.engine === 'records' && this.#batchRecords < dueRecords;
       const sliceMs = isBehind ? COMPACTION_SLICE_MS_MAX : HOUSEWORK_SLICE_MS;
       if (state !== 'working' || this.#clock.monotonicMs() >= startMs + sliceMs) return state;
     }
@@ -220,21 +243,29 @@ export class Background {
       'current-db-size-in-use-bytes': this.#store.backend.sizeInUseBytes(),
     });
     this.#compactionStartMs = nowMs;
+    if (this.#store.pendingCompaction !== undefined) this.#releaseWaiters(revision);
   }
 
   #finishCompactions(): void {
     this.#isCompacting = false;
-    const waiters = this.#compactionWaiters;
-    this.#compactionWaiters = [];
-    for (const done of waiters) done();
+    this.#hashTurns.startWaiting();
+    this.#releaseWaiters(Number.POSITIVE_INFINITY);
   }
 
-  #hashSlice(job: HashKvJob, done: (result: KeyValueHash | EtcdError) => void): void {
-    if (this.#isStopped) {
+  #releaseWaiters(finished: number): void {
+    const waiters = this.#compactionWaiters;
+    this.#compactionWaiters = waiters.filter(({ revision }) => revision > finished);
+    for (const { revision, done } of waiters) if (revision <= finished) done();
+  }
+
+  /** The result is undefined when the store was replaced under the job. */
+  #hashSlice(job: HashKvJob, done: (result: KeyValueHash | EtcdError | undefined) => void): void {
+    if (this.#isStopped || this.#isDamaged) {
       job.cancel();
+      if (this.#isDamaged) done(new EtcdError('corrupt'));
       return;
     }
-    if (job.maySweep && job.sweepRun?.isOpen !== true) this.#commit();
+    if (job.engine === 'sweep' && !job.done && job.sweepRun?.isOpen !== true) this.#commit();
     const endMs = this.#clock.monotonicMs() + HOUSEWORK_SLICE_MS;
     while (!job.step(HASH_STEP_RECORDS)) {
       if (this.#clock.monotonicMs() < endMs && job.sweepRun?.isBlocked !== true) continue;
@@ -242,8 +273,6 @@ export class Background {
       return;
     }
     job.sweepRun?.close();
-    if (job.result !== undefined) done(job.result);
-    // The store was replaced under the job: the new one has a hash of its own.
-    else this.hashKv(0, done);
+    done(job.result);
   }
 }

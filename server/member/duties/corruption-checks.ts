@@ -228,7 +228,10 @@ export class CorruptionChecks {
       others.map(async (peer): Promise<PeerHash> => {
         const { id } = peer;
         try {
-          return { id, answer: await this.#deps.askHash(peer, revision) };
+          const answer = await this.#deps.askHash(peer, revision);
+          // etcd 3.5 does not say which revision it has hashed.
+          if (answer.hashRevision === 0 || answer.hashRevision === revision) return { id, answer };
+          throw new Error(`asked for revision ${revision}, got the hash of ${answer.hashRevision}`);
         } catch (error) {
           this.#logger.warn('failed hash kv request', {
             'remote-peer-id': id.toString(16),

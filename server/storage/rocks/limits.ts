@@ -216,3 +216,6 @@ export const PRELOADS_MAX = 3;
 
 /** A smaller budget for flushes means under 384 MiB of memory, too little for a sweep's thread. */
 export const SWEEP_THREAD_FLUSH_BYTES_MIN: number = 12 * 1024 * 1024;
+
+/** A defragmentation waits this long for a compaction to start first; it retries far more often. */
+export const COMPACTION_TURN_WAIT_MS = 1000;

@@ -32,7 +32,12 @@ import { ImageFile, KeptImage, removeImage } from './generations/index-checkpoin
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
 import { flushBytesOn } from './generations/tuning.ts';
-import { COMMIT_POLL_MS, IMAGE_COMMIT_WAIT_MS, SWEEP_THREAD_FLUSH_BYTES_MIN } from './limits.ts';
+import {
+  COMMIT_POLL_MS,
+  COMPACTION_TURN_WAIT_MS,
+  IMAGE_COMMIT_WAIT_MS,
+  SWEEP_THREAD_FLUSH_BYTES_MIN,
+} from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { BlockLayout } from './records/block-layout.ts';
 import { MetaKeyScratch, STAT_KEY } from './records/meta-buckets.ts';
@@ -83,6 +88,8 @@ export class RocksBackend implements Backend {
   readonly #sweepsInThread: boolean;
   /** One of each runs at a time. */
   readonly #sweeps: { compaction?: BlockSweep; hash?: BlockSweep } = {};
+  /** A compaction was turned away because the database was being replaced. */
+  #isCompactionWaiting = false;
   readonly #metaKey: MetaKeyScratch;
   #isStaged: boolean;
   /** True when a transaction was written in part. */
@@ -201,7 +208,10 @@ export class RocksBackend implements Backend {
       return 'busy';
     }
     // A successor would miss its deletions.
-    if (rule.isCompaction && this.replacer.isChanging) return 'busy';
+    if (rule.isCompaction) {
+      this.#isCompactionWaiting = this.replacer.isChanging;
+      if (this.#isCompactionWaiting) return 'busy';
+    }
     const host: SweepHost = {
       canWrite: () => !this.#isStaged && layout === this.#state.layout,
       commit: (recordCount, payloadBytes) => {
@@ -356,7 +366,12 @@ export class RocksBackend implements Backend {
    * reads go on. A call during a defragmentation joins it. Failing leaves everything as it was
    * (GenerationBuildError).
    */
-  defragment(): Promise<void> {
+  async defragment(): Promise<void> {
+    // Otherwise defragmentations that follow each other would starve a compaction.
+    const endMs = performance.now() + COMPACTION_TURN_WAIT_MS;
+    while (this.#isCompactionWaiting && !this.replacer.isChanging && performance.now() < endMs) {
+      await sleep(COMMIT_POLL_MS);
+    }
     return this.replacer.defragment();
   }
 

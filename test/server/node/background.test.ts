@@ -205,6 +205,32 @@ describe('hashes', () => {
     expect(hash(1900)).toEqual([before]);
   });
 
+  it.each([1, 2, 8])('of %i clients without a pause do not starve a compaction', (clients) => {
+    time.lookMs = HOUSEWORK_SLICE_MS;
+    let left = 100 * clients;
+    const ask = () =>
+      background.hashKv(0, () => {
+        if (--left > 0 && world.store.pendingCompaction !== undefined) ask();
+      });
+    world.store.scheduleCompaction(1900);
+    background.compact();
+    for (let i = 0; i < clients; i++) ask();
+    for (let i = 0; i < 1000; i++) time.advance(PAUSE_MS);
+    expect(world.store.pendingCompaction).toBeUndefined();
+    expect(left).toBeGreaterThan(0);
+    // Nor did they wait for its end.
+    expect(left).toBeLessThan(98 * clients);
+  });
+
+  it('answer for the revision that was asked when the store is replaced meanwhile', () => {
+    const expected = hashKv(world.store, 1500);
+    time.lookMs = HOUSEWORK_SLICE_MS;
+    const results = hash(1500);
+    world.store.restore().run();
+    time.settle();
+    expect(results).toEqual([expected]);
+  });
+
   it('of bad revisions are refused through the callback', () => {
     compact(world.store, 1000);
     expect(hash(999)).toEqual(['compacted']);

@@ -31,7 +31,10 @@ const VALUE_BYTES = [0, 5, 5, 60, 300, 300, 1100, 1100, 5000, 20_000];
 const keyOf = (n: number) => `k${String(n).padStart(4, '0')}`;
 
 function restored(backend: Backend) {
-  const store = new MvccStore(backend, { valueCacheBytes: 0 });
+  const store = new MvccStore(backend, {
+    valueCacheBytes: 0,
+    engines: { compaction: 'sweep', hash: 'sweep' },
+  });
   store.restore().run();
   return store;
 }
@@ -128,7 +131,6 @@ class Model {
   }
 
   async finish(job) {
-    job.maySweep = true;
     const [writeAt, failAt] = [this.random.below(8), this.random.below(25)];
     for (let steps = 0; !job.done; await setImmediate()) {
       job.step(500);
@@ -231,7 +233,6 @@ it('merges the small blocks of a slow writer in a compaction', async () => {
     rocks.commit();
   }
   const job = store.scheduleCompaction(store.revision);
-  job.maySweep = true;
   for (; job.step(500) !== 'done'; await setImmediate()) rocks.commit();
   const counts = [];
   rocks.blockDirectory.walk(0, 0, ({ count }) => counts.push(count) > 0);
