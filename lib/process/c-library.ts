@@ -19,6 +19,15 @@ export interface CLibrary {
   ): number;
   setsockopt(fd: number, level: number, name: number, value: Uint8Array, length: number): number;
   bind(fd: number, address: Uint8Array, addressLength: number): number;
+  getsockname(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
+  getpeername(fd: number, address: Uint8Array, addressLength: Uint32Array): number;
+  shutdown(fd: number, how: number): number;
+  statvfs(path: string, fields: BigUint64Array): number;
+  fcntl(fd: number, command: number, value: number): number;
+  /** The list ends with null. */
+  execv(path: string, args: readonly (string | null)[]): number;
+  /** `_exit`: runs no handlers and joins no threads. */
+  exit(code: number): void;
   errno(): number;
 }
 
@@ -47,6 +56,13 @@ function loadLibrary(): CLibrary {
     sendto: own.func('long sendto(int, const uint8_t *, size_t, int, const uint8_t *, uint32_t)'),
     setsockopt: own.func('int setsockopt(int, int, int, const uint8_t *, uint32_t)'),
     bind: own.func('int bind(int, const uint8_t *, uint32_t)'),
+    getsockname: own.func('int getsockname(int, uint8_t *, uint32_t *)'),
+    getpeername: own.func('int getpeername(int, uint8_t *, uint32_t *)'),
+    shutdown: own.func('int shutdown(int, int)'),
+    statvfs: own.func('int statvfs(const char *, uint64_t *)'),
+    fcntl: own.func('int fcntl(int, int, int)'),
+    execv: own.func('int execv(const char *, const char **)'),
+    exit: own.func('void _exit(int)'),
     errno: () => koffi.errno(),
   };
 }

@@ -19,11 +19,13 @@ interface LockedPackage {
 
 /**
  * Named as dependencies by the packages that use them, and never loaded by a program that runs in a
- * container: what builds native code, and koffi, which sends messages to systemd.
+ * container: what builds native code.
  */
 const UNUSED: ReadonlySet<string> = new Set([
-  ...['prebuildify', 'napi-macros', 'node-addon-api', '@types/node'],
-  'koffi',
+  'prebuildify',
+  'napi-macros',
+  'node-addon-api',
+  '@types/node',
 ]);
 
 /** Parts of packages that are never loaded: sources of native code, types, documents, tests. */
@@ -97,7 +99,7 @@ function filesOf(root: string, path: string, architecture: Architecture): readon
     if (/(?:^|\/)node_modules(?:\/|$)/.test(file) || LEFT_OUT.test(file)) continue;
     if (/^prebuilds\//.test(file) && !file.startsWith(`prebuilds/${platform}/`)) continue;
     // The image has Debian's C library.
-    if (/[.-]musl\.node$/.test(file)) continue;
+    if (/[.-]musl\.node$|^musl_/.test(file)) continue;
     const source = join(directory, file);
     if (!statSync(source).isFile()) continue;
     entries.push({ kind: 'copy', path: `${APP_ROOT}/${path}/${file}`, mode: 0o644, source });

@@ -3,10 +3,11 @@
 // priority, is not started without room, and is ended before it fills the disk.
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { constants, setPriority } from 'node:os';
+import { constants } from 'node:os';
 import { extname, join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { makeDirectories } from '../../lib/process/files.ts';
+import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import { EXPORT_FREE_BYTES_MIN, EXPORT_LOOK_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
@@ -83,7 +84,8 @@ export class ProcessVerifier implements BaseVerifier {
     const fail = (error: unknown): void => end({ kind: 'unknown', reason: messageOf(error) });
     child.on('error', fail).once('message', end);
     child.once('spawn', () => {
-      lowerPriority(child);
+      if (child.pid !== undefined)
+        lowerPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.send(order);
     });
     const look = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_LOOK_MS);
@@ -114,13 +116,5 @@ export class ProcessVerifier implements BaseVerifier {
   /** What cannot be removed now is removed after the next verification. */
   async #clean(): Promise<void> {
     await rm(this.#deps.directory, { recursive: true, force: true }).catch(() => undefined);
-  }
-}
-
-function lowerPriority({ pid }: ChildProcess): void {
-  try {
-    if (pid !== undefined) setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
-  } catch {
-    // It has inherited a lower one, or has ended already.
   }
 }

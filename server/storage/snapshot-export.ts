@@ -2,11 +2,12 @@
 // to a file beside the store, which is removed once it is read or nobody wants it, and is not made
 // where there is no room. Only a few exports exist at once, and all end before the server does.
 
-import { open, rm, stat, statfs } from 'node:fs/promises';
+import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { freeBytesOf } from '../../lib/process/disk-space.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import {
   CLIENT_EXPORTS_MAX,
@@ -236,12 +237,6 @@ export class SnapshotExports {
     });
     abort.abort(new EtcdError('noSpaceForSnapshot'));
   }
-}
-
-/** Bytes that the disk of a directory has left. */
-export async function freeBytesOf(directory: string): Promise<number> {
-  const { bavail, bsize } = await statfs(directory);
-  return bavail * bsize;
 }
 
 /** What is still to be written of a file. */

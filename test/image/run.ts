@@ -175,10 +175,12 @@ function checkBinaries(root: string, { architecture }: Config): void {
   const files = readdirSync(join(root, 'opt'), { recursive: true, encoding: 'utf8' });
   const addons = files.filter((file) => /\.(?:node|so|wasm)$/.test(file));
   const packages = addons.map((file) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1]);
-  // npm installs the optional checksum addon only for the machine that builds the image.
-  const checksum =
-    wanted === parseArchitecture(arch()) ? [`@node-rs/crc32-linux-${arch()}-gnu`] : [];
-  const expected = [...checksum, ...PACKAGES_WITH_ADDONS];
+  // npm installs optional addons only for the machine that builds the image.
+  const optional =
+    wanted === parseArchitecture(arch())
+      ? [`@koromix/koffi-linux-${arch()}`, `@node-rs/crc32-linux-${arch()}-gnu`]
+      : [];
+  const expected = [...optional, ...PACKAGES_WITH_ADDONS];
   const isRight = packages.sort().join() === expected.join();
   check(`addons are those of ${expected.join(' and ')}: ${addons}`, isRight);
   for (const file of ['usr/local/bin/node', ...addons.map((each) => join('opt', each))]) {

@@ -3,10 +3,10 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
+import { freeBytesOf } from '../../../lib/process/disk-space.ts';
 import { EXPORT_FREE_BYTES_MIN } from '../../storage/limits.ts';
 import { StoreFatalError } from '../../storage/rocks/errors.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
-import { freeBytesOf } from '../../storage/snapshot-export.ts';
 
 /** Rejects only with StoreFatalError. */
 export async function upgradeStore(

@@ -5,6 +5,7 @@ import { must } from '../../../lib/base/assert.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
+import { freeBytesOf } from '../../../lib/process/disk-space.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { type ArchivedMember, Archiver } from '../../archive/archiver.ts';
@@ -16,7 +17,6 @@ import { RecentLog } from '../../archive/recent-log.ts';
 import type { Digest } from '../../archive/records.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
-import { freeBytesOf } from '../../storage/snapshot-export.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 

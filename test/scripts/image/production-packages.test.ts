@@ -47,7 +47,10 @@ describe('productionPackages', () => {
     expect(paths.filter((path) => path.endsWith('.node'))).toEqual([
       // npm installs only the binary of this machine.
       ...(process.platform === 'linux' && process.arch === 'x64'
-        ? [expect.stringMatching(/crc32\.linux-x64-gnu\.node$/)]
+        ? [
+            expect.stringMatching(/koffi-linux-x64\/linux_x64\//),
+            expect.stringMatching(/crc32\.linux-x64-gnu\.node$/),
+          ]
         : []),
       expect.stringMatching(/rocksdb\/prebuilds\/linux-x64\//),
       expect.stringMatching(/bcrypt\/prebuilds\/linux-x64\/.*\.glibc\.node$/),

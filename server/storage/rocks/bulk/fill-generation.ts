@@ -1,7 +1,6 @@
 // Fills an empty generation: from etcd's buckets, for a snapshot or the data of another etcd, or
 // from the live generation, for a defragmentation. It works in slices, on any thread.
 
-import { statfsSync } from 'node:fs';
 import { at } from '../../../../lib/base/assert.ts';
 import { META_BUCKETS } from '../../../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
@@ -14,6 +13,7 @@ import {
   type Revision,
   subOf,
 } from '../../../../lib/base/revision-key.ts';
+import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { BboltReader, type Pair } from '../../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../../bbolt/bbolt-writer.ts';
 import { Block } from '../../blocks/block.ts';
@@ -157,10 +157,7 @@ function bucketsOf(reader: BboltReader, names: readonly Uint8Array[]): BucketSou
  * On a disk that is nearly full already, the copy may take half of the rest.
  */
 function roomCheck(directory: string): () => void {
-  const freeBytes = (): number => {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
-  };
+  const freeBytes = (): number => diskSpaceSync(directory).freeBytes;
   const keptBytes = Math.min(COPY_FREE_BYTES_MIN, freeBytes() / 2);
   return () => {
     if (freeBytes() >= keptBytes) return;

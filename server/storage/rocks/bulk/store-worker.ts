@@ -1,10 +1,10 @@
 // The worker thread of store-thread.ts: it attaches to open databases and runs the tasks it is
 // sent.
 
-import { constants, getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { at, must } from '../../../../lib/base/assert.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
+import { lowerPriority } from '../../../../lib/process/priority.ts';
 import { Generation } from '../generations/generation.ts';
 import { THREAD_PRIORITY } from '../limits.ts';
 import { loadNativeCrc } from '../native-crc.ts';
@@ -38,7 +38,7 @@ function yieldToOthers(): void {
   // Elsewhere it would be the priority of the whole process.
   if (isYielding || process.platform !== 'linux') return;
   isYielding = true;
-  setPriority(Math.min(getPriority() + THREAD_PRIORITY, constants.priority.PRIORITY_LOW));
+  lowerPriority(0, THREAD_PRIORITY);
 }
 
 /** Tasks give up the bytes that they return. */

@@ -11,10 +11,11 @@
 // A defragmentation takes the file along.
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
-import { type FileHandle, link, open, rename, rm, statfs } from 'node:fs/promises';
+import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
+import { freeBytesOf } from '../../../../lib/process/disk-space.ts';
 import { syncDirectory } from '../../../../lib/process/files.ts';
 import { IMAGE_FILE, IMAGE_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
@@ -36,8 +37,7 @@ export class ImageFile {
 
   /** Undefined on a disk that is nearly full: what is left is for the data. */
   static async begin(directory: string): Promise<ImageFile | undefined> {
-    const { bavail, bsize } = await statfs(directory);
-    if (bavail * bsize < IMAGE_FREE_BYTES_MIN) return undefined;
+    if ((await freeBytesOf(directory)) < IMAGE_FREE_BYTES_MIN) return undefined;
     const file = path.join(directory, IMAGE_FILE);
     const image = new ImageFile(file, await open(temporaryOf(file), 'w', 0o600));
     try {

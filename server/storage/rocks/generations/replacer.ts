@@ -11,7 +11,9 @@ import type { Layout } from '../records/layout.ts';
 import { loadState, type StoredState } from '../records/stored-state.ts';
 import type { Generation } from './generation.ts';
 import type { GenerationDirectory } from './generation-directory.ts';
+import { namedGeneration } from './generation-directory.ts';
 import { linkImage } from './index-checkpoint.ts';
+import { generationNumber } from './pointer.ts';
 import { Successor } from './successor.ts';
 
 /** The backend whose database is replaced. */
@@ -28,6 +30,9 @@ export interface ReplacerHost {
   /** The live generation has other contents than the one before: staged writes are void. */
   startOver(state: StoredState): void;
 }
+
+/** It is unknown which generation the next start will find, so both must stay. */
+class SwitchError extends StoreFatalError {}
 
 export class Replacer {
   readonly #generations: GenerationDirectory;
@@ -139,20 +144,33 @@ export class Replacer {
       await successor.sync();
       await linkImage(this.#host.live().path, successor.generation.path);
       this.#checkSuccessor(successor);
+      await this.#commitTo(successor);
     } catch (cause) {
+      if (cause instanceof SwitchError) throw cause;
       this.#host.writeAlsoTo(undefined);
       await this.#generations.discard(successor.generation);
       throw asBuildError(cause);
-    }
-    await this.#makeCurrent(successor.generation);
-    if (successor.failure !== undefined) {
-      throw new StoreFatalError(`cannot write the store: ${messageOf(successor.failure)}`);
     }
     this.#host.writeAlsoTo(undefined);
     state.layout = layout;
     successor.accounting.follow(state.accounting.inUseBytes);
     state.accounting = successor.accounting;
     this.#switchTo(successor.generation);
+  }
+
+  /** Unless it throws SwitchError, a failure leaves the live generation named. */
+  async #commitTo(successor: Successor): Promise<void> {
+    const live = this.#host.live();
+    try {
+      await this.#makeCurrent(successor.generation);
+    } catch (error) {
+      // A full disk fails the write of the new pointer, before it replaces the old one.
+      const named = await namedGeneration(this.#generations.path);
+      throw named === generationNumber(live.path) ? asBuildError(error) : error;
+    }
+    if (successor.failure === undefined) return;
+    await this.#makeCurrent(live);
+    throw asBuildError(successor.failure);
   }
 
   async #replaceWith(prepare: () => Promise<Generation>): Promise<void> {
@@ -183,7 +201,7 @@ export class Replacer {
     try {
       await this.#generations.makeCurrent(generation);
     } catch (cause) {
-      throw new StoreFatalError(`cannot switch the store: ${messageOf(cause)}`, { cause });
+      throw new SwitchError(`cannot switch the store: ${messageOf(cause)}`, { cause });
     }
   }
 

@@ -3,10 +3,10 @@
 // The binding can set the size of a memtable only through a preset that also compresses the older
 // tables with zstd. That costs processor time, so it is used only where memory or disk is small.
 
-import { statfsSync } from 'node:fs';
 import path from 'node:path';
 import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
+import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import {
   BACKGROUND_THREADS,
   FLUSH_BYTES_MIN,
@@ -58,8 +58,7 @@ export function openOptionsOf(flushBytes: number): OpenOptions {
 /** 0 where it is not known. */
 function diskBytesOf(directory: string): number {
   try {
-    const { blocks, bsize } = statfsSync(directory);
-    return blocks * bsize;
+    return diskSpaceSync(directory).totalBytes;
   } catch {
     const parent = path.dirname(directory);
     return parent === directory ? 0 : diskBytesOf(parent);

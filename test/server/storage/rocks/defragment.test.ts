@@ -3,7 +3,7 @@
 // turn of the loop puts, deletes and commits; the same writes go to a backend in memory, and both
 // are compared before and after a restart. A failure means the copy and the writes raced.
 
-import { readdir } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Backend, RevisionRecord } from '../../../../lib/base/backend.ts';
@@ -192,4 +192,31 @@ describe('defragment', () => {
     await finished;
     expect(store.getRevision(2, 0)?.length).toBe(VALUE.length);
   });
+});
+
+it('leaves the old store in use when the pointer to the new one cannot be written', async () => {
+  const directory = await temporaryDirectory();
+  const [store, model] = [await openStore(directory), new MemoryBackend()];
+  const workload = new Workload([store, model], 1);
+  workload.fill();
+  await mkdir(`${directory}/CURRENT.tmp`);
+  await expect(store.defragment()).rejects.toThrow(GenerationBuildError);
+  await workload.turn();
+  await store.close();
+  expect(contentOf(await openStore(directory))).toEqual(contentOf(model));
+});
+
+it('lets a compaction start between two defragmentations', async () => {
+  const store = await openStore(await temporaryDirectory());
+  new Workload([store], 1).fill();
+  let rounds = 0;
+  let sweep = 'busy';
+  const defragmenting = (async () => {
+    for (; rounds < 5 && sweep === 'busy'; rounds++) await store.defragment();
+  })();
+  const rule = { revision: 1, compactRevision: -1, isCompaction: true, crc: 0 };
+  for (; sweep === 'busy'; await setImmediate()) sweep = store.openSweep(rule);
+  expect(rounds).toBe(1);
+  sweep.close();
+  await defragmenting;
 });

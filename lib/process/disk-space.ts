@@ -1,0 +1,41 @@
+// Measures the size and the free space of a file system.
+import { type StatsFs, statfsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { cLibrary } from './c-library.ts';
+import { USUAL_FRAGMENT_BYTES } from './limits.ts';
+
+export interface DiskSpace {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
+/** Room for Linux's struct statvfs, whose second field is f_frsize. */
+const STATVFS_WORDS = 32;
+const FUSE_TYPE = 0x65735546;
+
+export async function freeBytesOf(directory: string): Promise<number> {
+  return spaceOf(directory, await statfs(directory)).freeBytes;
+}
+
+export function diskSpaceSync(directory: string): DiskSpace {
+  return spaceOf(directory, statfsSync(directory));
+}
+
+/**
+ * Blocks are counted in units of `frsize`, which Node does not return. It differs from `bsize`, the
+ * preferred size of a transfer, on FUSE file systems such as virtiofs.
+ */
+export function spaceOf(directory: string, { type, bsize, blocks, bavail }: StatsFs): DiskSpace {
+  const unitBytes = type === FUSE_TYPE ? fragmentBytesOf(directory, bsize) : bsize;
+  return { totalBytes: blocks * unitBytes, freeBytes: bavail * unitBytes };
+}
+
+function fragmentBytesOf(directory: string, bsize: number): number {
+  const fields = new BigUint64Array(STATVFS_WORDS);
+  try {
+    cLibrary().statvfs(directory, fields);
+  } catch {
+    // The fields stay zero without the C library.
+  }
+  return Number(fields[1]) || Math.min(bsize, USUAL_FRAGMENT_BYTES);
+}
