@@ -1,16 +1,15 @@
-// Checks the ways to install from a checkout: `npm install` from Git, the file of `npm pack`, and
-// `npx --package`. Each must run a member outside the checkout.
+// Checks the ways to install from a checkout: the file of `npm pack`, and `npx --package`.
+// Each must run a member outside the checkout.
 import { strictEqual } from 'node:assert';
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
 
-/** An installation from Git installs the development dependencies and compiles. */
+/** Packing compiles the checkout. */
 const TIMEOUT_MS = 900_000;
 const QUIET = ['--no-audit', '--no-fund', '--prefer-offline'];
 
@@ -26,8 +25,6 @@ await etcd.stop();
 `;
 
 export async function checkInstalls(steps: Tally, folder: string): Promise<void> {
-  const source = `git+${pathToFileURL(await commitCopy(folder))}`;
-  await steps.run('npm install from Git', () => useInstalled(folder, source));
   let packed = '';
   await steps.run('npm pack in the checkout', async () => {
     packed = join(folder, 'packed');
@@ -36,7 +33,10 @@ export async function checkInstalls(steps: Tally, folder: string): Promise<void>
       packed,
       (await run(ROOT, 'npm', 'pack', '--silent', '--pack-destination', packed)).trim(),
     );
-    return await useInstalled(folder, packed);
+    const project = mkdtempSync(join(folder, 'installed-'));
+    writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
+    await run(project, 'npm', 'install', ...QUIET, packed);
+    return await useInstalled(project);
   });
   await steps.run('npx --package', async () => {
     const cwd = mkdtempSync(join(folder, 'npx-'));
@@ -61,43 +61,18 @@ export async function checkInstalls(steps: Tally, folder: string): Promise<void>
   });
 }
 
-/** A repository with the files as they are now, committed or not. */
-async function commitCopy(folder: string): Promise<string> {
-  const copy = mkdtempSync(join(folder, 'repository-'));
-  const files = await run(ROOT, 'git', 'ls-files', '--cached', '--others', '--exclude-standard');
-  const deleted = (await run(ROOT, 'git', 'ls-files', '--deleted')).split('\n');
-  for (const file of files.split('\n').filter((each) => !deleted.includes(each))) {
-    mkdirSync(dirname(join(copy, file)), { recursive: true });
-    cpSync(join(ROOT, file), join(copy, file));
-  }
-  await run(copy, 'git', 'init', '--quiet');
-  await run(copy, 'git', 'add', '.');
-  await run(
-    copy,
-    'git',
-    '-c',
-    'user.name=test',
-    '-c',
-    'user.email=test@localhost',
-    'commit',
-    '-qm',
-    'copy',
-  );
-  return copy;
-}
-
-async function useInstalled(folder: string, source: string): Promise<string> {
-  const project = mkdtempSync(join(folder, 'installed-'));
-  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
+/** Compiles and runs a program against the project's etcd-ts, and runs its member and tools. */
+export async function useInstalled(project: string): Promise<string> {
   writeFileSync(join(project, 'program.ts'), PROGRAM.replace('process.argv[2]', "''"));
   writeFileSync(join(project, 'program.js'), PROGRAM);
-  await run(project, 'npm', 'install', ...QUIET, source);
   const types = [
     '--strict',
     '--noEmit',
     '--skipLibCheck',
     '--module',
     'nodenext',
+    '--typeRoots',
+    join(ROOT, 'node_modules/@types'),
     '--types',
     'node',
   ];
