@@ -28,9 +28,9 @@ export const NUMBER: Kind = kind(
   (value) => typeof value === 'number' && !Number.isNaN(value),
 );
 /** The encoders drop a fraction. */
-export const FINITE: Kind = kind('a finite number', Number.isFinite);
+export const FINITE: Kind = kind('an integer or a fraction', Number.isFinite);
 export const TTL: Kind = kind(
-  'a positive number',
+  'a positive integer or fraction',
   (value) => Number.isFinite(value) && Number(value) > 0,
 );
 /** Lease IDs are signed, member IDs unsigned. */

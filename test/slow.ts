@@ -29,6 +29,8 @@ const SUITES: Readonly<Record<string, readonly [about: string, ...Command[]]>> =
   e2e: ["etcd's end-to-end tests", BUILD, script('compat/e2e')],
   kubernetes: ['the operator on a real Kubernetes', BUILD, script('kubernetes/run')],
   package: ['the npm package, installed elsewhere', BUILD, script('package/run')],
+  installs: ['an installation from Git with npm, pnpm and Yarn', script('package/from-git')],
+  releases: ["earlier releases' tests against the package", BUILD, script('release/run')],
   image: ['the container image', BUILD, ['dist/scripts/build-image.js'], script('image/run')],
 };
 

@@ -1,0 +1,30 @@
+// Tests of earlier releases that must fail against today's package. One that passes is an error.
+import type { Release } from '../support/releases.ts';
+
+export interface Exception {
+  /** The test's full name. */
+  readonly test: string;
+  /** Words of the line in CHANGELOG.md that tells users of the difference. */
+  readonly changelog: string;
+}
+
+export const EXCEPTIONS: Readonly<Record<Release, readonly Exception[]>> = {
+  '0.1.0': [
+    { test: 'whenCreated ends at its deadline', changelog: 'delays only a new stream' },
+    { test: 'whenCreated ends at its signal', changelog: 'delays only a new stream' },
+    {
+      test: 'an informer shows transactions whole, drops invalid values, and syncs past writes elsewhere',
+      changelog: 'An `Informer` keeps the last valid value',
+    },
+  ],
+  '0.2.0': [
+    {
+      test: 'refuses with "did you mean startRevision"',
+      changelog: 'options shared between calls',
+    },
+    { test: 'refuses with "modRevision must be"', changelog: "`compareMod(key, '=', undefined)`" },
+  ],
+};
+
+/** Not run: it replaces a method of a private class, which the package does not expose. */
+export const NEEDS_SOURCES = 'ends alone when its store fails';
