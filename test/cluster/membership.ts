@@ -6,7 +6,7 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { PEER_URLS_MAX } from '../../server/member/parts/limits.ts';
 import { lastLines } from '../support/attempt.ts';
-import { invariant } from '../support/failure.ts';
+import { inTime, invariant } from '../support/failure.ts';
 import { withTimeout } from '../support/member-process.ts';
 import type { Tally } from '../support/tally.ts';
 import { SteadyLoad } from './steady-load.ts';
@@ -109,8 +109,7 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
   await retried('a leader', () => cluster.leader());
   await refusalOfNewConnection(cluster);
   await delay(HEALTH_WAIT_MS);
-  const leader = await cluster.leader();
-  const [down, up] = await cluster.followers();
+  const [leader, down, up] = await cluster.leaderFirst();
   if (down === undefined || up === undefined) throw new Error('no followers');
   const [upId, downId] = [await idOf(up), await idOf(down)];
   await down.kill();
@@ -122,8 +121,7 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
 
 /** A member is connected, but not for long enough. It may take longer than that to be ready. */
 async function refusalOfNewConnection(cluster: TestCluster): Promise<void> {
-  const leader = await cluster.leader();
-  const [follower] = await cluster.followers();
+  const [leader, follower] = await cluster.leaderFirst();
   if (follower === undefined) throw new Error('no followers');
   const id = await idOf(follower);
   await follower.kill();
@@ -230,8 +228,7 @@ async function changeAddress(cluster: TestCluster): Promise<string> {
 async function removedStops(cluster: TestCluster): Promise<string> {
   await cluster.found('ours', ['a', 'b', 'c', 'd']);
   await delay(HEALTH_WAIT_MS);
-  const leader = await cluster.leader();
-  const [asleep, awake] = await cluster.followers();
+  const [leader, asleep, awake] = await cluster.leaderFirst();
   if (asleep === undefined || awake === undefined) throw new Error('no followers');
   // One hears of its removal as it happens.
   const { process } = awake;
@@ -241,27 +238,24 @@ async function removedStops(cluster: TestCluster): Promise<string> {
   expect(exit?.code === 0, `the removed member ended with ${exit?.code}`);
   expect(/permanently removed from the cluster/.test(process.log), lastLines(process.log));
   // It does not come back,
-  await expectRefusedStart(cluster, awake);
+  await expectRefusedStart(awake);
   // and one that slept finds out when it wakes.
   const asleepId = await idOf(asleep);
   await asleep.kill();
   await removeThrough(leader, asleepId);
-  await expectRefusedStart(cluster, asleep);
+  await expectRefusedStart(asleep);
   await leader.client.kv.put('after', 'both');
   return '';
 }
 
-async function expectRefusedStart(cluster: TestCluster, member: TestMember): Promise<void> {
-  const started = cluster.restart(member).catch(() => undefined);
-  await retried(
-    `${member.name} ends`,
-    async () => {
-      await started;
-      expect(!member.isRunning, 'it goes on');
-    },
-    END_TIMEOUT_MS,
-  );
-  expect(/permanently removed|has been removed/.test(member.log), lastLines(member.log));
+async function expectRefusedStart(member: TestMember): Promise<void> {
+  const started = await member.launch(`${member.name}=${member.peerUrl}`, 'new');
+  const exit = await withTimeout(started.exited, END_TIMEOUT_MS);
+  const end = lastLines(started.log);
+  inTime(exit !== undefined, `${member.name} goes on\n${end}`);
+  // With any other code, systemd would restart it for ever.
+  expect(exit.code === 0, `${member.name} ended with ${exit.code}\n${end}`);
+  expect(started.log.includes('permanently removed'), `${member.name} gave no reason\n${end}`);
 }
 
 async function emptyDisk(cluster: TestCluster): Promise<string> {

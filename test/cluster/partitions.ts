@@ -37,8 +37,7 @@ async function blackholePort(cluster: TestCluster): Promise<string> {
   const network = new PeerNetwork(new Prng(1));
   try {
     await foundBehind(cluster, network, ['a', 'b', 'c']);
-    const leader = await cluster.leader();
-    const [follower] = await cluster.followers();
+    const [leader, follower] = await cluster.leaderFirst();
     if (follower === undefined) throw new Error('no follower');
     const entries = `${leader.name}>${follower.name} GET /raft/stream/msgapp`;
     const answers = `${follower.name}>${leader.name} POST /raft`;
@@ -74,8 +73,7 @@ async function blackholePort(cluster: TestCluster): Promise<string> {
 async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Promise<string> {
   const network = new PeerNetwork(new Prng(1));
   await foundBehind(cluster, network, ['a', 'b', 'c']);
-  const leader = await cluster.leader();
-  const [follower] = await cluster.followers();
+  const [leader, follower] = await cluster.leaderFirst();
   if (follower === undefined) throw new Error('no follower');
   const others = cluster.members.filter((member) => member !== follower);
   const load = await SteadyLoad.start({

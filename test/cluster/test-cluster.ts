@@ -393,8 +393,13 @@ export class TestCluster {
   }
 
   async followers(): Promise<readonly TestMember[]> {
+    return (await this.leaderFirst()).slice(1);
+  }
+
+  /** From one look: after an election between two looks, the old leader would be a follower too. */
+  async leaderFirst(): Promise<readonly [TestMember, ...TestMember[]]> {
     const leader = await this.leader();
-    return this.running.filter((member) => member !== leader);
+    return [leader, ...this.running.filter((member) => member !== leader)];
   }
 
   async moveLeader(to: TestMember): Promise<void> {
