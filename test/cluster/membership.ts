@@ -33,6 +33,9 @@ export async function runMembership(tally: Tally): Promise<void> {
   await tally.runBeside('a removed member stops and cannot come back', () =>
     TestCluster.run([], removedStops),
   );
+  await tally.runBeside('a member is added with the URL of a removed one that still runs', () =>
+    TestCluster.run([], reuseUrl),
+  );
   await tally.runBeside('an empty disk under a known name is refused', () =>
     TestCluster.run([], emptyDisk),
   );
@@ -256,6 +259,19 @@ async function expectRefusedStart(member: TestMember): Promise<void> {
   // With any other code, systemd would restart it for ever.
   expect(exit.code === 0, `${member.name} ended with ${exit.code}\n${end}`);
   expect(started.log.includes('permanently removed'), `${member.name} gave no reason\n${end}`);
+}
+
+async function reuseUrl(cluster: TestCluster): Promise<string> {
+  await cluster.found('ours', ['a', 'b', 'c']);
+  await delay(HEALTH_WAIT_MS);
+  const [leader, removed] = await cluster.leaderFirst();
+  const { exited } = removed.process;
+  await removeThrough(leader, await idOf(removed));
+  await leader.client.cluster.memberAdd([removed.peerUrl], { isLearner: true });
+  inTime((await withTimeout(exited, END_TIMEOUT_MS)) !== undefined, 'the removed member goes on');
+  invariant(!leader.log.includes('permanently removed'), 'the leader takes itself for removed');
+  await leader.client.kv.put('after', 'the change');
+  return '';
 }
 
 async function emptyDisk(cluster: TestCluster): Promise<string> {

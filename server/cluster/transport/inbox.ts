@@ -18,8 +18,12 @@ const FROM_REMOVED: InboxOutcome = {
   kind: 'forbidden',
   reason: 'cannot process message from removed member',
 };
+/**
+ * etcd answers 403, which stops the sender: a healthy leader, when a member is added with the URL
+ * of a removed one that has yet to exit.
+ */
 const TO_OTHER: InboxOutcome = {
-  kind: 'forbidden',
+  kind: 'failed',
   reason: 'cannot process message to mismatch member',
 };
 

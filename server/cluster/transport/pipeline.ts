@@ -53,7 +53,7 @@ export class Pipeline {
     const body = encodeMessage(message);
     this.#post(body).then(
       () => this.#succeeded(body.length),
-      (error: unknown) => this.#failed(error),
+      (error: unknown) => this.#failed(error, message.from),
     );
   }
 
@@ -87,7 +87,7 @@ export class Pipeline {
     this.#startWorker();
   }
 
-  #failed(error: unknown): void {
+  #failed(error: unknown, from: bigint): void {
     this.#busyCount--;
     if (this.#isStopped) return;
     const { id, status, raft, metrics, onRemovedHere } = this.#peer;
@@ -95,7 +95,9 @@ export class Pipeline {
     status.deactivate({ source: 'pipeline', action: 'write', reason });
     raft.reportUnreachable(id);
     metrics.sentFailures.inc();
-    if (error instanceof MemberRemovedError) onRemovedHere();
+    // A forwarded request keeps its first sender, which may be the removed one.
+    if (error instanceof MemberRemovedError && from === this.#peer.identity.localId)
+      onRemovedHere();
     this.#startWorker();
   }
 }

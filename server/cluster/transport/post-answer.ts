@@ -33,7 +33,9 @@ export function checkPostAnswer(answer: PeerAnswer, { to, url, identity, logger 
     case 204:
       return;
     case 403:
-      throw new MemberRemovedError();
+      // It is also the answer of a proxy, and of etcd to a message for another member.
+      if (answerText(answer).includes('from removed member')) throw new MemberRemovedError();
+      throw new Error(`forbidden to post to "${url}": ${answerText(answer)}`);
     case 412: {
       const reason = answerText(answer);
       if (reason === INCOMPATIBLE_VERSION) {

@@ -133,13 +133,18 @@ describe('sending', () => {
   it('answers a sender it did not know at the addresses the sender named', async () => {
     const b = await TestMember.start(2n);
     const c = await TestMember.start(3n);
+    let isCalled = false;
+    c.server.on('request', () => {
+      isCalled = true;
+    });
     const d = await TestMember.start(1n, { localPeerUrls: [c.url] });
     d.transport.addPeer(2n, [b.url]);
     d.transport.send([heartbeat(1)]);
     await b.raft.received(1);
     b.transport.send([message({ type: MessageType.heartbeatResp, from: 2n, to: 1n, term: 1 })]);
-    // c stands at the address that d gave as its own, and stops it: it has another id.
-    await until(() => b.removedHere === 1);
+    // c stands at the address that d gave as its own, and refuses: it has another id.
+    await until(() => b.raft.unreachable.includes(1n));
+    expect([isCalled, b.removedHere]).toEqual([true, 0]);
     expect(c.raft.messages).toEqual([]);
   });
 });
