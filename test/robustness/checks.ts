@@ -62,6 +62,8 @@ export async function checkMember(
   if (revision < told)
     wrong.push(`the store is at revision ${revision}, clients were told ${told}`);
   wrong.push(...history.compare(found));
+  // A call that fails below must not hide a loss.
+  if (wrong.length > 0) return { wrong: wrong.slice(0, WRONG_SHOWN), revision };
   wrong.push(...(await checkPast(input)));
   wrong.push(...(await checkLease(input)));
   wrong.push(...(await follower.catchUp(revision, CATCH_UP_TIMEOUT_MS)));

@@ -9,6 +9,7 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { createPutRequest } from '../../lib/proto/gen/rpc.ts';
+import { until } from '../kubernetes/until.ts';
 import { EtcdCalls } from '../support/etcd-calls.ts';
 import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
@@ -110,6 +111,8 @@ export class CrashLoop {
         lease: this.#lease,
       });
       const before = this.#history.writeCount;
+      // A round without an acknowledged write would check nothing.
+      await until('a first write', () => this.#history.writeCount > before);
       await delay(50 + this.#random.below(1200));
       const fatal = member.log.includes('"level":"fatal"');
       await member.kill();

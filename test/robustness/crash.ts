@@ -1,5 +1,5 @@
 // Owns the suite of crashes and damage: which parts run, with how many rounds. CRASH_ROUNDS (0: no
-// loop) and CRASH_SEED change it.
+// loop) and CRASH_SEED change it. The argument `kills` runs only the loops.
 
 import { printLine } from '../../lib/process/output.ts';
 import { Tally } from '../support/tally.ts';
@@ -16,7 +16,7 @@ printLine(`CRASH_ROUNDS=${ROUNDS} CRASH_SEED=${SEED}`);
 
 if (ROUNDS > 0) await crashLoops();
 // Images mostly wait for the next one to be written.
-await Promise.all([damages(), runImages(tally, SEED)]);
+if (process.argv[2] !== 'kills') await Promise.all([damages(), runImages(tally, SEED)]);
 await tally.finish();
 
 async function damages(): Promise<void> {

@@ -243,7 +243,12 @@ async function directoryForbidden(scenario: Scenario): Promise<string> {
   if (process.getuid?.() === 0) {
     // Permissions mean nothing to root.
     chownSync(scenario.dataDir, NOBODY, NOBODY);
-    prefix = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
+    // The checkout and Node may be in a home directory that others cannot enter: the user may read
+    // everything, and still write nothing.
+    const reading = ['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search'];
+    prefix = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', ...reading];
+    // Without this, access(2) ignores the capability.
+    prefix.push('--securebits=+no_setuid_fixup');
   }
   const member = scenario.launch({ prefix });
   const exit = await withTimeout(member.exited, END_TIMEOUT_MS);

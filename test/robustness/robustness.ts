@@ -30,7 +30,8 @@ import { Watchers } from './watchers.ts';
 const USAGE = `Plays a cluster under faults and checks its history: npm run test:slow -- robustness [options]
 
   --seconds N   how long at least (default: 600)
-  --seed N      which requests and faults`;
+  --seed N      which requests and faults
+  --short       start with a killed and a cut-off leader, not with the commit's share of all faults`;
 
 const NAMES = ['a', 'b', 'c'];
 const SMALL = 'c';
@@ -230,12 +231,16 @@ async function mountSmall(directory: string): Promise<boolean> {
 }
 
 async function main(): Promise<void> {
-  const values = scriptOptions(USAGE, { seconds: { type: 'string' }, seed: { type: 'string' } });
+  const values = scriptOptions(USAGE, {
+    seconds: { type: 'string' },
+    seed: { type: 'string' },
+    short: { type: 'boolean' },
+  });
   const seed = Number(values.seed ?? Date.now() % 1_000_000);
   const seconds = Number(values.seconds ?? 600);
-  printLine(`--seconds ${seconds} --seed ${seed}`);
+  printLine(`--seconds ${seconds} --seed ${seed}${values.short === true ? ' --short' : ''}`);
   const tally = new Tally('robustness');
-  const first = await faultsOfToday();
+  const first = values.short === true ? FAULTS.slice(0, 2) : await faultsOfToday();
   await tally.tell(`${seconds} s of faults`, (steps) => play({ seed, seconds, first, steps }));
   await tally.finish();
   process.exit();
