@@ -5,7 +5,13 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
-import { ERROR_TABLE, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
+import {
+  ERROR_TABLE,
+  type EtcdErrorCode,
+  GrpcStatus,
+  isEtcdError,
+  OUT_OF_SERVICE,
+} from '../lib/base/errors.ts';
 import { API_VERSION } from './api-version.ts';
 import { checkOptions } from './arguments.ts';
 import {
@@ -137,8 +143,8 @@ export class Caller {
 
   /**
    * The answers of a stream that only reads. Until the first one it is opened again: with a new
-   * token, and once for each endpoint while members are unavailable. With `search`, members that have
-   * a leader are tried first.
+   * token, and once for each endpoint while members are unavailable. With `search`, members that
+   * have a leader are tried first.
    */
   async *responses<Request, Response>(
     method: Method<Request, Response>,
@@ -379,5 +385,6 @@ function dialFailuresOf({ dialFailure }: Connection): readonly DialFailure[] {
 function wasNotSeen(failure: CallFailure): boolean {
   if (!isUnavailable(failure)) return false;
   const { message } = failure;
+  if (message === OUT_OF_SERVICE) return true;
   return message.startsWith('No connection established') || message === 'Stream refused by server';
 }

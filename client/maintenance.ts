@@ -1,5 +1,14 @@
 // Owns what is asked of single members, and of the cluster as a whole apart from its data.
+
 import { GrpcStatus } from '../lib/base/errors.ts';
+import {
+  type DiskStatusResponse,
+  decodeDiskStatusResponse,
+  decodeScrubResponse,
+  encodeDiskStatusRequest,
+  encodeScrubRequest,
+  type ScrubResponse,
+} from '../lib/proto/gen/disk.ts';
 import {
   AlarmAction,
   type AlarmMember,
@@ -54,6 +63,12 @@ const MOVE_LEADER = writing(
   decodeMoveLeaderResponse,
 );
 const DOWNGRADE = writing(`${SERVICE}/Downgrade`, encodeDowngradeRequest, decodeDowngradeResponse);
+const DISK_STATUS = reading(
+  '/etcdtspb.Disk/Status',
+  encodeDiskStatusRequest,
+  decodeDiskStatusResponse,
+);
+const SCRUB = reading('/etcdtspb.Disk/Scrub', encodeScrubRequest, decodeScrubResponse);
 
 /** Calls that name no endpoint go to any member. */
 export interface MemberCallOptions extends CallOptions {
@@ -132,6 +147,30 @@ export class Maintenance {
     checkOptions(options, CALL_OPTIONS);
     const patient = { timeoutMs: Number.POSITIVE_INFINITY, ...options };
     return this.#caller.unaryAt(endpoint, DEFRAGMENT, {}, patient);
+  }
+
+  /**
+   * Stalls, damage, the last scrub and the last repair of a member's disk. Only etcd-ts has it.
+   * @example
+   * ```ts
+   * const { damage, lastScrubMs } = await client.maintenance.diskStatus(endpoint);
+   * ```
+   */
+  diskStatus(endpoint: string, options: CallOptions = {}): Promise<DiskStatusResponse> {
+    return this.#caller.unaryAt(endpoint, DISK_STATUS, {}, options);
+  }
+
+  /**
+   * Verifies all files of a member now. There is no timeout by default. Only etcd-ts has it.
+   * @example
+   * ```ts
+   * const { findings } = await client.maintenance.scrub(endpoint);
+   * ```
+   */
+  async scrub(endpoint: string, options: CallOptions = {}): Promise<ScrubResponse> {
+    checkOptions(options, CALL_OPTIONS);
+    const patient = { timeoutMs: Number.POSITIVE_INFINITY, ...options };
+    return this.#caller.unaryAt(endpoint, SCRUB, {}, patient);
   }
 
   /**

@@ -28,3 +28,7 @@ export const DEVIATION_SECONDS_MAX = 0.1;
 
 /** A member under the load of a check may take long to print its metrics. */
 export const METRICS_ANSWER_MS = 10_000;
+
+/** `member replace` retries a refused change for twice the 5 s that new connections need. */
+export const REPLACE_TRIES = 10;
+export const REPLACE_WAIT_MS = 1000;

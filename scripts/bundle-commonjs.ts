@@ -1,5 +1,6 @@
 // Owns CommonJS bundles: what bin/etcd and bin/etcdctl start, and the npm package. A few files
 // that are read synchronously cost far less time and memory than hundreds of modules.
+
 import { resolve } from 'node:path';
 import { build, type RolldownOutput } from 'rolldown';
 
@@ -11,6 +12,7 @@ export const SERVER_ENTRY: Entries = { etcd: 'server/cli/main.ts' };
 /** Threads and processes that a member starts by name, from the directory of its own code. */
 export const WORKER_ENTRIES: Entries = {
   'store-worker': 'server/storage/rocks/bulk/store-worker.ts',
+  'watchdog-worker': 'server/cli/watchdog-worker.ts',
   'verify-base': 'server/archive/verify-base.ts',
 };
 

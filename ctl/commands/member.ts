@@ -62,6 +62,21 @@ export const memberCommand: Command = {
       run: list,
     },
     { use: 'promote <memberID>', short: 'Promotes a learner to a voter', run: promote },
+    {
+      use: 'replace <memberName> --data-dir <directory>',
+      short: 'Replaces a stopped member whose data is damaged or lost (etcd-ts only)',
+      long: `Replaces a stopped member whose data is damaged or lost. Run it on the member's machine, with the endpoints of the others. It removes the member, adds a learner with the same peer URLs and sets the old files aside. Started with its usual flags, the member then catches up and becomes a voter again.`,
+      flags: [
+        { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
+        {
+          name: 'wal-dir',
+          kind: 'text',
+          initial: '',
+          usage: 'WAL directory of the member, if it has its own',
+        },
+      ],
+      run: async (invocation) => (await import('./member-replace.ts')).replaceMember(invocation),
+    },
   ],
 };
 

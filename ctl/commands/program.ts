@@ -21,6 +21,7 @@ import { moveLeaderCommand } from './move-leader.ts';
 import { optionsCommand } from './options.ts';
 import { putCommand } from './put.ts';
 import { roleCommand } from './role.ts';
+import { scrubCommand } from './scrub.ts';
 import { snapshotCommand } from './snapshot.ts';
 import { limitCommand, quotaCommand } from './tenants.ts';
 import { topCommand } from './top.ts';
@@ -45,6 +46,7 @@ export const ETCDCTL: Command = {
     endpointCommand,
     alarmCommand,
     defragCommand,
+    scrubCommand,
     snapshotCommand,
     moveLeaderCommand,
     downgradeCommand,

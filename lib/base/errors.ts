@@ -147,6 +147,12 @@ export const ERROR_TABLE = {
   ],
 } as const;
 
+/**
+ * The message with which a member that is out of service refuses a call unseen. etcd:
+ * client/v3/retry.go sends even a write to the next endpoint after exactly this text.
+ */
+export const OUT_OF_SERVICE = 'there is no connection available';
+
 /** The name of one of etcd's errors, such as `'leaseNotFound'`. */
 export type EtcdErrorCode = keyof typeof ERROR_TABLE;
 

@@ -1,5 +1,6 @@
 // Owns the fields of the log line "starting an etcd server": the configuration as it counts, under
 // etcd's keys.
+
 import { arch, availableParallelism, platform } from 'node:os';
 import { join } from 'node:path';
 import { formatDurationNs } from '../../lib/base/duration.ts';
@@ -54,6 +55,9 @@ export function configFields(config: ServerConfig): LogFields {
     'corrupt-check-time-interval': duration(config.corruptCheckTimeMs),
     'compact-check-time-interval': duration(config.compactHashCheckTimeMs),
     'corrupt-auto-recover': config.corruptAutoRecover,
+    'disk-stall-timeout': duration(config.disk.stallTimeoutMs),
+    'disk-repair': config.disk.repair,
+    'scrub-interval': duration(config.disk.scrubIntervalMs),
     ...autoCompactionFields(config.autoCompaction),
     // No flag changes it: the v2 store's files are written for older members, and nothing else of
     // it is left.

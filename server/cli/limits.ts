@@ -14,3 +14,9 @@ export const HEAP_LOOK_MS = 500;
 
 /** Terms of a failpoint are a line. */
 export const FAILPOINT_TERMS_BYTES_MAX = 4096;
+
+/** How often the event loop signals the watchdog, and the watchdog checks. */
+export const WATCHDOG_BEAT_MS = 250;
+
+/** A shorter block of the event loop may be a garbage collection on a busy machine. */
+export const BLOCKED_MS_MIN = 2000;

@@ -1,7 +1,9 @@
 // Owns a member that has a process to itself: on disk, stopped by signals, watched by systemd, and
 // ending the process when it ends. etcd: server/etcdmain/etcd.go.
+
 import { RELEASE } from '../../lib/base/release.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
+import { exitNow, restartProcess } from '../../lib/process/end-process.ts';
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import type { ServerConfig } from '../config/config.ts';
@@ -10,11 +12,14 @@ import { stopOnSignal } from '../host/signals.ts';
 import { connectServiceManager } from '../host/systemd.ts';
 import type { Logging } from '../log/logging.ts';
 import { openStorage } from '../member/boot/open-storage.ts';
+import { DiskStallError } from '../member/disk/disk-health.ts';
+import { requestRepair } from '../member/disk/repair-request.ts';
 import { RunningServer } from '../member/serve.ts';
 import { checkCertificates } from '../member/sockets/check-certificates.ts';
 import { checkListeners } from '../member/sockets/check-listeners.ts';
 import { configFields } from './config-print.ts';
 import { openFailpointServer } from './failpoint-server.ts';
+import { startWatchdog } from './watchdog.ts';
 
 /**
  * Runs a member until it is told to stop. Resolves once it serves; rejects when it cannot start.
@@ -34,15 +39,34 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
   await checkListeners(config);
   for (const problem of checkCertificates(config)) logger.warn(problem);
   const manager = connectServiceManager(process.env, PROCESS_SCHEDULER, logger);
+  // A second start with --force-new-cluster would remove the members that have joined since.
+  const restart = config.forceNewCluster ? undefined : restartProcess;
+  const repairIfDamaged = (error: unknown): void => {
+    if (restart !== undefined && requestRepair(config, error, logger)) restart();
+  };
+  process.prependListener('uncaughtException', repairIfDamaged);
+  process.prependListener('unhandledRejection', repairIfDamaged);
   const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
+    restart,
     openStorage,
     scheduler: PROCESS_SCHEDULER,
     expiryClock: SYSTEM_CLOCK,
-    onBuilt: () => stopOnSignal(logger, () => running.stop()),
+    onBuilt: ({ book }) => {
+      stopOnSignal(logger, () => running.stop());
+      // etcd's tests block the event loop with failpoints, and expect clients to stay.
+      startWatchdog(config, () => failpoints === '' && book.members().length > 1, logger);
+    },
     onStopping: () => manager.stopping(),
     onRemoved: () => process.exit(0),
-    onFatal: () => process.exit(1),
+    onFatal: (error) => {
+      if (error instanceof DiskStallError) exitNow(1);
+      repairIfDamaged(error);
+      process.exit(1);
+    },
   });
-  await running.start();
+  await running.start().catch((error: unknown) => {
+    repairIfDamaged(error);
+    throw error;
+  });
   manager.ready();
 }

@@ -5,6 +5,7 @@ import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base
 import type { AutoCompaction, FeatureGates, ServerConfig } from './config.ts';
 import { readArchive } from './config-archive.ts';
 import { readDiscovery } from './config-discovery.ts';
+import { buildDisk } from './config-disk.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { buildLog, readAudit } from './config-log.ts';
 import { buildSecurity } from './config-security.ts';
@@ -51,6 +52,7 @@ export function buildConfig(sources: UrlSources): ServerConfig {
     clusterVersionMax: readVersion(values.text('cluster-version-max')),
     autoCompaction,
     enablePprof: values.isOn('enable-pprof') || log.level === 'debug',
+    disk: buildDisk(values),
     metrics: values.text('metrics') === 'extensive' ? 'extensive' : 'basic',
     log,
     tracing: readTracing(values),

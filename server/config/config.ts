@@ -3,6 +3,7 @@
 // object and nothing of how it was written. Units are part of the names; addresses are parsed.
 
 import type { LogConfig, LogRotation } from '../../lib/base/logger.ts';
+import type { DiskConfig } from './config-disk.ts';
 
 /** An address a member listens on or advertises. */
 export interface EndpointUrl {
@@ -252,6 +253,7 @@ export interface ServerConfig {
   readonly compactHashCheckTimeMs: number;
   /** Beyond etcd: members outside of the quorum's data get the leader's. */
   readonly corruptAutoRecover: boolean;
+  readonly disk: DiskConfig;
   readonly compactionBatchLimit: number;
   readonly compactionSleepIntervalMs: number;
   readonly watchProgressNotifyIntervalMs: number;

@@ -552,6 +552,24 @@ const TRACING: readonly FlagRow[] = [
 const FEATURES: readonly FlagRow[] = [
   // What etcd does not have.
   [
+    'disk-stall-timeout',
+    'duration',
+    '2m0s',
+    'Exit when the disk has not responded for this long (0 to never exit).',
+  ],
+  [
+    'disk-repair',
+    'string',
+    'quorum',
+    "When to replace a damaged store with a peer's copy: 'quorum' (while the others have a healthy quorum), 'any-peer', or 'off' (report damage and keep serving).",
+  ],
+  [
+    'scrub-interval',
+    'duration',
+    '6h0m0s',
+    'Time between passes that verify the checksums of the data directory (0 to disable).',
+  ],
+  [
     'corrupt-auto-recover',
     'bool',
     'false',

@@ -49,3 +49,6 @@ export const BACKEND_BATCH_LIMIT_MAX = 64;
 
 /** Of a log file before it is rotated. etcd: lumberjack's. */
 export const LOG_FILE_MEGABYTES_DEFAULT = 100;
+
+/** A shorter --disk-stall-timeout or --scrub-interval is most likely a mistake in the unit. */
+export const DISK_DURATION_MS_MIN = 1000;

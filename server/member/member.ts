@@ -37,6 +37,7 @@ import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
 import { warnOfMissingMembers } from './boot/missing-members.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
+import { DiskHealth } from './disk/disk-health.ts';
 import { createCallAccess, openMemberTokens } from './parts/call-access.ts';
 import { ClusterChanges, type ClusterPortDeps } from './parts/cluster-changes.ts';
 import { IndexKeeper } from './parts/index-keeper.ts';
@@ -137,6 +138,7 @@ export async function createMember(
   return {
     ...base,
     node,
+    disk: new DiskHealth(node, config.disk, registry),
     access: createCallAccess({ ...base, node }, logging.logger('identity/callers.ts')),
     duties: createDuties(base, node, logging, hooks),
     watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.flush),
@@ -243,6 +245,11 @@ function openMemberStorage(
           clusterToken: config.initialClusterToken,
         }
       : undefined,
+    repair: async () => {
+      const { repairStore } = await import('./disk/repair-store.ts');
+      const mayWait = hooks.host.restart !== undefined;
+      await repairStore(config, mayWait, logging.logger('member/disk/repair-store.ts'));
+    },
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     flushBytes: findMemoryBudget(config).flushBytes,
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
@@ -294,7 +301,7 @@ function createRaft(
 
 type NodeBase = Omit<
   MemberParts,
-  'node' | 'access' | 'duties' | 'watchPump' | 'indexKeeper' | 'changes'
+  'node' | 'disk' | 'access' | 'duties' | 'watchPump' | 'indexKeeper' | 'changes'
 >;
 
 function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node {

@@ -14,12 +14,15 @@ import type { Listeners, ListenOptions } from '../listen/types.ts';
 import type { Logging } from '../log/logging.ts';
 import type { Tracing } from '../tracing/tracing.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
+import type { DamageKeeper } from './disk/damage-keeper.ts';
+import { finishReplacement } from './disk/finish-replacement.ts';
 import { CorruptionChecks } from './duties/corruption-checks.ts';
 import { startElectionAdvance } from './duties/election-advance.ts';
 import { startLearnerDuties } from './duties/learner-duties.ts';
 import { createMember, electionTicks, type MemberHooks } from './member.ts';
 import {
   CALLS_GRACE_MS,
+  HAND_OVER_POLL_MS,
   HASH_QUESTION_MS,
   REMOVED_GRACE_MS,
   REMOVED_LEADER_MS_MAX,
@@ -69,6 +72,7 @@ export class RunningServer {
   #electionAdvance: Cancel | undefined = undefined;
   #v2Expiry: Cancel | undefined = undefined;
   #archiver: Archiver | undefined = undefined;
+  #damageKeeper: DamageKeeper | undefined = undefined;
 
   constructor(config: ServerConfig, logging: Logging, host: MemberHost) {
     this.#config = config;
@@ -117,6 +121,7 @@ export class RunningServer {
       logPeerCertificate(config, registry);
       this.#peerListeners = await openPeerListeners(config, this.#network, this.#logging, registry);
       this.#network.transport.start();
+      await this.#watchDisk(member, this.#network);
       this.#checks = createChecks(member, this.#network, this.#logging);
       await this.#checks.checkBeforeServing();
       const servesHttp2 = new Promise<void>((resolve) => {
@@ -138,6 +143,7 @@ export class RunningServer {
       this.#checks.start();
       await this.#checks.whenRecovered();
       member.indexKeeper.start();
+      if (member.storage.files !== undefined) finishReplacement(member, this.#logger);
       member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));
       this.#archiver = await this.#startArchive(member);
       if (config.listenConsoleUrls.length > 0) {
@@ -153,6 +159,29 @@ export class RunningServer {
     }
     warnOfBypasses(member, this.#logger);
     announce(this.#open, this.#logger);
+  }
+
+  /** Members in memory load nothing of it. */
+  async #watchDisk(member: MemberParts, { asker }: PeerNetwork): Promise<void> {
+    const { files } = member.storage;
+    if (files === undefined) return;
+    const { scheduler, restart } = this.#host;
+    scheduler.every(this.#config.heartbeatIntervalMs, () => {
+      const error = member.disk.tick();
+      if (error !== undefined) this.#fail(error);
+    });
+    const loaded = await import('./disk/damage-keeper.ts');
+    this.#damageKeeper = new loaded.DamageKeeper({
+      ...{ member, files, asker },
+      logger: this.#logging.logger('member/disk/damage-keeper.ts'),
+      restart:
+        restart &&
+        (async (): Promise<void> => {
+          await this.#audit?.file.close();
+          restart();
+        }),
+    });
+    await this.#damageKeeper.start();
   }
 
   /** Members without an archive load nothing of it. */
@@ -197,6 +226,7 @@ export class RunningServer {
     this.#network?.transport.stop();
     member.duties.stop();
     member.node.halt();
+    this.#damageKeeper?.stop();
     this.#services?.close();
     void this.#archiver?.stop();
     await Promise.all([
@@ -221,6 +251,7 @@ export class RunningServer {
     const fields = { name: this.#config.name, 'data-dir': this.#config.dataDir };
     this.#logger.info('closing etcd server', fields);
     this.#host.onStopping?.();
+    this.#damageKeeper?.stop();
     const startMs = SYSTEM_CLOCK.monotonicMs();
     // First: they take the processor and the disk that the rest needs, and are for calls that end
     // below.
@@ -240,6 +271,10 @@ export class RunningServer {
     this.#services?.close();
     await this.#archiver?.stop();
     const traced = this.#tracing?.stop();
+    // Closing the log would wait for the disk, with no tick left to notice.
+    while (member.node.stalls.state !== 'healthy') {
+      await new Promise<void>((resolve) => this.#host.scheduler.after(HAND_OVER_POLL_MS, resolve));
+    }
     member.node.stop();
     member.watchPump.stop();
     this.#network?.transport.stop();
@@ -263,6 +298,7 @@ export class RunningServer {
       },
       onFatal: (error) => this.#fail(error),
       onLeaderChanged: (state) => {
+        if (state.leader !== 0n) this.#network?.transport.renewals.abandon();
         const member = this.#member;
         if (state.role === 'leader')
           this.#host.scheduler.soon(() => member?.duties.monitorVersion());

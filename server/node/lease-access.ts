@@ -25,6 +25,8 @@ export interface LeaseAccessDeps {
   readonly lessor: Lessor;
   readonly ids: RequestIdGenerator;
   readonly clock: Clock;
+  /** The clock by which leases expire. */
+  readonly leaseClock: Clock;
   readonly scheduler: Scheduler;
   /** Proposes a checkpoint with nothing remaining, so that the next leader starts over. */
   readonly resetCheckpoint: (id: bigint, done: (error?: EtcdError) => void) => void;
@@ -109,9 +111,9 @@ export class LeaseAccess {
     withKeys: boolean,
     done: (result: LeaseTimes | EtcdError) => void,
   ): void {
-    const { lessor, clock } = this.#deps;
+    const { lessor, leaseClock } = this.#deps;
     this.#asLeader(done, () => {
-      const times = lessor.timeToLive(id, clock.monotonicMs());
+      const times = lessor.timeToLive(id, leaseClock.monotonicMs());
       if (times === undefined) done(new EtcdError('leaseNotFound'));
       else if (!withKeys) done({ ...times, keys: [] });
       else if (lessor.attachedTo(id) <= APPLY_ROWS_MAX) done({ ...times, keys: lessor.keysOf(id) });
@@ -147,7 +149,7 @@ export class LeaseAccess {
   }
 
   *#sortedIds(): Steps<readonly bigint[]> {
-    const { ids, expiriesMs } = this.#deps.lessor.list(this.#deps.clock.monotonicMs());
+    const { ids, expiriesMs } = this.#deps.lessor.list(this.#deps.leaseClock.monotonicMs());
     const sort = new RowSort(expiriesMs, ids.length, 1);
     while (!sort.step(SORT_SLICE_ROWS)) yield;
     const { order } = sort;
@@ -227,9 +229,8 @@ export class LeaseAccess {
   }
 
   #renewNow(id: bigint, deadlineMs: number, done: (result: number | EtcdError) => void): void {
-    const { lessor, clock, scheduler } = this.#deps;
-    const nowMs = clock.monotonicMs();
-    const result = lessor.renew(id, nowMs);
+    const { lessor, clock, leaseClock, scheduler } = this.#deps;
+    const result = lessor.renew(id, leaseClock.monotonicMs());
     const again = (): void => this.#renew(id, deadlineMs, done);
     switch (result.kind) {
       case 'renewed':
@@ -246,7 +247,7 @@ export class LeaseAccess {
         return;
       case 'expired':
         // Its revocation is on the way: the answer is whatever the log says in the end.
-        if (nowMs >= deadlineMs) done(new EtcdError('timeout'));
+        if (clock.monotonicMs() >= deadlineMs) done(new EtcdError('timeout'));
         else scheduler.after(LEASE_EXPIRED_RETRY_MS, again);
     }
   }

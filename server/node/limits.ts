@@ -189,3 +189,15 @@ export const SWEEP_REST_MS_MIN = 3;
 
 /** Writers count as present for so long after a write: they may be waiting for the disk. */
 export const WRITERS_ACTIVE_MS = 200;
+
+/** A sync counts as stalled after an election timeout, but no sooner than etcd calls it slow. */
+export const STALL_MS_MIN = 1000;
+
+/**
+ * A stalled member is left behind when it has waited this many times as long as the others need to
+ * commit. Equally slow disks differ by a factor of two at most, through the phase of their syncs.
+ */
+export const LEFT_BEHIND_FACTOR = 3;
+
+/** Leases stop counting down during a longer hold-up; shorter ones are usual on a busy machine. */
+export const LEASE_PAUSE_AFTER_MS = 500;

@@ -48,6 +48,7 @@ import { RequestIdGenerator } from './request-id.ts';
 import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
+import { StallGuard } from './stall-guard.ts';
 import { type StoreCommitOptions, StoreCommits } from './store-commits.ts';
 
 export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
@@ -100,6 +101,7 @@ export interface NodeDeps {
 export class Node implements Proposer {
   readonly background: Background;
   readonly applier: Applier;
+  readonly stalls: StallGuard;
   readonly ids: RequestIdGenerator;
   readonly #deps: NodeDeps;
   readonly #options: NodeOptions;
@@ -123,6 +125,8 @@ export class Node implements Proposer {
   #electedMs = Number.NEGATIVE_INFINITY;
   /** The last term whose first entry was applied here while it was current. */
   #startedTerm = 0;
+  /** The term whose leader fell silent; 0 while the leader is heard. */
+  #silentTerm = 0;
   #cancelTicks: Cancel | undefined = undefined;
   #isStopped = false;
 
@@ -145,7 +149,12 @@ export class Node implements Proposer {
     this.#answers = new SlicedReads(deps.store, deps);
     this.#entries = this.#createEntryApplier();
     this.#commits = new StoreCommits(this.#entries, deps, options);
-    const leaseTime = { clock: deps.leaseClock ?? deps.clock, scheduler: deps.scheduler };
+    this.stalls = new StallGuard(
+      { ...deps, failRequests: (error) => this.#failRequests(error) },
+      options.heartbeatIntervalMs,
+      options.electionTimeoutMs,
+    );
+    const leaseTime = { clock: this.stalls.leaseClock, scheduler: deps.scheduler };
     const proposer = new LeaseProposer(this, deps);
     this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, proposer);
     this.#snapshots = deps.snapshots;
@@ -194,9 +203,13 @@ export class Node implements Proposer {
     this.#loop.stop();
     this.#queue.stop();
     this.#snapshots.stop();
-    this.#proposals.failAll(new EtcdError('stopped'));
-    this.#reads.failAll(new EtcdError('stopped'));
-    this.#confChanges.failAll(new EtcdError('stopped'));
+    this.#failRequests(new EtcdError('stopped'));
+  }
+
+  #failRequests(error: EtcdError): void {
+    this.#proposals.failAll(error);
+    this.#reads.failAll(error);
+    this.#confChanges.failAll(error);
   }
 
   // ---- requests
@@ -341,7 +354,12 @@ export class Node implements Proposer {
 
   #tick(): void {
     const nowMs = this.#deps.clock.monotonicMs();
-    this.#deps.raft.tick();
+    const { raft } = this.#deps;
+    if (raft.leader !== 0n && this.term === this.#startedTerm) {
+      this.#silentTerm = raft.isLeaderSilent ? this.term : 0;
+    }
+    this.stalls.tick(this.#loop.isHeld);
+    raft.tick();
     this.#proposals.expire(nowMs, (proposal) => this.#timeoutOf(proposal));
     this.#reads.tick(nowMs);
     this.#screen.measure();
@@ -394,6 +412,10 @@ export class Node implements Proposer {
   #onTermStarted(term: number): void {
     if (term !== this.term || term === this.#startedTerm) return;
     this.#startedTerm = term;
+    // What a frozen leader has not replicated by now would wait for the whole request timeout.
+    if (this.#silentTerm > 0) {
+      this.#proposals.failForwarded(this.#silentTerm, new EtcdError('timeoutDueToLeaderFail'));
+    }
     // A leader answers no reads before this entry is committed: those who asked before ask again,
     // on every member.
     this.#reads.retryUnanswered(this.#deps.clock.monotonicMs());

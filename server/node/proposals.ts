@@ -41,6 +41,8 @@ export class Proposal {
    * Position in the log once raft took it; 0 before and when it was forwarded to another leader.
    */
   index = 0;
+  /** The term in which it was forwarded to the leader; 0 if it was not. */
+  forwardedTerm = 0;
   settled = false;
 
   constructor(data: Uint8Array, command: Command, idSuffix: number, identity?: Identity) {
@@ -150,6 +152,13 @@ export class Proposals {
     }
     // What never got into the log must not get there once its client was told that it failed.
     if (hasExpired) this.#queue = this.#queue.filter((proposal) => !proposal.settled);
+  }
+
+  /** Fails what was forwarded to the leader of a term. */
+  failForwarded(term: number, error: EtcdError): void {
+    for (const proposal of this.#byId.values()) {
+      if (proposal.forwardedTerm === term) this.settle(proposal, error);
+    }
   }
 
   failAll(error: EtcdError): void {

@@ -115,6 +115,11 @@ export class ReadyLoop {
     this.#scheduler.soon(this.#onTurn);
   }
 
+  /** A failpoint holds the loop. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
   stop(): void {
     this.#stopped = true;
   }
@@ -184,6 +189,7 @@ export class ReadyLoop {
         break;
       }
       if (this.#raft.role === 'leader') this.#proposals.placed(batch, firstIndex);
+      else for (const proposal of batch) proposal.forwardedTerm = this.#raft.currentTerm;
       start = end;
     }
     return queue.length;

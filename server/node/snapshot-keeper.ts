@@ -166,6 +166,11 @@ export class SnapshotKeeper {
     this.#isDueAtOnce = true;
   }
 
+  /** Takes a snapshot after the next commit. */
+  saveSoon(): void {
+    this.#isDueAtOnce = true;
+  }
+
   #forget(index: number): void {
     if (this.#holds > 0) return;
     this.#isForgetting = false;

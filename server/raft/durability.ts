@@ -56,6 +56,11 @@ export class Durability {
     return this.#waiting.length > 0;
   }
 
+  /** The token of the oldest write under way; 0 without one. */
+  get oldestToken(): number {
+    return this.#writes[0]?.token ?? 0;
+  }
+
   get writeCount(): number {
     return this.#writes.length;
   }

@@ -337,6 +337,22 @@ export class RawNode {
     return this.#core.log.committed;
   }
 
+  /** Index up to which the log is on this member's disk. */
+  get durableIndex(): number {
+    return this.#core.log.durability.durableTo;
+  }
+
+  /** The token of the oldest Ready that waits for the disk; 0 without one. */
+  get unsyncedToken(): number {
+    return this.#core.log.durability.oldestToken;
+  }
+
+  /** A follower has not heard from its leader for half an election timeout. */
+  get isLeaderSilent(): boolean {
+    const { role, electionElapsed, config } = this.#core;
+    return role === 'follower' && 2 * electionElapsed >= config.electionTicks;
+  }
+
   /** The term this member is in. */
   get currentTerm(): number {
     return this.#core.term;

@@ -2,7 +2,12 @@
 // declared version, and the wish to fail rather than wait when there is no leader. etcd:
 // server/etcdserver/api/v3rpc/interceptor.go.
 
-import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
+import {
+  EtcdError,
+  type EtcdErrorCode,
+  GrpcStatus,
+  OUT_OF_SERVICE,
+} from '../../lib/base/errors.ts';
 import type { Counter, MetricRegistry } from '../../lib/base/metrics.ts';
 import { decodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
@@ -15,6 +20,8 @@ const API_VERSION_METADATA = 'client-api-version';
 export interface GateDeps {
   readonly hasLeader: () => boolean;
   readonly isLearner: () => boolean;
+  /** Why the member's disk keeps it from serving, if it does. */
+  readonly outage?: () => 'stalled' | 'damaged' | undefined;
   /**
    * Beyond etcd: a learner also answers reads that ask the leader for a read index, and watches.
    */
@@ -29,20 +36,33 @@ export interface Gate {
    * for a while.
    */
   checkLeader(): void;
+  /** Ends the calls that wait for a lock or an election. */
+  stopWaiters(message: string): void;
 }
 
 export function createGate(deps: GateDeps): Gate {
   const count = createRequestCounter(deps.registry);
   let leaderStreams: AnyCall[] = [];
   let leaderlessChecks = 0;
+  let waiters: AnyCall[] = [];
   return {
     interceptor: (call) => {
+      const outage = deps.outage?.();
+      if (outage !== undefined && !isServedInOutage(call.path, outage)) {
+        call.fail(GrpcStatus.unavailable, OUT_OF_SERVICE);
+        return false;
+      }
+      if (WAITING_CALLS.has(call.path)) waiters.push(call);
       const refusal = refusalOf(deps, call, count);
       if (refusal !== undefined) failWith(call, refusal);
       else if (call.kind !== 'unary' && wantsLeader(call)) leaderStreams.push(call);
       return refusal === undefined;
     },
+    stopWaiters: (message) => {
+      for (const call of waiters.splice(0)) call.stop(GrpcStatus.unavailable, message);
+    },
     checkLeader: () => {
+      waiters = waiters.filter((call) => !call.finished);
       leaderStreams = leaderStreams.filter((call) => !call.finished);
       leaderlessChecks = deps.hasLeader() ? 0 : leaderlessChecks + 1;
       if (leaderlessChecks < LEADERLESS_CHECKS_MAX) return;
@@ -79,6 +99,8 @@ function isServedByLearner(call: AnyCall, servesReads: boolean): boolean {
   switch (call.path) {
     case '/etcdserverpb.Maintenance/Status':
     case '/etcdserverpb.Maintenance/Snapshot':
+    case '/etcdtspb.Disk/Status':
+    case '/etcdtspb.Disk/Scrub':
       return true;
     case '/etcdserverpb.KV/Range':
       return call.kind === 'unary' && decodeRangeRequest(call.message).serializable;
@@ -86,6 +108,26 @@ function isServedByLearner(call: AnyCall, servesReads: boolean): boolean {
       return false;
   }
 }
+
+/** A login goes through the log, for which a stalled member would wait. */
+function isServedInOutage(path: string, outage: 'stalled' | 'damaged'): boolean {
+  if (path === '/etcdserverpb.Auth/Authenticate') return outage === 'damaged';
+  return DIAGNOSTIC_CALLS.has(path);
+}
+
+/** What a member answers while it is out of service. */
+const DIAGNOSTIC_CALLS: ReadonlySet<string> = new Set([
+  '/etcdserverpb.Maintenance/Status',
+  '/etcdtspb.Disk/Status',
+  '/etcdtspb.Disk/Scrub',
+  '/grpc.health.v1.Health/Check',
+  '/grpc.health.v1.Health/Watch',
+]);
+
+const WAITING_CALLS: ReadonlySet<string> = new Set([
+  '/v3lockpb.Lock/Lock',
+  '/v3electionpb.Election/Campaign',
+]);
 
 const LEARNER_READS: ReadonlySet<string> = new Set([
   '/etcdserverpb.KV/Range',

@@ -1,6 +1,7 @@
 // Owns the layout of `--data-dir`: where each part lies, what a directory holds, and the checks of
 // it before anything is opened. Looking changes nothing; making is a step of its own, for when all
 // that is there was judged. Locking is the database's (see README.md).
+
 import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -42,7 +43,10 @@ interface Contents {
 }
 
 const NOTHING = /^$/;
-const DATA_DIR: Contents = { files: NOTHING, directories: /^member$/ };
+const DATA_DIR: Contents = {
+  files: /^REPLACEMENT$/,
+  directories: /^member(?:\.replaced-[0-9a-f]+)?$/,
+};
 const MEMBER: Contents = {
   files: NOTHING,
   directories: /^(?:wal|snap|rocks(?:\.old(?:\.\d+)?)?|verify\.tmp)$/,
@@ -52,14 +56,14 @@ const SNAP: Contents = {
   directories: NOTHING,
 };
 const ROCKS: Contents = {
-  files: /^(?:CURRENT|FORMAT)(?:\.tmp)?$/,
-  directories: /^(?:[0-9a-f]{16}|aside)$/,
+  files: /^(?:CURRENT|FORMAT|REPAIR|SCRUB)(?:\.tmp)?$/,
+  directories: /^(?:[0-9a-f]{16}|aside|repair\.tmp)$/,
 };
 /** Files that are no segments are warned of where segments are listed. */
 const WAL: Contents = { files: /./, directories: NOTHING };
 /** What a start may open in any of these directories, or in a generation of the store. */
 const OPENED =
-  /^(?:db|CURRENT|FORMAT|LOCK|IDENTITY|SYNCED|(?:MANIFEST|OPTIONS)-.*|.*\.(?:wal|snap|db|log|sst|image|tmp))$/;
+  /^(?:db|CURRENT|FORMAT|REPAIR|SCRUB|LOCK|IDENTITY|SYNCED|(?:MANIFEST|OPTIONS)-.*|.*\.(?:wal|snap|db|log|sst|image|tmp))$/;
 
 export function dataPaths(dataDir: string, walDir: string = ''): DataPaths {
   const member = `${dataDir}/member`;

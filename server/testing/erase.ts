@@ -30,7 +30,7 @@ export async function erase(parts: MemberParts): Promise<boolean> {
   return true;
 }
 
-function* requestsOf({ auth, alarms, lessor, host, node }: MemberParts): Generator<Request> {
+function* requestsOf({ auth, alarms, lessor, node }: MemberParts): Generator<Request> {
   // First: an alarm refuses writes.
   for (const alarm of alarms.list()) {
     yield [PayloadField.alarm, encodeAlarmRequest({ ...alarm, action: AlarmAction.deactivate })];
@@ -46,7 +46,7 @@ function* requestsOf({ auth, alarms, lessor, host, node }: MemberParts): Generat
   for (const role of auth.roleNames()) {
     yield [PayloadField.authRoleDelete, encodeAuthRoleDeleteRequest({ role })];
   }
-  for (const id of lessor.list(host.expiryClock.monotonicMs()).ids) {
+  for (const id of lessor.list(node.stalls.leaseClock.monotonicMs()).ids) {
     yield [PayloadField.leaseRevoke, encodeLeaseRevokeRequest({ id })];
   }
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), prevKv: false };

@@ -1,5 +1,6 @@
 // One member of a test in this thread, with what outlives its restarts: data, clock, faults.
 // Arguments and results are plain data, so that another thread or process can give the same orders.
+
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
@@ -107,7 +108,7 @@ export class LocalMember {
   async expireLeases(): Promise<boolean> {
     const parts = this.#life?.parts;
     parts?.node.expireLeases();
-    return parts?.lessor.hasExpired(this.#clock.monotonicMs()) === false;
+    return parts?.lessor.hasExpired(parts.node.stalls.leaseClock.monotonicMs()) === false;
   }
 
   async erase(): Promise<boolean> {

@@ -8,7 +8,9 @@ import { chooseToday } from '../support/rotation.ts';
 import { Tally } from '../support/tally.ts';
 import { runArchive } from './archive.ts';
 import { runBulk } from './bulk.ts';
+import { runDamagedDisks } from './damaged-disks.ts';
 import { runFailover } from './failover.ts';
+import { runHungDisks } from './hung-disks.ts';
 import { runLeases } from './leases.ts';
 import { runManual } from './manual.ts';
 import { runMembership } from './membership.ts';
@@ -35,10 +37,12 @@ const LANES: readonly (readonly Part[])[] = [
     ['membership', runMembership],
     ['swap', runSwap],
     ['quotas', runQuotas],
+    ['hung-disks', runHungDisks],
   ],
   [
     ['mixed', runMixed],
     ['bulk', runBulk],
+    ['damaged-disks', runDamagedDisks],
   ],
   [
     ['leases', runLeases],

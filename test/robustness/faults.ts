@@ -4,8 +4,10 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Prng } from '../../lib/base/prng.ts';
+import { holdingLease, LEASE_SECONDS } from '../cluster/disk-rig.ts';
 import type { PeerNetwork } from '../cluster/peer-network.ts';
 import { retried, type TestCluster, type TestMember } from '../cluster/test-cluster.ts';
+import { hang } from '../support/bad-disk.ts';
 import { Inconclusive } from '../support/failure.ts';
 import { withTimeout } from '../support/member-process.ts';
 import { pick, pickSome } from '../support/pick.ts';
@@ -43,6 +45,9 @@ export const FAULTS: readonly Fault[] = [
   ['one member after the other, again and again', restartStorm],
   ['the leader is not heard', (context) => oneWay(context, 'from')],
   ['a disk gets full', fillDisk],
+  ["the leader's disk hangs", async (context) => hangDisks(context, [await leaderOf(context)])],
+  ["a follower's disk hangs", async (context) => hangDisks(context, [await followerOf(context)])],
+  ['all disks hang', (context) => hangDisks(context, context.cluster.running)],
   ['all are killed', (context) => killMany(context, 3)],
   ['packets are late and lost', badNetwork],
   ['a follower is cut off', (context) => cutOff(context, 'follower')],
@@ -200,6 +205,19 @@ async function expectEnd(
   const exit = await withTimeout(member.process.exited, FAILPOINT_TIMEOUT_MS);
   if (exit === undefined) throw new Inconclusive(`${member.name} did not pass ${point}`);
   await cluster.restart(member);
+}
+
+/** A lease that is renewed all the time must outlive it. It has no key, so it is in no history. */
+async function hangDisks(
+  { cluster, random }: FaultContext,
+  members: readonly TestMember[],
+): Promise<void> {
+  await holdingLease(cluster, async () => {
+    const kind = pick(random, ['sync', 'pool', 'write'] as const);
+    const releases = members.map(({ dataDir }) => hang(dataDir, kind));
+    await delay(LEASE_SECONDS * 1000 + PARTITION_MS);
+    for (const release of releases) release();
+  });
 }
 
 /** Its member must end, say why, and lose nothing. */

@@ -15,6 +15,7 @@ import {
   type TestMember,
 } from '../cluster/test-cluster.ts';
 import { InvariantViolation } from '../support/failure.ts';
+import { hangablePrefix } from '../support/bad-disk.ts';
 import { pick } from '../support/pick.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { run } from '../support/run.ts';
@@ -152,7 +153,7 @@ class RobustnessRun {
   async #create(name: string): Promise<TestMember> {
     const cluster = this.#cluster;
     const port = await this.#network.open(name, () => cluster.find(name)?.peerPort);
-    return await cluster.create(choose(name, port));
+    return await cluster.create(choose(cluster, name, port));
   }
 
   async #verdict(): Promise<string> {
@@ -200,8 +201,9 @@ class RobustnessRun {
   }
 }
 
-function choose(name: string, port: number): MemberChoice {
-  return { name, kind: 'ours', advertisedPeerPort: port, hasFailpoints: true };
+function choose({ root }: TestCluster, name: string, port: number): MemberChoice {
+  const prefix = hangablePrefix(`${root}/${name}`);
+  return { name, prefix, kind: 'ours', advertisedPeerPort: port, hasFailpoints: true };
 }
 
 /** Runs this program again where it may mount a small disk; false when that cannot be had. */
@@ -271,7 +273,7 @@ async function play({ seed, seconds, first, steps }: Play): Promise<void> {
       TestCluster.run(ARGS, async (cluster) => {
         for (const name of NAMES) {
           const port = await network.open(name, () => cluster.find(name)?.peerPort);
-          await cluster.create(choose(name, port));
+          await cluster.create(choose(cluster, name, port));
         }
         const hasSmall = await mountSmall(cluster.member(SMALL).dataDir);
         await cluster.foundWith(cluster.members);

@@ -51,6 +51,7 @@ export class Faults {
     for (const machine of presentMachines) {
       machine.slowness = 1;
       machine.diskFailChance = 0;
+      machine.releaseDisk();
       // A crash that was set up and did not happen yet is called off.
       machine.process?.lightFuse(-1, 'kill');
       if (!machine.isUp) this.#bootLater(machine);
@@ -83,7 +84,8 @@ export class Faults {
     else if (dice < 66) this.#partition();
     else if (dice < 76) this.#cutOneWay();
     else if (dice < 82) this.#clog();
-    else if (dice < 90) this.#slowDisk();
+    else if (dice < 87) this.#slowDisk();
+    else if (dice < 90) this.#hangDisks();
     else if (dice < 93) this.#failingDisk();
     else if (dice < 96) this.#moveLeader();
     else this.#pause();
@@ -283,6 +285,17 @@ export class Faults {
     this.#world.queue.after(this.#span(0.5, 10), () => {
       machine.slowness = 1;
     });
+  }
+
+  /** One disk or all of them, for a while or until the calm. */
+  #hangDisks(): void {
+    this.#count('hung disk');
+    const machines = this.#prng.chance(0.2) ? this.#world.presentMachines : [this.#anyMachine()];
+    for (const machine of machines) {
+      machine.hangDisk();
+      if (this.#prng.chance(0.6))
+        this.#world.queue.after(this.#span(1, 20), () => machine.releaseDisk());
+    }
   }
 
   #failingDisk(): void {

@@ -79,6 +79,8 @@ export class Machine {
   readonly received: Map<number, StoreImage> = new Map();
   /** Syncs take this many times longer than usual. */
   slowness = 1;
+  /** The syncs that wait while the disk hangs; undefined while it answers. */
+  #hung: (() => void)[] | undefined = undefined;
   /** Chance that an operation of the disk fails. */
   diskFailChance = 0;
   /** Removed from the cluster: it never runs again. */
@@ -148,7 +150,20 @@ export class Machine {
   afterSync(process: SimProcess, task: () => void): void {
     const { syncMinUs, syncMaxUs } = this.#host.scenario;
     const delayUs = this.#prng.between(syncMinUs, syncMaxUs) * this.slowness;
-    this.#host.queue.after(Math.min(delayUs, SYNC_MAX_US), () => process.run(task));
+    this.#host.queue.after(Math.min(delayUs, SYNC_MAX_US), () => {
+      if (this.#hung === undefined) process.run(task);
+      else this.#hung.push(() => process.run(task));
+    });
+  }
+
+  /** No sync ends until `releaseDisk`. */
+  hangDisk(): void {
+    this.#hung ??= [];
+  }
+
+  releaseDisk(): void {
+    for (const finish of this.#hung ?? []) this.#host.queue.after(0, finish);
+    this.#hung = undefined;
   }
 
   #failureOf(operation: Operation): string | undefined {

@@ -308,6 +308,7 @@ function createParts(process: SimProcess, disk: OpenedDisk, backend: SimBackend)
       new SlowRequests(100, SILENT_LOGGER, METRICS.slowApplies),
     ),
     leases: new LeaseAccess({
+      leaseClock: node.stalls.leaseClock,
       ...time,
       lessor,
       readIndex: (listener) => node.readIndex(listener),

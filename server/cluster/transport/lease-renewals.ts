@@ -45,8 +45,14 @@ export class LeaseRenewals {
 
   stop(): void {
     this.#isStopped = true;
-    this.#link?.close();
+    this.abandon();
+  }
+
+  /** Fails the renewals under way, so that they are sent again to a new leader. */
+  abandon(): void {
+    const link = this.#link;
     this.#link = undefined;
+    link?.close();
   }
 }
 

@@ -9,6 +9,7 @@ import { MemberRoutes, PROMOTE_PREFIX, STATUS_PATH } from './member-routes.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { serveMessage, serveStream } from './raft-routes.ts';
 import { SnapshotRoute } from './snapshot-route.ts';
+import { STORE_COPY_PATH, serveStoreCopy } from './store-copy.ts';
 import { STREAM_PREFIX } from './stream-kind.ts';
 import type { PeerNodePort } from './types.ts';
 
@@ -76,6 +77,8 @@ function createRouter(transport: PeerTransport, node: PeerNodePort): Router {
         return await members.downgradeEnabled(request, response);
       case STATUS_PATH:
         return members.status(request, response);
+      case STORE_COPY_PATH:
+        return await serveStoreCopy(transport, node, request, response);
       case '/version':
         return members.version(request, response);
       default:

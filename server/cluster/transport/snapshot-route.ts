@@ -133,7 +133,7 @@ export class SnapshotRoute {
 }
 
 /** The message in front. What has arrived behind it stays in `bytes`. */
-async function readFront(
+export async function readFront(
   chunks: AsyncGenerator<Uint8Array, void, void>,
   bytes: ChunkQueue,
 ): Promise<Message> {
@@ -147,7 +147,7 @@ async function readFront(
   }
 }
 
-async function* remaining(
+export async function* remaining(
   bytes: ChunkQueue,
   chunks: AsyncGenerator<Uint8Array, void, void>,
 ): AsyncGenerator<Uint8Array, void, void> {

@@ -149,6 +149,9 @@ export interface PeerNodePort {
     readonly appliedIndex: number;
     readonly sizeBytes: number;
     readonly quotaBytes: number;
+    /** Its disk is neither stalled nor damaged. */
+    readonly isHealthy: boolean;
+    readonly isLeader: boolean;
   };
   /** Answers with all members. `authorization`: the token the client gave to the asking member. */
   promote(id: MemberId, authorization: string | undefined, done: Done<readonly Member[]>): void;

@@ -13,6 +13,7 @@ import {
   initialCluster,
 } from '../../cluster/bootstrap.ts';
 import type { Member } from '../../cluster/member.ts';
+import { formatId, isStarted } from '../../cluster/member.ts';
 import {
   type Asker,
   ClusterQuestionError,
@@ -30,6 +31,7 @@ import type { ServerConfig } from '../../config/config.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { verifyBootstrap, verifyJoinExisting } from '../../config/initial-cluster.ts';
 import { StartError } from '../../host/start-error.ts';
+import { type ReplacementRecord, readReplacement } from '../../storage/disk-records.ts';
 import { FOUNDING_QUESTION_MS } from '../parts/limits.ts';
 import { findLocalAddress } from '../sockets/local-address.ts';
 import { peerClientTls } from '../sockets/peer-client-tls.ts';
@@ -51,6 +53,8 @@ export interface FoundCluster {
 /** Throws StartError when the configuration or the running cluster allows no such member. */
 export async function foundCluster(given: ServerConfig, logger: Logger): Promise<FoundCluster> {
   try {
+    const replacement = readReplacement(given.dataDir);
+    if (replacement !== undefined) return await replacedMember(given, replacement, logger);
     const config = await withDiscoveredMembers(given, logger);
     return config.initialClusterState === 'new'
       ? await newCluster(config, logger)
@@ -125,6 +129,31 @@ async function existingCluster(config: ServerConfig, logger: Logger): Promise<Fo
   }
 }
 
+/** Joins as the learner that `etcdctl member replace` has added, whatever the flags say. */
+async function replacedMember(
+  config: ServerConfig,
+  record: ReplacementRecord,
+  logger: Logger,
+): Promise<FoundCluster> {
+  const asker = createAsker(config, logger);
+  const { clusterId, members } = await fetchMembers(asker, record.otherPeerUrls).finally(() =>
+    asker.connector.close(),
+  );
+  const self = members.find(({ id }) => formatId(id) === record.newId);
+  // One that has started before may have made promises, which are gone with its log.
+  if (formatId(clusterId) !== record.clusterId || self?.isLearner !== true || isStarted(self)) {
+    throw new StartError(
+      'the replacement of this member is incomplete: run etcdctl member replace again',
+    );
+  }
+  return {
+    memberId: self.id,
+    clusterId,
+    log: undefined,
+    others: members.filter((one) => one !== self),
+  };
+}
+
 async function checkVersions(
   asker: Asker,
   others: readonly Member[],
@@ -156,7 +185,7 @@ function ownMember(config: ServerConfig, members: readonly Member[]): Member {
   return self;
 }
 
-function createAsker(config: ServerConfig, logger: Logger): Asker {
+export function createAsker(config: ServerConfig, logger: Logger): Asker {
   const connector = new PeerConnector(peerClientTls(config), findLocalAddress(config, logger));
   return { connector, logger };
 }

@@ -18,6 +18,7 @@ import { MemoryLog } from '../../raft/memory-log.ts';
 import { EMPTY_HARD_STATE } from '../../raft/restart.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
+import { readRepairRecord } from '../../storage/disk-records.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
 import {
@@ -66,6 +67,8 @@ export interface StorageOptions {
   readonly flushBytes?: number;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
+  /** Called before anything is opened, if the store is marked as damaged. */
+  readonly repair?: () => Promise<void>;
   /** This member, when it is to go on alone (--force-new-cluster). */
   readonly forceNewCluster: LoneMember | undefined;
   /**
@@ -108,8 +111,8 @@ class PositionError extends Error {
 /** For damage that a start does not mend itself; docs/operations.md explains it. */
 const REPAIR =
   'keep a copy of the directory (etcdutl snapshot save --data-dir may still read its keys), then ' +
-  'remove the member from the cluster and add it again with an empty data directory, or restore a ' +
-  'snapshot (docs/operations.md, "A damaged data directory")';
+  'remove the member from the cluster and add it again with an empty data directory (etcdctl ' +
+  'member replace does both), or restore a snapshot (docs/operations.md, "A damaged data directory")';
 
 /** Opens or makes a member's disk. Throws StartError. */
 export async function openStorage(options: StorageOptions): Promise<OpenStorage> {
@@ -128,6 +131,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
   };
   try {
     inspectDataDir(paths, options.logger);
+    if (readRepairRecord(paths).damage !== '') await options.repair?.();
     const found = await judge(paths, snapshots, options);
     makeDataDir(paths);
     backend = await openStore(paths.wal, found, {
@@ -260,6 +264,7 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     isTakenOver,
     finishTakeover: (told) => finishTakeover(paths.member, told),
     upgrade: () => upgradeStore(backend, logger),
+    files: { paths, backend, snapshots, wal: onDisk.wal },
     databases: databaseFiles(backend, snapshots),
     readBeforeSnapshot: (keptBytes) =>
       findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),

@@ -27,7 +27,7 @@ import { StartError } from '../../host/start-error.ts';
 import { RECOVERY_LOOK_MS } from '../parts/limits.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 
-type CheckedMember = Pick<MemberParts, 'book' | 'node' | 'store' | 'raft' | 'registry'>;
+type CheckedMember = Pick<MemberParts, 'book' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
 
 export interface CorruptionCheckDeps {
   readonly member: CheckedMember;
@@ -72,6 +72,8 @@ export class CorruptionChecks {
   async checkBeforeServing(): Promise<void> {
     const { book } = this.#member;
     if (!this.#deps.settings.features.initialCorruptCheck) return;
+    // A damaged member does not serve, and has no hash to compare.
+    if (this.#member.disk.damage !== '') return;
     const localId = book.localId.toString(16);
     this.#logger.info('starting initial corruption check', { 'local-member-id': localId });
     const own = await this.#ownHash(0);
@@ -171,6 +173,8 @@ export class CorruptionChecks {
 
   async #checkNow(): Promise<void> {
     const { node, store, book } = this.#member;
+    // HashKV combines stored checksums, so it would not notice damage.
+    await this.#member.disk.checks?.checkRecords();
     const before = await this.#ownHash(0);
     const peers = await this.#peerHashes(before.revision);
     await new Promise<void>((resolve, reject) => {

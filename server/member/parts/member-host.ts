@@ -1,5 +1,6 @@
 // What a member needs of whatever runs it: the etcd command, a program that embeds it, or a test.
 // Signals, exits and all else that concerns the whole process are on the host's side.
+
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -17,6 +18,8 @@ export interface MemberHost {
   readonly expiryClock: Clock;
   /** The member cannot go on: the host ends the process, or halts the member, before it returns. */
   readonly onFatal: (error: unknown) => void;
+  /** Starts the member again, to repair its store. Undefined where the host cannot do that. */
+  readonly restart?: (() => void) | undefined;
   /** The member was removed from its cluster and has stopped. */
   readonly onRemoved: () => void;
   /** The parts are there: from now on there is something to stop. */

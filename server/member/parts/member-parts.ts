@@ -17,6 +17,7 @@ import type { WatchPump } from '../../node/watch-pump.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
+import type { DiskHealth } from '../disk/disk-health.ts';
 import type { MemberAccess } from './call-access.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
 import type { IndexKeeper } from './index-keeper.ts';
@@ -39,6 +40,7 @@ export interface MemberParts {
   readonly v2Traffic: V2Traffic | undefined;
   readonly raft: RawNode;
   readonly node: Node;
+  readonly disk: DiskHealth;
   readonly access: MemberAccess;
   readonly duties: ClusterDuties;
   readonly watchPump: WatchPump;

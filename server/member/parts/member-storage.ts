@@ -9,6 +9,7 @@ import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
+import type { DataPaths } from '../../storage/data-dir.ts';
 import type { ViewedStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
@@ -27,6 +28,8 @@ export interface MemberStorage {
   readonly wal: LogWriter & Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'close'>;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;
+  /** Undefined for a member in memory. */
+  readonly files?: StorageFiles;
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
   /** The image of the index that was read with the store; it is given out once. */
@@ -49,6 +52,14 @@ export interface MemberStorage {
   readonly position: { readonly index: number; readonly term: number };
   /** Members of the cluster that is being joined, until the log tells who they are. */
   readonly others: readonly Member[];
+}
+
+/** The parts of a data directory, for scrubs and repairs. */
+export interface StorageFiles {
+  readonly paths: DataPaths;
+  readonly backend: RocksBackend;
+  readonly wal: Wal;
+  readonly snapshots: SnapDirectory;
 }
 
 export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'>;

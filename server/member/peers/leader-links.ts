@@ -135,10 +135,15 @@ export async function handOver(
 ): Promise<void> {
   if (!node.isLeader || network === undefined) return;
   const { transport } = network;
+  const { members, committed } = raft.status();
+  // A voter whose disk is stalled is connected, but cannot take over.
+  const isBehind = (id: bigint): number =>
+    Number(members.some((member) => member.id === id && member.match < committed));
   const target = book
     .voters()
     .filter(({ id }) => id !== book.localId && transport.activeSince(id) !== undefined)
-    .sort((a, b) => (transport.activeSince(a.id) ?? 0) - (transport.activeSince(b.id) ?? 0))[0];
+    .sort((a, b) => (transport.activeSince(a.id) ?? 0) - (transport.activeSince(b.id) ?? 0))
+    .sort((a, b) => isBehind(a.id) - isBehind(b.id))[0];
   if (target === undefined) return;
   logger.info('leadership transfer starting', {
     'current-leader-member-id': book.localId.toString(16),

@@ -272,6 +272,8 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
       appliedIndex: member.node.appliedIndex,
       sizeBytes: member.storage.backend.sizeBytes(),
       quotaBytes: Math.max(member.config.quotaBackendBytes, 0),
+      isHealthy: member.disk.problem === undefined,
+      isLeader: node.isLeader,
     }),
     versions: () => ({
       etcdserver,
@@ -296,6 +298,8 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
           }
           const { hash, compactRevision, revision: hashRevision } = result;
           done({ revision: store.revision, hash, compactRevision, hashRevision });
+          // The leader's periodic check has to read the data; that of compactions has read it.
+          if (!store.compactionHashes().includes(result)) void member.disk.checks?.checkRecords();
         });
       } catch (error) {
         if (!isEtcdError(error)) throw error;

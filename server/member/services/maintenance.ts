@@ -132,6 +132,7 @@ function statusOf(member: MemberParts): ReturnType<MaintenancePort['status']> {
   const errors = alarms
     .list()
     .map(({ memberId, alarm }) => `memberID:${memberId} alarm:${alarmName(alarm)} `);
+  if (member.disk.problem !== undefined) errors.push(member.disk.problem);
   if (view.leader === 0n) errors.unshift('etcdserver: no leader');
   return {
     version: SERVER_VERSION,

@@ -1,6 +1,6 @@
 // Assembles a member's gRPC services, HTTP handler and metrics.
 
-import { EtcdError } from '../../../lib/base/errors.ts';
+import { EtcdError, GrpcStatus } from '../../../lib/base/errors.ts';
 import { shownArguments } from '../../../lib/base/safe-text.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { createRangeRequest, encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
@@ -11,6 +11,7 @@ import type { GatewayPorts } from '../../http/gateway/types.ts';
 import { createHttpHandler, createMetricsHandler } from '../../http/handler.ts';
 import type { HttpOptions, HttpPorts } from '../../http/ports.ts';
 import { ProcessMetrics } from '../../http/process-metrics.ts';
+import { errorResponse } from '../../http/responses.ts';
 import type { HttpHandler } from '../../http/types.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
 import type { Logging } from '../../log/logging.ts';
@@ -24,6 +25,7 @@ import type { Auditor } from '../../rpc/audit/auditor.ts';
 import { createAuthService } from '../../rpc/auth-service.ts';
 import { awaitTokens } from '../../rpc/await-tokens.ts';
 import { createClusterService } from '../../rpc/cluster-service.ts';
+import { createDiskService } from '../../rpc/disk-service.ts';
 import { createGate } from '../../rpc/gate.ts';
 import { GrpcServer, type GrpcServerOptions } from '../../rpc/grpc/grpc-server.ts';
 import type { FinishObserver, ServiceTable } from '../../rpc/grpc/types.ts';
@@ -41,6 +43,7 @@ import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
 import { createTenantService } from '../../rpc/tenants/tenant-service.ts';
 import { createWatchService } from '../../rpc/watch-service.ts';
 import type { Tracing } from '../../tracing/tracing.ts';
+import type { DiskHealth } from '../disk/disk-health.ts';
 import { createPasswords } from '../parts/call-access.ts';
 import { GRPC_OVERHEAD_BYTES } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
@@ -143,9 +146,17 @@ export function createServices(
   const top = createLazyTop({ ...time, store, access, kv, auth: member.auth });
   register(top.table);
   grpc.register(createHealthService(health));
+  reportOutages(member.disk, health, grpc);
   registerMemberMetrics(member);
   const http = createHttp(member, logging, { grpc, reader, passwords, recent, tenancy, auditor });
   return { grpc, top, health, tenancy, auditor, ...http };
+}
+
+function reportOutages(disk: DiskHealth, health: HealthState, grpc: GrpcServer): void {
+  disk.onOutage((problem) => {
+    health.set(problem === undefined);
+    if (problem !== undefined) grpc.stopStreams(GrpcStatus.unavailable, problem);
+  });
 }
 
 function adminServices(
@@ -166,6 +177,7 @@ function adminServices(
   const logger = logging.logger('rpc/auth-service.ts');
   return [
     createMaintenanceService({ ...shared, port, scheduler: member.host.scheduler }),
+    createDiskService(member.access, member.disk),
     createClusterService({ ...shared, cluster: member.changes }),
     createAuthService({ ...shared, book: member.auth, tokens: member.tokens, passwords, logger }),
   ];
@@ -267,14 +279,16 @@ function createGrpcServer(
   logging: Logging,
   { tracing, recent, tenancy }: CallObservers,
 ): GrpcServer {
-  const { config, node, book, registry, host } = member;
+  const { config, node, book, registry, host, disk } = member;
   const gate = createGate({
     hasLeader: () => node.leader !== 0n,
     isLearner: () => book.isLocalLearner(),
+    outage: () => disk.outage,
     learnerServesReads: config.learners.serveReads,
     registry,
   });
   host.scheduler.every(config.electionTimeoutMs, () => gate.checkLeader());
+  disk.onOutage((problem) => problem && gate.stopWaiters(problem));
   return new GrpcServer({
     clock: SYSTEM_CLOCK,
     logger: logging.logger('rpc/grpc/grpc-server.ts'),
@@ -331,6 +345,7 @@ export function createLeaseAccess(
     },
     ids: node.ids,
     clock: host.expiryClock,
+    leaseClock: node.stalls.leaseClock,
     scheduler: host.scheduler,
     requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     resetCheckpoint: (id, done) => {
@@ -366,7 +381,7 @@ function createHttpPorts(
   logging: Logging,
   { isServing, gateway, v2, recent, processMetrics }: HttpParts,
 ): HttpPorts {
-  const { book, alarms, node, registry } = member;
+  const { book, alarms, node, registry, disk } = member;
   return {
     status: () => ({
       hasLeader: node.leader !== 0n,
@@ -376,8 +391,10 @@ function createHttpPorts(
       storageVersion: book.clusterVersion,
     }),
     rangeCheck: (serializable, done) => {
+      const problem = disk.probeProblem(serializable);
+      if (problem !== undefined) done(new Error(problem));
       // Whoever hears "ready" may stop the next member, so clients must be able to read, too.
-      if (serializable || isServing()) rangeCheck(node, reader, serializable, done);
+      else if (serializable || isServing()) rangeCheck(node, reader, serializable, done);
       else done(new Error('not ready to serve client requests'));
     },
     isAuthEnabled: () => member.auth.isEnabled,
@@ -390,7 +407,12 @@ function createHttpPorts(
     collectMetrics: () => processMetrics.collect(),
     logger: logging.logger('http/handler.ts'),
     gateway: gateway?.handle.bind(gateway),
-    v2,
+    v2:
+      v2 &&
+      ((request, respond) =>
+        disk.outage === undefined
+          ? v2(request, respond)
+          : respond(errorResponse(503, disk.problem ?? ''))),
   };
 }
 

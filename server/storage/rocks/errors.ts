@@ -1,6 +1,8 @@
 // Owns the two ways this folder fails: the data directory cannot be opened, or a write of it failed
 // later.
 
+import { messageOf } from '../../../lib/base/message-of.ts';
+
 export type StoreOpenFailure =
   | 'locked'
   | 'unreadable'
@@ -51,4 +53,22 @@ export class SnapshotExportError extends Error {
 export function codeOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error)) return undefined;
   return typeof error.code === 'string' ? error.code : undefined;
+}
+
+const DAMAGE = /\bCorruption: |While (?:p?read|reading).*Input\/output error/;
+
+/** RocksDB also calls a file corrupt that it cannot open, whatever the reason. */
+const NOT_DAMAGE =
+  /no space left|quota exceeded|permission denied|not permitted|read-only file|too many open|cannot allocate|format_version|not implemented/i;
+
+/**
+ * The message of an error that shows damage to the store's files; otherwise undefined. It goes by
+ * the text, which is all that arrives from another thread.
+ */
+export function damageOf(error: unknown): string | undefined {
+  let root = error;
+  while (root instanceof Error && root.cause !== undefined) root = root.cause;
+  const message = messageOf(root).replace(/\s+/g, ' ').trim();
+  const isInvalid = root instanceof StoreOpenError && root.failure === 'unreadable';
+  return (isInvalid || DAMAGE.test(message)) && !NOT_DAMAGE.test(message) ? message : undefined;
 }

@@ -443,6 +443,8 @@ export class RocksBackend implements Backend {
 
   #switchTo(generation: Generation): void {
     this.#hasImage = KeptImage.isKept(generation.path);
+    generation.onDamage = this.#live.onDamage;
+    this.#live.onDamage = undefined;
     this.#live = generation;
   }
 

@@ -123,6 +123,7 @@ export class Wal {
   #typicalWriteBytes = 0;
   #syncStartMs = 0;
   #isPurging = false;
+  #isCutWanted = false;
   #isClosed = false;
   #failure: Error | undefined = undefined;
 
@@ -278,6 +279,28 @@ export class Wal {
     }
   }
 
+  /** How much of the last named segment is written. */
+  get lastSegmentBytes(): number {
+    return (this.#cut?.full ?? this.#current).offset;
+  }
+
+  /**
+   * Renames a damaged segment and those before it to `.broken`. Returns false while it is still
+   * needed; the log then leaves it with the next append, so that a later snapshot releases it.
+   */
+  retire(name: string): boolean {
+    const count = this.segmentNames.indexOf(name) + 1;
+    this.#isCutWanted = count === this.#segments.length && this.#cut === undefined;
+    const sequence = this.#segments[count - 1]?.sequence ?? -1;
+    if (sequence >= this.#neededSequence || this.#isPurging) return false;
+    // Oldest first: a crash must not leave a gap.
+    for (const old of this.segmentNames.slice(0, count)) {
+      this.#fileSystem.rename(`${this.#directory}/${old}`, `${this.#directory}/${old}.broken`);
+      this.#segments.shift();
+    }
+    return true;
+  }
+
   /**
    * Deletes released segments, oldest first, while there are more than `segmentCountMax`. 0 keeps
    * all.
@@ -353,7 +376,8 @@ export class Wal {
 
   #finishAppend(mustSync: boolean, done: DurableDone | undefined, isLone = false): void {
     if (!this.#write()) return;
-    const cuts = this.#current.offset >= this.#segmentSizeBytes && this.#cut === undefined;
+    const isFull = this.#isCutWanted || this.#current.offset >= this.#segmentSizeBytes;
+    const cuts = isFull && this.#cut === undefined;
     if (cuts && !this.#startCut()) return;
     if ((mustSync && this.#options.unsafeNoFsync !== true) || cuts) {
       const runsOnLoop = isLone && !cuts && this.#queue.isIdle && this.#pace.shouldBlock();
@@ -394,6 +418,7 @@ export class Wal {
   #startCut(): boolean {
     assert(this.#cut === undefined, 'a WAL cut begins before the last one has ended');
     assert(this.#encoder.length === 0, 'a WAL cut leaves records of the full segment unwritten');
+    this.#isCutWanted = false;
     const full = this.#current;
     const last = must(this.#segments.at(-1), 'current segment');
     const name = segmentName(last.sequence + 1, this.#lastIndex + 1);

@@ -1,6 +1,7 @@
 // Goal: leases expire on the leader and only there, keep-alives answer what the log says in the
 // end, looks are right. Method: a real lessor and stepped time. A failure means keys that vanish
 // while their client is alive, or never.
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../../lib/base/errors.ts';
@@ -56,6 +57,7 @@ function setUp(checkpoints: boolean): void {
     leadership: { term: () => term, isCaughtUp: () => isCaughtUp, proofMs: 500 },
     ids: new RequestIdGenerator(5n, 0),
     clock: time,
+    leaseClock: time,
     scheduler: time,
     requestTimeoutMs: 7000,
     resetCheckpoint: (id, done) => {

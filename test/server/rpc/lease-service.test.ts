@@ -1,6 +1,7 @@
 // Goal: the Lease service answers as etcd's: ids chosen, times raised, keep-alives of dead leases
 // told by a time of zero, looks at unknown leases by minus one. Method: fake calls over a whole
 // node in memory. A failure means clients that think their lease lives or died when it did not.
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
@@ -40,6 +41,7 @@ beforeEach(() => {
     leadership: { term: () => 1, isCaughtUp: () => true, proofMs: 500 },
     ids: node.ids,
     clock: time,
+    leaseClock: time,
     scheduler: time,
     requestTimeoutMs: 7000,
     resetCheckpoint: (_id, done) => done(),

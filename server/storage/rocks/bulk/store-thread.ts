@@ -35,6 +35,7 @@ export class StoreThread implements Borrower {
   readonly #abort: AbortController = new AbortController();
   readonly #runner: Worker | StoreTasks;
   readonly #waiting: ((reply: TaskReply) => void)[] = [];
+  readonly #noteFailure: (message: string) => void;
   #hasCrashed = false;
   /** The last task on the event loop. */
   #running: Promise<unknown> = Promise.resolve();
@@ -42,6 +43,8 @@ export class StoreThread implements Borrower {
   /** The tasks read `source` and write `target`, which may be the same. */
   constructor(source: Generation, target: Generation, inThread: boolean) {
     const { signal } = this.#abort;
+    this.#noteFailure = (message): void =>
+      (message.includes(target.path) ? target : source).noteFailure(message);
     this.#runner = inThread
       ? this.#start([source, target])
       : new StoreTasks(source, target, signal);
@@ -109,7 +112,10 @@ export class StoreThread implements Borrower {
       ({ handle, path, flushBytes }): GenerationHandle => ({ handle, path, flushBytes }),
     );
     const worker = new Worker(threadScript('store-worker'), { workerData, name: 'store' });
-    worker.on('message', (reply: TaskReply) => this.#waiting.shift()?.(reply));
+    worker.on('message', (reply: TaskReply) => {
+      if ('error' in reply) this.#noteFailure(reply.error);
+      this.#waiting.shift()?.(reply);
+    });
     worker.on('error', (error) => {
       this.#hasCrashed = !this.isClosed;
       this.#abort.abort(error);

@@ -28,7 +28,7 @@ import { assert, must } from '../../../../lib/base/assert.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { codeOf, StoreFatalError } from '../errors.ts';
+import { codeOf, damageOf, StoreFatalError } from '../errors.ts';
 import { syncFile } from '../files.ts';
 import {
   BALLAST_BYTES,
@@ -57,6 +57,8 @@ export class Generation {
   readonly path: string;
   /** Bytes of revisions that RocksDB flushes to one table. */
   readonly flushBytes: number;
+  /** Set while this is the live generation. */
+  onDamage: ((damage: string) => void) | undefined = undefined;
   readonly #db: External;
   readonly #columns: Columns;
   readonly #batch: External;
@@ -181,6 +183,12 @@ export class Generation {
     void borrower.whenClosed.then(() => this.#borrowers.delete(borrower));
   }
 
+  /** Every failed read comes here, from whichever thread, so that no caller can hide damage. */
+  readonly noteFailure = (error: unknown): void => {
+    const damage = damageOf(error);
+    if (damage !== undefined) this.onDamage?.(damage);
+  };
+
   get borrowerCount(): number {
     return this.#borrowers.size;
   }
@@ -267,10 +275,12 @@ export class Generation {
     // A start reads without returning to the event loop, so it never hears that one has ended.
     if (this.#preloadCount >= PRELOADS_MAX && this.#wasWritten) return;
     const from = new RevisionKeyScratch().encodeBlock(main, sub);
-    const stream = new RowStream(this.#db, this.#columns.default, from, false);
+    const stream = new RowStream(this.#db, this.#columns.default, from, {
+      hasValues: false,
+      onFailure: this.noteFailure,
+    });
     this.lend(stream);
     this.#preloadCount++;
-    // An error is for the reader of those rows to find.
     const end = (): Promise<void> => {
       this.#preloadCount--;
       return stream.close();
@@ -284,9 +294,16 @@ export class Generation {
   }
 
   /** Rows of a column from a key on, as they are now, to be read over time. Must be closed. */
-  openStream(column: ColumnName, from: Uint8Array | undefined): RowStream {
+  openStream(
+    column: ColumnName,
+    from: Uint8Array | undefined,
+    hasValues: boolean = true,
+  ): RowStream {
     assert(this.#closing === undefined, 'read of a closed store');
-    const stream = new RowStream(this.#db, this.#column(column), from);
+    const stream = new RowStream(this.#db, this.#column(column), from, {
+      hasValues,
+      onFailure: this.noteFailure,
+    });
     this.lend(stream);
     return stream;
   }
@@ -441,6 +458,7 @@ export class Generation {
   }
 
   #readError(cause: unknown): StoreFatalError {
+    this.noteFailure(cause);
     return new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
   }
 

@@ -108,6 +108,13 @@ export class KeptImage {
     return existsSync(path.join(directory, IMAGE_FILE));
   }
 
+  /** Undefined when the open file is no image. */
+  static from(descriptor: number): KeptImage | undefined {
+    const image = new KeptImage(descriptor);
+    const magic = Buffer.alloc(MAGIC.length);
+    return image.#fill(magic) && magic.equals(MAGIC) ? image : undefined;
+  }
+
   /** Hands out the image in a directory while `use` runs, if there is one. */
   static read(directory: string, use: (image: KeptImage) => void): void {
     let descriptor: number;
@@ -118,9 +125,8 @@ export class KeptImage {
       return;
     }
     try {
-      const image = new KeptImage(descriptor);
-      const magic = Buffer.alloc(MAGIC.length);
-      if (image.#fill(magic) && magic.equals(MAGIC)) use(image);
+      const image = KeptImage.from(descriptor);
+      if (image !== undefined) use(image);
     } finally {
       closeSync(descriptor);
     }
@@ -157,6 +163,23 @@ export function removeImage(directory: string): void {
   const file = path.join(directory, IMAGE_FILE);
   rmSync(file, { force: true });
   rmSync(temporaryOf(file), { force: true });
+}
+
+/** Verifies the checksums of an image, and yields its offset after each piece. */
+export function* verifyImage(file: string): Generator<number, string | undefined> {
+  const descriptor = openSync(file, 'r');
+  try {
+    const image = KeptImage.from(descriptor);
+    const { size } = fstatSync(descriptor);
+    for (let offset = MAGIC.length; offset !== size; yield offset) {
+      const piece = image?.next();
+      if (piece === undefined) return `checksum mismatch at offset ${offset}`;
+      offset += PIECE_HEAD_BYTES + piece.length;
+    }
+    return undefined;
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Gives the image, if there is one, to a durable copy of the same records. */

@@ -13,6 +13,7 @@ const NO_ROWS: Rows = { rows: [], finished: true };
 export class RowStream {
   readonly whenClosed: Promise<void>;
   readonly #iterator: External;
+  readonly #onFailure: (error: unknown) => void;
   #resolveClosed: () => void;
   #reading: Promise<Rows> | undefined;
   #closed: boolean;
@@ -24,8 +25,9 @@ export class RowStream {
     db: External,
     column: External,
     from: Uint8Array | undefined,
-    hasValues: boolean = true,
+    { hasValues, onFailure }: { hasValues: boolean; onFailure: (error: unknown) => void },
   ) {
+    this.#onFailure = onFailure;
     this.#resolveClosed = () => undefined;
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
@@ -68,6 +70,7 @@ export class RowStream {
     try {
       return await this.#reading;
     } catch (cause) {
+      this.#onFailure(cause);
       throw new StoreFatalError(`cannot read the store: ${messageOf(cause)}`, { cause });
     } finally {
       this.#reading = undefined;
@@ -81,6 +84,7 @@ export class RowStream {
     try {
       return native.iterator_nextv_sync(this.#iterator, rowsMax);
     } catch (cause) {
+      this.#onFailure(cause);
       throw new StoreFatalError(`cannot read the store: ${messageOf(cause)}`, { cause });
     }
   }

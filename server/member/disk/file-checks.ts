@@ -1,0 +1,121 @@
+// Lists the files that a scrub verifies beside the records, and how a damaged one is rewritten. A
+// running member holds their content in memory or in its store, so it needs no peer for that.
+
+import { existsSync } from 'node:fs';
+import { link, readdir, rename } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { sleep } from '../../../lib/process/real-timers.ts';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { verifyImage } from '../../storage/rocks/generations/index-checkpoint.ts';
+import { IMAGE_FILE } from '../../storage/rocks/limits.ts';
+import { makeAsideFolder } from '../../storage/rocks/opening/set-aside.ts';
+import type { TableTails } from '../../storage/scrub/table-tails.ts';
+import {
+  verifyInSlices,
+  verifyPointer,
+  verifyRecordLog,
+  verifySegment,
+  verifySnapFile,
+} from '../../storage/scrub/verify-files.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import type { StorageFiles } from '../parts/member-storage.ts';
+import { REWRITE_TRIES, REWRITE_WAIT_MS } from './limits.ts';
+
+export interface FileCheck {
+  readonly path: string;
+  /** Returns what is wrong. */
+  verify(pause: () => Promise<void>): Promise<string | undefined>;
+  /** False for a file that has been deleted or replaced since it was listed. */
+  isInUse(): boolean;
+  rewrite(): Promise<void>;
+}
+
+/** In the order of their paths. */
+export async function listFileChecks(
+  member: MemberParts,
+  files: StorageFiles,
+  tails: TableTails,
+): Promise<FileCheck[]> {
+  const checks = [...(await storeChecks(files, tails)), ...logChecks(member, files)];
+  return checks.sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+async function storeChecks(
+  { paths, backend }: StorageFiles,
+  tails: TableTails,
+): Promise<FileCheck[]> {
+  const live = backend.liveGeneration;
+  const listed = (await readdir(live.path)).map((name) => `${live.path}/${name}`);
+  return [`${paths.rocks}/CURRENT`, ...listed].map((path) => {
+    const name = basename(path);
+    return {
+      path,
+      verify: async (pause) => {
+        if (name === 'CURRENT') return await verifyPointer(path);
+        if (name === IMAGE_FILE) return await verifyInSlices(path, verifyImage(path), pause);
+        if (!/^(?:\d+\.log|MANIFEST-\d+)$/.test(name)) return await tails.verify(path);
+        return await verifyInSlices(path, verifyRecordLog(path), pause);
+      },
+      isInUse: () => backend.liveGeneration === live && existsSync(path),
+      rewrite: async () => {
+        await link(path, `${await makeAsideFolder(paths.rocks)}/${name}`);
+        if (name === IMAGE_FILE) backend.dropImage();
+        else await backend.defragment();
+      },
+    };
+  });
+}
+
+function logChecks(member: MemberParts, { paths, wal, snapshots }: StorageFiles): FileCheck[] {
+  const segments = wal.segmentNames.map((name): FileCheck => {
+    const path = `${paths.wal}/${name}`;
+    return {
+      path,
+      verify: (pause) => {
+        const next = wal.segmentNames.find((other) => other > name);
+        const end = next === undefined ? wal.lastSegmentBytes : `${paths.wal}/${next}`;
+        return verifyInSlices(path, verifySegment(path, end), pause);
+      },
+      isInUse: () => wal.segmentNames.includes(name),
+      rewrite: () => snapshotUntil(member, () => wal.retire(name)),
+    };
+  });
+  const newest = snapshots
+    .names()
+    .slice(0, 1)
+    .map(({ name }): FileCheck => {
+      const path = `${paths.snap}/${name}`;
+      const isInUse = (): boolean => snapshots.names()[0]?.name === name;
+      return {
+        path,
+        verify: () => verifySnapFile(path),
+        isInUse,
+        rewrite: async () => {
+          await snapshotUntil(member, () => !isInUse());
+          await rename(path, `${path}.broken`);
+        },
+      };
+    });
+  return [...segments, ...newest];
+}
+
+/** Takes raft snapshots until the damaged file is no longer needed. */
+async function snapshotUntil(
+  { node, snapshots }: MemberParts,
+  isDone: () => boolean,
+): Promise<void> {
+  // A snapshot needs a new entry. Listing alarms is one that changes nothing.
+  const request = encodeAlarmRequest({
+    action: AlarmAction.get,
+    memberId: 0n,
+    alarm: AlarmType.none,
+  });
+  for (let tries = 0; tries < REWRITE_TRIES && !snapshots.isStopped; tries++) {
+    if (isDone()) return;
+    snapshots.saveSoon();
+    node.proposeOwn(PayloadField.alarm, request);
+    await sleep(REWRITE_WAIT_MS);
+  }
+  throw new Error('no raft snapshot could be taken; the cluster may have no quorum');
+}

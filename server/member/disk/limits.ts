@@ -1,0 +1,40 @@
+// The limits of scrubs and repairs.
+
+/** A scheduled scrub rests this many times as long as it works, and so takes 2 % of one core. */
+export const SCRUB_REST_PARTS = 49;
+
+/** The same for the corruption check, whose result the leader waits for. */
+export const CHECK_REST_PARTS = 3;
+
+/** A step that took long because the member was held up must not stop a pass for minutes. */
+export const SCRUB_REST_MS_MAX = 5000;
+
+/** How often the scrubber looks for new tables and for a pass that is due. */
+export const SCRUB_LOOK_MS = 1000;
+
+/** No pass begins sooner after a start, when the member catches up, or after a failed pass. */
+export const SCRUB_DELAY_MS = 60_000;
+
+/** A restart repeats at most this much of a pass. */
+export const SCRUB_SAVE_MS = 5000;
+
+/** A new raft snapshot takes a few commits; without a quorum the rewrite fails after 10 s. */
+export const REWRITE_TRIES = 50;
+export const REWRITE_WAIT_MS = 200;
+
+/** A disk that needs more repairs than this in a day has to be replaced. */
+export const REPAIRS_MAX = 5;
+export const REPAIR_SPAN_MS: number = 24 * 60 * 60 * 1000;
+
+/** How often a damaged member asks whether its peers can repair it, and how long it waits. */
+export const SURVEY_INTERVAL_MS = 500;
+export const SURVEY_TIMEOUT_MS = 2000;
+
+/** A peer refuses a copy until it has noticed that the member is down, which can take 5 s. */
+export const COPY_REQUEST_TRIES = 20;
+
+/** Free space for a copy, per byte of the peer's database: its tables, and some of its logs. */
+export const COPY_SPACE_FACTOR = 1.25;
+
+/** How often a replacement asks for its promotion. */
+export const PROMOTION_RETRY_MS = 1000;

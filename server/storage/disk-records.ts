@@ -1,0 +1,97 @@
+// Three small JSON files that carry work across restarts: the progress of the scrubber, known
+// damage with its repairs, and the replacement of a member. Earlier releases ignore them, and an
+// unreadable one counts as absent.
+
+import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { DataPaths } from './data-dir.ts';
+import { syncDirectory } from './file-system.ts';
+import { NODE_FILE_SYSTEM } from './node-file-system.ts';
+import { replaceFile } from './rocks/files.ts';
+
+export interface ScrubRecord {
+  readonly completedMs: number;
+  /** The part that an unfinished pass has reached; empty between passes. */
+  readonly part: string;
+  /** Where it continues in that part: a key in hexadecimal, or a path. */
+  readonly position: string;
+}
+
+export interface RepairRecord {
+  /** Empty when the store is not known to be damaged. */
+  readonly damage: string;
+  /** The member cannot run on this store, so a start waits until it can repair it. */
+  readonly isFatal: boolean;
+  readonly attemptsMs: readonly number[];
+  readonly repairedMs: number;
+  readonly repaired: string;
+}
+
+/** Written by `etcdctl member replace`. IDs are hexadecimal. */
+export interface ReplacementRecord {
+  readonly name: string;
+  readonly clusterId: string;
+  readonly oldId: string;
+  readonly peerUrls: readonly string[];
+  readonly wasVoter: boolean;
+  /** Empty until the learner is added. */
+  readonly newId: string;
+  readonly otherPeerUrls: readonly string[];
+}
+
+export function readScrubRecord({ rocks }: DataPaths): ScrubRecord {
+  return read(`${rocks}/SCRUB`, { completedMs: 0, part: '', position: '' });
+}
+
+export function writeScrubRecord({ rocks }: DataPaths, record: ScrubRecord): Promise<void> {
+  return replaceFile(`${rocks}/SCRUB`, JSON.stringify(record));
+}
+
+export function readRepairRecord({ rocks }: DataPaths): RepairRecord {
+  const none = { damage: '', isFatal: false, attemptsMs: [], repairedMs: 0, repaired: '' };
+  return read(`${rocks}/REPAIR`, none);
+}
+
+export function updateRepairRecord(paths: DataPaths, change: Partial<RepairRecord>): void {
+  write(`${paths.rocks}/REPAIR`, { ...readRepairRecord(paths), ...change });
+}
+
+export function readReplacement(dataDir: string): ReplacementRecord | undefined {
+  const none = {
+    name: '',
+    clusterId: '',
+    oldId: '',
+    peerUrls: [],
+    wasVoter: false,
+    newId: '',
+    otherPeerUrls: [],
+  };
+  const record = read(`${dataDir}/REPLACEMENT`, none);
+  return record === none ? undefined : record;
+}
+
+export function writeReplacement(dataDir: string, record: ReplacementRecord | undefined): void {
+  if (record === undefined) rmSync(`${dataDir}/REPLACEMENT`, { force: true });
+  else write(`${dataDir}/REPLACEMENT`, record);
+}
+
+function read<T extends object>(file: string, absent: T): T {
+  try {
+    const found = JSON.parse(readFileSync(file, 'utf8'));
+    const fits = Object.entries(absent).every(
+      ([key, value]) => found[key].constructor === value.constructor,
+    );
+    return fits ? found : absent;
+  } catch {
+    return absent;
+  }
+}
+
+/** Blocks: the process may be about to end. */
+function write(file: string, record: object): void {
+  writeFileSync(`${file}.tmp`, JSON.stringify(record), { flush: true });
+  // Root may write what the member's user reads.
+  chmodSync(`${file}.tmp`, 0o644);
+  renameSync(`${file}.tmp`, file);
+  syncDirectory(NODE_FILE_SYSTEM, dirname(file));
+}
