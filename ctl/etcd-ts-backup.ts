@@ -5,11 +5,13 @@ import type { Command } from '../lib/command-line/command.ts';
 import { runProgram } from '../lib/command-line/program.ts';
 import { runMain } from '../lib/process/run-main.ts';
 import {
+  claimVolumeCommand,
   deleteCommand,
   listCommand,
   raiseRevisionCommand,
   restoreCommand,
   saveCommand,
+  swapBackVolumeCommand,
 } from './backup/commands.ts';
 import { versionCommand } from './commands/version.ts';
 
@@ -20,6 +22,8 @@ const program: Command = {
     saveCommand,
     restoreCommand,
     raiseRevisionCommand,
+    claimVolumeCommand,
+    swapBackVolumeCommand,
     listCommand,
     deleteCommand,
     versionCommand('etcd-ts-backup'),

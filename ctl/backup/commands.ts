@@ -1,7 +1,9 @@
 // Owns the commands of etcd-ts-backup. What a command has to tell is one line of JSON on standard
 // output, and in the file of --report, where Kubernetes reads the last words of a container.
+
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit } from '../../lib/command-line/exit-error.ts';
@@ -11,11 +13,14 @@ import { clientCall } from '../failure.ts';
 import { applyEnvironment, clientSettings, endpointsOf, GLOBAL_FLAGS } from '../global-flags.ts';
 import { momentOf } from '../utl/archive-replay.ts';
 import { planRestore } from '../utl/restore-plan.ts';
+import { swapBackCommand } from '../utl/swap-back.ts';
 import { BUCKET_FLAGS, withBucket } from './bucket-flags.ts';
 import { withProgressPage } from './progress-page.ts';
 import { raiseRevision } from './raise-revision.ts';
 import { type RestoreOrder, restoreBackup } from './restore.ts';
 import { saveBackup } from './save.ts';
+import { swapBackVolume } from './swap-back-volume.ts';
+import { claimVolume } from './volume-owner.ts';
 
 const LATEST = 'latest';
 const REPORT: FlagSpec = text('report', 'file for the result or the error');
@@ -84,6 +89,36 @@ export const raiseRevisionCommand: Command = {
     }),
 };
 
+export const claimVolumeCommand: Command = {
+  use: 'claim-volume',
+  short: 'Reserves a volume for a new member, and fails if it holds other data',
+  flags: [
+    text('directory', 'volume of the member; its data directory is "data" in it (required)'),
+    text('member', 'name of the member (required)'),
+    REPORT,
+  ],
+  run: (invocation) =>
+    reported(invocation, async ({ flags }) => {
+      const [directory, member] = [flags.text('directory'), flags.text('member')];
+      if (directory === '' || member === '') throw badArgs('--directory and --member are required');
+      await claimVolume(directory, `member ${member}`);
+      return JSON.stringify({ member });
+    }),
+};
+
+export const swapBackVolumeCommand: Command = {
+  use: 'swap-back',
+  short: 'Runs etcdutl swap-back once, verifies the result, and deletes the old store',
+  flags: [...(swapBackCommand.flags ?? []), REPORT],
+  run: (invocation) =>
+    reported(invocation, async ({ flags }) => {
+      if (flags.text('data-dir') === '') throw badArgs('--data-dir is required');
+      const convert = () => swapBackCommand.run?.(invocation);
+      const converted = await swapBackVolume(resolve(flags.text('data-dir')), convert);
+      return JSON.stringify({ converted });
+    }),
+};
+
 export const listCommand: Command = {
   use: 'list [prefix]',
   short: 'Lists the files of a bucket',
@@ -129,6 +164,7 @@ async function restore(invocation: Invocation): Promise<string> {
   return await withBucket(flags, (bucket) =>
     restoreBackup({
       bucket,
+      bucketUrl: flags.text('bucket'),
       ...(time === '' ? { name: onlyName(invocation), moment: undefined } : readMoment(time)),
       directory,
       plan,

@@ -1,21 +1,27 @@
 // Owns making the first member of a new cluster from a backup, or from an archive of the log. It
 // may be broken off and begun again at any point: a container is restarted as often as it ends.
-// What is there is then left as it is, so that no revision is raised twice.
+// The result of the same request is then left as it is, so that no revision is raised twice. Any
+// other data is refused.
 //
+//    DIRECTORY/etcd-ts-owner    the request, first (volume-owner.ts)
 //    DIRECTORY/snapshot.part    the backup on its way
 //    DIRECTORY/data/member      appears whole, last
 //    DIRECTORY/restored.json    what was restored
 
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
-import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { USED_VOLUME } from '../../lib/base/used-volume.ts';
 import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
+import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
+import { replaceFile } from '../../server/storage/rocks/files.ts';
+import { readLog, validSnapshots } from '../../server/storage/wal/read-log.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
 import { replayArchive } from '../utl/archive-replay.ts';
@@ -25,9 +31,11 @@ import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
 import { checkRoom } from './disk-room.ts';
 import { RESTORE_ROOM_RATIO } from './limits.ts';
 import { readSaved } from './saved-database.ts';
+import { claimVolume, ownerOf, releaseVolume } from './volume-owner.ts';
 
 export interface RestoreOrder {
   readonly bucket: Bucket;
+  readonly bucketUrl: string;
   /** Of the backup; in words where it is a moment of an archive. */
   readonly name: string;
   /** Undefined for a backup. */
@@ -45,7 +53,6 @@ export interface RestoreOrder {
 
 /** By these the running member is compared with what was restored. */
 export interface RestoreReport {
-  /** Empty for a volume whose data was there before, and is left as it is. */
   readonly name: string;
   readonly revision: number;
   readonly compactRevision: number;
@@ -59,16 +66,44 @@ export interface RestoreReport {
 export async function restoreBackup(order: RestoreOrder): Promise<string> {
   const dataDir = join(order.directory, 'data');
   const reportPath = join(order.directory, 'restored.json');
+  if (await isUnmarkedResult(order, reportPath)) return await readFile(reportPath, 'utf8');
+  await claimVolume(order.directory, requestOf(order));
   if (!existsSync(join(dataDir, 'member'))) {
     await rm(reportPath, { force: true });
     await rm(dataDir, { recursive: true, force: true });
-    if (order.moment === undefined) await restore(order, dataDir);
-    else await restoreMoment(order, order.moment, dataDir);
+    try {
+      if (order.moment === undefined) await restore(order, dataDir);
+      else await restoreMoment(order, order.moment, dataDir);
+    } catch (error) {
+      await releaseVolume(order.directory);
+      throw error;
+    }
   }
   if (!existsSync(reportPath)) {
-    await writeReport(reportPath, await describe(order.name, dataDir));
+    await replaceFile(reportPath, JSON.stringify(await describe(order.name, dataDir)));
   }
   return await readFile(reportPath, 'utf8');
+}
+
+/** The member ID follows from the peer URL and the cluster's token. */
+function requestOf({ plan, name, bucketUrl, sha256, revisionBump }: RestoreOrder): string {
+  const source = `${name} in ${bucketUrl}${sha256 === '' ? '' : `, SHA-256 ${sha256}`}`;
+  return `member ${plan.memberId.toString(16)} from ${source}, revision +${revisionBump}`;
+}
+
+/** Releases before 0.3.0 recorded no request: their report names the source, the log the member. */
+async function isUnmarkedResult(order: RestoreOrder, reportPath: string): Promise<boolean> {
+  if (!existsSync(reportPath) || (await ownerOf(order.directory)) !== undefined) return false;
+  try {
+    const report: RestoreReport = JSON.parse(await readFile(reportPath, 'utf8'));
+    const wal = join(order.directory, 'data/member/wal');
+    const start = validSnapshots(NODE_FILE_SYSTEM, wal).at(-1) ?? { index: 0, term: 0 };
+    const { nodeId } = readLog(NODE_FILE_SYSTEM, wal, start).metadata;
+    return report.name === order.name && nodeId === order.plan.memberId;
+  } catch {
+    // What cannot be read proves nothing.
+    return false;
+  }
 }
 
 async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
@@ -140,12 +175,12 @@ async function fetchFile(content: Readable, { path, name, ...wanted }: Fetched):
 /** Before the member has run: it turns this database into its own store. */
 async function describe(name: string, dataDir: string): Promise<RestoreReport> {
   const database = join(dataDir, 'member/snap/db');
-  if (!existsSync(database)) return { name: '', revision: 0, compactRevision: 0, hash: 0 };
+  if (!existsSync(database)) {
+    throw new ExitError(
+      Exit.error,
+      `${USED_VOLUME}: a member has run on it, and restored.json is gone`,
+    );
+  }
   const { hash, hashRevision, compactRevision } = await readSaved(database);
   return { name, revision: hashRevision, compactRevision, hash };
-}
-
-async function writeReport(path: string, report: RestoreReport): Promise<void> {
-  await writeFile(`${path}.part`, JSON.stringify(report));
-  await rename(`${path}.part`, path);
 }

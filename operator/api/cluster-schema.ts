@@ -44,10 +44,13 @@ const IMAGE = record('Image of the members: any image with etcd in its PATH.', {
     pattern: REPOSITORY_PATTERN,
     default: DEFAULTS.repository,
   }),
-  tag: text('Tag (default: "v" and spec.version).', {
-    pattern: `^[A-Za-z0-9_][-A-Za-z0-9_.]*(@${DIGEST_PATTERN})?$`,
-    maxLength: 200,
-  }),
+  tag: text(
+    'Tag (default: "v" and the release of the operator for the etcd-ts image, else "v" and spec.version).',
+    {
+      pattern: `^[A-Za-z0-9_][-A-Za-z0-9_.]*(@${DIGEST_PATTERN})?$`,
+      maxLength: 200,
+    },
+  ),
   digest: text(
     'Digest, like sha256:4f5a... It takes precedence over the tag: change it with spec.version.',
     { pattern: `^${DIGEST_PATTERN}$`, maxLength: 71 },

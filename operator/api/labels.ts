@@ -52,6 +52,10 @@ export const RECOVER_KEEP_REVISION = ':keep-revision';
  * Taken off once it is answered.
  */
 export const ANNOTATION_RESTORE = 'etcd-ts.io/restore';
+/** On an EtcdCluster: an image tag. Volumes are swapped back before members start with it. */
+export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
+/** On a claim that was created for a member whose first Pod checks that the volume is unused. */
+export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */
 export const ANNOTATION_VOLUME_UID = 'etcd-ts.io/volume-uid';
 /** On an EtcdCluster: the generation of spec that is rolled out whatever its window says. */

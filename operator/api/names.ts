@@ -15,6 +15,8 @@ export const FIELD_MANAGER = 'etcd-ts-operator';
 
 /** The container that runs etcd-ts-backup. */
 export const AGENT_CONTAINER = 'backup';
+/** The init container that checks or converts a member's volume. */
+export const VOLUME_CONTAINER = 'etcd-ts-volume';
 
 /** Stands for a member's name in texts of the specification. */
 export const MEMBER_PLACEHOLDER = '{member}';

@@ -138,6 +138,8 @@ export const CONDITION_REASONS = {
     'A member does not answer or is not ready; it is replaced after replacement.unhealthyAfter.',
   MemberUnreachable:
     'A member is ready for Kubernetes but does not answer the operator. It is not replaced: unreachable is not dead.',
+  VolumeNotEmpty:
+    'A new member was given a volume that holds other data, and gets no clients. Empty the volume, or delete the EtcdMember: its claim is kept, and the next member claims another volume.',
   VolumeLost:
     'The volume of a member is gone. Its Pod is not started again; the member is replaced.',
   VolumeTerminating:

@@ -145,6 +145,7 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
   restored: record('Backup that the cluster started from.', {
     file: text('Name of the file, or the moment of the archive.', { maxLength: 1024 }),
     revision: { ...whole('Revision it started at.'), format: 'int64' },
+    hash: { ...whole('HashKV of the restored data at that revision.'), format: 'int64' },
   }),
   seedsLost: whole('Number of first members lost before the cluster ID was known.'),
   recovery: RECOVERY,

@@ -46,3 +46,8 @@ export function versionStep(from: string, to: string): VersionStep {
   if (right.minor > left.minor + 1) return 'tooFar';
   return right.minor === left.minor && right.patch === left.patch ? 'same' : 'allowed';
 }
+
+/** By its last part, so that mirrors count. */
+export function isOurRepository(repository: string): boolean {
+  return /(?:^|\/)etcd-ts$/.test(repository);
+}

@@ -1,7 +1,7 @@
 // Owns asking the first member of a restored cluster how far the restore is, and then for the hash
 // of its keys, until the cluster has started.
 import type { MemberEndpoint, ObservedObjects } from '../model/observed.ts';
-import { restoredBy } from '../reconcile/backups/restore.ts';
+import { restoredBy } from '../reconcile/backups/report.ts';
 import type { RoundPorts } from './execution.ts';
 import { RESTORED_HASH_DEADLINE_MS, STATUS_DEADLINE_MS } from './limits.ts';
 

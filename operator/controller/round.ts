@@ -1,5 +1,6 @@
 // Owns one round of one cluster: observe, plan, execute, status. It decides nothing; the status is
 // written also when an action failed.
+import { seedIdOf } from './seed-id.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
@@ -76,7 +77,7 @@ export async function runRound(
     ...members,
     ...(await observeRestored(ports, { objects, first }, signals.stopping)),
   };
-  const observed = { ...seen, outcomes: before };
+  const observed = { ...seen, ...seedIdOf(objects), outcomes: before };
   // What was not answered for this reason must not count as silence.
   if (signals.stopping.aborted) return { kind: 'stopped', acts: 0 };
   const result = slots.plan(key, observed, ports.clock.nowMs());

@@ -15,7 +15,7 @@ import type {
   Service,
 } from '../api/kube-objects.ts';
 import { type ManagedFields, NOT_OBSERVED, type ObjectMeta } from '../api/meta.ts';
-import { AGENT_CONTAINER } from '../api/names.ts';
+import { AGENT_CONTAINER, VOLUME_CONTAINER } from '../api/names.ts';
 import { KubeError } from './kube-error.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -129,6 +129,8 @@ function decodePodStatus(status: Json): PodStatus {
   };
 }
 
+const OUT_OF_MEMORY = 'OOMKilled: raise its memory limit';
+
 /** Last words of the container that works on backups, before others or alone. */
 function agentOf(status: Json): Pick<PodStatus, 'report' | 'agentExitCode'> {
   const agent = [
@@ -137,7 +139,7 @@ function agentOf(status: Json): Pick<PodStatus, 'report' | 'agentExitCode'> {
   ].find(({ name }) => name === AGENT_CONTAINER);
   const { exitCode, message, reason } = recordAt(agent, 'state', 'terminated');
   // A container that was killed has left no message.
-  const report = reason === 'OOMKilled' ? 'OOMKilled: raise its memory limit' : message;
+  const report = reason === 'OOMKilled' ? OUT_OF_MEMORY : message;
   return {
     ...(typeof report === 'string' ? { report } : {}),
     ...(typeof exitCode === 'number' ? { agentExitCode: exitCode } : {}),
@@ -164,16 +166,33 @@ function problemOf(status: Json): string | undefined {
   );
   const isFailed = status['phase'] === 'Failed';
   const told = isFailed ? status : (scheduling ?? waiting);
+  const failure = isFailed ? undefined : ownInitFailure(status);
+  // Any other reason to wait, such as a missing Secret, is newer than that failure.
+  const isRetrying = told === undefined || told['reason'] === 'CrashLoopBackOff';
+  if (failure !== undefined && isRetrying) return failure;
   if (told === undefined) return undefined;
   const parts = [textAt(told, 'reason'), textAt(told, 'message')];
   if (told === waiting && last !== undefined) {
-    const { exitCode, message } = recordAt(last, 'lastState', 'terminated');
-    parts.push(`exit code ${String(exitCode)}`);
-    // What a restore refuses, it says in one sentence; others may end with any part of their log.
-    if (last['name'] === AGENT_CONTAINER && typeof message === 'string') parts.push(message);
+    parts.push(`exit code ${String(recordAt(last, 'lastState', 'terminated')['exitCode'])}`);
   }
   const text = parts.filter((part) => part !== undefined && part !== '').join(': ');
   return text === '' ? undefined : text;
+}
+
+/**
+ * The same text whether the container has just ended, backs off or runs again. Ours end with one
+ * sentence; others may end with any part of their log, which does not belong in a status.
+ */
+function ownInitFailure(status: Json): string | undefined {
+  const own = listAt(status, 'initContainerStatuses').find(
+    ({ name }) => name === AGENT_CONTAINER || name === VOLUME_CONTAINER,
+  );
+  const end = ['state', 'lastState']
+    .map((state) => recordAt(own, state, 'terminated'))
+    .find(({ exitCode }) => exitCode !== undefined);
+  if (own === undefined || end === undefined || end['exitCode'] === 0) return undefined;
+  const why = end['reason'] === 'OOMKilled' ? OUT_OF_MEMORY : textAt(end, 'message')?.trim();
+  return `container ${own['name']} failed with exit code ${end['exitCode']}${why ? `: ${why}` : ''}`;
 }
 
 function decodeContainer(container: Json): ContainerStatus {

@@ -1,10 +1,12 @@
 // Runs etcdctl against a cluster, as its root: with the endpoints, the certificates and the
 // password that it needs, in the environment of that process alone. Files with keys lie in a
 // directory that only this user reads, and go when the process has ended.
+
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, extname, join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Command } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { adminsOf, callsAsRoot } from '../api/auth.ts';
@@ -71,6 +73,22 @@ export async function runEtcdctl(
   );
 }
 
+/** What etcdctl prints, in its simple format. */
+export async function readEtcdctl(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  args: readonly string[],
+): Promise<string> {
+  let printed = '';
+  await within(workplace, cluster, async (environment) => {
+    const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'simple' };
+    const words = [...process.execArgv, ETCDCTL, ...args];
+    printed = (await promisify(execFile)(process.execPath, words, { env })).stdout;
+    return 0;
+  });
+  return printed;
+}
+
 /**
  * For calls that only the leader can answer. A follower would forward them without the identity in
  * the client certificate. The members are asked who leads, since the status may be seconds old.
@@ -128,6 +146,8 @@ async function within(
     }
   } finally {
     rmSync(directory, { recursive: true });
+    process.off('SIGINT', stay);
+    process.off('SIGTERM', stay);
   }
   if (exitCode !== 0) throw new SilentExit(exitCode);
 }

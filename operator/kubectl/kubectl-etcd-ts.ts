@@ -1,4 +1,5 @@
 // The program behind `kubectl etcd-ts`: its commands, and starting it.
+
 import type { Command } from '../../lib/command-line/command.ts';
 import { COMPLETE } from '../../lib/command-line/completions.ts';
 import { runProgram } from '../../lib/command-line/program.ts';
@@ -13,6 +14,7 @@ import { reportCommand } from './report.ts';
 import { backupCommand, rotateCaCommand } from './requests.ts';
 import { recoverCommand, restoreCommand } from './rescue.ts';
 import { restartCommand } from './restart.ts';
+import { rollBackCommand } from './roll-back.ts';
 import { statusCommand } from './status.ts';
 import { WORKPLACE_FLAGS } from './workplace.ts';
 
@@ -33,6 +35,7 @@ const plugin: Command = {
     replaceCommand,
     removeCommand,
     restartCommand,
+    rollBackCommand,
     hibernateCommand,
     wakeCommand,
     backupCommand,

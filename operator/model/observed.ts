@@ -183,6 +183,8 @@ export interface ObservedObjects {
 
 export interface Observed extends ObservedObjects {
   readonly memberList: MemberListResult;
+  /** Until the cluster has an ID: the one that its first member gets on an empty volume. */
+  readonly seedId?: string;
   /** By member name; a member that was not asked is not in it. */
   readonly statuses: ReadonlyMap<string, StatusResult>;
   /**

@@ -14,7 +14,7 @@ import { type AgentSettings, agentSettings, withDefaultResources } from './agent
 import { type BucketAccess, bucketAccess } from './bucket-access.ts';
 
 /** Where kubelet reads the last words of a container. */
-const REPORT_FILE = '/dev/termination-log';
+export const REPORT_FILE = '/dev/termination-log';
 const TLS_MOUNT = '/etc/etcd-tls/client';
 
 export interface SaveRequest {

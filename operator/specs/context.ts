@@ -1,11 +1,13 @@
 // Owns what every builder needs to know about the cluster, and the owner reference of what is made
 // for it.
+
 import { RELEASE } from '../../lib/base/release.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import { API_VERSION, type EtcdCluster, type ResolvedSpec } from '../api/etcd-cluster.ts';
 import type { OwnerReference } from '../api/meta.ts';
 import type { MemberPlace } from '../api/names.ts';
 import { encryptionOf, openedPorts, type Surface } from '../api/tls.ts';
+import { isOurRepository } from '../api/versions.ts';
 
 export interface ClusterContext {
   readonly name: string;
@@ -75,6 +77,6 @@ export function imageOf({ spec: { image }, targetVersion }: ClusterContext): str
  * fix rolls out with the operator. Any other image is tagged by its etcd version.
  */
 function defaultTag({ repository, digest }: ResolvedSpec['image'], version: string): string {
-  const isOurs = /(?:^|\/)etcd-ts$/.test(repository) && version === DEFAULTS.version;
+  const isOurs = isOurRepository(repository) && version === DEFAULTS.version;
   return `v${isOurs && digest === undefined ? RELEASE : version}`;
 }

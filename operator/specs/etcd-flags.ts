@@ -20,7 +20,7 @@ import { tlsArgs } from './tls-files.ts';
  * A directory inside of the volume: the volume's root may hold lost+found, which etcd takes for
  * damage.
  */
-const DATA_DIRECTORY = `${DATA_MOUNT}/data`;
+export const DATA_DIRECTORY: string = `${DATA_MOUNT}/data`;
 
 export function etcdArgs(context: ClusterContext, place: MemberPlace): readonly string[] {
   const outside = outsideUrl(context, place);

@@ -1,5 +1,5 @@
 // Owns the Pod of a member: one etcd process, started by flags and environment only, from any image
-// that has an etcd in its PATH. No shell, no init container, no hook: etcd hands leadership over by
+// that has an etcd in its PATH. No shell and no hook: etcd hands leadership over by
 // itself when it is told to stop.
 
 import { fingerprint } from '../api/hash.ts';

@@ -134,6 +134,47 @@ describe('in a folder', () => {
     expect(readdirSync(volume)).toEqual([]);
   });
 
+  describe('a volume with data', () => {
+    const restore = (volume: string, name: string, ...flags: readonly string[]) => [
+      ...['restore', name, ...bucket(), `--directory=${volume}`, ...flags],
+    ];
+    const claim = (volume: string, member: string) => [
+      'claim-volume',
+      `--directory=${volume}`,
+      `--member=${member}`,
+    ];
+    const refuses = async (volume: string, args: readonly string[]) => {
+      const before = readdirSync(volume, { recursive: true });
+      const stderr = expect.stringContaining('holds other data');
+      expect(await tool.run(args)).toMatchObject({ status: 1, stderr });
+      expect(readdirSync(volume, { recursive: true })).toEqual(before);
+    };
+
+    it.each(['this release', 'an earlier one'])('of %s serves only its own request', async (by) => {
+      const volume = mkdtempSync(join(folder, 'used-'));
+      const name = `${by.length}.db`;
+      await report(save(name, bucket()));
+      const restored = await report(restore(volume, name));
+      if (by === 'this release') await refuses(volume, restore(volume, name, '--sha256=00'));
+      else rmSync(join(volume, 'etcd-ts-owner'), { force: true });
+      await refuses(volume, restore(volume, 'another.db'));
+      await refuses(volume, restore(volume, name, '--initial-cluster-token=another'));
+      await refuses(volume, claim(volume, 'm1'));
+      expect(await report(restore(volume, name))).toEqual(restored);
+    });
+
+    it('of a member serves only that member', async () => {
+      const volume = mkdtempSync(join(folder, 'member-'));
+      mkdirSync(join(volume, 'lost+found'));
+      await report(claim(volume, 'never-started'));
+      await report(claim(volume, 'm1'));
+      mkdirSync(join(volume, 'data/anything'), { recursive: true });
+      await report(claim(volume, 'm1'));
+      await refuses(volume, claim(volume, 'm2'));
+      await refuses(volume, restore(volume, 'another.db'));
+    });
+  });
+
   it('a restore that was killed is begun anew', async () => {
     await report(save('killed.db', bucket()));
     const volume = mkdtempSync(join(folder, 'killed-'));

@@ -61,6 +61,7 @@ function expectUntouched({ world, clusterID, claims, pods }: Running): void {
 describe('a restore that cannot be done stops nobody', () => {
   it.each([
     ['fails', 'there is no backup x.db'],
+    ['saysNothing', 'reported no source, revision and hash'],
     ['waits', 'has not started: Unschedulable'],
   ] as const)('when its Pod %s', (fetch, why) => {
     const run = running();
@@ -72,6 +73,15 @@ describe('a restore that cannot be done stops nobody', () => {
     expect(world.status.lastRestore).toMatchObject({ request: 'last', result: 'Failed' });
     expect(world.status.lastRestore?.message).toContain(why);
     expectUntouched(run);
+  });
+
+  it('when its volume holds other data, which is kept', () => {
+    const { world, trace, pods, claims } = running();
+    world.fetch = 'findsData';
+    world.request();
+    settle(world, trace);
+    expect(world.status.lastRestore?.message).toContain('holds other data');
+    expect([podUids(world), claimsInUse(world), world.api.claims.size]).toEqual([pods, claims, 4]);
   });
 
   it.each(['createAgent', 'createClaim'] as const)('when a quota refuses %s', (kind) => {

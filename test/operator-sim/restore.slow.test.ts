@@ -17,7 +17,7 @@ describe('a cluster from a backup', () => {
     const trace: string[] = [];
     world.rounds(20, trace);
     settle(world, trace);
-    expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15 });
+    expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15, hash: 7 });
     expect([...world.api.pods.values()].filter(isRestoring).length).toBeLessThanOrEqual(1);
   });
 
@@ -77,7 +77,11 @@ describe('a cluster that runs', () => {
       world.rounds(40, trace);
       settle(world, trace);
       const { status, metadata } = world.api.cluster ?? {};
-      expect(status?.restored, trace.slice(-60).join('\n')).toEqual({ file: 'x.db', revision: 15 });
+      expect(status?.restored, trace.slice(-60).join('\n')).toEqual({
+        file: 'x.db',
+        revision: 15,
+        hash: 7,
+      });
       expect(status?.restoring).toBeUndefined();
       expect(metadata?.annotations?.[ANNOTATION_RESTORE]).toBeUndefined();
       expect(status?.clusterID).not.toBe(before);
@@ -100,7 +104,7 @@ describe('a cluster that runs', () => {
     world.refused.clear();
     world.rounds(60, []);
     settle(world, []);
-    expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15 });
+    expect(world.api.cluster?.status?.restored).toEqual({ file: 'x.db', revision: 15, hash: 7 });
   });
 
   it('keeps its members when no new Pod could be created', () => {

@@ -14,7 +14,6 @@ import { reconcile } from './history.ts';
 import { World } from './world.ts';
 
 const HASH = 7;
-const REPORT = JSON.stringify({ name: 'x.db', revision: 15, hash: HASH });
 
 export const BACKUP: EtcdBackup = {
   apiVersion: API_VERSION,
@@ -24,10 +23,13 @@ export const BACKUP: EtcdBackup = {
   status: { phase: 'Succeeded', file: 'x.db', sha256: 'ab' },
 };
 
-type Fetch = 'succeeds' | 'fails' | 'runs' | 'waits';
+type Fetch = 'succeeds' | 'findsData' | 'saysNothing' | 'fails' | 'runs' | 'waits';
 
 const FETCHES: Readonly<Record<Fetch, PodStatus>> = {
-  succeeds: { phase: 'Succeeded', ready: false, agentExitCode: 0, report: REPORT },
+  succeeds: { phase: 'Succeeded', ready: false, agentExitCode: 0 },
+  // As the agent of release 0.2.0 does.
+  findsData: { phase: 'Succeeded', ready: false, report: '{"name":"","revision":0,"hash":0}' },
+  saysNothing: { phase: 'Succeeded', ready: false, report: '' },
   fails: { phase: 'Failed', ready: false, agentExitCode: 1, report: 'there is no backup x.db' },
   runs: { phase: 'Running', ready: false },
   waits: { phase: 'Pending', ready: false, problem: 'Unschedulable: 0/7 nodes' },
@@ -111,7 +113,10 @@ export class RestoringWorld extends World {
     return [...this.api.agents.values()].map((pod) => {
       if (this.fetch === 'succeeds') this.#verified.add(pod.metadata.name.replace('-restore', ''));
       // A Pod of a member has more; the planner reads what is here.
-      return { ...pod, status: FETCHES[this.fetch] } as unknown as Pod;
+      return {
+        ...pod,
+        status: { report: reportOf(pod), ...FETCHES[this.fetch] },
+      } as unknown as Pod;
     });
   }
 
@@ -157,7 +162,14 @@ export class RestoringWorld extends World {
 /** With the last words of the container that ran before etcd, if it had one. */
 function told(pod: Pod): Pod {
   if (pod.status === undefined || !isRestoring(pod)) return pod;
-  return { ...pod, status: { ...pod.status, report: REPORT } };
+  return { ...pod, status: { ...pod.status, report: reportOf(pod) } };
+}
+
+function reportOf(pod: unknown): string {
+  const time = /--to-time=([^"]+)/.exec(JSON.stringify(pod))?.[1];
+  const file = /"args":\["restore","([^"]+)/.exec(JSON.stringify(pod))?.[1];
+  const moment = time === 'latest' ? 'the end of the archive' : `the archive at ${time}`;
+  return JSON.stringify({ name: time === undefined ? file : moment, revision: 15, hash: HASH });
 }
 
 export function isRestoring({ spec }: Pod): boolean {

@@ -11,7 +11,7 @@ export interface EtcdClusterSpec {
   readonly image?: {
     /** Repository without a tag, like quay.io/coreos/etcd. */
     readonly repository?: string;
-    /** Tag (default: "v" and spec.version). */
+    /** Tag (default: "v" and the release of the operator for the etcd-ts image, else "v" and spec.version). */
     readonly tag?: string;
     /** Digest, like sha256:4f5a... It takes precedence over the tag: change it with spec.version. */
     readonly digest?: string;
@@ -715,6 +715,8 @@ export interface EtcdClusterStatus {
     readonly file?: string;
     /** Revision it started at. */
     readonly revision?: number;
+    /** HashKV of the restored data at that revision. */
+    readonly hash?: number;
   };
   /** Number of first members lost before the cluster ID was known. */
   readonly seedsLost?: number;

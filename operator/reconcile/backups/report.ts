@@ -1,5 +1,6 @@
-// Parses the report that the agent writes when it has stored a backup. A Pod can say anything, so
-// each field is checked.
+// Parses the report that the agent writes when it has stored or restored a backup. A Pod can say
+// anything, so each field is checked.
+import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { EtcdBackupStatus } from '../../api/gen/etcd-backup.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 
@@ -70,4 +71,30 @@ export function parseRecord(text: string): ReadonlyMap<string, unknown> {
   } catch {
     return new Map();
   }
+}
+
+export interface Restored {
+  readonly file: string;
+  readonly revision: number;
+  readonly hash: number;
+}
+
+/** What the container in front of the member said; undefined until it has ended well. */
+export function restoredBy({ status }: Pod): Restored | undefined {
+  const said = parseRecord(status?.report ?? '');
+  const [file, revision, hash] = ['name', 'revision', 'hash'].map((key) => said.get(key));
+  if (typeof file !== 'string' || typeof revision !== 'number') return undefined;
+  return typeof hash === 'number' ? { file, revision, hash } : undefined;
+}
+
+/** An exit code proves nothing: the report has to name the source that was asked for. */
+export function whyUnproven(
+  restored: Restored | undefined,
+  { file, toTime }: { readonly file?: string; readonly toTime?: string },
+): string | undefined {
+  if (restored === undefined) return 'the restore reported no source, revision and hash';
+  // As ctl/backup/commands.ts names a moment.
+  const moment = toTime === 'latest' ? 'the end of the archive' : `the archive at ${toTime}`;
+  const wanted = toTime === undefined ? file : moment;
+  return restored.file === wanted ? undefined : `${USED_VOLUME}, not ${wanted}`;
 }

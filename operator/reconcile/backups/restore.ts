@@ -16,7 +16,7 @@ import { RESTORE_PROGRESS_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { parseRecord } from './report.ts';
+import { restoredBy, whyUnproven } from './report.ts';
 
 type Restore = NonNullable<NonNullable<EtcdClusterSpec['bootstrap']>['restore']>;
 
@@ -85,12 +85,18 @@ export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod
 /** Before the cluster ID is latched: the member has what was restored, and nothing else. */
 export function awaitRestored(view: ClusterView): Step | undefined {
   const seed = notBootstrapped(view);
-  if (sourceOf(view) === undefined || seed === undefined) return undefined;
+  const found = sourceOf(view);
+  if (found === undefined || seed === undefined) return undefined;
   const wait = (message: string): Step => ({ actions: [], reason: 'Restoring', message });
   const restored = seed.pod === undefined ? undefined : restoredBy(seed.pod);
   if (restored === undefined) return wait(`restoring into ${withSymptom(view, seed)}`);
-  // The data was there before.
-  if (restored.file === '') return undefined;
+  // An EtcdBackup that was deleted since leaves no name to compare with.
+  const source = found.kind === 'found' ? found.source : { file: restored.file || 'the backup' };
+  const doubt = whyUnproven(restored, source);
+  if (doubt !== undefined) {
+    const message = `${seed.name}: ${doubt}`;
+    return { actions: [], reason: 'RestoreFailed', message, isMoving: false };
+  }
   const { hash } = view.observed.restoring ?? {};
   if (hash === undefined) return wait(`waiting for ${withSymptom(view, seed)} to start`);
   if (hash === restored.hash) return undefined;
@@ -112,25 +118,12 @@ export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'r
   return { restoreProgress: { ...progress, time: formatTime(nowMs) } };
 }
 
-export interface Restored {
-  readonly file: string;
-  readonly revision: number;
-  readonly hash: number;
-}
-
-/** What the container in front of the member said; undefined until it has ended well. */
-export function restoredBy({ status }: Pod): Restored | undefined {
-  const said = parseRecord(status?.report ?? '');
-  const [file, revision, hash] = ['name', 'revision', 'hash'].map((key) => said.get(key));
-  if (typeof file !== 'string' || typeof revision !== 'number') return undefined;
-  return typeof hash === 'number' ? { file, revision, hash } : undefined;
-}
-
 /** What is told, and kept in the status, when the cluster is bootstrapped. */
 export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches'> {
   const { pod } = notBootstrapped(view) ?? {};
-  const { file = '', revision = 0 } = (pod === undefined ? undefined : restoredBy(pod)) ?? {};
-  if (sourceOf(view) === undefined || file === '') return { actions: [] };
+  const restored = pod && restoredBy(pod);
+  if (sourceOf(view) === undefined || restored === undefined) return { actions: [] };
+  const { file, revision } = restored;
   const event = normal('Restored', `the cluster starts from ${file} at revision ${revision}`);
-  return { actions: [{ kind: 'recordEvent', event }], latches: { restored: { file, revision } } };
+  return { actions: [{ kind: 'recordEvent', event }], latches: { restored } };
 }

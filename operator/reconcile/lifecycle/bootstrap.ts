@@ -12,7 +12,7 @@ import { awaitBackup, awaitRestored, noteRestored } from '../backups/restore.ts'
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { awaitLogin, awaitRoot } from '../users/auth.ts';
-import { withSymptom } from '../view/pod-problems.ts';
+import { hasUsedVolume, withSymptom } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 import { adoptVolumes, noteKept } from './kept-volumes.ts';
@@ -27,6 +27,7 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
     adoptVolumes(view) ??
     createSeed(view) ??
     dropLostSeed(view) ??
+    reportUsedVolume(view) ??
     awaitLogin(view) ??
     awaitRestored(view) ??
     waitForSeed(view)
@@ -109,6 +110,13 @@ function dropLostSeed(view: ClusterView): Step | undefined {
  */
 function isAbandoned(member: MemberView): boolean {
   return isLeaving(member) && !member.isBooted && member.listed === undefined;
+}
+
+function reportUsedVolume(view: ClusterView): Step | undefined {
+  const seed = view.members.find((member) => hasUsedVolume(member) && !isLeaving(member));
+  if (seed === undefined) return undefined;
+  const message = `${withSymptom(view, seed)}; to claim another volume: kubectl delete etcdmember ${seed.name}`;
+  return { actions: [], reason: 'VolumeNotEmpty', message, isMoving: false };
 }
 
 function waitForSeed(view: ClusterView): Step {

@@ -1,13 +1,14 @@
 // The first phase of a restore in place: while the members serve, a Pod fetches the backup into
 // the volume of the future first member and verifies it. Whatever fails here has stopped nobody.
 
+import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { ANNOTATION_VOLUME_UID } from '../../api/labels.ts';
 import { parseDuration, parseTime } from '../../api/time.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import { buildFetchAgent, type RestoreSource } from '../../specs/restoring-pod.ts';
-import { agentEnd } from '../backups/report.ts';
+import { agentEnd, restoredBy, whyUnproven } from '../backups/report.ts';
 import { ownLogin } from '../users/auth.ts';
 import { ARCHIVE_WRITE_MS, RESTORE_REFUSALS_MAX, RESTORE_START_MS_MAX } from '../view/limits.ts';
 import { outcomeOf } from '../view/outcomes.ts';
@@ -64,12 +65,16 @@ export function fetchState(view: ClusterView, restoring: Restoring): FetchState 
   }
   const end = agentEnd(pod);
   if (end?.isSuccess === true) {
+    const doubt = whyUnproven(restoredBy(pod), restoring.source ?? {});
+    if (doubt !== undefined) return { kind: 'failed', message: `${name}: ${doubt}` };
     return { kind: 'verified', volumeUID: uid, message: `verified the data in ${name}` };
   }
   if (pod.metadata.deletionTimestamp !== undefined) {
     return { kind: 'working', message: `waiting for ${pod.metadata.name} to end, to start over` };
   }
-  return end === undefined ? follow(view, pod) : { kind: 'failed', message: end.report.trim() };
+  if (end === undefined) return follow(view, pod);
+  const why = end.report.trim();
+  return { kind: 'failed', message: why.startsWith(USED_VOLUME) ? `${name}: ${why}` : why };
 }
 
 function follow({ nowMs }: ClusterView, { metadata, status }: Pod): FetchState {

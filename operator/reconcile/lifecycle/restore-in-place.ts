@@ -8,12 +8,14 @@
 //
 // Before Clearing a restore ends by being forgotten, and the members wake. Requests are answered in
 // restore-request.ts.
+
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { peerUrl } from '../../api/names.ts';
 import { warning } from '../../model/action.ts';
 import { scale } from '../members/scale.ts';
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitDryRun } from '../view/pod-dry-run.ts';
+import { hasUsedVolume } from '../view/pod-problems.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining } from '../view/view.ts';
 import { hibernate, withoutMarks } from './hibernation.ts';
@@ -126,7 +128,7 @@ function clearMembers(view: ClusterView, restoring: Restoring): Step {
   const actions = known.map((member) => {
     // Such a first member has never had clients, so its volume is not worth keeping.
     const isUnborn = clusterId === undefined && member.object.spec.seed;
-    const leaveReason = isUnborn ? 'JoinFailed' : 'Removed';
+    const leaveReason = isUnborn && !hasUsedVolume(member) ? 'JoinFailed' : 'Removed';
     const change = { phase: 'Leaving', leaveReason, removed: true } as const;
     const text = `removed ${member.name}: the cluster is being restored from a backup`;
     return changePhase(view, withoutMarks(member), change, warning('MemberRemoved', text));

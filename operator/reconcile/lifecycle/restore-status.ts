@@ -33,12 +33,23 @@ function inProgress(view: ClusterView, { latches, message }: Step): Kept {
     const now = restoring.phase === 'Fetching' ? fetchState(view, restoring).message : message;
     return { restoring: { ...restoring, message: clipped(now) } };
   }
-  const { file = 'its volume', revision } = latches.restored ?? {};
-  const at = revision === undefined ? '' : ` at revision ${revision}`;
+  const { file, revision, hash } = latches.restored ?? {};
+  const lastRestore =
+    file === undefined
+      ? outcomeOfRestore(
+          view,
+          'Failed',
+          'the cluster runs on data that was not compared with the backup; request the restore again',
+        )
+      : outcomeOfRestore(
+          view,
+          'Restored',
+          `restored from ${file} at revision ${revision}, hash ${hash}`,
+        );
   const { clusterID } = restoring.previous ?? {};
   const ended = clusterID === undefined ? [] : [{ clusterID, until: formatTime(view.nowMs) }];
   return {
-    lastRestore: outcomeOfRestore(view, 'Restored', `restored from ${file}${at}`),
+    lastRestore,
     earlierClusters: [...earlierClusters, ...ended].slice(-EARLIER_CLUSTERS_MAX),
   };
 }

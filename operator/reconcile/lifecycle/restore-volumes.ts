@@ -1,5 +1,6 @@
 // The volumes of a restore in place. A released volume is never adopted or started, so the new one
 // counts as released until its member has booted, and the old ones stop being released on an abort.
+import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED, RELEASED_FOR_RESTORE } from '../../api/labels.ts';
 import { claimName, memberOfClaim } from '../../api/names.ts';
@@ -43,6 +44,12 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
     const isUsed =
       listedNames.has(owner) || observed.pods.some(({ metadata }) => metadata.name === owner);
     if (isUsed || (owner === wanted && aborted !== true)) return [];
+    // Deleting the claim could delete the data of others.
+    if (cluster.status?.lastRestore?.message.startsWith(`${name}: ${USED_VOLUME}`) === true) {
+      const event = normal('VolumeReleased', `kept ${name}: ${USED_VOLUME}`);
+      const labels = { [LABEL_RELEASED]: 'true' };
+      return [{ kind: 'labelClaim', name, uid, labels, chain: name, event }];
+    }
     const event = normal('VolumeDeleted', `deleted ${name}: its restore has ended`);
     return [{ kind: 'deleteClaim', name, uid, chain: name, event }];
   });

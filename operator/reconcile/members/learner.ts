@@ -15,7 +15,13 @@ import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { sealedCluster } from '../../specs/initial-cluster.ts';
 import { JOIN_DEADLINE_MS, SYNC_DEADLINE_MS } from '../view/limits.ts';
-import { hasImageProblem, isStarting, symptomOf, withSymptom } from '../view/pod-problems.ts';
+import {
+  hasImageProblem,
+  hasUsedVolume,
+  isStarting,
+  symptomOf,
+  withSymptom,
+} from '../view/pod-problems.ts';
 import { quorumOf } from '../view/quorum.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, isJoining, type MemberView, stayingVoters } from '../view/view.ts';
@@ -60,7 +66,7 @@ function advance(view: ClusterView, member: MemberView): Step {
     );
     return act({ kind: 'memberPromote', memberId: listed.id, event }, name);
   }
-  const isStuck = hasImageProblem(view, member);
+  const isStuck = hasImageProblem(view, member) || hasUsedVolume(member);
   return wait(`waiting for ${withSymptom(view, member)} to start`, !isStuck);
 }
 
@@ -93,7 +99,9 @@ function overdue(view: ClusterView, member: MemberView): Step | undefined {
 
 function abandonJoin(view: ClusterView, member: MemberView, why: string): Step {
   const event = warning('PhaseChanged', `removing ${member.name}: ${why}`);
-  const change = { phase: 'Leaving', leaveReason: 'JoinFailed' } as const;
+  // Deleting the claim could delete the data of others.
+  const leaveReason = hasUsedVolume(member) ? 'Removed' : 'JoinFailed';
+  const change = { phase: 'Leaving', leaveReason } as const;
   return {
     actions: [changePhase(view, member, change, event)],
     reason: 'ScalingIn',

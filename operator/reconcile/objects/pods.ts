@@ -1,12 +1,15 @@
 // Reconciles the claims and Pods of members that should run, with the labels and annotations of
 // running Pods. No membership is changed here, and no Pod waits for another: after everything went
 // down, everything starts at once.
+
 import { fingerprint } from '../../api/hash.ts';
 import type { Pod } from '../../api/kube-objects.ts';
 import {
   ANNOTATION_APPLIED_HASH,
+  ANNOTATION_EXPECT_EMPTY,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
+  ANNOTATION_SWAP_BACK,
   clusterLabels,
   LABEL_CLUSTER_UID,
   LABEL_MEMBER,
@@ -18,7 +21,8 @@ import { type Action, inChain, normal, warning } from '../../model/action.ts';
 import { joiningCluster, sealedCluster, seedCluster } from '../../specs/initial-cluster.ts';
 import { buildPod } from '../../specs/pod.ts';
 import { buildClaim } from '../../specs/pvc.ts';
-import { fromBackup } from '../backups/restore.ts';
+import { canCheckVolume, withSwapBack, withVolumeCheck } from '../../specs/volume-container.ts';
+import { fromBackup, sourceOf } from '../backups/restore.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
 import { fallbackContext, formerContext } from '../last-valid.ts';
 import { needsNewMember } from '../members/surge.ts';
@@ -155,7 +159,7 @@ function startMember(
     authorities: authoritiesMark(view),
     image: heldImage(view, member),
   });
-  const pod = view.clusterId === undefined ? fromBackup(view, member, built) : built;
+  const pod = withPreparedVolume(view, member, built);
   const create: Action = {
     kind: 'createPod',
     pod,
@@ -163,6 +167,18 @@ function startMember(
     refusal: warning('PodNotCreated', `${name} was not started`),
   };
   return member.isBooted ? [create] : [fence(view, member), create];
+}
+
+function withPreparedVolume(view: ClusterView, member: MemberView, pod: Pod): Pod {
+  const restoring = fromBackup(view, member, pod);
+  if (restoring !== pod || member.claim === undefined) return restoring;
+  if (member.isBooted) {
+    const tag = view.cluster.metadata.annotations?.[ANNOTATION_SWAP_BACK];
+    return tag === undefined ? pod : withSwapBack(pod, tag);
+  }
+  // Other volumes have no record of their owner, and may hold the member's own data.
+  const isChecked = member.claim.metadata.annotations?.[ANNOTATION_EXPECT_EMPTY] !== undefined;
+  return isChecked ? withVolumeCheck(pod) : pod;
 }
 
 /** Its Pod was refused since spec changed: a dry run tells whether the former one is needed. */
@@ -189,10 +205,14 @@ function fence(view: ClusterView, member: MemberView): Action {
 function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   if (member.isBooted || member.phase === 'Voter') return [];
   const built = buildClaim(view.context, member.name);
+  // A restore makes a check of its own.
+  const isRestored = isFirst(view, member) && sourceOf(view) !== undefined;
+  const isChecked = !isRestored && canCheckVolume(heldImage(view, member) ?? view.wantedImage);
   // Before the bootstrap the settings may be corrected: bootstrap.ts compares.
   const annotations = {
     ...built.metadata.annotations,
     [ANNOTATION_APPLIED_HASH]: fingerprint(built.spec),
+    ...(isChecked && { [ANNOTATION_EXPECT_EMPTY]: 'true' }),
   };
   const claim = { ...built, metadata: { ...built.metadata, annotations } };
   const event = normal('VolumeCreated', `created the volume ${claim.metadata.name}`);

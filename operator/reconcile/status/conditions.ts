@@ -14,6 +14,7 @@ import { evaluateAuth } from '../users/auth.ts';
 import { evaluatePlacement } from '../view/placement.ts';
 import {
   hasImageProblem,
+  hasUsedVolume,
   isFailing,
   isOutOfMemory,
   isVolumeGoing,
@@ -132,6 +133,7 @@ function degradedCondition(view: ClusterView): ConditionDraft {
   const troubles: readonly (readonly [ConditionReason, readonly MemberView[], boolean?])[] = [
     ['CorruptMembers', corrupt, corrupt.length > 1 || isNamelessCorruption(view)],
     ['CorruptMember', corrupt],
+    ['VolumeNotEmpty', inUse.filter(hasUsedVolume)],
     ['ClusterIdMismatch', members.filter((member) => member.isForeign)],
     [
       'DatabaseQuotaExceeded',

@@ -6,7 +6,7 @@ import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { ANNOTATION_VOUCHED, LABEL_CLUSTER_UID } from '../../api/labels.ts';
 import { claimName, memberOfClaim, memberOfPeerUrl } from '../../api/names.ts';
-import type { ListedMember, ObservedObjects } from '../../model/observed.ts';
+import type { ListedMember, Observed, ObservedObjects } from '../../model/observed.ts';
 import type { ClusterContext } from '../../specs/context.ts';
 
 /** Lines of the list by the name of the member, and those that are nobody's of this cluster. */
@@ -64,6 +64,22 @@ export function memberOfUrls(context: ClusterContext, entry: ListedMember): stri
     if (member !== undefined) return member;
   }
   return undefined;
+}
+
+/**
+ * A first member that started on a used volume gives its own name to another cluster's member. Only
+ * ID and peer URL, which are part of the data, show that.
+ */
+export function isSeedOnOtherData(
+  { seedId, members, memberList }: Observed,
+  context: ClusterContext,
+): boolean {
+  const [seed, ...others] = members;
+  if (seedId === undefined || memberList.kind !== 'known') return false;
+  if (seed?.spec.seed !== true || seed.status?.booted === true || others.length > 0) return false;
+  return !memberList.entries.some(
+    (entry) => entry.id === seedId || memberOfUrls(context, entry) === seed.metadata.name,
+  );
 }
 
 /** The volume of a member: the very one that was recorded, or the one that was created for it. */

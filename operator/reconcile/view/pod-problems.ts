@@ -1,6 +1,7 @@
 // Diagnoses a Pod in Kubernetes' own terms, and distinguishes the problems that a new member would
 // fix from those that it would repeat.
 
+import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
 import { ANNOTATION_CONFIG_HASH, ANNOTATION_IMAGE } from '../../api/labels.ts';
 import { parseTime } from '../../api/time.ts';
@@ -71,6 +72,9 @@ export function symptomOf(view: ClusterView, member: MemberView): string {
   }
   const refusal = podOutcome(observed.outcomes, podVersion, name)?.refusal?.message;
   if (pod === undefined) return refusal === undefined ? '' : `its Pod is refused: ${refusal}`;
+  if (member.isForeign && !member.isBooted) {
+    return `${USED_VOLUME}, of cluster ${member.answer?.clusterId}`;
+  }
   if (member.isPodReady) return '';
   const status = observed.statuses.get(name);
   const isReplaying = status?.kind === 'failed' && status.appliedIndex !== undefined;
@@ -124,6 +128,11 @@ export function isWaiting({ pod }: MemberView): boolean {
 export function isFailing({ pod }: MemberView): boolean {
   const reason = pod?.status?.container?.waitingReason ?? '';
   return reason === 'CrashLoopBackOff' || IMAGE_TROUBLES.has(reason);
+}
+
+/** A new member got a volume with data: its init container said so, or it answers from it. */
+export function hasUsedVolume({ pod, isBooted, isForeign }: MemberView): boolean {
+  return !isBooted && (isForeign || pod?.status?.problem?.includes(USED_VOLUME) === true);
 }
 
 /** Somebody deleted the volume: Kubernetes keeps it for as long as its Pod is there. */

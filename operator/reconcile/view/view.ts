@@ -7,7 +7,7 @@ import type { MemberPlace } from '../../api/names.ts';
 import type { Alarm, ListedMember, MemberAnswer, Observed } from '../../model/observed.ts';
 import { type ClusterContext, imageOf, placeOf } from '../../specs/context.ts';
 import { configHash } from '../../specs/pod.ts';
-import { claimOf, identify, isVouched } from './identity.ts';
+import { claimOf, identify, isSeedOnOtherData, isVouched } from './identity.ts';
 import { CAUGHT_UP_ENTRIES } from './limits.ts';
 import { isOnLostNode, withoutStaleStatus } from './lost-node.ts';
 import { quorumOf, type VoterCounts } from './quorum.ts';
@@ -26,7 +26,7 @@ export interface MemberView {
   readonly answer?: MemberAnswer;
   readonly alarms: readonly Alarm['type'][];
   readonly isVolumeLost: boolean;
-  /** Answers with a cluster ID other than the latched one. */
+  /** Answers with a cluster ID other than the latched one, or as a seed on other data. */
   readonly isForeign: boolean;
   /** Answers, is of this cluster, knows a leader, and is not corrupt. */
   readonly isHealthy: boolean;
@@ -71,7 +71,10 @@ export function buildView(observed: Observed, context: ClusterContext, nowMs: nu
   const { cluster, memberList } = observed;
   const clusterId = cluster.status?.clusterID;
   const isOurs =
-    memberList.kind === 'known' && (clusterId === undefined || memberList.clusterId === clusterId);
+    memberList.kind === 'known' &&
+    (clusterId === undefined
+      ? !isSeedOnOtherData(observed, context)
+      : memberList.clusterId === clusterId);
   const list = isOurs ? memberList.entries : undefined;
   const leaderId = findLeader(observed, clusterId);
   const { entries, strangers } = identify(list ?? [], observed, context);
@@ -135,7 +138,10 @@ function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
       .filter(({ memberId }) => id !== undefined && memberId === id)
       .map(({ type }) => type);
     const isForeign =
-      answer !== undefined && clusterId !== undefined && answer.clusterId !== clusterId;
+      answer !== undefined &&
+      (clusterId === undefined
+        ? isSeedOnOtherData(observed, context)
+        : answer.clusterId !== clusterId);
     const raftIndexLag = answer === undefined ? 0 : newest - answer.raftAppliedIndex;
     return {
       name,

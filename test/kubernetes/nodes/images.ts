@@ -1,13 +1,20 @@
 // Owns the images that nodes have from the start, since there is no registry: ours (`npm run
 // image`), the one that holds a Pod's namespaces, and Debian's etcd as an image that somebody else
 // made.
-import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
+
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeArchive } from '../../../scripts/image/archive.ts';
 import { fetchDebianPackages } from '../../../scripts/image/debian-packages.ts';
-import { type Architecture, USER_ID } from '../../../scripts/image/image-config.ts';
+import {
+  type Architecture,
+  IMAGE_REPOSITORY,
+  USER_ID,
+} from '../../../scripts/image/image-config.ts';
 import { debianLayer, type Layer } from '../../../scripts/image/layers.ts';
 import { ROOT } from '../../support/paths.ts';
+import { builtRelease, type Release } from '../../support/releases.ts';
+import { mustRun } from '../../support/run.ts';
 import { runToEnd } from '../processes.ts';
 import { NODES_FOLDER, PAUSE_IMAGE } from './plan.ts';
 
@@ -18,6 +25,7 @@ const SIDECAR_IMAGE = 'docker.io/fluent/fluent-bit:3.1';
 
 const ARCHITECTURE: Architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
 const CACHE = join(ROOT, '.cache/image');
+const IMAGE_MS = 600_000;
 const PATH = 'PATH=/usr/local/bin:/usr/bin:/bin';
 
 /**
@@ -36,6 +44,24 @@ export async function prepareImages(): Promise<void> {
     const cached = join(CACHE, `${name}-${ARCHITECTURE}.tar`);
     if (!existsSync(cached)) await make(cached);
     copyFileSync(cached, join(folder, `${name}.tar`));
+  }
+}
+
+/** Gives the running nodes an earlier release's image, built by that release, under its own tag. */
+export async function loadRelease(release: Release): Promise<void> {
+  const cached = join(CACHE, `release-${release}-${ARCHITECTURE}.tar`);
+  if (!existsSync(cached)) {
+    const flags = [`--output=${cached}.new`, `--tag=${IMAGE_REPOSITORY}:v${release}`];
+    const options = { cwd: await builtRelease(release), timeoutMs: IMAGE_MS };
+    await mustRun(process.execPath, ['dist/scripts/build-image.js', ...flags], options);
+    renameSync(`${cached}.new`, cached);
+  }
+  const sockets = readdirSync(NODES_FOLDER).map((node) =>
+    join(NODES_FOLDER, node, 'containerd.sock'),
+  );
+  for (const socket of sockets.filter((path) => existsSync(path))) {
+    const args = ['--address', socket, '--namespace', 'k8s.io', 'images', 'import', cached];
+    await mustRun('ctr', args, { timeoutMs: IMAGE_MS });
   }
 }
 

@@ -77,27 +77,23 @@ export class LocalVolumes {
           uid,
         },
         local: { path },
-        nodeAffinity: {
-          required: {
-            nodeSelectorTerms: [
-              {
-                matchExpressions: [
-                  { key: 'kubernetes.io/hostname', operator: 'In', values: [node] },
-                ],
-              },
-            ],
-          },
-        },
+        nodeAffinity: onNode(node),
       },
     });
   }
 
   async #reclaim(volume: Json): Promise<void> {
     if (textAt(recordAt(volume, 'status'), 'phase') !== 'Released') return;
+    if (recordAt(volume, 'spec')['persistentVolumeReclaimPolicy'] === 'Retain') return;
     const path = textAt(recordAt(volume, 'spec', 'local'), 'path');
     if (path?.startsWith(NODES_FOLDER) === true) rmSync(path, { recursive: true, force: true });
     await this.#kube.delete(`${VOLUMES}/${nameOf(volume)}`);
   }
+}
+
+export function onNode(node: string): Json {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }];
+  return { required: { nodeSelectorTerms: [{ matchExpressions }] } };
 }
 
 /** A class that these volumes serve. */

@@ -39,3 +39,12 @@ export function findExamples(): readonly Example[] {
 function isComplete({ apiVersion, kind, metadata }: Json): boolean {
   return apiVersion !== undefined && kind !== undefined && metadata !== undefined;
 }
+
+/** The shell blocks between a heading of a page of docs/operator and the next one. */
+export function shellBlocks(page: string, heading: string): readonly string[] {
+  const sections = readFileSync(join(ROOT, 'docs/operator', page), 'utf8').split(/^(?=##+ )/m);
+  const section = sections.find((text) => text.replace(/^#+ /, '').startsWith(`${heading}\n`));
+  const blocks = [...(section ?? '').matchAll(/^```sh\n(.*?)^```/gms)].map(([, text = '']) => text);
+  if (blocks.length === 0) throw new Error(`${page} has no commands under "${heading}"`);
+  return blocks;
+}

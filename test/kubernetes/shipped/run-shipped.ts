@@ -1,5 +1,6 @@
 // Runs what we ship on the nodes, as a user would: the examples, and the life cycle with features
 // on together. Which of them, the words of the command line or the commit choose.
+
 import { printLine } from '../../../lib/process/output.ts';
 import { chooseToday } from '../../support/rotation.ts';
 import type { Tally } from '../../support/tally.ts';
@@ -8,24 +9,20 @@ import { COMBINATIONS, titleOf } from './combinations.ts';
 import { type Example, findExamples } from './examples.ts';
 import { runLifeCycle } from './life-cycle.ts';
 import { ObjectStore } from './object-store.ts';
+import { type Job, PROCEDURES } from './procedures.ts';
 import { nameOf, type Rig, Workspace } from './workspace.ts';
 
 /** Namespaces side by side. */
 const WIDTH = 4;
 const EXAMPLE_PARTS = 6;
 
-interface Job {
-  readonly name: string;
-  readonly title: string;
-  readonly run: (space: Workspace) => Promise<string>;
-}
-
 /**
- * "shipped" for the commit's part, all "examples" or "combinations", or single ones: "users.yaml",
- * "backup.md:2", "c4".
+ * "shipped" for the commit's part, all "examples", "combinations" or "procedures", or single ones:
+ * "users.yaml", "backup.md:2", "c4", "used-volumes".
  */
 export function namesShipped(word: string): boolean {
-  return /^(?:shipped|examples|combinations|c\d+|.+\.yaml|.+\.md:\d+)$/.test(word);
+  if (PROCEDURES.some(({ name }) => name === word)) return true;
+  return /^(?:shipped|procedures|examples|combinations|c\d+|.+\.yaml|.+\.md:\d+)$/.test(word);
 }
 
 export async function runShipped(
@@ -33,7 +30,8 @@ export async function runShipped(
   place: Omit<Rig, 'store'>,
   words: readonly string[],
 ): Promise<void> {
-  const jobs = await chooseJobs(await servable(place, findExamples()), words);
+  const chosen = await chooseJobs(await servable(place, findExamples()), words);
+  const jobs = chosen.filter(({ isAlone }) => !isAlone);
   await labelZones(place);
   const store = await ObjectStore.start(place.kube);
   try {
@@ -46,6 +44,12 @@ export async function runShipped(
     };
     await Promise.all(Array.from({ length: WIDTH }, work));
     await tally.runAgain();
+    for (const { name, title, run } of chosen.filter(({ isAlone }) => isAlone)) {
+      await tally.run(`${name} ${title}`, async () => {
+        await place.kubectl.run('delete', 'etcdclusters', '--all', '--all-namespaces');
+        return await Workspace.with(rig, run);
+      });
+    }
   } finally {
     await store.stop();
   }
@@ -62,11 +66,11 @@ async function chooseJobs(examples: readonly Example[], words: readonly string[]
     title: `applied: ${example.objects.map(({ kind }) => kind).join(', ')}`,
     run: (space: Workspace) => applyExample(space, example),
   }));
-  const all = [...lives, ...applied];
+  const all: readonly Job[] = [...lives, ...PROCEDURES, ...applied];
   const names =
     words.length > 0 && !words.includes('shipped')
       ? words.flatMap((word) => {
-          const group = { combinations: lives, examples: applied }[word];
+          const group = { combinations: lives, examples: applied, procedures: PROCEDURES }[word];
           return group?.map(({ name }) => name) ?? word;
         })
       : [
@@ -82,10 +86,17 @@ async function chooseJobs(examples: readonly Example[], words: readonly string[]
             parts: EXAMPLE_PARTS,
             files: [...new Set(examples.map(({ file }) => file))],
           })),
+          // "shipped" runs for every commit, and has no time for these.
+          ...(words.length > 0 ? [] : await proceduresOfToday()),
         ];
   const unknown = names.filter((name) => !all.some((job) => job.name === name));
   if (unknown.length > 0) throw new Error(`no such example or combination: ${unknown.join(', ')}`);
   return all.filter(({ name }) => names.includes(name));
+}
+
+async function proceduresOfToday(): Promise<ReadonlySet<string>> {
+  const items = PROCEDURES.map(({ name, title }) => ({ name, text: title }));
+  return await chooseToday({ title: 'procedures', items, parts: items.length, files: [] });
 }
 
 /** Examples of other operators' kinds cannot be applied where these are not installed. */

@@ -1,12 +1,12 @@
 // One namespace on the nodes, and what a user does in it: apply, wait, run the plugin. The operator
 // is the one that manifests/ installed from the image.
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { ROOT } from '../../support/paths.ts';
-import { type RunResult, run } from '../../support/run.ts';
+import { mustRun, type RunResult, run } from '../../support/run.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubectl } from '../nodes/kubectl.ts';
 import { until } from '../until.ts';
@@ -47,6 +47,8 @@ export class Workspace {
     const space = new Workspace(rig, `shipped-${opened}`);
     await rig.kube.create('/api/v1/namespaces', { metadata: { name: space.namespace } });
     try {
+      copyFileSync(rig.kubeconfig, space.#kubeconfig);
+      await space.shell(`kubectl config set-context --current --namespace=${space.namespace}`);
       await until('the namespace has its ServiceAccount', () =>
         rig.kube.get(`${space.core}/serviceaccounts/default`),
       );
@@ -75,11 +77,44 @@ export class Workspace {
   }
 
   async plugin(...args: readonly string[]): Promise<RunResult> {
-    const { assets, kubeconfig } = this.rig;
-    const PATH = [assets, join(ROOT, 'bin'), process.env['PATH']].join(delimiter);
-    const env = { ...process.env, PATH, KUBECONFIG: kubeconfig };
-    const words = ['etcd-ts', ...args, '--namespace', this.namespace];
-    return await run(join(assets, 'kubectl'), words, { env, timeoutMs: 2 * STEP_MS });
+    return await run('kubectl', ['etcd-ts', ...args], this.#asUser);
+  }
+
+  async etcdctl(cluster: string, ...args: readonly string[]): Promise<string> {
+    return await mustRun('kubectl', ['etcd-ts', 'run', cluster, '--', ...args], this.#asUser);
+  }
+
+  /** Every command has to succeed. */
+  async shell(script: string, cwd: string = ROOT): Promise<string> {
+    return await mustRun('bash', ['-euo', 'pipefail', '-c', script], { ...this.#asUser, cwd });
+  }
+
+  /** With the plugin installed, and this namespace as the current one. */
+  get #asUser(): { readonly env: NodeJS.ProcessEnv; readonly timeoutMs: number } {
+    const PATH = [this.rig.assets, join(ROOT, 'bin'), process.env['PATH']].join(delimiter);
+    const KUBECONFIG = this.#kubeconfig;
+    return { env: { ...process.env, PATH, KUBECONFIG }, timeoutMs: 2 * STEP_MS };
+  }
+
+  get #kubeconfig(): string {
+    return join(this.rig.folder, `${this.namespace}.kubeconfig`);
+  }
+
+  /** One of our objects. */
+  async create(object: Json): Promise<void> {
+    await this.rig.kube.create(this.path(String(object['kind']), '').slice(0, -1), object);
+  }
+
+  /** Resolves with the message, once a condition of the cluster has this reason. */
+  async reason(cluster: string, type: string, reason: string): Promise<string> {
+    const look = async (): Promise<string> => {
+      const status = recordAt(await this.rig.kube.get(this.path('EtcdCluster', cluster)), 'status');
+      const found = listAt(status, 'conditions').find((each) => each['type'] === type);
+      if (found?.['reason'] === reason) return String(found['message']);
+      await pause(LOOK_MS);
+      throw new Error(`${found?.['reason']}: ${found?.['message']}`);
+    };
+    return await until(`${type} of ${cluster} is ${reason}`, look, STEP_MS / 2);
   }
 
   async apply(objects: readonly Json[], ...flags: readonly string[]): Promise<void> {

@@ -17,7 +17,7 @@ import { EventRecorder } from '../../../operator/kube/event-recorder.ts';
 import { KubeApi } from '../../../operator/kube/kube-api.ts';
 import { ObjectStore } from '../../../operator/kube/object-store.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
-import { restoredBy } from '../../../operator/reconcile/backups/restore.ts';
+import { restoredBy } from '../../../operator/reconcile/backups/report.ts';
 import { clusterContext } from '../../../operator/specs/context.ts';
 import { buildPod } from '../../../operator/specs/pod.ts';
 import { withRestore } from '../../../operator/specs/restoring-pod.ts';

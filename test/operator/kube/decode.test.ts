@@ -17,6 +17,16 @@ describe('a Pod', () => {
     expect(statusOf(undefined)).toEqual({ phase: 'Unknown', ready: false });
   });
 
+  it('gives the reason of a failing restore between its back-offs, until it succeeds', () => {
+    const lastState = { terminated: { exitCode: 1, message: 'no such bucket' } };
+    const withState = (state: unknown) =>
+      statusOf({ phase: 'Pending', initContainerStatuses: [{ name: 'backup', state, lastState }] });
+    for (const state of [lastState, { running: {} }]) {
+      expect(withState(state)).toHaveProperty('problem', expect.stringContaining('no such bucket'));
+    }
+    expect(withState({ terminated: { exitCode: 0 } })).not.toHaveProperty('problem');
+  });
+
   it('says why it does not run', () => {
     const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
     expect(statusOf({ phase: 'Pending', conditions })).toMatchObject({ unschedulable: true });
@@ -99,7 +109,7 @@ describe('a Pod', () => {
           },
         ],
       },
-      'CrashLoopBackOff: exit code 1: the archive ends at noon',
+      'container backup failed with exit code 1: the archive ends at noon',
     ],
     [
       'its kubelet',

@@ -105,7 +105,9 @@ spec:
                       default: ghcr.io/etcd-ts/etcd-ts
                     tag:
                       type: string
-                      description: 'Tag (default: "v" and spec.version).'
+                      description: >-
+                        Tag (default: "v" and the release of the operator for the etcd-ts image,
+                        else "v" and spec.version).
                       pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*(@sha256:[0-9a-f]{64})?$
                       maxLength: 200
                     digest:
@@ -8216,6 +8218,10 @@ spec:
                     revision:
                       type: integer
                       description: Revision it started at.
+                      format: int64
+                    hash:
+                      type: integer
+                      description: HashKV of the restored data at that revision.
                       format: int64
                 seedsLost:
                   type: integer

@@ -1,0 +1,28 @@
+// `etcdutl swap-back` as an init container, before a member of release 0.1.0. It runs again when
+// its node restarts, and nobody has a shell there to delete the store that it sets aside.
+import { existsSync } from 'node:fs';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { dataPaths } from '../../server/storage/data-dir.ts';
+import { hasStore } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { readSaved } from './saved-database.ts';
+
+/** Resolves with whether there was a store to convert. */
+export async function swapBackVolume(
+  dataDir: string,
+  convert: () => Promise<void> | void,
+): Promise<boolean> {
+  const { member, rocks, bbolt } = dataPaths(dataDir);
+  const stamp = `${dataDir}.swapped-back`;
+  // Every later release writes this file when it starts.
+  const isOld = existsSync(stamp) && !existsSync(join(rocks, 'FORMAT'));
+  if (isOld || !(await hasStore(rocks))) return false;
+  await convert();
+  // Reads every record: the old store goes only if its copy is whole.
+  await readSaved(bbolt);
+  for (const name of await readdir(member)) {
+    if (name.startsWith('rocks.old')) await rm(join(member, name), { recursive: true });
+  }
+  await writeFile(stamp, '');
+  return true;
+}

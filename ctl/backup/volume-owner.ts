@@ -1,0 +1,39 @@
+// Records whom the data in a volume is for, before any is written. A static volume may come with
+// the data of another cluster, and a container that restarts must tell that from its own.
+import { existsSync } from 'node:fs';
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { USED_VOLUME } from '../../lib/base/used-volume.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { makeDirectories } from '../../lib/process/files.ts';
+import { replaceFile } from '../../server/storage/rocks/files.ts';
+
+const OWNER_FILE = 'etcd-ts-owner';
+
+/** Throws ExitError, and changes nothing, if `data` in the volume has files of another owner. */
+export async function claimVolume(directory: string, owner: string): Promise<void> {
+  const recorded = await ownerOf(directory);
+  if (recorded === owner) return;
+  if (await hasData(directory)) {
+    const whose = recorded === undefined ? '' : ` (${recorded})`;
+    const remedy = `use another volume, or empty ${join(directory, 'data')}`;
+    throw new ExitError(Exit.error, `${USED_VOLUME}${whose}; nothing was changed: ${remedy}`);
+  }
+  await makeDirectories(directory, 0o700);
+  await replaceFile(join(directory, OWNER_FILE), `${owner}\n`);
+}
+
+/** After a failure that has left no data. */
+export async function releaseVolume(directory: string): Promise<void> {
+  if (!(await hasData(directory))) await rm(join(directory, OWNER_FILE), { force: true });
+}
+
+export async function ownerOf(directory: string): Promise<string | undefined> {
+  const path = join(directory, OWNER_FILE);
+  return existsSync(path) ? (await readFile(path, 'utf8')).trimEnd() : undefined;
+}
+
+async function hasData(directory: string): Promise<boolean> {
+  const path = join(directory, 'data');
+  return existsSync(path) && (await readdir(path)).some((name) => name !== 'lost+found');
+}

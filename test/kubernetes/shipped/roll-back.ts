@@ -1,0 +1,116 @@
+// The way back to an earlier release and forward again, with the commands of the manual and that
+// release's own image and manifests. A cluster of one, and one of three with TLS and a password,
+// are written to throughout; they must keep every key, member and volume.
+import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
+import { randomBytes } from 'node:crypto';
+import { listAt } from '../../../operator/kube/decode.ts';
+import { builtRelease, type Release } from '../../support/releases.ts';
+import { loadRelease } from '../nodes/images.ts';
+import { until } from '../until.ts';
+import type { Combination } from './combinations.ts';
+import { shellBlocks } from './examples.ts';
+import { Features } from './features.ts';
+import { type Access, checkKeys, Traffic } from './traffic.ts';
+import { ours, STEP_MS, type Workspace } from './workspace.ts';
+
+const PLAIN: Combination = { auth: 'none', tls: 'none', archive: false, quota: false };
+const SECURED: Combination = { ...PLAIN, auth: 'password', tls: 'auto' };
+const LARGE = randomBytes(1_000_000);
+
+interface Used {
+  readonly access: Access;
+  readonly traffic: Traffic;
+}
+
+export async function runRollBack(space: Workspace, release: Release): Promise<string> {
+  const [members = '', operator = '', forward = ''] = shellBlocks('upgrading.md', 'Rolling back');
+  const [upgrade = ''] = shellBlocks('upgrading.md', 'Upgrading the operator');
+  const used = await Promise.all([start(space, 'one', 1, PLAIN), start(space, 'main', 3, SECURED)]);
+  try {
+    const volumes = await uidsOf(space, 'pvc,etcdmembers');
+    const check = async (isBack: boolean): Promise<void> => {
+      for (const each of used) await checkCluster(each, release, isBack);
+      strictEqual(await uidsOf(space, 'pvc,etcdmembers'), volumes);
+    };
+    await checkRefusals(space, release);
+    await space.shell(members.replaceAll('0.1.0', release));
+    await check(true);
+    await space.shell(operator, await builtRelease(release));
+    // The old operator has to build and start a Pod on each volume, whether or not it rolls.
+    const spec = { options: { snapshotCount: 500 } };
+    for (const { access } of used) {
+      await space.rig.kube.patch(space.path('EtcdCluster', access.cluster), { spec });
+    }
+    await check(true);
+    await space.shell(upgrade);
+    for (const name of ['one', 'main']) await space.shell(forward.replaceAll('main', name));
+    await check(false);
+    return `${used.map(({ traffic }) => traffic.acknowledged.size).join(' and ')} writes kept`;
+  } finally {
+    await Promise.all(used.map(({ traffic }) => traffic.stop()));
+    await space.rig.kubectl.installOperator();
+  }
+}
+
+async function start(
+  space: Workspace,
+  cluster: string,
+  replicas: number,
+  combination: Combination,
+): Promise<Used> {
+  const features = await Features.prepare(space, combination);
+  const spec = { ...(await features.specOf(cluster)), replicas };
+  await space.create(ours('EtcdCluster', cluster, spec));
+  await space.ready(cluster);
+  const access = await features.accessTo(cluster);
+  const traffic = await Traffic.start(access);
+  await traffic.client.kv.put('large', LARGE);
+  return { access, traffic };
+}
+
+/** What the old release could not start with stops no member. Leaves its image on the nodes. */
+async function checkRefusals(space: Workspace, release: Release): Promise<void> {
+  const pods = () => uidsOf(space, 'pods', '--selector=etcd-ts.io/role=voter');
+  const before = await pods();
+  const refuses = async (reason: RegExp, ...flags: readonly string[]): Promise<void> => {
+    const { code, stderr } = await space.plugin('roll-back', 'one', `--to=${release}`, ...flags);
+    match(stderr, reason);
+    strictEqual(code, 1);
+  };
+  await loadRelease(release);
+  await refuses(/ImagePull/, `--digest=sha256:${'0'.repeat(64)}`);
+  if (release === '0.1.0') {
+    await space.etcdctl('one', 'quota', 'set', 'team/', '--max-keys=10');
+    await refuses(/quota remove --all/);
+    await space.etcdctl('one', 'quota', 'remove', '--all');
+  }
+  strictEqual(await pods(), before);
+}
+
+async function checkCluster({ access, traffic }: Used, release: Release, isBack: boolean) {
+  const { space, cluster } = access;
+  await until(
+    `the Pods of ${cluster} are ready`,
+    async () => {
+      const { length } = listAt(await space.ready(cluster), 'members');
+      return (await space.voters(cluster)).length === length;
+    },
+    STEP_MS,
+  );
+  const images = await space.kubectl(
+    ...['get', 'pods', `--selector=etcd-ts.io/cluster=${cluster}`],
+    '--output=jsonpath={.items[*].spec.containers[0].image}',
+  );
+  ok(
+    images.split(' ').every((image) => image.endsWith(`:v${release}`) === isBack),
+    images,
+  );
+  await traffic.check();
+  await checkKeys(access, new Map(traffic.acknowledged));
+  const { kvs } = await traffic.client.kv.get('large');
+  deepStrictEqual(Buffer.from(kvs[0]?.value ?? []), LARGE);
+}
+
+async function uidsOf(space: Workspace, ...what: readonly string[]): Promise<string> {
+  return await space.kubectl('get', ...what, '--output=jsonpath={.items[*].metadata.uid}');
+}
