@@ -10,14 +10,26 @@ type CreateArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
 export class ClosableCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
   readonly #reload: () => ChannelCredentials;
-  readonly #closed: AbortSignal;
+  /** Sockets since the channel was last connected. */
+  readonly #attempts: Set<Socket> = new Set();
+  #isClosed = false;
 
-  /** Those that `reload` returns for each connection, until `closed` is aborted. */
-  constructor(inner: ChannelCredentials, reload: () => ChannelCredentials, closed: AbortSignal) {
+  /** Those that `reload` returns for each connection, until `close`. */
+  constructor(inner: ChannelCredentials, reload: () => ChannelCredentials) {
     super();
     this.#inner = inner;
     this.#reload = reload;
-    this.#closed = closed;
+  }
+
+  /** The transport closes a working connection itself, when its calls have ended. */
+  noteConnected(): void {
+    this.#attempts.clear();
+  }
+
+  /** Also ends handshakes, for which the transport would wait for ever. */
+  close(): void {
+    this.#isClosed = true;
+    for (const socket of this.#attempts) socket.destroy();
   }
 
   _isSecure(): boolean {
@@ -40,7 +52,9 @@ export class ClosableCredentials extends ChannelCredentials {
 
   async #connect(args: CreateArguments, socket: Socket): Promise<experimental.SecureConnectResult> {
     // The transport destroys the socket of a failed attempt.
-    this.#closed.throwIfAborted();
+    if (this.#isClosed) throw new Error('the channel is closed');
+    this.#attempts.add(socket);
+    socket.once('close', () => this.#attempts.delete(socket));
     const connector = this.#reload()._createSecureConnector(...args);
     return await connector.connect(socket).finally(() => connector.destroy());
   }

@@ -13,7 +13,7 @@ import {
   type VerifyOptions,
 } from '@grpc/grpc-js';
 import { GrpcStatus } from '../lib/base/errors.ts';
-import { setImmediate, setTimeout } from '../lib/process/real-timers.ts';
+import { clearTimeout, setImmediate, setTimeout } from '../lib/process/real-timers.ts';
 import { checkOptions } from './arguments.ts';
 import { ClientError, canceled, toCallFailure } from './client-error.ts';
 import { ClosableCredentials } from './closable-credentials.ts';
@@ -28,6 +28,7 @@ import {
   RECEIVE_BYTES_MAX,
   RECONNECT_WAIT_MAX_MS,
   RECONNECT_WAIT_MS,
+  STUCK_CHECK_MS,
 } from './limits.ts';
 import type { Method } from './method.ts';
 import { TLS_OPTIONS } from './option-shapes.ts';
@@ -66,7 +67,11 @@ export class Connection {
   readonly endpoint: Endpoint;
   /** Until then other members are preferred: a call failed here. */
   suspectUntilMs: number;
-  readonly #client: Client;
+  #client: Client;
+  #gate: ClosableCredentials;
+  /** Set for as long as the channel is not connected. */
+  #stuckCheck: NodeJS.Timeout | undefined = undefined;
+  readonly #channelOptions: ClientOptions;
   readonly #sendBytesMax: number;
   readonly #options: ConnectionOptions;
   readonly #onReady: () => void;
@@ -91,11 +96,8 @@ export class Connection {
     const proxy =
       channel['grpc.enable_http_proxy'] === 0 ? undefined : proxyFor(this.endpoint, process.env);
     this.#proxy = proxy;
-    this.#client = new Client(
-      (proxy === undefined ? this.endpoint : parseEndpoint(`${proxy.host}:${proxy.port}`)).target,
-      new ClosableCredentials(this.#credentials, () => this.#reloadTls(), this.#closing.signal),
-      { ...channel, ...proxyOptions(this.endpoint, proxy) },
-    );
+    this.#channelOptions = { ...channel, ...proxyOptions(this.endpoint, proxy) };
+    [this.#client, this.#gate] = this.#openChannel();
     this.#sendBytesMax = options.sendBytesMax;
     this.#options = options;
     this.#onReady = onReady;
@@ -131,9 +133,24 @@ export class Connection {
   close(): void {
     this.#closing.abort();
     this.#ready = false;
+    this.#closeChannel();
+  }
+
+  #openChannel(): readonly [Client, ClosableCredentials] {
+    const proxy = this.#proxy;
+    const { target } =
+      proxy === undefined ? this.endpoint : parseEndpoint(`${proxy.host}:${proxy.port}`);
+    const gate = new ClosableCredentials(this.#credentials, () => this.#reloadTls());
+    return [new Client(target, gate, this.#channelOptions), gate];
+  }
+
+  #closeChannel(): void {
+    const client = this.#client;
+    this.#gate.close();
+    this.#endStuckCheck();
     // The transport hands an address to its connecting part a turn later, and if that was closed
     // meanwhile, it connects for ever.
-    setImmediate(() => this.#client.close());
+    setImmediate(() => client.close());
   }
 
   unary<Request, Response>(
@@ -242,12 +259,47 @@ export class Connection {
         kind: wasReady ? 'disconnected' : 'connected',
       });
     }
+    if (this.#ready) {
+      this.#gate.noteConnected();
+      this.#endStuckCheck();
+    } else if (this.#stuckCheck === undefined) this.#startStuckCheck();
     if (this.#ready && !wasReady) this.#onReady();
     // A member that refuses our certificate is connected for a moment.
     if (state === connectivityState.TRANSIENT_FAILURE || (wasReady && !this.#ready)) this.#probe();
     channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => {
-      if (!this.#closing.signal.aborted) this.#watchState();
+      if (!this.#closing.signal.aborted && channel === this.#client.getChannel())
+        this.#watchState();
     });
+  }
+
+  /**
+   * grpc-js sets no limit on an attempt to connect, and cannot be told to end one. So the channel
+   * is replaced, but only when a fresh connection succeeds: each one that is given up leaves a
+   * socket until the kernel ends it, and on a slow line no attempt would ever finish.
+   */
+  #startStuckCheck(): void {
+    const check = setTimeout(() => {
+      void this.#tryConnection().then((failure) => {
+        if (this.#stuckCheck !== check || this.#closing.signal.aborted) return;
+        if (failure !== undefined) return this.#startStuckCheck();
+        this.#closeChannel();
+        [this.#client, this.#gate] = this.#openChannel();
+        this.#watchState();
+      });
+    }, STUCK_CHECK_MS).unref();
+    this.#stuckCheck = check;
+  }
+
+  #endStuckCheck(): void {
+    clearTimeout(this.#stuckCheck);
+    this.#stuckCheck = undefined;
+  }
+
+  #tryConnection(): Promise<DialFailure | undefined> {
+    const { signal } = this.#closing;
+    return this.#proxy === undefined
+      ? findDialFailure(this.endpoint, this.#tls, signal)
+      : findProxyFailure(this.endpoint, this.#proxy, signal);
   }
 
   /** Finds out why there is no connection, beside the transport's next attempt. */
@@ -256,12 +308,7 @@ export class Connection {
     if (nowMs < this.#probedMs + PROBE_INTERVAL_MS) return;
     this.#probedMs = nowMs;
     const { onDialFailure } = this.#options;
-    const { signal } = this.#closing;
-    const finding =
-      this.#proxy === undefined
-        ? findDialFailure(this.endpoint, this.#tls, signal)
-        : findProxyFailure(this.endpoint, this.#proxy, signal);
-    void finding.then((failure) => {
+    void this.#tryConnection().then((failure) => {
       if (this.#closing.signal.aborted) return;
       this.#dialFailure = failure;
       if (onDialFailure === undefined) return;

@@ -42,6 +42,12 @@ export const PROBE_TIMEOUT_MS = 3_000;
 /** A member that stays away is asked for its reason this often. */
 export const PROBE_INTERVAL_MS = 1_000;
 
+/**
+ * A channel that is still not connected is compared with a fresh connection this often: several of
+ * the transport's own waits, and far below the two minutes for which a kernel repeats a SYN.
+ */
+export const STUCK_CHECK_MS = 3_000;
+
 /** Endpoints whose reasons stand in one error: more are not read. */
 export const DIAL_FAILURES_TOLD_MAX = 3;
 

@@ -3,7 +3,7 @@
 // failure means that programs which make clients as they need them fill servers with connections.
 import { once } from 'node:events';
 import { createServer, type Http2Server } from 'node:http2';
-import type { AddressInfo, Socket } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { EtcdClient } from '../../client/index.ts';
@@ -74,4 +74,23 @@ test('a client closed while its member is away does not come back with it', asyn
   await call;
   client.close();
   await becomesQuiet(await listen(port));
+});
+
+test('a connection that is accepted and never answered is replaced and closed', async () => {
+  const member = createServer((_, response) => response.writeHead(404).end());
+  let silent: Socket | undefined;
+  const front = createTcpServer((socket) => {
+    socket.on('error', () => undefined);
+    if (silent === undefined) silent = socket.resume();
+    else member.emit('connection', socket);
+  }).listen(0, '127.0.0.1');
+  await once(front, 'listening');
+  const endpoints = [`127.0.0.1:${(front.address() as AddressInfo).port}`];
+  const client = new EtcdClient({ endpoints, dialTimeoutMs: 20_000, requestTimeoutMs: 20_000 });
+  cleanUp = () => {
+    client.close();
+    front.close();
+  };
+  await expect(client.kv.get('key')).rejects.toThrow('404');
+  await expect.poll(() => silent?.closed).toBe(true);
 });
