@@ -165,6 +165,12 @@ export const CLUSTER_QUESTION_MS = 10_000;
 export const RESOLVE_TIMEOUT_MS = 30_000;
 export const RESOLVE_RETRY_MS = 1_000;
 
+/** Pause after a peer's name did not resolve, doubled each time. A restarted Pod waits that out. */
+export const LOOKUP_PAUSE_MS_MIN = 100;
+export const LOOKUP_PAUSE_MS_MAX = 2_000;
+/** Unresolved names that are remembered: more than a cluster has peer URLs. */
+export const FAILED_LOOKUPS_MAX = 256;
+
 /**
  * etcd: rafthttp/peer.go ConnReadTimeout and what is derived from it; 1 s + election timeout is the
  * dial timeout of the default configuration. The patience is ours: a slow line's few round trips.

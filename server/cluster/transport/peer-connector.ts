@@ -3,10 +3,12 @@
 
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import { isIP, connect as netConnect, type Socket } from 'node:net';
+import { isIP, connect as netConnect, type Socket, type TcpSocketConnectOpts } from 'node:net';
 import { type ConnectionOptions, connect as tlsConnect } from 'node:tls';
+import type { Clock } from '../../../lib/base/clock.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { IDLE_CONNECTION_MS, IDLE_CONNECTIONS_MAX, PEER_PROBE_AFTER_MS } from './limits.ts';
+import { lookupWithBackoff } from './peer-lookup.ts';
 import type { PeerTls } from './types.ts';
 
 export interface PeerRequest {
@@ -30,15 +32,21 @@ const AGENT_OPTIONS = {
 
 export class PeerConnector {
   readonly #tls: PeerTls | undefined;
-  readonly #from: { readonly localAddress: string; readonly family: number } | undefined;
+  readonly #from: Pick<TcpSocketConnectOpts, 'localAddress' | 'family' | 'lookup'>;
   readonly #plain: HttpAgent;
   readonly #secure: HttpsAgent;
 
   /** `localAddress`: the address to call from; the system chooses without one. */
-  constructor(tls?: PeerTls, localAddress?: string) {
+  constructor(
+    tls?: PeerTls,
+    localAddress?: string,
+    clock: Pick<Clock, 'monotonicMs'> = { monotonicMs: () => performance.now() },
+  ) {
     this.#tls = tls;
-    this.#from =
-      localAddress === undefined ? undefined : { localAddress, family: isIP(localAddress) };
+    this.#from = {
+      ...(localAddress !== undefined && { localAddress, family: isIP(localAddress) }),
+      lookup: lookupWithBackoff(clock),
+    };
     this.#plain = new HttpAgent(AGENT_OPTIONS);
     // node:tls checks no names of a server whose session it resumes.
     this.#secure = new HttpsAgent({ ...AGENT_OPTIONS, maxCachedSessions: 0 });

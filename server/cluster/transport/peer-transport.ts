@@ -57,7 +57,7 @@ export class PeerTransport {
         serverVersion: options.serverVersion,
         minClusterVersion: options.minClusterVersion,
       },
-      connector: new PeerConnector(options.tls, options.localAddress),
+      connector: new PeerConnector(options.tls, options.localAddress, clock),
       raft,
       inbox: new Inbox(localId, raft, logger),
       logger,
