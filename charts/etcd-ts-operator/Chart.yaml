@@ -5,7 +5,7 @@ type: application
 version: 0.3.0
 # The version of the operator, which is also the tag of its image, after a "v".
 appVersion: 0.3.0
-kubeVersion: ">=1.20.0-0"
+kubeVersion: ">=1.29.0-0"
 home: https://github.com/etcd-ts/etcd-ts
 sources:
   - https://github.com/etcd-ts/etcd-ts

@@ -7,8 +7,8 @@ export const PARTS_MAX = 9_000;
 /** Parts on their way at a time, each of which is in memory. */
 export const PARTS_AT_ONCE = 3;
 
-/** The library reads keys from files again when five minutes of this are left. */
-export const KEYS_MS_MAX = 600_000;
+/** The library reads keys from files again when five minutes of this are left: after 5 s. */
+export const KEYS_MS_MAX = 305_000;
 
 /** An address that does not answer is wrong, or behind a firewall. */
 export const CONNECT_TIMEOUT_MS = 10_000;

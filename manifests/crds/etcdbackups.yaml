@@ -1780,7 +1780,7 @@ spec:
                   maxLength: 64
                 conditions:
                   type: array
-                  description: Complete.
+                  description: Complete, Ready, Stalled.
                   items:
                     type: object
                     description: A condition.

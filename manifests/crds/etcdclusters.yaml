@@ -8035,6 +8035,37 @@ spec:
                       type: string
                       description: UID of its volume, once the data in it is verified.
                       maxLength: 64
+                    archived:
+                      type: object
+                      description: What the archive had of the replaced cluster.
+                      properties:
+                        location:
+                          type: string
+                          description: Fingerprint of the endpoint, bucket and prefix.
+                          maxLength: 253
+                        restorable:
+                          type: array
+                          description: Time ranges, oldest first.
+                          items:
+                            type: object
+                            description: A time range.
+                            properties:
+                              from:
+                                type: string
+                                description: First time.
+                                maxLength: 32
+                              until:
+                                type: string
+                                description: Last time.
+                                maxLength: 32
+                            required:
+                              - from
+                              - until
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                      required:
+                        - location
+                        - restorable
                     aborted:
                       type: boolean
                       description: Whether the old members are to return.
@@ -8130,6 +8161,37 @@ spec:
                         type: string
                         description: Time when it was replaced.
                         maxLength: 32
+                      archived:
+                        type: object
+                        description: What the archive had of the replaced cluster.
+                        properties:
+                          location:
+                            type: string
+                            description: Fingerprint of the endpoint, bucket and prefix.
+                            maxLength: 253
+                          restorable:
+                            type: array
+                            description: Time ranges, oldest first.
+                            items:
+                              type: object
+                              description: A time range.
+                              properties:
+                                from:
+                                  type: string
+                                  description: First time.
+                                  maxLength: 32
+                                until:
+                                  type: string
+                                  description: Last time.
+                                  maxLength: 32
+                              required:
+                                - from
+                                - until
+                            maxItems: 16
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - location
+                          - restorable
                     required:
                       - clusterID
                       - until
@@ -8266,13 +8328,21 @@ spec:
                       type: string
                       description: Time of the last compaction for it.
                       maxLength: 32
+                    compactedRevision:
+                      type: integer
+                      description: Revision of that compaction.
+                      format: int64
                     defragmenting:
                       type: string
-                      description: Name of the member that was defragmented last.
+                      description: Name of the member whose defragmentation has not shown an effect yet.
                       maxLength: 253
+                    defragmentingBytes:
+                      type: integer
+                      description: Size of its database before.
+                      format: int64
                     defragmentedAt:
                       type: string
-                      description: Time of that.
+                      description: Start of the last defragmentation.
                       maxLength: 32
                 grown:
                   type: object

@@ -3,6 +3,9 @@
 
 export const BACKUP_CONDITION_MEANINGS = {
   Complete: 'On an EtcdBackup: the backup is stored.',
+  Ready: 'On an EtcdBackup: the same as Complete, for Helm and Flux.',
+  Stalled:
+    'On an EtcdBackup that has failed permanently, so that Helm and Flux report the failure.',
   Scheduled: 'On an EtcdBackupSchedule: backups start on schedule.',
 } as const;
 export type BackupConditionType = keyof typeof BACKUP_CONDITION_MEANINGS;

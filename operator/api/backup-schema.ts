@@ -31,7 +31,10 @@ const BACKUP_SPEC_FIELDS: Readonly<Record<string, Schema>> = {
 const bytes = (description: string): Schema => ({ ...whole(description), format: 'int64' });
 const time = (description: string): Schema => text(description, { maxLength: 32 });
 
-const CONDITIONS = keyedList('Complete.', CONDITION_SCHEMA, { key: 'type', maxItems: 16 });
+const CONDITIONS = keyedList('Complete, Ready, Stalled.', CONDITION_SCHEMA, {
+  key: 'type',
+  maxItems: 16,
+});
 
 export const BACKUP_SPEC_SCHEMA: Schema = record('What to save, and where.', BACKUP_SPEC_FIELDS, {
   required: ['clusterName', 'bucket'],

@@ -1,7 +1,7 @@
 // Owns the schema of spec.maintenance, and of what the status says about space.
 import { DEFAULTS } from './defaults.ts';
 import { QUANTITY_PATTERN } from './quantity.ts';
-import { flag, list, record, type Schema, text } from './schema.ts';
+import { flag, list, record, type Schema, text, whole } from './schema.ts';
 
 const DAYTIME_PATTERN = '^([01][0-9]|2[0-3]):[0-5][0-9]$';
 
@@ -57,6 +57,8 @@ export const MAINTENANCE_SCHEMA: Schema = record('Maintenance of the database an
 export const SPACE_STATUS_SCHEMA: Schema = record('State of database maintenance.', {
   fullSince: text('Time since which a member has the alarm NOSPACE.', { maxLength: 32 }),
   compacted: text('Time of the last compaction for it.', { maxLength: 32 }),
-  defragmenting: text('Name of the member that was defragmented last.'),
-  defragmentedAt: text('Time of that.', { maxLength: 32 }),
+  compactedRevision: { ...whole('Revision of that compaction.'), format: 'int64' },
+  defragmenting: text('Name of the member whose defragmentation has not shown an effect yet.'),
+  defragmentingBytes: { ...whole('Size of its database before.'), format: 'int64' },
+  defragmentedAt: text('Start of the last defragmentation.', { maxLength: 32 }),
 });

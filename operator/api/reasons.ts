@@ -18,7 +18,7 @@ export type ConditionType = (typeof CONDITION_TYPES)[number];
 
 export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
   Ready:
-    'The cluster matches spec: quorum, every member healthy, no alarm, nothing left to do. Also True for a cluster that has been scaled to zero.',
+    'The cluster matches spec: quorum, every member healthy and its Pod ready, no alarm, nothing left to do. Also True for a cluster that has been scaled to zero.',
   Available:
     'A quorum of the voters answers a linearizable request. Unknown when the operator cannot tell.',
   Progressing:

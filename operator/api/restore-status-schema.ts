@@ -1,12 +1,29 @@
 // The schema of what an EtcdCluster's status says about restores in place.
 import { BUCKET_FIELDS } from './bucket-schema.ts';
-import { EARLIER_CLUSTERS_MAX, RESTORE_TEXT_MAX } from './limits.ts';
+import { ARCHIVE_RANGES_MAX, EARLIER_CLUSTERS_MAX, RESTORE_TEXT_MAX } from './limits.ts';
 import { flag, list, record, type Schema, text } from './schema.ts';
 import { SURFACES } from './tls.ts';
 
 const long = (description: string): Schema => text(description, { maxLength: RESTORE_TEXT_MAX });
 const time = (description: string): Schema => text(description, { maxLength: 32 });
 const REQUEST = long('Value of the annotation etcd-ts.io/restore.');
+
+const ARCHIVED = record(
+  'What the archive had of the replaced cluster.',
+  {
+    location: text('Fingerprint of the endpoint, bucket and prefix.'),
+    restorable: list(
+      'Time ranges, oldest first.',
+      record(
+        'A time range.',
+        { from: time('First time.'), until: time('Last time.') },
+        { required: ['from', 'until'] },
+      ),
+      ARCHIVE_RANGES_MAX,
+    ),
+  },
+  { required: ['location', 'restorable'] },
+);
 
 const RESTORING = record('Restore in place that is in progress.', {
   request: REQUEST,
@@ -25,6 +42,7 @@ const RESTORING = record('Restore in place that is in progress.', {
   member: text('Name of the first member of the restored cluster.'),
   peerURL: text('Its peer URL, which is part of the restored data.', { maxLength: 512 }),
   volumeUID: text('UID of its volume, once the data in it is verified.', { maxLength: 64 }),
+  archived: ARCHIVED,
   aborted: flag('Whether the old members are to return.'),
   previous: record(
     'The cluster that an abort returns to, once its members are removed.',
@@ -65,6 +83,7 @@ export const RESTORE_STATUS_FIELDS: Readonly<Record<string, Schema>> = {
       {
         clusterID: text('Cluster ID, hexadecimal.', { maxLength: 16 }),
         until: time('Time when it was replaced.'),
+        archived: ARCHIVED,
       },
       { required: ['clusterID', 'until'] },
     ),

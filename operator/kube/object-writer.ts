@@ -43,12 +43,21 @@ export class ObjectWriter {
     }
   }
 
-  /** A Pod that is no member: nothing of it is put right later. */
-  async createAgent(pod: AgentPod): Promise<void> {
-    this.#remember(
-      'Pod',
-      await this.#api.create(placeOf('Pod', pod.metadata.namespace), pod, this.#signal),
-    );
+  /**
+   * A Pod that is no member: nothing of it is put right later. A ResourceQuota may need our default
+   * resources, and a LimitRange may forbid them; the operator has no permission to read either.
+   */
+  async createAgent({ plainContainers, ...pod }: AgentPod): Promise<void> {
+    const create = (body: AgentPod): Promise<unknown> =>
+      this.#api.create(placeOf('Pod', pod.metadata.namespace), body, this.#signal);
+    const created = await create(pod).catch((error: unknown) => {
+      if (plainContainers === undefined || !isAboutResources(error)) throw error;
+      const spec = { ...pod.spec, containers: plainContainers };
+      return create({ ...pod, spec }).catch((second: unknown) => {
+        throw second instanceof KubeError && second.words.includes('must specify') ? error : second;
+      });
+    });
+    this.#remember('Pod', created);
   }
 
   /** Fulfilled when the API server would create the object. Throws what it says otherwise. */
@@ -174,4 +183,8 @@ function refOf(object: unknown): { readonly name: string; readonly uid: string }
 function placeOf(kind: Kind, namespace: string | undefined): Place {
   const { apiVersion, plural } = RESOURCES[kind];
   return { apiVersion, plural, namespace: namespace ?? 'default' };
+}
+
+function isAboutResources(error: unknown): boolean {
+  return error instanceof KubeError && error.isFinal && /\b(?:cpu|memory)\b/i.test(error.words);
 }

@@ -73,7 +73,7 @@ export async function runEtcdctl(
   );
 }
 
-/** What etcdctl prints, in its simple format. */
+/** What etcdctl prints, as JSON. */
 export async function readEtcdctl(
   workplace: Workplace,
   cluster: EtcdCluster,
@@ -81,7 +81,7 @@ export async function readEtcdctl(
 ): Promise<string> {
   let printed = '';
   await within(workplace, cluster, async (environment) => {
-    const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'simple' };
+    const env = { ...process.env, ...environment, ETCDCTL_WRITE_OUT: 'json' };
     const words = [...process.execArgv, ETCDCTL, ...args];
     printed = (await promisify(execFile)(process.execPath, words, { env })).stdout;
     return 0;

@@ -95,7 +95,7 @@ async function whyTooNew(
   if (spec.audit?.enabled === true) return `turn spec.audit off: ${tag} has no audit log`;
   // An old member cannot answer the question, and no quota can be set beside it.
   if (status?.members?.some(({ image }) => image?.includes(`:${tag}`)) === true) return undefined;
-  if ((await readEtcdctl(workplace, cluster, ['quota', 'list'])).trim() === '') return undefined;
+  if ((await readEtcdctl(workplace, cluster, ['quota', 'list'])).trim() === '[]') return undefined;
   const remedy = `kubectl etcd-ts run ${metadata.name} -- quota remove --all`;
   return `${tag} has no quotas; remove them from the EtcdUsers, and then run: ${remedy}`;
 }

@@ -22,6 +22,7 @@ export function parseArchiveFigures(metrics: string): ArchiveFigures | undefined
   return {
     ...(checkedMs === 0 ? {} : { checkedMs }),
     ...(ranges.length > 0 || isEndMissing ? { ranges, isEndMissing } : {}),
+    ...(figure('access_denied') === 1 && { isDenied: true }),
     lagMs: lagSeconds * 1000,
     baseMs: (figure('base_timestamp_seconds') ?? 0) * 1000,
     verifiedMs: (figure('verified_base_timestamp_seconds') ?? 0) * 1000,

@@ -98,6 +98,7 @@ export class EtcdMembers {
         ? { downgradeTarget: reply.downgradeInfo.targetVersion }
         : {}),
       ...(reply.storageVersion === '' ? {} : { storageVersion: reply.storageVersion }),
+      revision: reply.header?.revision ?? 0,
       raftTerm: reply.raftTerm,
       raftAppliedIndex: reply.raftAppliedIndex,
       hasAlarms: reply.errors.some((text) => text !== NO_LEADER),

@@ -12,6 +12,8 @@ export interface AgentPod {
   readonly kind: 'Pod';
   readonly metadata: ObjectMeta;
   readonly spec: PassedOn;
+  /** No field of a Pod: the containers without our default resources, in case those are refused. */
+  readonly plainContainers?: readonly PassedOn[];
 }
 
 /** What a schedule asks for at a time. */

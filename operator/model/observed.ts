@@ -81,6 +81,7 @@ export interface MemberAnswer {
   readonly downgradeTarget?: string;
   /** Of the data: a member of this version or a later one can read it. */
   readonly storageVersion?: string;
+  readonly revision?: number;
   readonly raftTerm: number;
   readonly raftAppliedIndex: number;
   /** Whether it knows of alarms; which they are, the cluster is asked. */
@@ -114,6 +115,8 @@ export interface ArchiveFigures {
   readonly checkedMs?: number;
   /** Times that can be restored, ascending; undefined until the leader has listed the archive. */
   readonly ranges?: readonly { readonly fromMs: number; readonly untilMs: number }[];
+  /** The bucket refuses the member's keys, or they lack a permission. */
+  readonly isDenied?: boolean;
   /** A restore of the end would be refused. */
   readonly isEndMissing?: boolean;
 }

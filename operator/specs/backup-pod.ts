@@ -138,6 +138,7 @@ export function agentPod(metadata: ObjectMeta, agent: Agent): AgentPod {
       containers: [agentContainer({ ...agent, settings: { ...settings, resources } })],
       volumes: access.volumes,
     },
+    plainContainers: [agentContainer(agent)],
   };
 }
 

@@ -13,7 +13,7 @@ import { agentSettings } from './agent-settings.ts';
 import { type Agent, agentContainer, agentPod } from './backup-pod.ts';
 import { bucketAccess } from './bucket-access.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
-import { AGENT_RESOURCES, DEFAULT_QUOTA_BYTES } from './limits.ts';
+import { DEFAULT_QUOTA_BYTES } from './limits.ts';
 
 const DATA = { name: 'data', mountPath: DATA_MOUNT } as const;
 
@@ -63,10 +63,8 @@ function memberArgs(
 }
 
 function withAgent(pod: Pod, agent: Agent, { spec }: ClusterContext): Pod {
-  // A quota that admits the member admits a container with the member's resources.
-  const { cpu, memory } = AGENT_RESOURCES;
-  const resources = spec.backupPods?.resources ??
-    spec.resources ?? { requests: { cpu: cpu.request, memory: memory.request } };
+  // A quota or LimitRange that admits the member admits a container with the member's resources.
+  const resources = spec.backupPods?.resources ?? spec.resources;
   const container = agentContainer({ ...agent, settings: { ...agent.settings, resources } });
   return {
     ...pod,

@@ -79,7 +79,7 @@ alerts as options that are off.
 
 ## Of clusters
 
-Read from what the operator knows at each scrape: the figures of a cluster that is gone are gone. \`namespace\` is the
+Read from what the operator knows at each scrape: a deleted cluster's series disappear. \`namespace\` is the
 cluster's own, so Prometheus has to be told \`honorLabels: true\`, as the chart's ServiceMonitor does.
 
 ${tableOf(ofClusters)}
@@ -87,7 +87,7 @@ ${tableOf(ofClusters)}
 \`etcd_ts_cluster_condition\` has one series for each type of condition: 1 is True, 0 is False and Unknown. Reasons and
 messages are in the conditions themselves ([conditions.md](conditions.md)).
 
-## Of the loop
+## Controller metrics
 
 controller-runtime's and client-go's names and labels, so that dashboards made for other operators work.
 

@@ -10,7 +10,7 @@ import { formatId } from '../cluster/member.ts';
 import { ArchiveError } from './archive-error.ts';
 import { BaseKeeper, type BaseKeeperDeps } from './base-keeper.ts';
 import type { BaseSource } from './base-writer.ts';
-import { putBytes } from './bucket-bytes.ts';
+import { isFailure, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
 import {
   CLOCK_STEP_MS_MAX,
@@ -137,7 +137,9 @@ export class Archiver {
     try {
       if (member.isLeader()) await this.#lead();
       else await this.#follow();
+      metrics.isDenied.set(0);
     } catch (error) {
+      metrics.isDenied.set(isFailure(error, 'denied') ? 1 : 0);
       metrics.failures.inc();
       logger.warn('failed to write to the archive; retrying', {
         error,

@@ -8,6 +8,7 @@ export interface ArchiveMetrics {
   readonly lagSeconds: Gauge;
   readonly writtenBytes: Counter;
   readonly failures: Counter;
+  readonly isDenied: Gauge;
   readonly chains: Counter;
   readonly baseSeconds: Gauge;
   readonly verifiedSeconds: Gauge;
@@ -32,6 +33,10 @@ export function createArchiveMetrics(registry: MetricRegistry): ArchiveMetrics {
     failures: registry.counter(
       'etcd_archive_failures_total',
       'Failed attempts of this member to write to the archive.',
+    ),
+    isDenied: registry.gauge(
+      'etcd_archive_access_denied',
+      'Whether the bucket denied the last attempt of this member to archive its log. 1 if so, 0 otherwise.',
     ),
     chains: registry.counter(
       'etcd_archive_chains_total',

@@ -13,7 +13,7 @@ import { helm } from '../../scripts/charts/helm.ts';
 import { exampleCluster, UNKNOWN_FIELDS } from '../support/cluster-examples.ts';
 import { ROOT } from '../support/paths.ts';
 import type { Tally } from '../support/tally.ts';
-import { ADMISSION_SINCE, minorOf, POLICY_SINCE, RULES_SINCE } from './assets.ts';
+import { ADMISSION_SINCE, minorOf } from './assets.ts';
 import { runReleases } from './helm.ts';
 
 const NAMESPACE = 'default';
@@ -76,8 +76,7 @@ export async function runCharts(stage: ChartsStage): Promise<void> {
   });
   const program = process.env['HELM'] ?? join(stage.assets, 'helm');
   if (!existsSync(program)) return;
-  const hasExpressions = minorOf(stage.version) >= RULES_SINCE;
-  await runReleases({ ...stage, helm: program, hasExpressions });
+  await runReleases({ ...stage, helm: program });
 }
 
 function renderChart(name: string, values: Values): readonly unknown[] {
@@ -92,15 +91,7 @@ function documentsOf(text: string): readonly unknown[] {
 
 async function applyDry(stage: ChartsStage, objects: readonly unknown[]): Promise<number> {
   const wanted = objects.filter(isJson).filter((object) => isServed(stage, object));
-  const isOld = minorOf(stage.version) < RULES_SINCE;
-  const definitions = wanted.filter(
-    (object) => isOld && textAt(object, 'kind') === 'CustomResourceDefinition',
-  );
-  const others = wanted.filter((object) => !definitions.includes(object));
-  await runKubectl(stage, ['apply', '--server-side', '--force-conflicts'], others);
-  // Server-side apply refuses fields that the server does not know; replacing drops them. The
-  // definitions are there already.
-  await runKubectl(stage, ['replace', '--validate=false'], definitions);
+  await runKubectl(stage, ['apply', '--server-side', '--force-conflicts'], wanted);
   return wanted.length;
 }
 
@@ -120,12 +111,12 @@ async function runKubectl(
   ]);
 }
 
-/** Not the Prometheus operator's, and not policy/v1 where the API server is older than that. */
+/** Not the Prometheus operator's, and no admission policy where the API server is too old. */
 function isServed({ version }: ChartsStage, object: Json): boolean {
   const group = textAt(object, 'apiVersion') ?? '';
   if (group.includes('coreos.com')) return false;
   if (textAt(object, 'kind')?.startsWith('ValidatingAdmissionPolicy') === true) {
     return minorOf(version) >= ADMISSION_SINCE;
   }
-  return group !== 'policy/v1' || minorOf(version) >= POLICY_SINCE;
+  return true;
 }

@@ -5,7 +5,6 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/free-ports.ts';
 import { SERVER_BIN } from '../support/paths.ts';
-import { minorOf, POLICY_SINCE } from './assets.ts';
 import { Process, type Start } from './processes.ts';
 import { until } from './until.ts';
 
@@ -39,7 +38,7 @@ export async function startControlPlane(assets: string, folder: string): Promise
   startStorage(folder, clientPort, peerPort);
   const storage = [`--etcd-servers=http://127.0.0.1:${clientPort}`];
   const plane = await startApiServer(assets, folder, storage);
-  if (minorOf(plane.version) >= POLICY_SINCE) countDisruptions(assets, folder, plane.kubeconfig);
+  countDisruptions(assets, folder, plane.kubeconfig);
   return plane;
 }
 

@@ -1,10 +1,9 @@
 #!/bin/sh
-# Brings Kubernetes 1.34 (control plane, what a node runs, kubectl) and Helm from conda-forge into a cache folder and prints
-# where the programs are. Repeated calls are free. Without micromamba on the PATH, or where it fails, Debian's 1.20 is built
-# instead, which takes ten minutes: everything else works with both.
+# Brings Kubernetes (control plane, what a node runs, kubectl) and Helm from conda-forge into a cache folder and prints
+# where the programs are. Repeated calls are free. Usage: fetch-kubernetes.sh [VERSION]
 set -eu
 
-kubernetes=1.34.3
+kubernetes=${1:-1.34.3}
 helm=4.2.0
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 cache=$here/../../.cache
@@ -23,8 +22,7 @@ fetch() {
 }
 
 if [ ! -d "$folder" ] && { ! command -v micromamba >/dev/null || ! fetch; }; then
-  echo "no Kubernetes from conda-forge: building Debian's" >&2
-  "$here/build-kubernetes.sh" >&2
-  folder=$cache/kubernetes
+  echo "cannot fetch Kubernetes $kubernetes: put micromamba on the PATH, or set KUBEBUILDER_ASSETS" >&2
+  exit 1
 fi
 echo "$folder/bin"

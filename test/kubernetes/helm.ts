@@ -19,11 +19,6 @@ export interface HelmStage {
   readonly assets: string;
   readonly kubeconfig: string;
   readonly folder: string;
-  /**
-   * An API server that does not know x-kubernetes-validations has Helm refuse the definitions
-   * before it sends them.
-   */
-  readonly hasExpressions: boolean;
 }
 
 export async function runReleases(stage: HelmStage): Promise<void> {
@@ -31,8 +26,7 @@ export async function runReleases(stage: HelmStage): Promise<void> {
     await run(stage.helm, [...words, `--kubeconfig=${stage.kubeconfig}`]);
   const kubectl = async (...words: readonly string[]): Promise<string> =>
     await run(join(stage.assets, 'kubectl'), [...words, `--kubeconfig=${stage.kubeconfig}`]);
-  const unchecked = stage.hasExpressions ? [] : ['--disable-openapi-validation'];
-  const place = [NAMESPACE, '--create-namespace', ...unchecked];
+  const place = [NAMESPACE, '--create-namespace'];
   // Definitions that are there already are nobody's release, and Helm takes over none of those.
   const operatorOf = [chartOf('etcd-ts-operator'), ...place, '--set=crds.enabled=false'];
   await stage.tally.run('helm install, upgrade and uninstall', async () => {

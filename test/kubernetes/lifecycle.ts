@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { type Json, listAt, recordAt, textAt } from '../../operator/kube/decode.ts';
 import type { Tally } from '../support/tally.ts';
-import { EVICTION_POLICY_SINCE, minorOf } from './assets.ts';
 import type { ControlPlane } from './control-plane.ts';
 import type { Kube } from './kube.ts';
 import type { LoopbackKubelet } from './loopback-kubelet.ts';
@@ -116,7 +115,7 @@ async function becomesReady(kube: Kube, replicas: number): Promise<Json> {
   );
 }
 
-async function checkObjects({ kube, plane }: Stage): Promise<string> {
+async function checkObjects({ kube }: Stage): Promise<string> {
   const counts: Record<string, number> = {};
   for (const plural of ['pods', 'services', 'persistentvolumeclaims']) {
     counts[plural] = (await kube.list(`${CORE}/${plural}?${OURS}`)).length;
@@ -134,7 +133,7 @@ async function checkObjects({ kube, plane }: Stage): Promise<string> {
     const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
     const found = await kube.list(`${budgets}?${OURS}`);
     const policies = found.map((budget) => recordAt(budget, 'spec')['unhealthyPodEvictionPolicy']);
-    equal(policies, [minorOf(plane.version) < EVICTION_POLICY_SINCE ? undefined : 'AlwaysAllow']);
+    equal(policies, ['AlwaysAllow']);
   }
   return `Protected: ${condition?.['reason']}`;
 }

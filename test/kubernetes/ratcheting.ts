@@ -1,7 +1,7 @@
 // Goal: a cluster that is older than a rule of the definitions, and breaks it, can be looked after.
 // Method: it is made while the definition has no rules; then everything is written that an operator
-// writes. The API server checks only what a write changes ("ratcheting"), from 1.30 on. A failure
-// means that new definitions leave clusters without status, or that cannot be deleted.
+// writes. The API server checks only what a write changes ("ratcheting"), in a status from 1.33
+// on. A failure means that new definitions leave clusters without status, or undeletable.
 
 import { isDeepStrictEqual } from 'node:util';
 import { recordAt } from '../../operator/kube/decode.ts';
@@ -12,7 +12,7 @@ import type { Kube } from './kube.ts';
 import { CLUSTERS, DEFINITION, DRY, RULES_FIELD, refuses } from './rules.ts';
 import { until } from './until.ts';
 
-const SINCE = 30;
+const SINCE = 33;
 const OLDER = `${CLUSTERS}/example`;
 /** Refused by an expression, and by nothing else. */
 const TOO_LARGE = { options: { quotaBackendBytes: '9Gi' } };

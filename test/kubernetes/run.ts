@@ -12,7 +12,7 @@ import { openConnection } from '../../operator/kube/connection.ts';
 import { Rest } from '../../operator/kube/rest.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { Tally } from '../support/tally.ts';
-import { kubernetesAssets } from './assets.ts';
+import { kubernetesAssets, OLDEST_KUBERNETES } from './assets.ts';
 import { runCharts } from './charts.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
 import { runDocs } from './docs.ts';
@@ -85,7 +85,9 @@ async function runAll(tally: Tally, folder: string): Promise<void> {
       await runNodes(tally, { folder: part(folder, 'nodes'), count: NODES, chosen, ids });
     }
     const isOfStorage = chosen.includes('storage');
-    const isOfLoopback = !isOfNodes && (!isOfStorage || chosen.length > 1);
+    const isOfLoopback =
+      !isOfNodes &&
+      (chosen.length === 0 || chosen.some((word) => word !== 'storage' && word !== 'oldest'));
     if (isOfLoopback) {
       await runLoopback(tally, {
         folder: part(folder, 'loopback'),
@@ -94,6 +96,9 @@ async function runAll(tally: Tally, folder: string): Promise<void> {
         hasScenarios,
       });
     }
+    if (chosen.includes('oldest') || (chosen.length === 0 && hasStories)) {
+      await runOldest(tally, part(folder, 'oldest'));
+    }
     if (isOfStorage || (chosen.length === 0 && hasStories)) {
       await stopRunning();
       const assets = await kubernetesAssets();
@@ -101,6 +106,17 @@ async function runAll(tally: Tally, folder: string): Promise<void> {
     }
   }
   await tally.finish();
+}
+
+/** The definitions, the charts and a cluster's life on the oldest Kubernetes that we support. */
+async function runOldest(tally: Tally, folder: string): Promise<void> {
+  await stopRunning();
+  const chosen = ['rules', 'charts', 'namespaced'];
+  await runLoopback(
+    tally,
+    { folder, chosen, hasStories: true, hasScenarios: false },
+    OLDEST_KUBERNETES,
+  );
 }
 
 /** Each part has a Kubernetes of its own, with its own storage and logs. */
@@ -146,9 +162,13 @@ const STORIES: Readonly<Record<string, (steps: Tally, loopback: Loopback) => Pro
   remedies: (tally, loopback) => runRemedies({ ...loopback, tally }),
 };
 
-async function runLoopback(tally: Tally, options: LoopbackOptions): Promise<void> {
+async function runLoopback(
+  tally: Tally,
+  options: LoopbackOptions,
+  version?: string,
+): Promise<void> {
   const { folder, chosen, hasStories, hasScenarios } = options;
-  const assets = await kubernetesAssets();
+  const assets = await kubernetesAssets(version);
   let loopback = await openLoopback(assets, folder);
   const isChosen = (part: string): boolean => chosen.length === 0 || chosen.includes(part);
   /** The second try has an API server that knows nothing of the first. */

@@ -88,6 +88,27 @@ export const PROGRESS_FAULTS: Readonly<Record<string, (trial: Trial) => Lasting>
   },
 };
 
+/** Faults that a cluster meets again and again. */
+export const REPEATED_FAULTS: Readonly<Record<string, (trial: Trial) => Lasting>> = {
+  'history fills the database': ({ world }) => void world.space.fill(world.etcd),
+  'keys fill the database, and are deleted': ({ world }) => {
+    world.space.fillWithKeys(world.etcd);
+    return () => world.space.deleteKeys();
+  },
+  'a Pod is deleted': ({ world }) => void world.deletePod(anyPod(world)),
+  'a deleted Pod is refused': ({ world }) => {
+    world.refused.add('createPod');
+    world.deletePod(anyPod(world));
+    return () => permit(world);
+  },
+  'a larger volume is refused': ({ world }) => {
+    world.refused.add('growClaim');
+    const size = Number.parseInt(world.api.cluster?.spec.storage?.size ?? '8Gi', 10);
+    edit(world, { storage: { size: `${size + 1}Gi` } });
+    return () => permit(world);
+  },
+};
+
 function staleStatuses({ nowMs }: World): readonly ContainerStatus[] {
   const down = { restartCount: 3, ready: false };
   return [

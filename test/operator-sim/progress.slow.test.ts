@@ -3,7 +3,8 @@
 // failure prints the faults and the end of the trace, and means a cluster that stays short of
 // members, or a wait that nobody is told of.
 import { expect, it } from 'vitest';
-import { runProgress } from './progress.ts';
+import { runProgress, runRepeated } from './progress.ts';
+import { REPEATED_FAULTS } from './progress-faults.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? '40');
 const FIRST = Number(process.env['FIRST'] ?? '1');
@@ -25,4 +26,10 @@ it(`${SEEDS} clusters reach their spec after combined faults`, { timeout: 3_600_
 
 it.each([700189, 700648, 700918])('seed %i: refused writes do not use up replacements', (seed) => {
   expect(runProgress(seed)).toBeLessThan(600_000);
+});
+
+it.each(Object.entries(REPEATED_FAULTS))('no wait outlasts its cause: %s', (_name, fault) => {
+  for (const replicas of [1, 3]) {
+    expect(Math.max(...runRepeated(fault, replicas))).toBeLessThan(120_000);
+  }
 });

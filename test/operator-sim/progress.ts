@@ -18,6 +18,8 @@ const STORM_MS = 360_000;
 /** Pods tolerate a lost node for five minutes, from the time it is noticed. */
 const EVICTION_MS = 340_000;
 const START_ROUNDS_MAX = 200;
+const REPEATS = 4;
+const LASTING_MS = 40_000;
 const ROUND_MS_MIN = 3_000;
 
 /** Returns the time from the end of the faults to the goal. Throws Violation with the trace. */
@@ -45,6 +47,22 @@ export function runProgress(seed: number): number {
     const tail = [...faults, '...', ...run.trace.slice(-25)].join('\n');
     throw new Violation(`seed ${seed}: ${error.message}\n${tail}`, { cause: error });
   }
+}
+
+/** Returns the time of each recovery from one fault that comes back as soon as it is remedied. */
+export function runRepeated(fault: (trial: Trial) => Lasting, replicas: number): readonly number[] {
+  const maintenance = { noSpaceRemedy: true };
+  const world = new World({ replicas, version: '3.7.0', maintenance }, new Prng(replicas));
+  const trial: Trial = { world, replicas, writeMs: 0, causes: new Set() };
+  const run = new Run(trial);
+  start(world);
+  world.startChance = 1;
+  return Array.from({ length: REPEATS }, () => {
+    const end = fault(trial);
+    if (end !== undefined) run.endure(LASTING_MS);
+    end?.();
+    return run.recover();
+  });
 }
 
 /** Without delays: history.ts has the faults of a start. */
@@ -94,6 +112,10 @@ class Run {
       }
       this.#round();
     }
+  }
+
+  endure(spanMs: number): void {
+    for (const endMs = this.#world.nowMs + spanMs; this.#world.nowMs < endMs; ) this.#round();
   }
 
   recover(): number {

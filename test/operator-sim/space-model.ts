@@ -16,6 +16,7 @@ export class SpaceModel {
   readonly #quotas: Map<string, number>;
   #liveBytes: number;
   #historyBytes: number;
+  #revision = 1;
 
   constructor() {
     this.alarms = new Set();
@@ -25,9 +26,16 @@ export class SpaceModel {
     this.#historyBytes = 0;
   }
 
-  figures(memberId: string, index: number): Record<'dbSizeBytes' | 'dbInUseBytes', number> {
+  figures(
+    memberId: string,
+    index: number,
+  ): Record<'dbSizeBytes' | 'dbInUseBytes' | 'revision', number> {
     const dbInUseBytes = 1_000_000 + index + this.#liveBytes + this.#historyBytes;
-    return { dbInUseBytes, dbSizeBytes: dbInUseBytes + (this.#garbage.get(memberId) ?? 0) };
+    return {
+      revision: this.#revision,
+      dbInUseBytes,
+      dbSizeBytes: dbInUseBytes + (this.#garbage.get(memberId) ?? 0),
+    };
   }
 
   /** A member has started, on a volume of this size. */
@@ -50,10 +58,22 @@ export class SpaceModel {
   fill({ list }: EtcdModel, part = 1): void {
     if (this.alarms.size > 0) return;
     const quotaBytes = Math.min(...list.map(({ id }) => this.quotaOf(id)));
+    this.#revision += 1;
     this.#liveBytes = LIVE_BYTES;
     this.#historyBytes = quotaBytes * part - LIVE_BYTES;
     this.#garbage.clear();
     if (part === 1) for (const { id } of list) this.alarms.add(id);
+  }
+
+  /** All of it is current values, which no compaction frees. */
+  fillWithKeys(etcd: EtcdModel): void {
+    this.fill(etcd);
+    [this.#liveBytes, this.#historyBytes] = [this.#liveBytes + this.#historyBytes, 0];
+  }
+
+  deleteKeys(): void {
+    this.#revision += 1;
+    [this.#liveBytes, this.#historyBytes] = [0, this.#liveBytes + this.#historyBytes];
   }
 
   compact({ list }: EtcdModel): void {

@@ -112,7 +112,7 @@ export interface EtcdBackupStatus {
   readonly member?: string;
   /** Version of that member. */
   readonly version?: string;
-  /** Complete. */
+  /** Complete, Ready, Stalled. */
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;

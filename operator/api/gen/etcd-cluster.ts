@@ -641,6 +641,18 @@ export interface EtcdClusterStatus {
     readonly peerURL?: string;
     /** UID of its volume, once the data in it is verified. */
     readonly volumeUID?: string;
+    /** What the archive had of the replaced cluster. */
+    readonly archived?: {
+      /** Fingerprint of the endpoint, bucket and prefix. */
+      readonly location: string;
+      /** Time ranges, oldest first. */
+      readonly restorable: readonly {
+        /** First time. */
+        readonly from: string;
+        /** Last time. */
+        readonly until: string;
+      }[];
+    };
     /** Whether the old members are to return. */
     readonly aborted?: boolean;
     /** The cluster that an abort returns to, once its members are removed. */
@@ -679,6 +691,18 @@ export interface EtcdClusterStatus {
     readonly clusterID: string;
     /** Time when it was replaced. */
     readonly until: string;
+    /** What the archive had of the replaced cluster. */
+    readonly archived?: {
+      /** Fingerprint of the endpoint, bucket and prefix. */
+      readonly location: string;
+      /** Time ranges, oldest first. */
+      readonly restorable: readonly {
+        /** First time. */
+        readonly from: string;
+        /** Last time. */
+        readonly until: string;
+      }[];
+    };
   }[];
   /** Progress of a running restore. */
   readonly restoreProgress?: {
@@ -739,9 +763,13 @@ export interface EtcdClusterStatus {
     readonly fullSince?: string;
     /** Time of the last compaction for it. */
     readonly compacted?: string;
-    /** Name of the member that was defragmented last. */
+    /** Revision of that compaction. */
+    readonly compactedRevision?: number;
+    /** Name of the member whose defragmentation has not shown an effect yet. */
     readonly defragmenting?: string;
-    /** Time of that. */
+    /** Size of its database before. */
+    readonly defragmentingBytes?: number;
+    /** Start of the last defragmentation. */
     readonly defragmentedAt?: string;
   };
   /** Sizes that storage.autoGrow has raised above spec. */

@@ -1,11 +1,15 @@
 // Computes the status and the condition of the log archive (spec.archive). Members write it by
 // themselves; nothing waits for it, and no act depends on it.
+
 import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
+import { fingerprint } from '../../api/hash.ts';
+import { ARCHIVE_RANGES_MAX } from '../../api/limits.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseDuration } from '../../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../../model/action.ts';
 import type { ArchiveFigures } from '../../model/observed.ts';
+import type { Restoring } from '../lifecycle/restore-state.ts';
 import { ARCHIVE_LAG_MS_MAX } from '../view/limits.ts';
 import { hasOldConfig } from '../view/pod-problems.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -52,6 +56,10 @@ function evaluateMetrics(
   }
   const ranges = restorable(view);
   const told = ranges === undefined ? '' : `; ${rangesText(ranges)}`;
+  if (figures.isDenied === true) {
+    const advice = 'check its keys and their permissions';
+    return ['ArchiveBehind', `${member} is denied access to the bucket: ${advice}${told}`];
+  }
   if (isBehind(view, figures)) {
     const what = figures.baseMs === 0 ? 'has not stored a base' : 'cannot write to the archive';
     return ['ArchiveBehind', `${member} ${what}: its log says why${told}`];
@@ -74,17 +82,53 @@ function evaluateMetrics(
   return ['LogArchived', ranges === undefined ? 'the log is archived' : rangesText(ranges)];
 }
 
-function isBehind({ spec }: ClusterView, { lagMs }: ArchiveFigures): boolean {
+function isBehind({ spec }: ClusterView, { lagMs, isDenied }: ArchiveFigures): boolean {
+  if (isDenied === true) return true;
   return lagMs > ARCHIVE_LAG_MS_MAX + 2 * (parseDuration(spec.archive?.interval ?? '') ?? 0);
 }
 
+/** A leader lists only the folder of its own cluster ID. */
 function restorable(view: ClusterView): Ranges | undefined {
+  const earlier = (view.cluster.status?.earlierClusters ?? []).flatMap(({ archived }) =>
+    archived?.location === locationOf(view) ? archived.restorable : [],
+  );
+  const own = ownRanges(view);
+  return earlier.length === 0 ? own : [...earlier, ...(own ?? [])].slice(-ARCHIVE_RANGES_MAX);
+}
+
+function locationOf({ spec }: ClusterView): string {
+  const { endpoint, bucket, prefix } = spec.archive?.s3 ?? {};
+  return fingerprint({ endpoint, bucket, prefix });
+}
+
+/** What is known to be archived when a restore in place stops the members. */
+export function archivedSoFar(view: ClusterView): Pick<Restoring, 'archived'> {
+  const endMs = view.observed.archive?.figures?.ranges?.at(-1)?.untilMs;
+  const end = endMs === undefined ? view.cluster.status?.archive?.lastBaseTime : formatTime(endMs);
+  const ranges = (ownRanges(view) ?? [])
+    .map(({ from, until = end ?? '' }) => ({ from, until }))
+    .filter(({ from, until }) => from <= until);
+  return ranges.length === 0
+    ? {}
+    : { archived: { location: locationOf(view), restorable: ranges } };
+}
+
+function ownRanges(view: ClusterView): Ranges | undefined {
   const figures = view.observed.archive?.figures;
-  return rangesOf(view.cluster.status?.archive?.restorable, {
-    figures,
-    isBehind: figures !== undefined && isBehind(view, figures),
-    nowMs: view.nowMs,
-  });
+  const { archive, earlierClusters } = view.cluster.status ?? {};
+  // A request for a time before this goes to an earlier folder (restore-request.ts).
+  const start = earlierClusters?.at(-1)?.until ?? '';
+  const ranges = rangesOf(
+    archive?.restorable?.filter(({ from }) => from >= start),
+    {
+      figures,
+      isBehind: figures !== undefined && isBehind(view, figures),
+      nowMs: view.nowMs,
+    },
+  );
+  return ranges
+    ?.filter(({ until = start }) => until >= start)
+    .map((range) => (range.from < start ? { ...range, from: start } : range));
 }
 
 /** A leader that is silent, or has not read the archive yet, changes nothing. */

@@ -38,7 +38,8 @@ export function isOver({ status }: EtcdBackup): boolean {
 
 /** Undefined when there is nothing to do. */
 export function stepBackup(situation: Situation, backup: EtcdBackup): BackupStep | undefined {
-  if (backup.metadata.deletionTimestamp !== undefined || isOver(backup)) return undefined;
+  if (backup.metadata.deletionTimestamp !== undefined) return undefined;
+  if (isOver(backup)) return addReady(situation, backup);
   const pod = podOf(situation.observed, backup);
   if (backup.status?.phase === 'Deleting') return stepDeletion(situation, backup, pod);
   const begun = pod === undefined ? backup : asStarted(backup, pod);
@@ -49,6 +50,15 @@ export function stepBackup(situation: Situation, backup: EtcdBackup): BackupStep
   const problems = validateBackup(backup.spec);
   if (problems.length > 0) return report(situation, backup, 'InvalidSpec', problemsText(problems));
   return pod === undefined ? begin(situation, backup) : follow(situation, begun, pod);
+}
+
+/** For one that ended under a release without that condition. */
+function addReady(situation: Situation, backup: EtcdBackup): BackupStep | undefined {
+  const { status = {} } = backup;
+  const complete = findCondition(status.conditions, 'Complete');
+  if (complete === undefined || findCondition(status.conditions, 'Ready')) return undefined;
+  const changed = withStatus(situation, backup, { status, condition: complete });
+  return { subject: backup, acts: [], changed, events: [] };
 }
 
 /**
@@ -271,11 +281,13 @@ function report(
 
 interface Said {
   readonly status: EtcdBackupStatus;
-  readonly condition: {
-    readonly status: Condition['status'];
-    readonly reason: BackupReason;
-    readonly message: string;
-  };
+  readonly condition:
+    | Condition
+    | {
+        readonly status: Condition['status'];
+        readonly reason: BackupReason;
+        readonly message: string;
+      };
 }
 
 function withStatus(
@@ -283,7 +295,12 @@ function withStatus(
   backup: EtcdBackup,
   said: Said,
 ): EtcdBackup {
-  const drafts = [{ type: 'Complete', ...said.condition }];
+  // Helm and Flux (kstatus) wait while Ready is False, and fail when Stalled is True.
+  const stalled = { ...said.condition, type: 'Stalled', status: 'True' } as const;
+  const drafts = [
+    ...['Complete', 'Ready'].map((type) => ({ ...said.condition, type })),
+    ...(said.status.phase === 'Failed' ? [stalled] : []),
+  ];
   const at = { generation: backup.metadata.generation ?? 0, nowMs };
   const conditions = mergeConditions(backup.status?.conditions, drafts, at);
   return { ...backup, status: { ...said.status, conditions } };

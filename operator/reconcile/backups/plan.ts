@@ -52,12 +52,15 @@ export function withRefusal(
   nowMs: number,
 ): BackupStep['changed'] {
   const { kind, metadata, status } = subject;
+  // What was refused is bookkeeping: the outcome of the backup stands.
+  if (subject.kind === 'EtcdBackup' && isOver(subject)) return undefined;
   const type = kind === 'EtcdBackup' ? 'Complete' : 'Scheduled';
   const said = findCondition(status?.conditions, type);
   if (said?.reason === 'WriteRefused' && said.message === message) return undefined;
   const draft = { type, status: 'False', reason: 'WriteRefused', message } as const;
   const at = { generation: metadata.generation ?? 0, nowMs };
-  const conditions = mergeConditions(status?.conditions, [draft], at);
+  const drafts = kind === 'EtcdBackup' ? [draft, { ...draft, type: 'Ready' }] : [draft];
+  const conditions = mergeConditions(status?.conditions, drafts, at);
   return { ...subject, status: { ...status, conditions } };
 }
 

@@ -22,7 +22,7 @@ export function deleteCluster(view: ClusterView): Step | undefined {
 /** A Pod on a dead node stays Terminating for long: only deleting its volume has to wait for it. */
 function stopPods({ observed, spec }: ClusterView): Step | undefined {
   const running = observed.pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
-  const actions = running.map((pod) => deletePod(pod, 'the cluster is deleted'));
+  const actions = running.map((pod) => deletePod(pod, 'the cluster is deleted', normal));
   if (actions.length > 0) return step(actions, 'stopping Pods');
   const mustWait = spec.storage.whenDeleted === 'Delete' && observed.pods.length > 0;
   return mustWait ? step([], `waiting for ${observed.pods.length} Pods to terminate`) : undefined;

@@ -12,6 +12,7 @@
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { peerUrl } from '../../api/names.ts';
 import { warning } from '../../model/action.ts';
+import { archivedSoFar } from '../backups/archive.ts';
 import { scale } from '../members/scale.ts';
 import { membersOfClaims } from '../objects/adopt.ts';
 import { awaitDryRun } from '../view/pod-dry-run.ts';
@@ -87,7 +88,10 @@ function finishFetch(view: ClusterView, restoring: Restoring): Step | undefined 
     return endRestore(view, 'Failed', `no Pod could be created: ${unchecked.message}`);
   }
   const { volumeUID } = state;
-  return unchecked ?? enterRestore({ ...restoring, phase: 'Stopping', volumeUID });
+  return (
+    unchecked ??
+    enterRestore({ ...restoring, ...archivedSoFar(view), phase: 'Stopping', volumeUID })
+  );
 }
 
 function stopMembers(view: ClusterView, restoring: Restoring): Step | undefined {

@@ -91,6 +91,7 @@ function answerTo(view: ClusterView, value: string): Answer {
     source,
     ...(request.kind === 'backup' ? { backupName: request.name } : {}),
     ...(running?.previous === undefined ? {} : { previous: running.previous }),
+    ...(running?.archived === undefined ? {} : { archived: running.archived }),
   });
 }
 

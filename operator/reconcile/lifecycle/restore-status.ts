@@ -47,7 +47,11 @@ function inProgress(view: ClusterView, { latches, message }: Step): Kept {
           `restored from ${file} at revision ${revision}, hash ${hash}`,
         );
   const { clusterID } = restoring.previous ?? {};
-  const ended = clusterID === undefined ? [] : [{ clusterID, until: formatTime(view.nowMs) }];
+  const { archived } = restoring;
+  const ended =
+    clusterID === undefined
+      ? []
+      : [{ clusterID, until: formatTime(view.nowMs), ...(archived && { archived }) }];
   return {
     lastRestore,
     earlierClusters: [...earlierClusters, ...ended].slice(-EARLIER_CLUSTERS_MAX),

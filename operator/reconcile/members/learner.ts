@@ -39,7 +39,7 @@ export function addLearner(view: ClusterView): Step | undefined {
   const last = joiners.at(-1);
   if (last === undefined) return undefined;
   if (stayingVoters(view).length + joiners.length > membersWanted(view)) {
-    return abandonJoin(view, last, 'it is no longer wanted');
+    return abandonJoin(view, last, 'it is no longer wanted', normal);
   }
   const [first = last] = joiners;
   return overdue(view, first) ?? advance(view, first);
@@ -97,8 +97,13 @@ function overdue(view: ClusterView, member: MemberView): Step | undefined {
   return { ...step, reason: 'JoinDeadlineExceeded', latches };
 }
 
-function abandonJoin(view: ClusterView, member: MemberView, why: string): Step {
-  const event = warning('PhaseChanged', `removing ${member.name}: ${why}`);
+function abandonJoin(
+  view: ClusterView,
+  member: MemberView,
+  why: string,
+  level: typeof warning = warning,
+): Step {
+  const event = level('PhaseChanged', `removing ${member.name}: ${why}`);
   // Deleting the claim could delete the data of others.
   const leaveReason = hasUsedVolume(member) ? 'Removed' : 'JoinFailed';
   const change = { phase: 'Leaving', leaveReason } as const;

@@ -200,9 +200,10 @@ function cleanUp(view: ClusterView, member: MemberView): readonly Action[] {
   return [{ kind: 'releaseMember', name, uid: object.metadata.uid ?? '', event }];
 }
 
-function deletePodOf({ pod, name }: MemberView): readonly Action[] {
+function deletePodOf({ pod, name, object }: MemberView): readonly Action[] {
   const isThere = pod !== undefined && pod.metadata.deletionTimestamp === undefined;
-  return isThere ? [deletePod(pod, `${name} left`)] : [];
+  const level = object.status?.leaveReason === 'ScaleIn' ? normal : warning;
+  return isThere ? [deletePod(pod, `${name} left`, level)] : [];
 }
 
 /**

@@ -72,7 +72,7 @@ function reconcilePod(view: ClusterView, member: MemberView): readonly Action[] 
   if (!isAwake(view, member)) {
     const isRestarting = view.cluster.status?.restoring !== undefined;
     const why = isRestarting ? 'the cluster is being restored from a backup' : 'spec.replicas is 0';
-    return [deletePod(pod, why)];
+    return [deletePod(pod, why, normal)];
   }
   if (!shallRun(view, member)) return [];
   if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') {
@@ -277,11 +277,16 @@ function updatePod(view: ClusterView, member: MemberView, pod: Pod): readonly Ac
   ];
 }
 
-export function deletePod({ metadata }: Pod, why: string): Action & { readonly kind: 'deletePod' } {
+/** `level` is `normal` where the user has asked for it. */
+export function deletePod(
+  { metadata }: Pod,
+  why: string,
+  level: typeof warning = warning,
+): Action & { readonly kind: 'deletePod' } {
   return {
     kind: 'deletePod',
     name: metadata.name,
     uid: metadata.uid ?? '',
-    event: warning('PodDeleted', `deleted ${metadata.name}: ${why}`),
+    event: level('PodDeleted', `deleted ${metadata.name}: ${why}`),
   };
 }

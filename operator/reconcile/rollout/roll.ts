@@ -55,7 +55,7 @@ export function roll(
     const handOver = moveLeader(view, victim, reason);
     if (handOver !== undefined) return handOver;
   }
-  const stop = deletePod(victim.pod, `spec has changed, ${left}`);
+  const stop = deletePod(victim.pod, `spec has changed, ${left}`, normal);
   const message = `replacing the Pod of ${victim.name}, ${left}`;
   if (reason !== 'Upgrading' || voters.length === 1) return { actions: [stop], reason, message };
   // In one chain: the Pod stays when the comparison fails.

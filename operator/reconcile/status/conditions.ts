@@ -115,6 +115,12 @@ function readyCondition(
     return { type: 'Ready', status: 'False', reason, message };
   }
   if (isWhole && isDone) {
+    // Members answer the operator before the client Service leads to them.
+    const unready = members.filter(({ listed, isPodReady }) => listed !== undefined && !isPodReady);
+    if (unready.length > 0) {
+      const message = `Pods are not ready: ${unready.map((each) => withSymptom(view, each)).join(', ')}`;
+      return { type: 'Ready', status: 'False', reason: 'MembersNotReady', message };
+    }
     const message = `${counts.voters} members, all healthy${keptText(view)}`;
     return { type: 'Ready', status: 'True', reason: 'AllMembersReady', message };
   }

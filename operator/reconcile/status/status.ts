@@ -75,9 +75,11 @@ function keptLatches(view: ClusterView, step: Step): Latches {
   const { clusterID, joinFailures, lastJoinFailure, seedsLost } = cluster.status ?? {};
   const { recovery, restored } = cluster.status ?? {};
   const { clusterToken } = cluster.status ?? {};
+  // A changed spec may be the remedy: the next learner need not wait.
+  const isEdited = cluster.status?.observedGeneration !== cluster.metadata.generation;
   const failed = {
     ...(joinFailures === undefined ? {} : { joinFailures }),
-    ...(lastJoinFailure === undefined ? {} : { lastJoinFailure }),
+    ...(lastJoinFailure === undefined || isEdited ? {} : { lastJoinFailure }),
   };
   // All wanted members vote: what failed before is over.
   const isOver = counts.voters === spec.replicas && members.every(({ phase }) => phase === 'Voter');

@@ -9,12 +9,13 @@ import { grownAbove } from '../../api/grown.ts';
 import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
-import { FREE_ENOUGH_RATIO, GROWTH_MS_MAX } from '../view/limits.ts';
+import { FREE_ENOUGH_RATIO, GROWTH_MS_MAX, WAIT_REPORT_MS } from '../view/limits.ts';
 import { hasOldConfig, hasOldPod } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type GrowthStep, nextGrowth } from './growth-step.ts';
 import { quotaWanted, usageOf } from './space.ts';
+import { refusedGrowth } from './volume-expansion.ts';
 
 export function growStorage(view: ClusterView): Step | undefined {
   if (!isSteady(view)) return undefined;
@@ -49,6 +50,7 @@ export function isGrowing(view: ClusterView): boolean {
   const { cluster, members, nowMs, spec } = view;
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? 0;
   if (nowMs - sinceMs >= GROWTH_MS_MAX) return false;
+  if (nowMs - sinceMs >= WAIT_REPORT_MS && refusedGrowth(view).length > 0) return false;
   const size = parseQuantity(spec.storage.size) ?? 0;
   return members.some((member) => hasOldConfig(view, member) || capacityOf(member) < size);
 }

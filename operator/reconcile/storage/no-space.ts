@@ -13,6 +13,7 @@ import type { Action } from '../../model/action.ts';
 import { normal, warning } from '../../model/action.ts';
 import {
   COMPACT_AGAIN_MS,
+  COMPACT_DELETED_MS,
   COMPACTION_MS,
   FREE_ENOUGH_RATIO,
   RECLAIM_RATIO_MIN,
@@ -20,13 +21,20 @@ import {
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
-import { defragmentNext, type SpaceStatus, type Usage, usageOf } from './space.ts';
+import {
+  defragmentNext,
+  type SpaceStatus,
+  spaceOf,
+  type Usage,
+  usageOf,
+  withoutCompaction,
+} from './space.ts';
 
 export function remedyNoSpace(view: ClusterView): Step | undefined {
-  const { list, observed, members, spec, cluster, nowMs } = view;
+  const { list, observed, members, spec, nowMs } = view;
   const alarms = (observed.alarms ?? []).filter(({ type }) => type === 'NOSPACE');
   if (list === undefined || alarms.length === 0) return undefined;
-  const space = cluster.status?.space ?? {};
+  const space = spaceOf(view);
   if (space.fullSince === undefined) return report(view, space);
   // How full a member without a record is, is known when it has one again.
   if (view.orphans.length > 0 || isGrowing(view)) return undefined;
@@ -40,13 +48,23 @@ export function remedyNoSpace(view: ClusterView): Step | undefined {
       const event = normal('AlarmDisarmed', `NOSPACE of ${alarm.memberId}: there is space again`);
       return { kind: 'disarmAlarm', alarm, event };
     });
-    return step('disarming NOSPACE', actions);
+    // The next alarm may be raised before any round sees this one gone.
+    return { ...step('disarming NOSPACE', actions), latches: { space: withoutCompaction(space) } };
   }
   if (!spec.noSpaceRemedy) return undefined;
   const compactedMs = nowMs - (parseTime(space.compacted) ?? 0);
   if (compactedMs >= COMPACT_AGAIN_MS) return compact(view, space);
   if (compactedMs < COMPACTION_MS) return step('waiting for the compaction');
-  return defragmentNext(view, 'FreeingSpace', isReclaimable);
+  const hasDeletions =
+    compactedMs >= COMPACT_DELETED_MS && revisionOf(view) > (space.compactedRevision ?? 0);
+  return (
+    defragmentNext(view, 'FreeingSpace', isReclaimable) ??
+    (hasDeletions ? compact(view, space) : undefined)
+  );
+}
+
+function revisionOf({ members }: ClusterView): number {
+  return Math.max(0, ...members.map(({ answer }) => answer?.revision ?? 0));
 }
 
 function isFull({ sizeBytes, quotaBytes }: Usage): boolean {
@@ -72,7 +90,9 @@ function compact(view: ClusterView, space: SpaceStatus): Step {
   const event = normal('Compacted', 'compacted the history of all keys');
   return {
     ...step('compacting', [{ kind: 'maintain', work: { kind: 'compact' }, event }]),
-    latches: { space: { ...space, compacted: formatTime(view.nowMs) } },
+    latches: {
+      space: { ...space, compacted: formatTime(view.nowMs), compactedRevision: revisionOf(view) },
+    },
   };
 }
 

@@ -1,13 +1,15 @@
 // Measures how full members are, and defragments them in turn: followers first, the leader after a
 // leadership transfer. etcd answers nobody while it defragments; a member of ours goes on, and is
 // done at once.
+
 import type { EtcdClusterStatus, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { formatBytes, parseQuantity } from '../../api/quantity.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { moveLeader } from '../members/removal.ts';
-import { DEFRAGMENT_MS_MAX, QUOTA_BYTES_DEFAULT } from '../view/limits.ts';
+import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS, QUOTA_BYTES_DEFAULT } from '../view/limits.ts';
+import { hasOldConfig, isWaiting } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -33,14 +35,38 @@ export function quotaWanted({ options }: ResolvedSpec): number {
 }
 
 /** What the status says from now on, unless a step says more. */
-export function keptSpace({ cluster, observed, list }: ClusterView): Latches {
-  const before = cluster.status?.space;
-  if (before === undefined) return {};
+export function keptSpace(view: ClusterView): Latches {
+  const space = spaceOf(view);
+  return Object.keys(space).length === 0 ? {} : { space };
+}
+
+/** status.space without the latches whose cause has ended. */
+export function spaceOf(view: ClusterView): SpaceStatus {
+  const { cluster, observed, list } = view;
+  const before = cluster.status?.space ?? {};
+  const { defragmenting: _, defragmentingBytes: __, ...idle } = before;
+  const space = defragmentingMember(view) === undefined ? idle : before;
   const isKnown = list !== undefined && observed.alarms !== undefined;
   const isFull = !isKnown || observed.alarms.some(({ type }) => type === 'NOSPACE');
-  const { fullSince: _, compacted: __, ...rest } = before;
-  const space: SpaceStatus = isFull ? before : rest;
-  return Object.keys(space).length === 0 ? {} : { space };
+  const { fullSince: ___, ...rest } = withoutCompaction(space);
+  return isFull ? space : rest;
+}
+
+export function withoutCompaction(space: SpaceStatus): SpaceStatus {
+  const { compacted: _, compactedRevision: __, ...rest } = space;
+  return rest;
+}
+
+/** Until it is back with a smaller database, or its process has ended. */
+function defragmentingMember({ cluster, members, nowMs }: ClusterView): MemberView | undefined {
+  const { defragmenting, defragmentingBytes = 0, defragmentedAt } = cluster.status?.space ?? {};
+  const member = members.find(({ name }) => name === defragmenting);
+  const sinceMs = parseTime(defragmentedAt) ?? 0;
+  if (member?.pod === undefined || nowMs - sinceMs >= DEFRAGMENT_MS_MAX) return undefined;
+  const isNewPod = (parseTime(member.pod.metadata.creationTimestamp) ?? 0) > sinceMs;
+  if (isNewPod || member.isNodeLost || isWaiting(member)) return undefined;
+  const isSmaller = member.answer !== undefined && member.answer.dbSizeBytes < defragmentingBytes;
+  return isSmaller && member.isPodReady ? undefined : member;
 }
 
 /** One at a time. Undefined when no member has enough to free. */
@@ -49,14 +75,18 @@ export function defragmentNext(
   reason: ConditionReason,
   isWorthIt: (usage: Usage) => boolean,
 ): Step | undefined {
-  const space = view.cluster.status?.space ?? {};
+  const space = spaceOf(view);
   const due = view.members.filter((member) => {
     const usage = usageOf(view, member);
     return member.listed !== undefined && usage !== undefined && isWorthIt(usage);
   });
-  const last = view.members.find(({ name }) => name === space.defragmenting);
-  const isRecent = view.nowMs - (parseTime(space.defragmentedAt) ?? 0) < DEFRAGMENT_MS_MAX;
-  if (last !== undefined && isRecent && (due.includes(last) || !last.isPodReady)) {
+  const last = defragmentingMember(view);
+  const retryMs = reason === 'FreeingSpace' ? DEFRAGMENT_RETRY_MS : DEFRAGMENT_MS_MAX;
+  const isRecent = view.nowMs - (parseTime(space.defragmentedAt) ?? 0) < retryMs;
+  const isServing = last?.isPodReady === true && last.answer !== undefined;
+  if (last !== undefined && (!isServing || (isRecent && due.includes(last)))) {
+    // The changed spec may have a larger quota.
+    if (isServing && view.members.some((member) => hasOldConfig(view, member))) return undefined;
     return { actions: [], reason, message: `waiting for ${last.name}, which is defragmented` };
   }
   const next = due.find((member) => !member.isLeader) ?? due[0];
@@ -71,6 +101,8 @@ export function defragmentNext(
     actions: [{ kind: 'maintain', work: { kind: 'defragment', memberId: next.listed.id }, event }],
     reason,
     message: `defragmenting ${next.name}`,
-    latches: { space: { ...space, defragmenting: next.name, defragmentedAt } },
+    latches: {
+      space: { ...space, defragmenting: next.name, defragmentingBytes: sizeBytes, defragmentedAt },
+    },
   };
 }

@@ -35,12 +35,16 @@ export function keptGrowth(view: ClusterView): Latches {
 
 /** Members whose volumes were asked to grow to what is wanted now, and did not. */
 export function notGrown(view: ClusterView): readonly MemberView[] {
-  const { growthSize, lastGrowth } = view.cluster.status ?? {};
-  const refused = growthSize === view.spec.storage.size ? tooSmall(view) : [];
+  const { lastGrowth } = view.cluster.status ?? {};
+  const refused = refusedGrowth(view);
   const isRecent = view.nowMs - (parseTime(lastGrowth) ?? 0) < WAIT_REPORT_MS;
   return view.members.filter(
     (member) => refused.includes(member) || (!isRecent && isLagging(member)),
   );
+}
+
+export function refusedGrowth(view: ClusterView): readonly MemberView[] {
+  return view.cluster.status?.growthSize === view.spec.storage.size ? tooSmall(view) : [];
 }
 
 /** With what Kubernetes says of the expansion: "m2 (1Gi of 2Gi, FileSystemResizePending)". */
@@ -48,9 +52,11 @@ export function whyNotGrown(member: MemberView): string {
   const { name, claim } = member;
   if (claim === undefined || !isLagging(member)) return name;
   const sizes = `${claim.status?.capacity?.storage} of ${claim.spec.resources.requests.storage}`;
-  const steps = (claim.status?.conditions ?? []).map(({ type, message }) =>
-    message === undefined || message === '' ? type : `${type}: ${message}`,
-  );
+  const steps = (claim.status?.conditions ?? [])
+    .filter(({ status }) => status === 'True')
+    .map(({ type, message }) =>
+      message === undefined || message === '' ? type : `${type}: ${message}`,
+    );
   return `${name} (${[sizes, ...steps].join(', ')})`;
 }
 

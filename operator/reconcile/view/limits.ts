@@ -37,10 +37,10 @@ export const JOIN_BACKOFF_MS_MAX = 1_800_000;
 export const CAUGHT_UP_ENTRIES = 5_000;
 
 /**
- * Between two tries to grow volumes: a storage class is seldom changed, and each try is a request
- * that is refused.
+ * Between two tries to grow volumes: the operator cannot see that a storage class was corrected,
+ * and each try is a request that is refused.
  */
-export const GROWTH_RETRY_MS = 300_000;
+export const GROWTH_RETRY_MS = 60_000;
 
 /** A smaller volume has room for the database, its log and snapshots, and for growth. */
 export const SHRINK_ROOM_RATIO = 0.5;
@@ -100,10 +100,14 @@ export const GROWTH_FACTOR = 2;
 export const GROWTH_MS_MAX = 600_000;
 /** Compaction frees records in the background, after it was answered. */
 export const COMPACTION_MS = 5_000;
-/** Who has deleted keys meanwhile gets their space. */
+/** Without a new revision, a compaction is repeated only in case it failed. */
 export const COMPACT_AGAIN_MS = 300_000;
+/** With one, keys were deleted. Not at once: leases expire all the time, and a roll needs turns. */
+export const COMPACT_DELETED_MS = 30_000;
 /** etcd copies a few hundred MiB in a second. */
 export const DEFRAGMENT_MS_MAX = 600_000;
+/** While writes are refused, a member that serves and has not shrunk is asked again this soon. */
+export const DEFRAGMENT_RETRY_MS = 60_000;
 
 /** A cluster of one elects itself in seconds. */
 export const ALONE_DEADLINE_MS = 60_000;

@@ -3,27 +3,19 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ROOT } from '../../support/paths.ts';
-import { minorOf, RULES_SINCE } from '../assets.ts';
 
 const run = promisify(execFile);
 
-/** What kubectl is told, to have definitions and operator. `version`: of Kubernetes. */
-export function installation(version: string): readonly string[] {
-  // An old API server does not know the rules in the definitions, and would refuse them.
-  const how = minorOf(version) < RULES_SINCE ? '--validate=false' : '--server-side';
-  return ['apply', how, '-f', 'manifests/crds', '-f', 'manifests/operator.yaml'];
-}
+/** What kubectl is told, to have definitions and operator. */
+export const INSTALLATION = 'apply --server-side -f manifests/crds -f manifests/operator.yaml';
 
 export class Kubectl {
   readonly #program: string;
   readonly #kubeconfig: string;
-  readonly #version: string;
 
-  /** `version`: of Kubernetes. */
-  constructor(assets: string, kubeconfig: string, version: string) {
+  constructor(assets: string, kubeconfig: string) {
     this.#program = join(assets, 'kubectl');
     this.#kubeconfig = kubeconfig;
-    this.#version = version;
   }
 
   /** What it printed. Throws with what it complained about. */
@@ -35,7 +27,7 @@ export class Kubectl {
 
   /** Definitions and operator as README.md says, with the Deployment available at the end. */
   async installOperator(): Promise<void> {
-    await this.run(...installation(this.#version));
+    await this.run(...INSTALLATION.split(' '));
     await this.run(
       ...['-n', 'etcd-ts-system', 'rollout', 'status', 'deployment/etcd-ts-operator'],
       '--timeout=120s',

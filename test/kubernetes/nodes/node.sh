@@ -24,13 +24,9 @@ for image in "$folder"/../images/*.tar; do
     >>"$folder/log/images.log" 2>&1
 done
 
-# Before 1.24 there was another runtime to be chosen from, and from 1.27 on there is no such flag.
-runtime=''
-case $("$binaries/kubelet" --version) in *v1.20.*) runtime=--container-runtime=remote ;; esac
-# shellcheck disable=SC2086 # none, or one word
 "$binaries/kubelet" --config="$folder/kubelet.json" --kubeconfig="$folder/kubelet-access.json" \
   --hostname-override="$name" --node-ip="$address" --root-dir="$folder/kubelet" \
-  --cert-dir="$folder/kubelet/pki" $runtime \
+  --cert-dir="$folder/kubelet/pki" \
   --container-runtime-endpoint="unix://$folder/containerd.sock" \
   --volume-plugin-dir="$folder/plugins" --v=2 >>"$folder/log/kubelet.log" 2>&1 &
 "$binaries/kube-proxy" --kubeconfig="$folder/proxy-access.json" --hostname-override="$name" \

@@ -43,7 +43,7 @@ export async function runNodes(tally: Tally, options: NodesOptions): Promise<voi
   const cluster = started;
   // It says why; the other parts of the suite can do without.
   if (cluster === undefined) return;
-  const kubectl = new Kubectl(assets, cluster.plane.kubeconfig, cluster.plane.version);
+  const kubectl = new Kubectl(assets, cluster.plane.kubeconfig);
   try {
     const shipped = chosen.filter(namesShipped);
     const isNamed = ids.length > 0 || shipped.length > 0;

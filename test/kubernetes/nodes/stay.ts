@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { printLine } from '../../../lib/process/output.ts';
 import { kubernetesAssets } from '../assets.ts';
-import { installation } from './kubectl.ts';
+import { INSTALLATION } from './kubectl.ts';
 import { NodesCluster } from './nodes-cluster.ts';
 
 export async function stay(folder: string, count: number): Promise<void> {
@@ -10,7 +10,7 @@ export async function stay(folder: string, count: number): Promise<void> {
   const cluster = await NodesCluster.start(assets, folder, count);
   printLine(`
 export PATH=${assets}:$PATH KUBECONFIG=${cluster.plane.kubeconfig}
-kubectl ${installation(cluster.plane.version).join(' ')}
+kubectl ${INSTALLATION}
 kubectl apply -f manifests/samples/three-members.yaml
 
 Ctrl-C takes it all down.`);

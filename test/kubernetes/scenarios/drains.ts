@@ -3,7 +3,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Json, listAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
-import { EVICTION_POLICY_SINCE, minorOf } from '../assets.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 import { patience, until } from '../until.ts';
@@ -54,7 +53,6 @@ const brokenGo: Scenario = {
   title: 'healthy members hold up drains when one is broken; broken ones never do',
   needs: ['operator', 'crash-loop'],
   play: async (stage) => {
-    if (minorOf(stage.world.version) < EVICTION_POLICY_SINCE) return 'not with this API server';
     // They are to stay broken.
     await stage.settle(3, { replacement: { unhealthyAfter: '1h' } });
     const [first = '', second = '', third = ''] = stage.voters();

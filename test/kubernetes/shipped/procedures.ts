@@ -1,5 +1,7 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
+
 import { EARLIER_RELEASES } from '../../support/releases.ts';
+import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runRollBack } from './roll-back.ts';
 import { runUsedVolumes } from './used-volumes.ts';
 import type { Workspace } from './workspace.ts';
@@ -14,6 +16,10 @@ export interface Job {
 
 export const PROCEDURES: readonly Job[] = [
   { name: 'used-volumes', title: 'are refused and left unchanged', run: runUsedVolumes },
+  { name: 'limit-range', title: 'admits backups and restores', run: runLimitRange },
+  { name: 'changed-secrets', title: 'take effect or are reported', run: runChangedSecrets },
+  { name: 'full-twice', title: 'is remedied twice', run: runFullTwice },
+  { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
   ...EARLIER_RELEASES.map(
     (release): Job => ({
       name: `back-to-${release}`,

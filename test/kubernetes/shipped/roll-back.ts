@@ -59,7 +59,7 @@ async function start(
   combination: Combination,
 ): Promise<Used> {
   const features = await Features.prepare(space, combination);
-  const spec = { ...(await features.specOf(cluster)), replicas };
+  const spec = { ...(await features.specOf(cluster)), replicas, image: { pullPolicy: 'Never' } };
   await space.create(ours('EtcdCluster', cluster, spec));
   await space.ready(cluster);
   const access = await features.accessTo(cluster);
@@ -78,7 +78,7 @@ async function checkRefusals(space: Workspace, release: Release): Promise<void> 
     strictEqual(code, 1);
   };
   await loadRelease(release);
-  await refuses(/ImagePull/, `--digest=sha256:${'0'.repeat(64)}`);
+  await refuses(/ErrImageNeverPull/, `--digest=sha256:${'0'.repeat(64)}`);
   if (release === '0.1.0') {
     await space.etcdctl('one', 'quota', 'set', 'team/', '--max-keys=10');
     await refuses(/quota remove --all/);

@@ -81,7 +81,14 @@ async function restoreInPlace(space: Workspace, leftover: string): Promise<void>
   const { message } = recordAt(await space.ready('main'), 'lastRestore');
   match(String(message), /nightly.* at revision 1000000002, hash \d+/);
   strictEqual(await space.etcdctl('main', 'get', 'owner'), 'owner\nmain\n');
-  const kept = await space.kubectl('get', 'pvc', '-l', 'etcd-ts.io/released=true', '-o', 'name');
+  const kept = await space.kubectl(
+    'get',
+    'pvc',
+    '-l',
+    'etcd-ts.io/cluster=main,etcd-ts.io/released=true',
+    '-o',
+    'name',
+  );
   strictEqual(kept.trim().split('\n').length, 2, 'the old and the refused volume are kept');
 }
 

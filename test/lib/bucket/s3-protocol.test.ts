@@ -160,6 +160,23 @@ describe('what is sent', () => {
     expect([headers?.[name], headers?.[`${name}-aws-kms-key-id`]]).toEqual(expected);
   });
 
+  it('has changed keys within seconds, although the old ones still work', async () => {
+    const keysDirectory = mkdtempSync(join(tmpdir(), 'etcd-ts-keys-'));
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => {
+      vi.useRealTimers();
+      rmSync(keysDirectory, { recursive: true });
+    });
+    for (const [name, key] of Object.entries(s3.credentials)) {
+      writeFileSync(join(keysDirectory, name), key);
+    }
+    const bucket = await open({ keysDirectory });
+    await namesOf(bucket);
+    writeFileSync(join(keysDirectory, 'AWS_ACCESS_KEY_ID'), 'mistyped');
+    vi.setSystemTime(Date.now() + 6_000);
+    await expect(namesOf(bucket)).rejects.toThrow('InvalidAccessKeyId');
+  });
+
   it('has new keys and their session token right after the old ones were refused', async () => {
     const keysDirectory = mkdtempSync(join(tmpdir(), 'etcd-ts-keys-'));
     onTestFinished(() => rmSync(keysDirectory, { recursive: true }));

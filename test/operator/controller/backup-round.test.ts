@@ -36,7 +36,7 @@ it('a backup whose Pod is refused says so, fails after its attempts, and is coun
     const signals = { stopping: signal, ending: signal };
     await runBackupRound(ports, { namespace: 'db', name: 'main' }, signals);
   }
-  expect(versions.slice(1).map(({ status }) => status?.conditions)).toMatchObject([
+  expect(versions.slice(1).map(({ status }) => status?.conditions?.slice(0, 1))).toMatchObject([
     [{ status: 'False', reason: 'WriteRefused', message: 'attempt 1: exceeded quota' }],
     [{ status: 'False', reason: 'WriteRefused', message: 'attempt 2: exceeded quota' }],
     [{ status: 'False', reason: 'AttemptsExhausted', message: 'attempt 3: exceeded quota' }],

@@ -201,7 +201,7 @@ it('makes Pods again while it is refused the volume of another member', async ()
   expect(readiness(bench)).toBe('MembersNotReady');
 });
 
-it('tells that volumes cannot grow, at most once in five minutes, and goes on', async () => {
+it('tells that volumes cannot grow, at most once a minute, and goes on', async () => {
   const bench = new Bench(3);
   bench.controller.enqueue(KEY);
   await bench.pass(60);
@@ -213,7 +213,7 @@ it('tells that volumes cannot grow, at most once in five minutes, and goes on', 
   await bench.pass(30);
   const early = refusals();
   expect(early).toBeGreaterThanOrEqual(3);
-  await bench.pass(250);
+  await bench.pass(25);
   expect(refusals()).toBe(early);
   const { conditions } = bench.world.api.cluster?.status ?? {};
   expect(findCondition(conditions, 'Degraded')?.reason).toBe('VolumeNotGrown');

@@ -1,6 +1,7 @@
 // Goal: people hear that the log is not archived, once, and are not disturbed otherwise. Method: a
 // cluster of the simulator at rest, whose leader tells one thing after the other. A failure means
 // an archive that has ended unnoticed, or alerts about one that is well.
+
 import { expect, it } from 'vitest';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { Prng } from '../../../lib/base/prng.ts';
@@ -12,6 +13,7 @@ import type { Observed, ObservedArchive } from '../../../operator/model/observed
 import { plan } from '../../../operator/reconcile/plan.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
 import { settle } from '../../operator-sim/history.ts';
+import { RestoringWorld } from '../../operator-sim/restoring-world.ts';
 import { World } from '../../operator-sim/world.ts';
 
 const GOOD = { lagMs: 4_000, baseMs: 60_000, verifiedMs: 60_000, isVerifyFailing: false };
@@ -157,4 +159,38 @@ it('reads the metrics of a member', () => {
   });
   expect(parseArchiveFigures(lines.join('\n'))).toEqual({ ...EMPTY, lagMs: 1_500 });
   expect(parseArchiveFigures('etcd_server_has_leader 1')).toBeUndefined();
+});
+
+it('reports refused keys before the archive is far behind', () => {
+  const figures = parseArchiveFigures('etcd_archive_lag_seconds 6\netcd_archive_access_denied 1');
+  const cluster = new Teller();
+  expect(cluster.tell(figures)).toEqual(['ArchiveBehind', 'False', 'ArchiveBehind']);
+  expect(cluster.message).toContain('is denied access');
+});
+
+it('keeps the times from before a restore in place, while the archive stays where it is', () => {
+  const world = new RestoringWorld(new Prng(1), false);
+  const archiveIn = (bucket: string) => {
+    world.api.editSpec((spec) => ({ ...spec, archive: { s3: { bucket } } }));
+    settle(world, []);
+  };
+  const bornMs = new Map<unknown, number>();
+  const observe = world.observe.bind(world);
+  world.observe = (age) => {
+    const [seen, { clusterID }] = [observe(age), world.status];
+    if (seen === undefined || clusterID === undefined) return seen;
+    const fromMs = bornMs.get(clusterID) ?? world.nowMs;
+    bornMs.set(clusterID, fromMs);
+    const figures = { ...GOOD, ranges: [{ fromMs, untilMs: world.nowMs }] };
+    return { ...seen, archive: { member: 'm', figures } };
+  };
+  archiveIn('logs');
+  const from = world.status.archive?.restorable?.[0]?.from;
+  world.request();
+  settle(world, []);
+  const closed = { from, until: expect.any(String) };
+  expect(world.status.archive?.restorable).toEqual([closed, { from: expect.any(String) }]);
+  expect(findCondition(world.status.conditions, 'Archived')?.message).toContain(`${from} to`);
+  archiveIn('elsewhere');
+  expect(world.status.archive?.restorable).toHaveLength(1);
 });

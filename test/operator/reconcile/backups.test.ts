@@ -165,10 +165,31 @@ describe('an EtcdBackup', () => {
       revision: 5,
       member: 'main-b',
       file: 'x.db',
-      conditions: [{ type: 'Complete', status: 'True', reason: 'Stored' }],
+      conditions: [
+        { type: 'Complete', status: 'True', reason: 'Stored' },
+        { type: 'Ready', status: 'True', reason: 'Stored' },
+      ],
     });
     expect(world.pods).toEqual([]);
     expect(world.events).toEqual(['BackupStarted', 'BackupStored']);
+  });
+
+  it('tells Helm and Flux that it has failed, also if an earlier release ended it', () => {
+    const world = new World();
+    const told = () =>
+      world.backups.get('one')?.status?.conditions?.map(({ type, status }) => `${type}=${status}`);
+    world.addBackup('one', { attempts: 1 });
+    world.round();
+    expect(told()).toEqual(['Complete=False', 'Ready=False']);
+    world.end('Failed', 'no such bucket');
+    world.round();
+    expect(told()).toEqual(['Complete=False', 'Ready=False', 'Stalled=True']);
+    for (const [name, { status, ...backup }] of world.backups) {
+      const conditions = status?.conditions?.slice(0, 1) ?? [];
+      world.backups.set(name, { ...backup, status: { ...status, conditions } });
+    }
+    world.round();
+    expect(told()).toEqual(['Complete=False', 'Ready=False', 'Stalled=True']);
   });
 
   it('is tried again, later each time, and given up in the end', () => {
@@ -246,7 +267,10 @@ describe('an EtcdBackup', () => {
     world.round();
     expect(world.backups.get('b')?.status).toMatchObject({
       phase: 'Failed',
-      conditions: [{ reason: 'TimedOut', message: 'not stored within 1m: a is running' }],
+      conditions: Array(3).fill({
+        reason: 'TimedOut',
+        message: 'not stored within 1m: a is running',
+      }),
     });
     world.end('Failed', 'no route to host');
     world.round();

@@ -1785,7 +1785,7 @@ spec:
                   maxLength: 64
                 conditions:
                   type: array
-                  description: Complete.
+                  description: Complete, Ready, Stalled.
                   items:
                     type: object
                     description: A condition.
