@@ -1,11 +1,15 @@
 // Goal: a dependency on our Git URL is built, with every package manager, also in production mode.
 // Method: each manager installs a miniature with our `prepare` script in each of its ways, with
 // empty caches; those that the commit chooses then install and run the real checkout.
-// `npm run test:slow -- installs [miniature | MANAGER...]`. A failure means an empty package.
+// `npm run test:slow -- installs [--miniature] [MANAGER...]`. A failure means an empty package.
+
 import { strictEqual } from 'node:assert';
+import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { freePorts } from '../support/free-ports.ts';
 import { ROOT } from '../support/paths.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { mustRun } from '../support/run.ts';
@@ -15,13 +19,26 @@ import { environmentOf, MANAGERS, type Manager } from './managers.ts';
 
 const TIMEOUT_MS = 900_000;
 
-const asked = process.argv.slice(2);
+const asked = process.argv.slice(2).filter((name) => name !== '--miniature');
 const tally = new Tally('installs', 1);
 const folder = mkdtempSync(join(tmpdir(), 'etcd-installs-'));
+const [gitPort] = await freePorts(1);
+const gitServer = createServer({ pauseOnConnect: true }, (socket) => {
+  const args = [
+    'daemon',
+    '--inetd',
+    '--export-all',
+    '--log-destination=none',
+    `--base-path=${folder}`,
+  ];
+  spawn('git', args, { stdio: [socket, socket, 'ignore'] });
+  socket.destroy();
+}).listen(gitPort, '127.0.0.1');
 try {
-  if (asked.length === 0 || asked.includes('miniature')) await checkMiniature();
-  await checkCheckout();
+  await checkMiniature();
+  if (!process.argv.includes('--miniature')) await checkCheckout();
 } finally {
+  gitServer.close();
   rmSync(folder, { recursive: true, force: true });
 }
 await tally.finish();
@@ -41,6 +58,7 @@ async function checkMiniature(): Promise<void> {
   await shell(repository, 'npm install --package-lock-only --ignore-scripts --no-audit');
   await commit(repository);
   for (const manager of MANAGERS) {
+    if (asked.length > 0 && !asked.includes(manager.name)) continue;
     await tally.run(`${manager.name} builds the miniature`, () =>
       install(manager, repository, async (project) => {
         const built = join(project, 'node_modules/etcd-ts/dist/client/index.js');
@@ -74,9 +92,15 @@ async function install(
   repository: string,
   check: (project: string) => Promise<unknown>,
 ): Promise<string> {
-  const url = `git+file://${manager.host ?? ''}${repository}`;
+  const url = manager.needsServer
+    ? `git://127.0.0.1:${gitPort}/${basename(repository)}`
+    : `git+file://${repository}`;
   const project = mkdtempSync(join(folder, 'project-'));
   const env = await environmentOf(manager, `${project}-cache`);
+  // The checkout has hundreds of dependencies to download.
+  if (check === useInstalled) {
+    Object.assign(env, { npm_config_cache: undefined, npm_config_prefer_offline: 'true' });
+  }
   write(project, {
     'package.json': '{ "private": true, "type": "module" }',
     ...manager.settings?.(url),

@@ -1,4 +1,5 @@
 // The package managers that install etcd-ts from Git, with the settings of docs/package.md.
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { ROOT } from '../support/paths.ts';
@@ -8,8 +9,8 @@ export interface Manager {
   readonly name: string;
   /** What provides the program, and a Node that it supports. */
   readonly packages: readonly string[];
-  /** For one that refuses a file URL without a host. */
-  readonly host?: string;
+  /** It cannot install from a file URL. */
+  readonly needsServer?: boolean;
   readonly add: string;
   /** Commands that install from the lock file, without development dependencies. */
   readonly production: readonly string[];
@@ -48,17 +49,19 @@ export const MANAGERS: readonly Manager[] = [
   },
   {
     name: 'yarn-4',
-    host: 'localhost',
+    needsServer: true,
     packages: ['@yarnpkg/cli-dist@4.19.0'],
     add: 'yarn add',
     production: ['NODE_ENV=production yarn workspaces focus --production'],
     settings: (url) => ({
-      '.yarnrc.yml': `nodeLinker: node-modules\napprovedGitRepositories: ["${url.replace('git+', '')}"]\n`,
+      '.yarnrc.yml': `nodeLinker: node-modules\napprovedGitRepositories: ["${url}"]\n`,
     }),
   },
 ];
 
-/** Installs the manager. Returns the variables of a shell that has it, with its caches in `cache`. */
+/**
+ * Installs the manager. Returns the variables of a shell that has it, with its caches in `cache`.
+ */
 export async function environmentOf(manager: Manager, cache: string): Promise<NodeJS.ProcessEnv> {
   const cwd = join(ROOT, '.cache/package-managers', manager.name);
   mkdirSync(cwd, { recursive: true });
