@@ -3,6 +3,8 @@
 // purpose: apply must be one uninterrupted step. Bucket names and record layouts are etcd's (bbolt
 // buckets), so that a snapshot is a plain copy.
 
+import { STORE_READ_BYTES } from './limits.ts';
+
 /** The buckets beside "key"; etcd: server/storage/schema/bucket.go. */
 export const META_BUCKETS = [
   'alarm',
@@ -67,9 +69,19 @@ export interface Backend {
   deleteRevision(main: number, sub: number, tombstone: boolean): void;
   /** The value of a record that is not a tombstone. */
   getRevision(main: number, sub: number): Uint8Array | undefined;
-  /** The values of several records, in the order asked; all lists have one length. */
-  getRevisions(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[];
-  /** At most `limit` records with {fromMain, fromSub} <= revision and main <= toMain, ascending. */
+  /**
+   * The values of several records, in the order asked. The list may end early, after one value or
+   * more, once it has about `bytesMax`.
+   */
+  getRevisions(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax?: number,
+  ): (Uint8Array | undefined)[];
+  /**
+   * Records with {fromMain, fromSub} <= revision and main <= toMain, ascending, until there are
+   * `limit` of them or their values reach STORE_READ_BYTES. See `isFullScan`.
+   */
   scanRevisions(fromMain: number, fromSub: number, toMain: number, limit: number): RevisionRecord[];
   /** 'busy' while writes are staged or other bulk work runs; undefined where it cannot sweep. */
   openSweep?(rule: SweepRule): Sweep | 'busy' | undefined;
@@ -104,4 +116,15 @@ export interface Backend {
   sizeBytes(): number;
   /** Bytes of live records (etcd's dbSizeInUse). */
   sizeInUseBytes(): number;
+}
+
+/** True when a scan ended at one of its limits, so that more records may follow. */
+export function isFullScan(records: readonly RevisionRecord[], limit: number): boolean {
+  return records.length >= limit || sizeOfRecords(records) >= STORE_READ_BYTES;
+}
+
+export function sizeOfRecords(records: readonly RevisionRecord[]): number {
+  let sizeBytes = 0;
+  for (const { value } of records) sizeBytes += value.length;
+  return sizeBytes;
 }

@@ -26,3 +26,6 @@ export const WORD_LENGTH_MAX = 100;
 
 /** Of an error message: a dozen lines, more than any that does not repeat its input. */
 export const MESSAGE_LENGTH_MAX = 1_200;
+
+/** One read of the store ends with the record that reaches this size: a millisecond of copying. */
+export const STORE_READ_BYTES: number = 1024 * 1024;

@@ -27,6 +27,19 @@ export interface MemoryBudget {
   readonly catchUpBytes: number;
   /** Responses that clients have not read. */
   readonly responseBytes: number;
+  /** The largest response. Other large reads wait while it exceeds `responseBytes`. */
+  readonly answerBytes: number;
+  /** Writes that this member has accepted and not yet applied. */
+  readonly proposalBytes: number;
+  /** Entries on their way to one follower. */
+  readonly inflightBytes: number;
+  /** Log that is not in the archive yet; as much again for an upload. */
+  readonly archiveBytes: number;
+  readonly auditBytes: number;
+  /** Buffers that wait for the garbage collector; Infinity where V8's own bound is small enough. */
+  readonly garbageBytes: number;
+  /** With so many threads at work, a further copy of the store is made on the event loop. */
+  readonly threadCount: number;
 }
 
 /** A limit below the minimum gets the budgets of the minimum. */
@@ -40,5 +53,12 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
     raftLogBytes: Math.min(64 * MIB, share(32)),
     catchUpBytes: share(8),
     responseBytes: share(8),
+    answerBytes: Math.floor(48 * MIB + (share(1) - MEMORY_LIMIT_BYTES_MIN) / 2),
+    proposalBytes: share(8),
+    inflightBytes: Math.min(256 * MIB, share(32)),
+    archiveBytes: Math.min(64 * MIB, share(16)),
+    auditBytes: Math.min(8 * MIB, share(128)),
+    garbageBytes: limitBytes > ROOMY_LIMIT_BYTES ? Infinity : share(16),
+    threadCount: share(MEMORY_LIMIT_BYTES_MIN),
   };
 }

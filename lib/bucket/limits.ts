@@ -2,6 +2,7 @@
 
 /** S3 takes no smaller parts than 5 MiB but for the last; larger ones cost memory, not requests. */
 export const PART_BYTES_MIN = 8_388_608;
+export const SMALL_PART_BYTES = 5_242_880;
 /** S3 takes 10,000 parts. The rest is room for a size that was rounded. */
 export const PARTS_MAX = 9_000;
 /** Parts on their way at a time, each of which is in memory. */

@@ -1,5 +1,6 @@
 // Finds the bucket that an address means: `file:///backups` or `s3://BUCKET/PREFIX`. The client for
 // S3 is loaded when one is asked for.
+
 import { fileURLToPath } from 'node:url';
 import { type Bucket, BucketError, checkName } from './bucket.ts';
 import { FolderBucket } from './folder-bucket.ts';
@@ -24,6 +25,8 @@ export interface S3Options {
   /** Encryption at rest, by the server. */
   readonly encryption?: 'AES256' | 'aws:kms';
   readonly kmsKeyId?: string;
+  /** Memory for the parts of an upload. With little, they are smaller and go one at a time. */
+  readonly bufferBytes?: number;
 }
 
 /** Rejects with `invalid` for other addresses. */

@@ -1,6 +1,7 @@
 // A bucket in S3, or in one of the many servers that speak it. Nothing is ever overwritten: the
 // name is asked for first, and the write has the condition that it is free, for servers that know
 // conditions.
+
 import { Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,
@@ -16,7 +17,7 @@ import {
 import { Upload } from '@aws-sdk/lib-storage';
 import { type Bucket, BucketError, checkName, type NewFile, type StoredFile } from './bucket.ts';
 import { checkedBytes } from './checked-bytes.ts';
-import { PART_BYTES_MIN, PARTS_AT_ONCE, PARTS_MAX } from './limits.ts';
+import { PART_BYTES_MIN, PARTS_AT_ONCE, PARTS_MAX, SMALL_PART_BYTES } from './limits.ts';
 import type { S3Options } from './open-bucket.ts';
 import { openClient } from './s3-client.ts';
 import { explained, is, isDenied } from './s3-error.ts';
@@ -168,10 +169,15 @@ export class S3Bucket implements Bucket {
     content.once('error', (error) => {
       cause = error;
     });
+    // The library copies each part once.
+    const isSmall = (this.#place.bufferBytes ?? Infinity) < 2 * PARTS_AT_ONCE * PART_BYTES_MIN;
     const upload = new Upload({
       client,
-      queueSize: PARTS_AT_ONCE,
-      partSize: Math.max(PART_BYTES_MIN, Math.ceil(file.sizeBytes / PARTS_MAX)),
+      queueSize: isSmall ? 1 : PARTS_AT_ONCE,
+      partSize: Math.max(
+        isSmall ? SMALL_PART_BYTES : PART_BYTES_MIN,
+        Math.ceil(file.sizeBytes / PARTS_MAX),
+      ),
       // The library would report a failure to delete the parts in place of the first one.
       leavePartsOnError: true,
       params: { ...key, ...params, Body: content, Metadata: { sha256: file.sha256 } },

@@ -1,5 +1,6 @@
 // Calls to the C library, for what Node has no function for. They go through koffi, which is loaded
 // on first use. Linux only.
+
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 
@@ -28,6 +29,8 @@ export interface CLibrary {
   execv(path: string, args: readonly (string | null)[]): number;
   /** `_exit`: runs no handlers and joins no threads. */
   exit(code: number): void;
+  /** Throws without glibc. */
+  mallopt(parameter: number, value: number): number;
   errno(): number;
 }
 
@@ -63,6 +66,7 @@ function loadLibrary(): CLibrary {
     fcntl: own.func('int fcntl(int, int, int)'),
     execv: own.func('int execv(const char *, const char **)'),
     exit: own.func('void _exit(int)'),
+    mallopt: (parameter, value) => own.func('int mallopt(int, int)')(parameter, value),
     errno: () => koffi.errno(),
   };
 }

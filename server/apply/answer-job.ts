@@ -59,6 +59,12 @@ export class AnswerJob {
     this.#ranges.push({ request, place, fill });
   }
 
+  /** Counts values that the transaction has read itself. Returns the size so far. */
+  addBytes(sizeBytes: number): number {
+    this.#sizeBytes += sizeBytes;
+    return this.#sizeBytes;
+  }
+
   /** The transaction has ended: this is its answer, but for the ranges. */
   begin(answer: ApplyResult, changes: number): void {
     this.#answer = answer;
@@ -82,7 +88,7 @@ export class AnswerJob {
       this.close();
     }
     this.#sizeBytes += known.sizeBytes;
-    checkAnswerSize(this.#sizeBytes);
+    checkAnswerSize(this.#store, this.#sizeBytes);
     range.fill(known.result);
     this.#next++;
     return undefined;
@@ -98,7 +104,7 @@ export class AnswerJob {
     try {
       this.#job ??= new RangeJob(this.#store, request, this.#placeAfterAll(place));
       const result = this.#job.step();
-      checkAnswerSize(this.#sizeBytes + this.#job.sizeBytes);
+      checkAnswerSize(this.#store, this.#sizeBytes + this.#job.sizeBytes);
       return result;
     } catch (error) {
       // "Compacted" would say that nothing was written.

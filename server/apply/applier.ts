@@ -33,7 +33,13 @@ import type { V2Outcome } from '../v2/store.ts';
 import { type Applied, ApplyJob, type Steps } from './apply-job.ts';
 import { applyAuth, isAuthCommand } from './auth-command.ts';
 import type { AuthCommand, Command } from './command.ts';
-import { attachedRows, commandRows, comparisonCost, isPlainTxn } from './command-rows.ts';
+import {
+  attachedRows,
+  commandRows,
+  comparisonCost,
+  isPlainTxn,
+  valuesAtOnce,
+} from './command-rows.ts';
 import { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, COMPARISON_COST_MAX } from './limits.ts';
 import { commandCost, txnCost } from './quota.ts';
@@ -194,7 +200,8 @@ export class Applier {
     const leaseRows = auth.isEnabled ? attachedRows(lessor, command) : 0;
     if (leaseRows <= APPLY_ROWS_MAX && !this.needsMeasuring(command)) {
       if (command.kind === 'put') return undefined;
-      if (command.kind === 'txn' && isPlainTxn(command.request)) return undefined;
+      if (command.kind === 'txn' && isPlainTxn(command.request, valuesAtOnce(store)))
+        return undefined;
       if (commandRows(store, lessor, command, isAnswered) <= APPLY_ROWS_MAX) return undefined;
     }
     return this.inSteps(command, isAnswered, identity);

@@ -11,18 +11,34 @@ import type {
 } from '../../lib/proto/gen/rpc.ts';
 import { SortTarget } from '../../lib/proto/gen/rpc.ts';
 import type { Lessor } from '../lease/lessor.ts';
+import { LARGE_VALUE_BYTES } from '../mvcc/limits.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
-import { APPLY_ROWS_MAX, READ_SLICE_VALUES, VALUE_COMPARISON_COST } from './limits.ts';
+import {
+  ANSWER_PARTS_AT_ONCE,
+  APPLY_ROWS_MAX,
+  READ_SLICE_VALUES,
+  VALUE_COMPARISON_COST,
+} from './limits.ts';
 
 /** What a key counts whose value is loaded: that may be of any size. */
-const VALUE_ROWS: number = Math.floor(APPLY_ROWS_MAX / READ_SLICE_VALUES);
+function valueRows(store: MvccStore): number {
+  return Math.floor(APPLY_ROWS_MAX / valuesAtOnce(store));
+}
+
+/** Values of unknown size that one go may load. More are read in steps that count their bytes. */
+export function valuesAtOnce({ answerBytesMax }: MvccStore): number {
+  return Math.min(
+    READ_SLICE_VALUES,
+    Math.ceil(answerBytesMax / ANSWER_PARTS_AT_ONCE / LARGE_VALUE_BYTES),
+  );
+}
 
 /** Most transactions name a few single keys: they cost nothing that is worth counting. */
-export function isPlainTxn(request: TxnRequest): boolean {
+export function isPlainTxn(request: TxnRequest, opsMax: number = READ_SLICE_VALUES): boolean {
   const { compare, success, failure } = request;
-  if (compare.length + success.length + failure.length > READ_SLICE_VALUES) return false;
+  if (compare.length + success.length + failure.length > opsMax) return false;
   for (let i = 0; i < compare.length; i++) {
     if ((compare[i] as Compare).rangeEnd.length > 0) return false;
   }
@@ -50,7 +66,7 @@ export function commandRows(
     case 'txn':
       return txnRows(store, command.request, isAnswered);
     case 'deleteRange':
-      return deletionCost(store, command.request, isAnswered);
+      return deletionCost(store, command.request);
     case 'leaseRevoke':
       return lessor.attachedTo(command.request.id);
     default:
@@ -106,7 +122,7 @@ function txnRows(store: MvccStore, request: TxnRequest, isAnswered: boolean): nu
   let rows = compare.length;
   for (let i = 0; i < compare.length; i++) {
     const { key, rangeEnd, target } = compare[i] as Compare;
-    rows += rangeRows(store, key, rangeEnd) * (readsRecords(target) ? VALUE_ROWS : 1);
+    rows += rangeRows(store, key, rangeEnd) * (readsRecords(target) ? valueRows(store) : 1);
   }
   return rows + branchRows(store, success, isAnswered) + branchRows(store, failure, isAnswered);
 }
@@ -116,11 +132,11 @@ function branchRows(store: MvccStore, ops: readonly RequestOp[], isAnswered: boo
   for (let i = 0; i < ops.length; i++) {
     const { requestPut, requestRange, requestDeleteRange, requestTxn } = ops[i] as RequestOp;
     if (requestPut !== undefined) {
-      if (requestPut.ignoreValue || (requestPut.prevKv && isAnswered)) rows += VALUE_ROWS;
+      if (requestPut.ignoreValue || requestPut.prevKv) rows += valueRows(store);
     } else if (requestRange !== undefined) {
-      if (isAnswered) rows += readCost(requestRange, readRows(store, requestRange));
+      if (isAnswered) rows += readCost(store, requestRange, readRows(store, requestRange));
     } else if (requestDeleteRange !== undefined) {
-      rows += deletionCost(store, requestDeleteRange, isAnswered);
+      rows += deletionCost(store, requestDeleteRange);
     } else if (requestTxn !== undefined) {
       rows += txnRows(store, requestTxn, isAnswered);
     }
@@ -128,17 +144,17 @@ function branchRows(store: MvccStore, ops: readonly RequestOp[], isAnswered: boo
   return rows;
 }
 
-function deletionCost(store: MvccStore, request: DeleteRangeRequest, isAnswered: boolean): number {
+function deletionCost(store: MvccStore, request: DeleteRangeRequest): number {
   const { key, rangeEnd, prevKv } = request;
-  return rangeRows(store, key, rangeEnd) * (prevKv && isAnswered ? VALUE_ROWS : 1);
+  return rangeRows(store, key, rangeEnd) * (prevKv ? valueRows(store) : 1);
 }
 
 /** What reading a range of so many rows counts, with the values that it loads. */
-export function readCost(request: RangeRequest, rows: number): number {
+export function readCost(store: MvccStore, request: RangeRequest, rows: number): number {
   const { limit, keysOnly, countOnly, sortTarget } = request;
-  if (sortTarget === SortTarget.value) return rows * VALUE_ROWS;
+  if (sortTarget === SortTarget.value) return rows * valueRows(store);
   if (keysOnly || countOnly) return rows;
-  return Math.max(rows, VALUE_ROWS * (limit > 0 ? Math.min(limit, rows) : rows));
+  return Math.max(rows, valueRows(store) * (limit > 0 ? Math.min(limit, rows) : rows));
 }
 
 /** An old revision may have had any number of keys. */

@@ -74,9 +74,12 @@ export function readsRecords(target: number): boolean {
 
 function holdsForRows(store: MvccStore, compare: Compare, rows: RevisionColumns): boolean {
   if (readsRecords(compare.target)) {
-    const kvs: Uint8Array[] = [];
-    store.load(rows, 0, rows.count, kvs);
-    return kvs.every((kv) => accepts(compare.result, orderOfStored(compare, kv)));
+    for (let next = 0; next < rows.count; ) {
+      const kvs: Uint8Array[] = [];
+      next = store.loadSome(rows, next, rows.count, kvs);
+      if (!kvs.every((kv) => accepts(compare.result, orderOfStored(compare, kv)))) return false;
+    }
+    return true;
   }
   for (let i = 0; i < rows.count; i++) {
     if (!accepts(compare.result, orderOfRow(compare, rows, i))) return false;

@@ -96,3 +96,6 @@ export const USER_SLICE_MS = 0.5;
 
 /** How often a write checks whether the usage of its quota is known. */
 export const MEASURE_RETRY_MS = 10;
+
+/** What is read in one go, without counting bytes, is at most this part of the largest answer. */
+export const ANSWER_PARTS_AT_ONCE = 8;

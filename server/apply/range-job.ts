@@ -3,23 +3,22 @@
 // by value reads all values first. Whatever is written meanwhile, the answer is the one
 // `executeRange` would have given at the start, or an error.
 
-import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { type RangeRequest, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters } from '../../lib/proto/range-request.ts';
 import { noteRowsSize } from '../../lib/proto/row-bytes.ts';
 import { sizeUint32 } from '../../lib/proto/writer.ts';
-import { KeyValueReader } from '../mvcc/key-value.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
+import { valuesAtOnce } from './command-rows.ts';
 import {
   ANSWER_BYTES_MAX,
   READ_SLICE_BYTES,
   READ_SLICE_KEYS,
   READ_SLICE_VALUES,
   ROW_BYTES,
-  SORT_SLICE_BYTES,
   SORT_SLICE_ROWS,
   TOP_ROWS_MAX,
 } from './limits.ts';
@@ -35,17 +34,9 @@ import {
   withoutValue,
 } from './range.ts';
 import type { RangeResult } from './result.ts';
-import { prefixNumber, RowSort } from './row-sort.ts';
+import { RowSort } from './row-sort.ts';
+import { SortValues } from './sort-values.ts';
 import { TopRows } from './top-rows.ts';
-
-const reader = new KeyValueReader();
-
-/** All KeyValues of a range, to be sorted by their values. */
-interface Values {
-  readonly stored: Uint8Array[];
-  readonly values: Uint8Array[];
-  readonly prefixes: Float64Array;
-}
 
 /**
  * The revision of the store when the range was asked for; within a transaction, also how many of
@@ -65,13 +56,10 @@ export class RangeJob {
   /** Rows that the filters left. */
   #filteredRows = 0;
   #sort: RowSort | TopRows | undefined = undefined;
-  #values: Values | undefined = undefined;
+  #values: SortValues | undefined = undefined;
   /** Rows of one step in the order they are answered. */
   #piece: RevisionColumns | undefined = undefined;
   #sizeBytes = 0;
-  #valuesBytes = 0;
-  /** Fewer where long values are compared. */
-  #sortRows: number = SORT_SLICE_ROWS;
   /** Values of the next step; fewer where they are large. */
   #stepValues: number = READ_SLICE_VALUES;
 
@@ -99,7 +87,7 @@ export class RangeJob {
 
   /** Bytes in memory for this read: rows found, values read to sort by them, the answer so far. */
   get heldBytes(): number {
-    return this.#sizeBytes + this.#valuesBytes + ROW_BYTES * this.#columns.count;
+    return this.#sizeBytes + (this.#values?.heldBytes ?? 0) + ROW_BYTES * this.#columns.count;
   }
 
   /**
@@ -111,10 +99,11 @@ export class RangeJob {
       case 'select':
         return this.#select();
       case 'values':
-        this.#readValues();
+        if (this.#values?.step()) this.#phase = 'sort';
         return undefined;
       case 'sort':
-        if (this.#sort === undefined || this.#sort.step(this.#sortRows)) this.#phase = 'load';
+        if (this.#sort === undefined || this.#sort.step(this.#values?.stepRows ?? SORT_SLICE_ROWS))
+          this.#phase = 'load';
         return undefined;
       case 'load':
         return this.#load();
@@ -129,6 +118,9 @@ export class RangeJob {
   /** Nothing more is asked of this job. */
   close(): void {
     giveColumns(this.#columns);
+    // A transaction keeps the jobs of its finished ranges.
+    this.#values = undefined;
+    this.#sort = undefined;
   }
 
   #select(): RangeResult | undefined {
@@ -140,7 +132,10 @@ export class RangeJob {
       this.#filteredRows = columns.count;
     }
     if (!isFound) return undefined;
-    const rowsAtOnce = request.sortTarget === SortTarget.value ? 1 : this.#stepValues;
+    const rowsAtOnce =
+      request.sortTarget === SortTarget.value
+        ? 1
+        : Math.min(this.#stepValues, valuesAtOnce(this.#store));
     if (request.countOnly || columns.count <= rowsAtOnce) {
       const result = assembleRange(this.#store, request, columns);
       this.#measure(result.kvs, 0);
@@ -153,48 +148,24 @@ export class RangeJob {
   /** Sorting by key needs no sort: the index has that order, or its reverse. */
   #planSort(): 'values' | 'sort' | 'load' {
     const { sortTarget } = this.#request;
-    const { count } = this.#columns;
     const sign = sortSign(this.#request);
     if (sign === 0 || sortTarget === SortTarget.key) return 'load';
     if (sortTarget !== SortTarget.value) {
       this.#sort = this.#createSort(columnOf(this.#columns, sortTarget), sign);
       return 'sort';
     }
-    const prefixes = new Float64Array(count);
-    this.#values = { stored: [], values: [], prefixes };
-    this.#sort = this.#createSort(prefixes, sign, this.#values.values);
+    this.#values = new SortValues(this.#store, this.#columns);
+    this.#sort = this.#createSort(this.#values.prefixes, sign, this.#values);
     return 'values';
   }
 
   /** The first few rows are found without sorting the others. */
-  #createSort(
-    numbers: Float64Array,
-    sign: number,
-    values?: readonly Uint8Array[],
-  ): RowSort | TopRows {
+  #createSort(numbers: Float64Array, sign: number, values?: SortValues): RowSort | TopRows {
     const { count } = this.#columns;
     const { limit } = this.#request;
     return limit > 0 && limit <= TOP_ROWS_MAX
       ? new TopRows({ numbers, sign, values }, count, limit)
       : new RowSort(numbers, count, sign, values);
-  }
-
-  #readValues(): void {
-    if (this.#values === undefined) return;
-    const { stored, values, prefixes } = this.#values;
-    const { count } = this.#columns;
-    const from = stored.length;
-    const to = Math.min(count, from + READ_SLICE_VALUES);
-    this.#store.load(this.#columns, from, to, stored);
-    for (let i = from; i < to; i++) {
-      reader.read(stored[i] as Uint8Array);
-      const value = reader.value();
-      values.push(value);
-      this.#valuesBytes += value.length;
-      this.#sortRows = Math.min(this.#sortRows, Math.ceil(SORT_SLICE_BYTES / value.length));
-      prefixes[i] = prefixNumber(value);
-    }
-    if (to === count) this.#phase = 'sort';
   }
 
   #load(): RangeResult | undefined {
@@ -206,20 +177,25 @@ export class RangeJob {
     const from = kvs.length;
     const to = Math.min(wanted, from + this.#stepValues);
     if (this.#values === undefined) this.#loadRows(from, to);
-    else this.#takeValues(this.#values.stored, from, to);
+    else this.#takeValues(this.#values, from, to);
     const beforeBytes = this.#sizeBytes;
     this.#measure(kvs, from);
-    const fitting = Math.ceil((READ_SLICE_BYTES * (to - from)) / (this.#sizeBytes - beforeBytes));
+    const fitting = Math.ceil(
+      (READ_SLICE_BYTES * (kvs.length - from)) / (this.#sizeBytes - beforeBytes),
+    );
     this.#stepValues = Math.min(fitting, READ_SLICE_VALUES);
-    if (to < wanted) return undefined;
+    if (kvs.length < wanted) return undefined;
     noteRowsSize(kvs, this.#sizeBytes);
     return { kind: 'range', kvs, more, count: total, revision: storeRevision };
   }
 
-  #takeValues(stored: readonly Uint8Array[], from: number, to: number): void {
+  #takeValues(values: SortValues, from: number, to: number): void {
+    let sizeBytes = 0;
     for (const row of this.#rows(from, to)) {
-      const kv = stored[row] ?? EMPTY_BYTES;
+      const kv = values.storedAt(row);
       this.#kvs.push(this.#request.keysOnly ? withoutValue(kv) : kv);
+      sizeBytes += kv.length;
+      if (sizeBytes >= STORE_READ_BYTES) return;
     }
   }
 
@@ -235,7 +211,7 @@ export class RangeJob {
 
   #loadFrom(columns: RevisionColumns, from: number, to: number): void {
     if (this.#request.keysOnly) loadKeys(this.#store, columns, from, to, this.#kvs);
-    else this.#store.load(columns, from, to, this.#kvs);
+    else this.#store.loadSome(columns, from, to, this.#kvs);
   }
 
   /** The rows that are answered at places [from, to): sorted, or from the last key to the first. */
@@ -252,7 +228,7 @@ export class RangeJob {
       const { length } = kvs[i] as Uint8Array;
       this.#sizeBytes += 1 + sizeUint32(length) + length;
     }
-    checkAnswerSize(this.#sizeBytes);
+    checkAnswerSize(this.#store, this.#sizeBytes);
   }
 }
 
@@ -260,7 +236,18 @@ export class RangeJob {
  * Throws when an answer would be too big to be sent. grpc-go names the whole size; here the rest is
  * not even looked at.
  */
-export function checkAnswerSize(sizeBytes: number): void {
-  if (sizeBytes <= ANSWER_BYTES_MAX) return;
-  throw new EtcdError('answerTooLarge', { detail: `(${sizeBytes} vs. ${ANSWER_BYTES_MAX})` });
+export function checkAnswerSize(store: MvccStore, sizeBytes: number): void {
+  const refusal = refusalOfSize(store, sizeBytes);
+  if (refusal !== undefined) throw refusal;
+}
+
+export function refusalOfSize(
+  { answerBytesMax }: MvccStore,
+  sizeBytes: number,
+): EtcdError | undefined {
+  const bytesMax = Math.min(answerBytesMax, ANSWER_BYTES_MAX);
+  if (sizeBytes <= bytesMax) return undefined;
+  const advice =
+    bytesMax < ANSWER_BYTES_MAX ? ": read in pages, or raise the member's memory limit" : '';
+  return new EtcdError('answerTooLarge', { detail: `(${sizeBytes} vs. ${bytesMax})${advice}` });
 }

@@ -167,7 +167,7 @@ function loadChunk(
 ): void {
   for (let sizeBytes = 0; kvs.length < count && sizeBytes < CHUNK_BYTES_MAX; ) {
     const from = kvs.length;
-    store.load(columns, from, Math.min(count, from + READ_SLICE_VALUES), kvs);
+    store.loadSome(columns, from, Math.min(count, from + READ_SLICE_VALUES), kvs);
     for (let i = from; i < kvs.length; i++) sizeBytes += (kvs[i] as Uint8Array).length;
   }
 }

@@ -105,7 +105,7 @@ export class TxnJob {
       return;
     }
     const result = range.step();
-    checkAnswerSize(this.#sizeBytes + range.sizeBytes);
+    checkAnswerSize(this.#store, this.#sizeBytes + range.sizeBytes);
     if (result === undefined) return;
     this.#sizeBytes += range.sizeBytes;
     this.#responses.push(result);

@@ -2,22 +2,26 @@
 // comparisons of all levels, checks, then the operations. The ranges of its answer are left to an
 // AnswerJob where they are big.
 
+import type { EtcdError } from '../../lib/base/errors.ts';
 import {
   createRangeRequest,
   type DeleteRangeRequest,
   type RangeRequest,
+  type RequestOp,
   type TxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
 import { AnswerJob, type ReadPlace } from './answer-job.ts';
 import type { Applied, Steps } from './apply-job.ts';
-import { rangeRows, readCost, readRows } from './command-rows.ts';
+import { rangeRows, readCost, readRows, valuesAtOnce } from './command-rows.ts';
 import { CompareJob, holds } from './compare.ts';
 import type { KeyWriter } from './key-writer.ts';
-import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE, READ_SLICE_VALUES } from './limits.ts';
+import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE } from './limits.ts';
 import { executeRange } from './range.ts';
+import { refusalOfSize } from './range-job.ts';
 import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from './result.ts';
 import { type Choice, checkOp, EMPTY_RANGE, runOp, withoutEtcdErrors } from './txn.ts';
 
@@ -86,12 +90,21 @@ function isStepOfItsOwn(op: Choice['ops'][number]): boolean {
   return interval === undefined ? op.requestTxn !== undefined : interval.rangeEnd.length > 0;
 }
 
+/** Nothing for a nested transaction, whose operations count by themselves. */
+function valueBytesOf(result: OpResult): number {
+  if (result.kind === 'range') return sizeRows(result.kvs);
+  if (result.kind === 'deleteRange') return sizeRows(result.prevKvs);
+  return result.kind === 'put' ? (result.prevKv?.length ?? 0) : 0;
+}
+
 /** The operations of one transaction, at any level. */
 class TxnRun {
   readonly #store: MvccStore;
   readonly #writer: KeyWriter;
   readonly #txn: WriteTxn;
-  readonly #answer: AnswerJob | undefined;
+  /** Undefined when nobody waits for the answer, or it has become too large. */
+  #answer: AnswerJob | undefined;
+  #refusal: EtcdError | undefined = undefined;
 
   constructor(store: MvccStore, writer: KeyWriter, isAnswered: boolean) {
     this.#store = store;
@@ -126,10 +139,13 @@ class TxnRun {
       } else if (op.requestDeleteRange !== undefined) {
         results.push(yield* this.deleteRange(op.requestDeleteRange));
       } else {
-        results.push(withoutEtcdErrors(() => runOp(this.#writer, this.#txn, op)));
+        results.push(this.#put(op));
       }
+      this.#count(results[i] as OpResult);
       if (i % OPS_SLICE === OPS_SLICE - 1 || isStepOfItsOwn(op)) yield;
-      if (this.#txn.count - this.#txn.first >= DELETE_SLICE_KEYS) this.#txn.passOn();
+      // A put that keeps its value stages a copy of it.
+      const stagedMax = op.requestPut?.ignoreValue ? valuesAtOnce(this.#store) : DELETE_SLICE_KEYS;
+      if (this.#txn.count - this.#txn.first >= stagedMax) this.#txn.passOn();
     }
     return results;
   }
@@ -138,7 +154,10 @@ class TxnRun {
     const { key, rangeEnd, prevKv } = request;
     const txn = this.#txn;
     const total = rangeRows(this.#store, key, rangeEnd);
-    if (rangeEnd.length === 0 || total <= (prevKv ? READ_SLICE_VALUES : DELETE_SLICE_KEYS)) {
+    if (
+      rangeEnd.length === 0 ||
+      total <= (prevKv ? valuesAtOnce(this.#store) : DELETE_SLICE_KEYS)
+    ) {
       const asked = this.#answer === undefined && prevKv ? { ...request, prevKv: false } : request;
       return this.#writer.deleteRange(txn, asked);
     }
@@ -167,7 +186,11 @@ class TxnRun {
       return;
     }
     const rows = readRows(this.#store, request);
-    if (request.countOnly ? request.revision <= 0 : readCost(request, rows) <= APPLY_ROWS_MAX) {
+    if (
+      request.countOnly
+        ? request.revision <= 0
+        : readCost(this.#store, request, rows) <= APPLY_ROWS_MAX
+    ) {
       results.push(withoutEtcdErrors(() => executeRange(this.#store, request)));
       return;
     }
@@ -176,6 +199,20 @@ class TxnRun {
     this.#readLater(request, rows, (result) => {
       results[at] = result;
     });
+  }
+
+  #put(op: RequestOp): OpResult {
+    const result = withoutEtcdErrors(() => runOp(this.#writer, this.#txn, op));
+    return result.kind === 'put' && this.#answer === undefined
+      ? { ...result, prevKv: undefined }
+      : result;
+  }
+
+  /** The transaction goes on when its answer is too large: other members apply it too. */
+  #count(result: OpResult): void {
+    if (this.#answer === undefined) return;
+    this.#refusal = refusalOfSize(this.#store, this.#answer.addBytes(valueBytesOf(result)));
+    if (this.#refusal !== undefined) this.#answer = undefined;
   }
 
   #readLater(request: RangeRequest, total: number, fill: (result: RangeResult) => void): void {
@@ -190,7 +227,8 @@ class TxnRun {
 
   #applied(outcome: TxnResult | DeleteRangeResult, changes: number): Applied {
     const answer = this.#answer;
-    if (answer === undefined || answer.isEmpty) return { outcome, answer: undefined };
+    if (answer === undefined || answer.isEmpty)
+      return { outcome: this.#refusal ?? outcome, answer: undefined };
     answer.begin(outcome, changes);
     return { outcome, answer };
   }

@@ -12,13 +12,7 @@ import { BaseKeeper, type BaseKeeperDeps } from './base-keeper.ts';
 import type { BaseSource } from './base-writer.ts';
 import { isFailure, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
-import {
-  CLOCK_STEP_MS_MAX,
-  LAG_WARNING_MS,
-  ROUND_REMOVALS_MAX,
-  SEGMENT_BYTES_MAX,
-  STOP_MS_MAX,
-} from './limits.ts';
+import { CLOCK_STEP_MS_MAX, LAG_WARNING_MS, ROUND_REMOVALS_MAX, STOP_MS_MAX } from './limits.ts';
 import { headName, type SegmentName, segmentName } from './names.ts';
 import { type OpenChain, openChain, type TakeOver } from './open-chain.ts';
 import { type Heads, readHead } from './read-head.ts';
@@ -56,6 +50,8 @@ export interface ArchiverOptions {
   readonly intervalMs: number;
   /** 0: for ever. */
   readonly retentionMs: number;
+  /** See SurveyorOptions. */
+  readonly filesMax?: number;
 }
 
 export class Archiver {
@@ -71,6 +67,9 @@ export class Archiver {
   /** Revision of the last compaction whose digest was written. */
   #digestRevision = 0;
   #isLate = false;
+  #isHurrying = false;
+  /** After a failed round, the next one waits for its time. */
+  #hasFailed = false;
   #isClosed = false;
   /** Undefined once a chain of this history has a head. */
   #forkIndex: number | undefined;
@@ -81,7 +80,7 @@ export class Archiver {
     this.#options = options;
     this.#bases = new BaseKeeper(deps);
     this.#surveyor = new Surveyor(deps, {
-      retentionMs: options.retentionMs,
+      ...options,
       stillWrites: async (chain) => (await this.#stillLeads(chain.term)) && chain === this.#chain,
     });
     this.#forkIndex = deps.isFork ? (deps.forkIndex ?? deps.recent.lastPosition.index) : undefined;
@@ -93,11 +92,23 @@ export class Archiver {
   start(): void {
     const { scheduler } = this.#deps;
     this.#cancel = scheduler.every(this.#options.intervalMs, () => void this.tick());
+    this.#deps.recent.onFullSegment = () => this.#hurry();
+  }
+
+  /** A burst of writes can fill the recent log within one interval. */
+  #hurry(): void {
+    if (this.#isHurrying || this.#hasFailed || !this.#deps.member.isLeader()) return;
+    this.#isHurrying = true;
+    void Promise.resolve(this.#round).then(() => {
+      this.#isHurrying = false;
+      return this.#joinRound();
+    });
   }
 
   /** Writes what is left, if that is done soon. */
   async stop(): Promise<void> {
     this.#cancel?.();
+    this.#deps.recent.onFullSegment = undefined;
     await this.#bases.stop();
     const { scheduler, bucket } = this.#deps;
     await new Promise<void>((resolve) => {
@@ -138,7 +149,9 @@ export class Archiver {
       if (member.isLeader()) await this.#lead();
       else await this.#follow();
       metrics.isDenied.set(0);
+      this.#hasFailed = false;
     } catch (error) {
+      this.#hasFailed = true;
       metrics.isDenied.set(isFailure(error, 'denied') ? 1 : 0);
       metrics.failures.inc();
       logger.warn('failed to write to the archive; retrying', {
@@ -186,7 +199,7 @@ export class Archiver {
     this.#closeChain();
     recent.finishSegment([]);
     // Looking costs money in some buckets, and little is kept for little.
-    if (recent.sizeBytes < SEGMENT_BYTES_MAX) return;
+    if (recent.sizeBytes < recent.segmentBytesMax) return;
     const { head } = await this.#readHead();
     if (head !== undefined) recent.release(head.last.index);
   }

@@ -65,6 +65,7 @@ export const RETENTION_CHECK_MS: number = 10 * 60 * 1000;
  * without end: their names take some 200 MB. Two months of writes at the default interval.
  */
 export const SURVEY_FILES_MAX = 1_000_000;
+export const SURVEYED_FILE_BYTES = 200;
 
 /** Time ranges that the metrics show, the newest ones: each is two series. */
 export const RANGES_MAX = 16;
@@ -92,3 +93,7 @@ export const REPLAY_STEP_ENTRIES = 1_000;
  * only memory counts.
  */
 export const REPLAY_STEP_RECORDS = 10_000;
+
+/** A verification ends when less memory is left than two processes can take between two looks. */
+export const VERIFY_SPARE_BYTES: number = 64 * 1024 * 1024;
+export const VERIFY_MEMORY_LOOK_MS = 50;

@@ -1,8 +1,9 @@
 // Owns the throw-away process in which a base is verified (verify-base.ts). It shares processors,
 // memory limit and disk with the member, and the member comes first: the process has a low
 // priority, is not started without room, and is ended before it fills the disk.
+
 import { type ChildProcess, fork } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { extname, join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -11,7 +12,13 @@ import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import { EXPORT_FREE_BYTES_MIN, EXPORT_LOOK_MS } from '../storage/limits.ts';
 import type { BaseVerifier } from './base-keeper.ts';
-import { VERIFY_MEMORY_BYTES_MIN, VERIFY_MS_MAX, VERIFY_ROOM_RATIO } from './limits.ts';
+import {
+  VERIFY_MEMORY_BYTES_MIN,
+  VERIFY_MEMORY_LOOK_MS,
+  VERIFY_MS_MAX,
+  VERIFY_ROOM_RATIO,
+  VERIFY_SPARE_BYTES,
+} from './limits.ts';
 import type { Verdict, VerifyOrder } from './verify-base.ts';
 
 /** The sources may be run as they are, or compiled. */
@@ -89,9 +96,14 @@ export class ProcessVerifier implements BaseVerifier {
       child.send(order);
     });
     const look = setInterval(() => void this.#checkDisk(0).catch(fail), EXPORT_LOOK_MS);
+    const watch = setInterval(
+      () => void this.#watchMemory(child).catch(fail),
+      VERIFY_MEMORY_LOOK_MS,
+    );
     return new Promise((resolve) => {
       child.once('close', (code, signal) => {
         clearInterval(look);
+        clearInterval(watch);
         resolve(verdict ?? { kind: 'unknown', reason: `its process ended with ${signal ?? code}` });
       });
     });
@@ -104,6 +116,16 @@ export class ProcessVerifier implements BaseVerifier {
     const neededBytes = ownBytes + Math.max(ownBytes, VERIFY_MEMORY_BYTES_MIN);
     if (memoryLimitBytes === 0 || memoryLimitBytes >= neededBytes) return;
     throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${neededBytes} are needed`);
+  }
+
+  /** The member may have grown since the start. Only Linux tells the memory of a child. */
+  async #watchMemory({ pid }: ChildProcess): Promise<void> {
+    const { memoryLimitBytes } = this.#deps;
+    const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
+    const usedBytes =
+      process.memoryUsage.rss() + 1024 * Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1] ?? 0);
+    if (memoryLimitBytes === 0 || usedBytes + VERIFY_SPARE_BYTES <= memoryLimitBytes) return;
+    throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${usedBytes} are in use`);
   }
 
   async #checkDisk(bytesToCome: number): Promise<void> {

@@ -13,7 +13,6 @@ import type { Digest, EntryMark } from './records.ts';
 import { redact } from './redact.ts';
 import { type LeaseSettings, readSegment, type Segment, SegmentWriter } from './segment.ts';
 
-/** For tests; see limits.ts. */
 export interface RecentLogLimits {
   readonly segmentBytesMax: number;
   readonly totalBytesMax: number;
@@ -24,12 +23,18 @@ const LIMITS: RecentLogLimits = {
   totalBytesMax: RECENT_BYTES_MAX,
 };
 
+export function recentLogLimits(totalBytesMax: number): RecentLogLimits {
+  return { totalBytesMax, segmentBytesMax: (SEGMENT_BYTES_MAX * totalBytesMax) / RECENT_BYTES_MAX };
+}
+
 interface KeptSegment extends Segment {
   /** Of the newest command before its first entry; 0 when it is not known. */
   readonly commandCrcBefore: number;
 }
 
 export class RecentLog {
+  /** Called when a segment has filled before its time. */
+  onFullSegment: (() => void) | undefined = undefined;
   readonly #leases: LeaseSettings;
   readonly #limits: RecentLogLimits;
   /** Finished, ascending without gaps. The last one stays until there is another. */
@@ -60,6 +65,10 @@ export class RecentLog {
     return this.#segmentBytes + (this.#open?.sizeBytes ?? 0);
   }
 
+  get segmentBytesMax(): number {
+    return this.#limits.segmentBytesMax;
+  }
+
   /** The last entry that was added. */
   get lastPosition(): LogPosition {
     return { index: this.#lastIndex, term: this.#lastTerm };
@@ -81,7 +90,10 @@ export class RecentLog {
       if (isCommand(entry)) this.#command = entry;
       this.#lastIndex = entry.index;
       this.#lastTerm = entry.term;
-      if (this.#open.sizeBytes >= this.#limits.segmentBytesMax) this.finishSegment([]);
+      if (this.#open.sizeBytes >= this.#limits.segmentBytesMax) {
+        this.finishSegment([]);
+        this.onFullSegment?.();
+      }
     }
   }
 

@@ -17,6 +17,8 @@ import { findStretches, type Stretch, type TimeRange, timeRanges } from './time-
 export interface SurveyorOptions {
   /** 0: for ever. */
   readonly retentionMs: number;
+  /** Names that there is memory for, of an archive that grows without end. */
+  readonly filesMax?: number;
   /** Whether this member proves, now, that it still writes this chain. */
   stillWrites(chain: OpenChain): Promise<boolean>;
 }
@@ -138,10 +140,11 @@ export class Surveyor {
   async #list(): Promise<string[]> {
     const { bucket, writer } = this.#deps;
     const grows = this.#options.retentionMs === 0 || this.#isRemovalDenied;
+    const { filesMax = SURVEY_FILES_MAX } = this.#options;
     const names: string[] = [];
     for await (const { name } of bucket.list(`${formatId(writer.clusterId)}/`)) {
-      if (names.push(name) <= SURVEY_FILES_MAX || !grows) continue;
-      throw new Error(`it has more than ${SURVEY_FILES_MAX} files, and none are deleted`);
+      if (names.push(name) <= filesMax || !grows) continue;
+      throw new Error(`it has more than ${filesMax} files, and none are deleted`);
     }
     return names;
   }

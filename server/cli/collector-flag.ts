@@ -12,17 +12,38 @@
 // second. Letting a small heap grow further costs 30 MB and saves processor time.
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { MEMORY_LIMIT_BYTES_MIN, type MemoryBudget } from '../../lib/base/memory-budget.ts';
+import { cLibrary } from '../../lib/process/c-library.ts';
+import { collectIfDue, limitGarbage } from '../../lib/process/garbage.ts';
 import { setInterval } from '../../lib/process/real-timers.ts';
 import {
+  GARBAGE_LOOK_MS,
   HEAP_LIMIT_BYTES_MIN,
   HEAP_LOOK_MS,
+  RETURNED_BUFFER_BYTES_MIN,
   SMALL_HEAP_BYTES_MAX,
   SMALL_HEAP_GROWTH_PERCENT,
 } from './limits.ts';
 
+/** From glibc's malloc.h. */
+const M_MMAP_THRESHOLD = -3;
+
 /** To be called before there is anything to collect. */
-export function setCollectorFlag(memoryLimitBytes: number): void {
+export function setCollectorFlag({
+  limitBytes: memoryLimitBytes,
+  garbageBytes,
+}: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');
+  if (garbageBytes < Infinity) {
+    limitGarbage(garbageBytes);
+    setInterval(collectIfDue, GARBAGE_LOOK_MS).unref();
+  }
+  if (memoryLimitBytes < 2 * MEMORY_LIMIT_BYTES_MIN) {
+    returnLargeBuffers();
+    keepYoungGenerationSmall();
+    // V8 resets the flag whenever it creates a heap.
+    process.on('worker', (worker) => worker.once('online', keepYoungGenerationSmall));
+  }
   // 0 leaves it to V8.
   let percent = 0;
   setInterval(() => {
@@ -34,4 +55,18 @@ export function setCollectorFlag(memoryLimitBytes: number): void {
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   }, HEAP_LOOK_MS).unref();
+}
+
+/** It stays at a few megabytes instead of 32, in each thread. */
+function keepYoungGenerationSmall(): void {
+  setFlagsFromString('--semi-space-growth-factor=1');
+}
+
+/** glibc would keep freed buffers for reuse, about 45 MB of them with large values. */
+function returnLargeBuffers(): void {
+  try {
+    cLibrary().mallopt(M_MMAP_THRESHOLD, RETURNED_BUFFER_BYTES_MIN);
+  } catch {
+    // Another allocator, or koffi is not installed.
+  }
 }

@@ -3,6 +3,12 @@
 /** A heap up to this size is small: what 20 MB grow to, with the young generation. */
 export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
 
+/** How often unused buffers are looked for: the network brings up to 10 MB in this time. */
+export const GARBAGE_LOOK_MS = 20;
+
+/** From this size on, a freed buffer goes back to the system. Those of sockets are smaller. */
+export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;
+
 /** Leaves a heap of 20 MB the 64 MB of new buffers after which V8 collects in any case. */
 export const SMALL_HEAP_GROWTH_PERCENT = 400;
 

@@ -38,7 +38,7 @@ async function main(): Promise<void> {
     // Loaded only now: --version and a bad flag answer without the server and its native code.
     const { serve } = await withStoreAddon(() => import('./serve-process.ts'));
     // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
-    setCollectorFlag(findMemoryBudget(outcome.config).limitBytes);
+    setCollectorFlag(findMemoryBudget(outcome.config));
     await serve(outcome.config, logging);
   } catch (error) {
     fail(logger, 'failed to start etcd', error);

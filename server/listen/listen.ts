@@ -93,7 +93,12 @@ class ListenerGroup implements Listeners {
       logger: options.logger,
       clock: options.clock,
       pump: new SocketPump(),
-      bodies: new BodyBudget(Math.max(HTTP_BODIES_BYTES_MAX, options.httpBodyBytesMax ?? 0)),
+      bodies: new BodyBudget(
+        Math.max(
+          Math.min(HTTP_BODIES_BYTES_MAX, options.httpBodiesBytesMax ?? Infinity),
+          options.httpBodyBytesMax ?? 0,
+        ),
+      ),
       httpBodyBytesMax: options.httpBodyBytesMax ?? HTTP_BODY_BYTES_MAX,
     };
     this.#http1 = handlers.nodeHttp ?? this.#createHttp1();

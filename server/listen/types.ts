@@ -74,6 +74,8 @@ export interface ListenOptions {
   /** What Node is to listen on for an address, when that is more than the address. */
   readonly tcpPlace?: (address: string, port: number) => object;
   readonly httpBodyBytesMax?: number;
+  /** Lowers the budget of all unfinished HTTP bodies together. */
+  readonly httpBodiesBytesMax?: number;
   /** Sees each accepted connection, and may destroy it. */
   readonly onAccepted?: (socket: Socket) => void;
   readonly firstBytesTimeoutMs?: number;

@@ -32,6 +32,7 @@ export class AuditFile {
   lineCount = 0;
   droppedCount = 0;
   errorCount = 0;
+  readonly #bufferBytes: number;
   readonly #path: string;
   readonly #rotation: LogRotation;
   readonly #logger: Logger;
@@ -54,7 +55,13 @@ export class AuditFile {
   #tidying: Promise<void> = Promise.resolve();
 
   /** The path "-" is standard output. Throws when the file cannot be opened. */
-  constructor(path: string, rotation: LogRotation, logger: Logger) {
+  constructor(
+    path: string,
+    rotation: LogRotation,
+    logger: Logger,
+    bufferBytes: number = AUDIT_BUFFER_BYTES,
+  ) {
+    this.#bufferBytes = bufferBytes;
     this.#path = path;
     this.#rotation = rotation;
     this.#logger = logger;
@@ -69,7 +76,7 @@ export class AuditFile {
     return (
       this.#isFailing ||
       this.#gapLines > 0 ||
-      this.#bufferedBytes + this.#usedBytes >= AUDIT_BUFFER_BYTES
+      this.#bufferedBytes + this.#usedBytes >= this.#bufferBytes
     );
   }
 
@@ -77,7 +84,7 @@ export class AuditFile {
     if (
       this.#isClosed ||
       this.#gapLines > 0 ||
-      this.#bufferedBytes + this.#usedBytes >= 2 * AUDIT_BUFFER_BYTES
+      this.#bufferedBytes + this.#usedBytes >= 2 * this.#bufferBytes
     ) {
       this.droppedCount++;
       this.#gapLines++;

@@ -30,6 +30,7 @@ import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import type { VersionMonitorDeps } from '../node/version-monitor.ts';
 import { WatchPump } from '../node/watch-pump.ts';
+import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { Message, SoftState } from '../raft/types.ts';
 import { V2Traffic } from '../v2/traffic.ts';
@@ -168,6 +169,7 @@ function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberS
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
+    answerBytesMax: findMemoryBudget(config).answerBytes,
     watchSeed: randomInt(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });
@@ -252,6 +254,7 @@ function openMemberStorage(
     },
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     flushBytes: findMemoryBudget(config).flushBytes,
+    threadCount: findMemoryBudget(config).threadCount,
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
     snapMetrics: {
       encodeSeconds: (seconds) => metrics.snapEncodeSeconds.observe(seconds),
@@ -286,6 +289,12 @@ function createRaft(
       electionTicks: electionTicks(config),
       preVote: config.preVote,
       savesMessages: true,
+      maxInflightBytes: findMemoryBudget(config).inflightBytes,
+      // Followers forward their proposals too.
+      maxUncommittedBytes: Math.min(
+        DEFAULT_MAX_UNCOMMITTED_BYTES,
+        1.5 * findMemoryBudget(config).proposalBytes,
+      ),
       logger,
     },
     storage.log,
@@ -344,6 +353,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       heartbeatIntervalMs: config.heartbeatIntervalMs,
       electionTimeoutMs: config.electionTimeoutMs,
       maxRequestBytes: config.maxRequestBytes,
+      proposalBytesMax: findMemoryBudget(config).proposalBytes,
       quotaBytes: config.quotaBackendBytes,
       persistLeaseCheckpoints: () =>
         config.features.leaseCheckpointPersist || keepsLeaseCheckpoints(base.book.clusterVersion),

@@ -29,6 +29,7 @@ import {
 } from './parts/limits.ts';
 import type { MemberHost } from './parts/member-host.ts';
 import type { MemberParts } from './parts/member-parts.ts';
+import { findMemoryBudget } from './parts/memory-limit.ts';
 import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './peers/leader-links.ts';
 import { openPeerListeners } from './peers/peer-listeners.ts';
 import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
@@ -94,7 +95,12 @@ export class RunningServer {
   async start(): Promise<void> {
     const config = this.#config;
     this.#audit =
-      config.audit && openAudit(config.audit, this.#logging.logger('log/audit-file.ts'));
+      config.audit &&
+      openAudit(
+        config.audit,
+        this.#logging.logger('log/audit-file.ts'),
+        findMemoryBudget(config).auditBytes,
+      );
     this.#tracing = await openTracing(config, this.#logging);
     const member = await createMember(config, this.#logging, this.#hooks());
     this.#member = member;

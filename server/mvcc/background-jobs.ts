@@ -5,6 +5,7 @@
 // hash.go.
 
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
+import { isFullScan } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import { type KeyValueHash, KeyValueHasher } from './kv-hasher.ts';
@@ -174,7 +175,7 @@ export class CompactionJob extends RecordWalk {
       this.main = record.main;
       this.sub = record.sub + 1;
     }
-    if (records.length < limit) this.#phase = 'rows';
+    if (!isFullScan(records, limit)) this.#phase = 'rows';
   }
 
   #stepRows(rows: number): void {
@@ -263,7 +264,7 @@ export class HashKvJob extends RecordWalk {
       this.main = record.main;
       this.sub = record.sub + 1;
     }
-    if (records.length < limit) {
+    if (!isFullScan(records, limit)) {
       this.#result = hasher.result();
       this.#host.finishHash(this);
     }

@@ -14,6 +14,7 @@ export interface WatchSource {
   readonly revision: number;
   readonly compactRevision: number;
   readonly isReady: boolean;
+  readonly answerBytesMax: number;
   readonly stats: WatchCounters;
   valueAt(row: number, revision: number): Uint8Array | undefined;
 }
@@ -28,6 +29,8 @@ export interface WatchCounters {
 }
 
 export class EventBatch {
+  /** Bytes of the previous values that were read for its events. */
+  previousBytes = 0;
   readonly #source: WatchSource;
   readonly #reader: KeyValueReader = new KeyValueReader();
   readonly #writer: KeyValueWriter = new KeyValueWriter();
@@ -44,6 +47,7 @@ export class EventBatch {
   /** Forgets all items. */
   clear(): void {
     if (this.#mains.length === 0) return;
+    this.previousBytes = 0;
     this.#mains = [];
     this.#tombstones = [];
     this.#values = [];
@@ -73,6 +77,10 @@ export class EventBatch {
     return events;
   }
 
+  mainOf(item: number): number {
+    return this.#mains[item] as number;
+  }
+
   /** The event at a position; made once. */
   event(item: number, withPrev: boolean): WatchEvent {
     const known = withPrev ? this.#withPrev[item] : this.#plain[item];
@@ -82,6 +90,7 @@ export class EventBatch {
     const value = this.#values[item] as Uint8Array;
     const kv = tombstone ? this.#writer.encodeDeleted(value, main) : value;
     const prevKv = withPrev ? this.#previous(main, tombstone, value) : undefined;
+    this.previousBytes += prevKv?.length ?? 0;
     const event = new WatchEvent(tombstone, main, kv, prevKv);
     if (withPrev) this.#withPrev[item] = event;
     else this.#plain[item] = event;
@@ -106,4 +115,9 @@ export function eventsFrom(events: WatchEvent[], revision: number): WatchEvent[]
   let first = 0;
   while (first < events.length && (events[first] as WatchEvent).modRevision < revision) first++;
   return first === 0 ? events : events.slice(first);
+}
+
+/** Whether a watcher with `flags` gets an event of this kind with its previous value. */
+export function wantsPrevious(flags: number, tombstone: boolean): boolean {
+  return (flags & WITH_PREV_KV) !== 0 && (flags & (tombstone ? NO_DELETE : NO_PUT)) === 0;
 }

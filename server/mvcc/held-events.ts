@@ -50,7 +50,7 @@ export class HeldEvents {
   }
 }
 
-function needsPrevious(place: RangePlace): boolean {
+export function needsPrevious(place: RangePlace): boolean {
   for (let i = 0; i < place.size; i++) {
     if (((place.at(i)?.flags ?? 0) & WITH_PREV_KV) !== 0) return true;
   }

@@ -79,17 +79,17 @@ export const TXN_CHANGES_KEPT = 4096;
  */
 export const WATCH_SLICE_RECORDS = 1000;
 
-/** Bytes of values a catch-up slice aims to read: bounds memory when values are big. */
-export const WATCH_SLICE_BYTES: number = 4 << 20;
+/** The default limit of a request: what a value counts as before it is read. */
+export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
+
+/** An event is in memory as a record, encoded, and in its response. */
+export const EVENT_COPIES = 3;
 
 /**
  * Watchers that one catch-up slice serves at most. etcd: maxWatchersPerSync, 512, for all records
  * at once.
  */
 export const WATCH_SLICE_WATCHERS = 1024;
-
-/** Fewest records a catch-up slice reads, however big the values were. */
-export const WATCH_SLICE_RECORDS_MIN = 16;
 
 /** Events times watchers that one catch-up slice aims at: about 5 ms of handing out responses. */
 export const WATCH_SLICE_DELIVERIES = 20_000;

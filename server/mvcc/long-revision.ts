@@ -13,13 +13,16 @@ export type PrepareEvents = (events: readonly WatchEvent[]) => void;
 export class LongRevision {
   readonly main: number;
   /** The watchers that wait for it, by place. */
-  readonly members: ReadonlyMap<RangePlace, Watcher[]>;
+  readonly members: Map<RangePlace, Watcher[]>;
   /** The events so far, by place and by the flags of its watchers. */
   readonly lists: Map<RangePlace, Map<number, WatchEvent[]>> = new Map();
   /** Where the next slice begins. */
   nextSub = 0;
+  readonly #listBytes: Map<WatchEvent[], number> = new Map();
+  /** At most so much is in the lists, which share events. */
+  #sizeBytes = 0;
 
-  constructor(main: number, members: ReadonlyMap<RangePlace, Watcher[]>) {
+  constructor(main: number, members: Map<RangePlace, Watcher[]>) {
     this.members = members;
     this.main = main;
     for (const [place, watchers] of members) {
@@ -29,13 +32,67 @@ export class LongRevision {
 
   /** Moves the events of one slice out of the batch and the places. */
   take(batch: EventBatch, prepare: PrepareEvents | undefined): void {
+    const added = new Set<WatchEvent>();
     for (const [place, variants] of this.lists) {
       for (const [flags, events] of variants) {
-        events.push(...batch.list(place.items, flags));
+        let listBytes = this.#listBytes.get(events) ?? 0;
+        for (const event of batch.list(place.items, flags)) {
+          events.push(event);
+          added.add(event);
+          listBytes += sizeOf(event);
+        }
+        this.#listBytes.set(events, listBytes);
         prepare?.(events);
       }
       place.items = [];
     }
+    for (const event of added) this.#sizeBytes += sizeOf(event);
     batch.clear();
   }
+
+  /**
+   * Drops the largest lists until the rest fit. Returns the watchers whose list is too large by
+   * itself; the others that lose theirs get a later turn.
+   */
+  shed(bytesMax: number): Watcher[] {
+    if (this.#sizeBytes <= bytesMax) return [];
+    const lists = [...this.lists].flatMap(([place, variants]) =>
+      [...variants].map(([flags, events]) => ({
+        place,
+        flags,
+        events,
+        sizeBytes: this.#listBytes.get(events) ?? 0,
+      })),
+    );
+    const refused: Watcher[] = [];
+    this.#sizeBytes = 0;
+    for (const { place, flags, events, sizeBytes } of lists.sort(
+      (a, b) => a.sizeBytes - b.sizeBytes,
+    )) {
+      if (this.#sizeBytes + sizeBytes <= bytesMax) {
+        this.#sizeBytes += sizeBytes;
+        continue;
+      }
+      this.#listBytes.delete(events);
+      const dropped = this.#drop(place, flags);
+      if (sizeBytes > bytesMax) refused.push(...dropped);
+    }
+    return refused.filter(({ minRevision }) => minRevision <= this.main);
+  }
+
+  #drop(place: RangePlace, flags: number): Watcher[] {
+    const watchers = this.members.get(place) ?? [];
+    const others = watchers.filter((watcher) => watcher.flags !== flags);
+    this.lists.get(place)?.delete(flags);
+    this.members.set(place, others);
+    if (others.length === 0) {
+      this.lists.delete(place);
+      this.members.delete(place);
+    }
+    return watchers.filter((watcher) => watcher.flags === flags);
+  }
+}
+
+function sizeOf({ kv, prevKv }: WatchEvent): number {
+  return kv.length + (prevKv?.length ?? 0);
 }

@@ -3,6 +3,7 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
+import { isFullScan } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { CompactMarks } from './image-reader.ts';
 import type { IndexBuilder } from './index-builder.ts';
@@ -102,7 +103,8 @@ export class RestoreJob {
       RESTORE_BATCH_RECORDS,
     );
     for (let i = 0; i < records.length; i++) this.#builder.add(records[i] as RevisionRecord);
-    if (records.length < RESTORE_BATCH_RECORDS) this.#leaseWalk = this.#builder.leases.entries();
+    if (!isFullScan(records, RESTORE_BATCH_RECORDS))
+      this.#leaseWalk = this.#builder.leases.entries();
   }
 
   #attachBatch(walk: IterableIterator<[number, bigint]>): void {

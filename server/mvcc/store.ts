@@ -7,6 +7,7 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { CompactionJob, HashKvJob, type JobHost, type WalkEngines } from './background-jobs.ts';
 import type { WatchSource } from './event-batch.ts';
 import { fitImage, type IndexImage } from './image-reader.ts';
@@ -37,6 +38,8 @@ export interface MvccOptions extends WatchOptions {
   readonly valueCacheBytes?: number | undefined;
   /** Records a compaction slice handles. */
   readonly compactionBatchLimit?: number;
+  /** The largest response that there is memory for (default: any). */
+  readonly answerBytesMax?: number;
   /** By default, jobs walk record by record. */
   readonly engines?: WalkEngines;
 }
@@ -47,6 +50,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Records a compaction slice should be given. */
   readonly compactionBatchLimit: number;
   readonly watchHub: WatchHub;
+  readonly answerBytesMax: number;
   readonly engines: WalkEngines;
   #backend: Backend;
   #index: KeyIndex = new KeyIndex();
@@ -72,6 +76,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.cache = new ValueCache(options.valueCacheBytes ?? VALUE_CACHE_BYTES);
     this.compactionBatchLimit = options.compactionBatchLimit ?? COMPACTION_BATCH_LIMIT;
     this.engines = options.engines ?? { compaction: 'records', hash: 'records' };
+    this.answerBytesMax = options.answerBytesMax ?? Infinity;
     this.#backend = backend;
     this.#txn = new WriteTxn(this);
     this.#cursor = new SelectCursor(this, this.#columns);
@@ -199,6 +204,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
    * gone because the store was compacted since; otherwise a missing record is a broken store.
    */
   load(columns: RevisionColumns, from: number, to: number, into: Uint8Array[]): void {
+    for (let next = from; next < to; ) next = this.loadSome(columns, next, to, into);
+  }
+
+  /** The same, but it ends after about STORE_READ_BYTES. Returns the first row that is left. */
+  loadSome(columns: RevisionColumns, from: number, to: number, into: Uint8Array[]): number {
     const first = into.length;
     const { main, sub } = columns;
     const mains = this.#missingMains;
@@ -212,6 +222,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     }
     this.stats.cacheHits += to - from - mains.length;
     if (mains.length > 0) this.#loadMissing(columns, into, first);
+    return from + into.length - first;
   }
 
   /** The KeyValue of a key as it is now, own writes of an open transaction included. */
@@ -371,7 +382,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
 
   /**
    * Reads what the lists of missing revisions name and puts it into the gaps of `into` from `first`
-   * on.
+   * on. It cuts `into` at the first gap that is left.
    */
   #loadMissing(
     { readRevision, isReadOnce }: RevisionColumns,
@@ -380,10 +391,10 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   ): void {
     const mains = this.#missingMains;
     const subs = this.#missingSubs;
-    this.stats.cacheMisses += mains.length;
-    const values = this.#backend.getRevisions(mains, subs);
+    const values = this.#backend.getRevisions(mains, subs, STORE_READ_BYTES);
+    this.stats.cacheMisses += values.length;
     let gap = first;
-    for (let i = 0; i < mains.length; i++) {
+    for (let i = 0; i < values.length; i++) {
       const main = mains[i] as number;
       const sub = subs[i] as number;
       const value = values[i];
@@ -396,6 +407,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       into[gap] = value;
       if (!isReadOnce) this.cache.addRead(main, sub, value);
     }
+    if (values.length < mains.length) into.length = into.indexOf(NOT_LOADED, gap);
     mains.length = 0;
     subs.length = 0;
   }

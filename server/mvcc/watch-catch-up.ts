@@ -5,14 +5,15 @@
 // from the oldest of 512 watchers to the end in one go.
 
 import type { RevisionRecord } from '../../lib/base/backend.ts';
-import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
+import { isFullScan } from '../../lib/base/backend.ts';
+import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
+import { EventBatch, eventsFrom, type WatchSource, wantsPrevious } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
-  WATCH_SLICE_BYTES,
+  EVENT_COPIES,
   WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
   WATCH_SLICE_RECORDS,
-  WATCH_SLICE_RECORDS_MIN,
   WATCH_SLICE_WATCHERS,
 } from './limits.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
@@ -41,8 +42,6 @@ export class WatchCatchUp {
   #round = 0;
   /** Read slice by slice, while all others wait. */
   #long: LongRevision | undefined = undefined;
-  /** Bytes of a record, from the last slice. */
-  #recordBytes = 256;
   readonly #matched: RangePlace[] = [];
 
   constructor(source: WatchSource, host: CatchUpHost, seed: number) {
@@ -152,14 +151,17 @@ export class WatchCatchUp {
     const from = leader.minRevision;
     const limit = this.#recordLimit(members.length);
     const records = this.#source.backend.scanRevisions(from, 0, this.#source.revision, limit);
-    const upTo = this.#lastComplete(records, limit);
     const places = this.#sort(members);
-    this.#collect(records, upTo);
-    if (records.length === limit && records[0]?.main === upTo) {
-      this.#long = new LongRevision(upTo, places);
+    const isCut = this.#collect(records, places) || isFullScan(records, limit);
+    const upTo = isCut ? this.#lastComplete(records) : this.#source.revision;
+    if (records[0]?.main === upTo + 1) {
+      this.#long = new LongRevision(upTo + 1, places);
       this.#long.take(this.#batch, this.#host.prepare);
       this.#long.nextSub = nextSubOf(records);
       return;
+    }
+    for (const { items } of places.keys()) {
+      while (items.length > 0 && this.#batch.mainOf(items.at(-1) as number) > upTo) items.pop();
     }
     for (const [place, watchers] of places) this.#deliver(place, watchers, upTo);
     this.#batch.clear();
@@ -175,9 +177,12 @@ export class WatchCatchUp {
     }
     const limit = this.#recordLimit(lists.size);
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
-    this.#collect(records, main);
+    const isCut = this.#collect(records, members) || isFullScan(records, limit);
     long.take(this.#batch, this.#host.prepare);
-    if (records.length === limit) {
+    for (const watcher of long.shed(this.#source.answerBytesMax / EVENT_COPIES)) {
+      if (isReady(watcher)) watcher.owner.cancelTooLarge(watcher, main);
+    }
+    if (isCut && lists.size > 0) {
       long.nextSub = nextSubOf(records);
       return;
     }
@@ -186,22 +191,16 @@ export class WatchCatchUp {
   }
 
   #recordLimit(members: number): number {
-    const byBytes = Math.floor(WATCH_SLICE_BYTES / this.#recordBytes);
-    const byDeliveries = Math.floor(WATCH_SLICE_DELIVERIES / members);
-    const limit = Math.min(WATCH_SLICE_RECORDS, byBytes, byDeliveries);
-    return Math.max(WATCH_SLICE_RECORDS_MIN, limit);
+    return Math.min(WATCH_SLICE_RECORDS, Math.floor(WATCH_SLICE_DELIVERIES / members));
   }
 
   /**
-   * The revision up to which `records` is complete. All events of a revision go into one response,
-   * so a last revision that may be cut is left to the next slice; when it is the only one, that
-   * goes on with it.
+   * The revision up to which a full slice is complete. All events of a revision go into one
+   * response, so one that is cut is left to the next slice, or goes on there if it is the only one.
    */
-  #lastComplete(records: readonly RevisionRecord[], limit: number): number {
-    if (records.length < limit) return this.#source.revision;
-    const first = records[0] as RevisionRecord;
-    const last = records[records.length - 1] as RevisionRecord;
-    return first.main < last.main ? last.main - 1 : last.main;
+  #lastComplete(records: readonly RevisionRecord[]): number {
+    const { main, sub } = records[records.length - 1] as RevisionRecord;
+    return this.#source.backend.scanRevisions(main, sub + 1, main, 1).length > 0 ? main - 1 : main;
   }
 
   /** Puts every member on the list of its place. */
@@ -218,21 +217,28 @@ export class WatchCatchUp {
     return places;
   }
 
-  #collect(records: RevisionRecord[], upTo: number): void {
-    let sizeBytes = 0;
+  /**
+   * Notes records at their places. True when previous values filled the slice: it cuts `records`.
+   */
+  #collect(records: RevisionRecord[], members: ReadonlyMap<RangePlace, Watcher[]>): boolean {
     for (let i = 0; i < records.length; i++) {
-      const record = records[i] as RevisionRecord;
-      sizeBytes += record.value.length;
-      if (record.main > upTo) continue;
-      this.#group.match(storedKey(record.value, this.#reader), this.#matched);
+      const { main, tombstone, value } = records[i] as RevisionRecord;
+      this.#group.match(storedKey(value, this.#reader), this.#matched);
       let item = -1;
       for (let place = this.#matched.pop(); place !== undefined; place = this.#matched.pop()) {
-        if (place.round !== this.#round) continue;
-        if (item < 0) item = this.#batch.add(record.main, record.tombstone, record.value);
+        const watchers = place.round === this.#round ? members.get(place) : undefined;
+        if (watchers === undefined) continue;
+        if (item < 0) item = this.#batch.add(main, tombstone, value);
         place.items.push(item);
+        if (watchers.some(({ flags }) => wantsPrevious(flags, tombstone)))
+          this.#batch.event(item, true);
+      }
+      if (this.#batch.previousBytes >= STORE_READ_BYTES) {
+        records.length = i + 1;
+        return true;
       }
     }
-    if (records.length > 0) this.#recordBytes = Math.max(1, sizeBytes / records.length);
+    return false;
   }
 
   /** `variants`: the lists of events that are made already, by flags. */

@@ -5,9 +5,15 @@
 // undelivered events in memory, are not needed here: the backend still has them. For a range with
 // many watchers, events wait until the batch of entries ends (held-events.ts).
 
+import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
-import { HeldEvents } from './held-events.ts';
-import { HELD_WATCHERS_MIN, NOTIFIED_PAIRS_MAX } from './limits.ts';
+import { HeldEvents, needsPrevious } from './held-events.ts';
+import {
+  EVENT_COPIES,
+  HELD_WATCHERS_MIN,
+  LARGE_VALUE_BYTES,
+  NOTIFIED_PAIRS_MAX,
+} from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { WatchBudget } from './watch-budget.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
@@ -89,7 +95,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
   /** Called by the store at the end of a transaction that changed something. */
   notify(changes: TxnChanges): void {
     if (this.#synced.size === 0) return;
-    if (changes.count > 1 && changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) {
+    if (changes.count > 1 && this.#isTooLarge(changes)) {
       this.#leaveToCatchUp(changes);
       return;
     }
@@ -208,6 +214,23 @@ export class WatchHub implements StreamHost, CatchUpHost {
     watcher.minRevision = revision;
     this.#source.stats.slowWatchers++;
     this.#catchUp.add(watcher);
+  }
+
+  /** Whether its events take too long, or their previous values too much memory, for one go. */
+  #isTooLarge(changes: TxnChanges): boolean {
+    if (changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) return true;
+    const bytesMax = this.#source.answerBytesMax / EVENT_COPIES;
+    if (changes.count * LARGE_VALUE_BYTES <= bytesMax) return false;
+    const trial = new EventBatch(this.#source);
+    const needs = new Map<RangePlace, boolean>();
+    for (let i = 0; i < changes.count && trial.previousBytes < STORE_READ_BYTES; i++) {
+      this.#synced.match(changes.keyOf(i), this.#matched);
+      const places = this.#matched.splice(0);
+      for (const place of places) needs.set(place, needs.get(place) ?? needsPrevious(place));
+      if (!places.some((place) => needs.get(place))) continue;
+      trial.event(trial.add(changes.main, changes.isTombstone(i), changes.valueOf(i)), true);
+    }
+    return trial.previousBytes >= STORE_READ_BYTES;
   }
 
   /** Whoever watches one of the keys leaves the group, so that no place is found twice. */

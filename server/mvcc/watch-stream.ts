@@ -190,6 +190,13 @@ export class WatchStream implements WatcherOwner {
     this.#control(watcher.id, false, true, compactRevision, '');
   }
 
+  /** For the hub: the events of one revision, which go into one response, do not fit in memory. */
+  cancelTooLarge(watcher: Watcher, revision: number): void {
+    this.#remove(watcher);
+    const reason = `etcdserver: the events of revision ${revision} are too large for this member's memory limit`;
+    this.#control(watcher.id, false, true, 0, reason);
+  }
+
   /** For the hub: the watcher waits until `drained`. */
   block(watcher: Watcher): void {
     this.#blocked.push(watcher);

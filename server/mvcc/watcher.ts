@@ -42,6 +42,7 @@ export interface WatcherOwner {
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
   /** Ends the watcher: what it still has to see is gone. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
+  cancelTooLarge(watcher: Watcher, revision: number): void;
   /** Makes the watcher wait until the sink has room. */
   block(watcher: Watcher): void;
 }

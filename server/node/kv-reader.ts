@@ -7,7 +7,7 @@ import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RangeRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
-import { READ_SLICE_VALUES } from '../apply/limits.ts';
+import { valuesAtOnce } from '../apply/command-rows.ts';
 import { executeRange } from '../apply/range.ts';
 import { RangeJob } from '../apply/range-job.ts';
 import type { RangeResult, TxnResult } from '../apply/result.ts';
@@ -63,7 +63,7 @@ export class KvReader {
   /** A transaction that only reads; as `range`. */
   txn(request: TxnRequest, done: ReadDone<TxnResult>, caller?: ReadCaller): void {
     const startMs = this.#clock.monotonicMs();
-    if (!isSmallTxn(request) || this.#store.isAhead) {
+    if (!isSmallTxn(request, valuesAtOnce(this.#store)) || this.#store.isAhead) {
       this.#txnInSlices(request, done, startMs, caller);
       return;
     }
@@ -100,7 +100,10 @@ export class KvReader {
 
   /** Beside a transaction that is half applied the keys of a range are counted one by one. */
   #isSmall(request: RangeRequest): boolean {
-    return isSmall(request) && (request.rangeEnd.length === 0 || !this.#store.isAhead);
+    return (
+      isSmall(request, valuesAtOnce(this.#store)) &&
+      (request.rangeEnd.length === 0 || !this.#store.isAhead)
+    );
   }
 
   #rangeAlone(request: RangeRequest, done: ReadDone<RangeResult>): void {
@@ -181,9 +184,9 @@ export class KvReader {
  * A limit keeps a read short only where the index gives the rows in order and, at the current
  * revision, the total.
  */
-function isSmall(request: RangeRequest): boolean {
+function isSmall(request: RangeRequest, rowsMax: number): boolean {
   if (request.rangeEnd.length === 0) return true;
-  if (request.limit <= 0 || request.limit > READ_SLICE_VALUES || request.revision > 0) return false;
+  if (request.limit <= 0 || request.limit > rowsMax || request.revision > 0) return false;
   return isIndexOrder(request) && !hasRevisionFilters(request);
 }
 
@@ -191,19 +194,19 @@ function isSmall(request: RangeRequest): boolean {
  * A small transaction compares single keys, and its ranges together read no more rows than a small
  * one does.
  */
-function isSmallTxn(request: TxnRequest): boolean {
+function isSmallTxn(request: TxnRequest, rowsMax: number): boolean {
   for (const compare of request.compare) {
     if (compare.rangeEnd.length > 0) return false;
   }
-  return areSmall(request.success) && areSmall(request.failure);
+  return areSmall(request.success, rowsMax) && areSmall(request.failure, rowsMax);
 }
 
-function areSmall(ops: readonly RequestOp[]): boolean {
+function areSmall(ops: readonly RequestOp[], rowsMax: number): boolean {
   let rows = 0;
   for (const { requestRange } of ops) {
     if (requestRange === undefined) continue;
-    if (!isSmall(requestRange)) return false;
+    if (!isSmall(requestRange, rowsMax)) return false;
     rows += requestRange.rangeEnd.length === 0 ? 1 : requestRange.limit;
   }
-  return rows <= READ_SLICE_VALUES;
+  return rows <= rowsMax;
 }

@@ -55,6 +55,8 @@ export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly maxRequestBytes: number;
+  /** Of the proposals that wait, together (default: no limit). */
+  readonly proposalBytesMax?: number;
   /** Negative: no quota. */
   readonly quotaBytes: number;
   /** Whether the store keeps what checkpoints of leases say; asked for each. */
@@ -242,7 +244,7 @@ export class Node implements Proposer {
   #propose(proposal: Proposal, listener: ProposalListener): void {
     proposal.listener = listener;
     proposal.deadlineMs = this.#deps.clock.monotonicMs() + this.#requestTimeoutMs;
-    if (this.#proposals.add(proposal)) this.#loop.wake();
+    if (this.#proposals.add(proposal, this.#options.proposalBytesMax)) this.#loop.wake();
     else listener.onOutcome(new EtcdError('tooManyRequests'));
   }
 

@@ -65,6 +65,7 @@ export class Proposal {
 /** The two stages a proposal goes through: the queue of this turn, then the log. */
 export class Proposals {
   #queue: Proposal[] = [];
+  #pendingBytes = 0;
   /** Ids ascend in the order proposed, which is the order of the deadlines. */
   readonly #byId: NumberMap<Proposal> = new NumberMap();
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
@@ -78,9 +79,12 @@ export class Proposals {
     return this.#queue.length;
   }
 
-  /** Takes a request; false when too many wait already. */
-  add(proposal: Proposal): boolean {
+  /** Takes a request; false when too many wait already. Large ones leave room for small ones. */
+  add(proposal: Proposal, bytesMax: number = Infinity): boolean {
     if (this.#byId.size >= PENDING_PROPOSALS_MAX) return false;
+    const { length } = proposal.data;
+    if (this.#pendingBytes > 0 && this.#pendingBytes + 2 * length > bytesMax) return false;
+    this.#pendingBytes += length;
     this.#byId.set(proposal.idSuffix, proposal);
     this.#queue.push(proposal);
     return true;
@@ -133,6 +137,7 @@ export class Proposals {
   settle(proposal: Proposal, outcome: ApplyOutcome): void {
     if (proposal.settled) return;
     proposal.settled = true;
+    if (this.#byId.get(proposal.idSuffix) === proposal) this.#pendingBytes -= proposal.data.length;
     this.#byId.delete(proposal.idSuffix);
     proposal.listener?.onOutcome(outcome);
   }

@@ -21,7 +21,7 @@ import {
 import { PlaceQueue } from './place-queue.ts';
 import { exportSnapshot } from './rocks/bulk/snapshot-file.ts';
 import { SnapshotReader } from './rocks/bulk/snapshot-thread.ts';
-import { isWorthThread } from './rocks/bulk/store-thread.ts';
+import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 
 /** An export that is ready to be read. */
@@ -103,8 +103,14 @@ export class SnapshotExports {
     this.#deps = deps;
     this.#freeBytes = deps.freeBytes ?? freeBytesOf;
     this.#lanes = {
-      client: new PlaceQueue(CLIENT_EXPORTS_MAX, CLIENT_EXPORTS_WAITING_MAX),
-      peer: new PlaceQueue(PEER_EXPORTS_MAX, PEER_EXPORTS_WAITING_MAX),
+      client: new PlaceQueue(
+        Math.min(CLIENT_EXPORTS_MAX, streamThreadsMax()),
+        CLIENT_EXPORTS_WAITING_MAX,
+      ),
+      peer: new PlaceQueue(
+        Math.min(PEER_EXPORTS_MAX, streamThreadsMax()),
+        PEER_EXPORTS_WAITING_MAX,
+      ),
     };
   }
 

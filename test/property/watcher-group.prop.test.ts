@@ -13,6 +13,7 @@ const OWNER: WatcherOwner = {
   syncedCount: 0,
   isFull: () => false,
   sendEvents: () => undefined,
+  cancelTooLarge: () => undefined,
   cancelCompacted: () => undefined,
   block: () => undefined,
 };

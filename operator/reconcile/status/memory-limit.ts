@@ -2,6 +2,7 @@
 // little load runs in less, and clusters of earlier releases must stay valid.
 
 import { MEMORY_LIMIT_BYTES_MIN } from '../../../lib/base/memory-budget.ts';
+import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { recordOf } from '../../api/pod-rules.ts';
 import { formatBytes, parseAmount } from '../../api/quantity.ts';
@@ -12,10 +13,14 @@ export function noteMemoryLimit({ metadata, spec, status }: EtcdCluster): readon
   const { memory: limit } = recordOf(spec.resources?.['limits']);
   if (limit === undefined || status?.observedGeneration === metadata.generation) return [];
   const limitBytes = parseAmount(String(limit));
+  const { medium, size = DEFAULTS.storageSize } = spec.storage ?? {};
+  const volumeBytes = medium === 'Memory' ? parseAmount(String(size)) : 0;
+  const neededBytes = MEMORY_LIMIT_BYTES_MIN + volumeBytes;
+  const volume = volumeBytes > 0 ? ' with its volume in memory' : '';
   // Kubernetes takes 0 for no limit.
-  if (!(limitBytes > 0 && limitBytes < MEMORY_LIMIT_BYTES_MIN)) return [];
+  if (!(limitBytes > 0 && limitBytes < neededBytes)) return [];
   const message =
     `resources.limits.memory is ${limit}, and a member under load needs ` +
-    `${formatBytes(MEMORY_LIMIT_BYTES_MIN)} or more: raise it, or members may be killed`;
+    `${formatBytes(neededBytes)} or more${volume}: raise it, or members may be killed`;
   return [{ kind: 'recordEvent', event: warning('MemoryLimitTooSmall', message) }];
 }

@@ -20,6 +20,7 @@ import type { Entry, HardState } from '../../raft/types.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
 import { readRepairRecord } from '../../storage/disk-records.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
 import {
   hasStore,
@@ -65,6 +66,7 @@ export interface StorageOptions {
   readonly defragThresholdMegabytes: number;
   /** See MemoryBudget. */
   readonly flushBytes?: number;
+  readonly threadCount?: number;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
   /** Called before anything is opened, if the store is marked as damaged. */
@@ -116,6 +118,7 @@ const REPAIR =
 
 /** Opens or makes a member's disk. Throws StartError. */
 export async function openStorage(options: StorageOptions): Promise<OpenStorage> {
+  limitStoreThreads(options.threadCount ?? Infinity);
   const paths = dataPaths(options.dataDir, options.walDir);
   const snapshots = new SnapDirectory(paths.snap, {
     logger: options.logger,

@@ -10,15 +10,20 @@ import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { type ArchivedMember, Archiver } from '../../archive/archiver.ts';
 import type { BaseSource } from '../../archive/base-writer.ts';
-import { BEFORE_SNAPSHOT_BYTES } from '../../archive/limits.ts';
+import {
+  BEFORE_SNAPSHOT_BYTES,
+  SURVEY_FILES_MAX,
+  SURVEYED_FILE_BYTES,
+} from '../../archive/limits.ts';
 import { createArchiveMetrics } from '../../archive/metrics.ts';
 import { ProcessVerifier } from '../../archive/process-verifier.ts';
-import { RecentLog } from '../../archive/recent-log.ts';
+import { RecentLog, recentLogLimits } from '../../archive/recent-log.ts';
 import type { Digest } from '../../archive/records.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
 
 /**
  * The log that a member keeps for the archive. What was applied before this start begins it, also
@@ -26,17 +31,22 @@ import type { MemberStorage } from '../parts/member-storage.ts';
  * not known any more, so the time is now.
  */
 export function openRecentLog(
-  { features }: ServerConfig,
+  config: ServerConfig,
   storage: Pick<MemberStorage, 'log' | 'position' | 'readBeforeSnapshot'>,
   minTtlSeconds: number,
 ): RecentLog {
   const { log, position } = storage;
+  const { archiveBytes } = findMemoryBudget(config);
   const before = log.firstIndex - 1;
   const recent = new RecentLog(
     { index: before, term: log.term(before) },
-    { minTtlSeconds, keepsCheckpoints: features.leaseCheckpointPersist },
+    { minTtlSeconds, keepsCheckpoints: config.features.leaseCheckpointPersist },
+    recentLogLimits(Math.max(archiveBytes, 4 * config.maxRequestBytes)),
   );
-  recent.add(storage.readBeforeSnapshot?.(BEFORE_SNAPSHOT_BYTES) ?? [], SYSTEM_CLOCK.wallMs());
+  recent.add(
+    storage.readBeforeSnapshot?.(Math.min(BEFORE_SNAPSHOT_BYTES, archiveBytes / 2)) ?? [],
+    SYSTEM_CLOCK.wallMs(),
+  );
   if (position.index > before) {
     recent.add(log.slice(log.firstIndex, position.index + 1), SYSTEM_CLOCK.wallMs());
   }
@@ -51,9 +61,10 @@ export async function startArchive(
   logger: Logger,
 ): Promise<Archiver> {
   const { registry, book } = parts;
+  const { archiveBytes, limitBytes } = findMemoryBudget(parts.config);
   const archiver = new Archiver(
     {
-      bucket: await openBucket(archive.url, archive.s3),
+      bucket: await openBucket(archive.url, { ...archive.s3, bufferBytes: archiveBytes }),
       writer: { clusterId: book.clusterId, memberId: book.localId },
       member: archivedMember(parts),
       verifier: archive.isVerified ? openVerifier(parts, archive) : undefined,
@@ -65,7 +76,13 @@ export async function startArchive(
       logger,
       metrics: createArchiveMetrics(registry),
     },
-    archive,
+    {
+      ...archive,
+      filesMax: Math.min(
+        SURVEY_FILES_MAX,
+        Math.floor(Math.max(limitBytes / 8, archiveBytes) / SURVEYED_FILE_BYTES),
+      ),
+    },
   );
   archiver.start();
   return archiver;
@@ -81,7 +98,7 @@ function openVerifier(
     s3,
     directory: paths.verify,
     nodeArgs: process.execArgv,
-    memoryLimitBytes: process.constrainedMemory(),
+    memoryLimitBytes: Math.max(1, findMemoryBudget(config).limitBytes),
     databaseBytes: () => storage.backend.sizeInUseBytes(),
     freeBytes: () => freeBytesOf(paths.member),
   });

@@ -118,6 +118,10 @@ export const APPLY_POLL_MS = 10;
 /** What a gRPC message may exceed --max-request-bytes by. etcd: grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 
+/** A member's files at most: the store, a copy of it and a snapshot; and seven segments of log. */
+export const DISK_PER_QUOTA = 3;
+export const LOG_DISK_BYTES: number = 7 * 64_000_000;
+
 /** How often the leader looks for keys of the v2 API to expire; etcd's. */
 export const V2_EXPIRY_INTERVAL_MS = 500;
 

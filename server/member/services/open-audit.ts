@@ -29,10 +29,10 @@ export interface OpenAudit {
 }
 
 /** Throws StartError. */
-export function openAudit(config: AuditConfig, logger: Logger): OpenAudit {
+export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: number): OpenAudit {
   const policy = readPolicy(config);
   try {
-    return { policy, file: new AuditFile(config.path, config.rotation, logger) };
+    return { policy, file: new AuditFile(config.path, config.rotation, logger, bufferBytes) };
   } catch (cause) {
     throw new StartError(`cannot open --audit-log-path: ${messageOf(cause)}`, { cause });
   }

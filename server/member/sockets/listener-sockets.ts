@@ -1,10 +1,13 @@
 // How the sockets of all listeners are made: --socket-reuse-port.
+
 import { sharedPort } from '../../../lib/process/shared-port.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { ListenOptions } from '../../listen/types.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
 
-export function listenerSockets({
-  socketReusePort,
-}: ServerConfig): Pick<ListenOptions, 'tcpPlace'> {
-  return socketReusePort ? { tcpPlace: sharedPort } : {};
+export function listenerSockets(
+  config: ServerConfig,
+): Pick<ListenOptions, 'tcpPlace' | 'httpBodiesBytesMax'> {
+  const httpBodiesBytesMax = findMemoryBudget(config).responseBytes;
+  return { httpBodiesBytesMax, ...(config.socketReusePort && { tcpPlace: sharedPort }) };
 }

@@ -4,6 +4,7 @@
 //
 // bbolt wants at least two children in a branch. So a full branch is held back until the one after
 // it is full too; at the end the last two share their children if the last got only one.
+
 import { must } from '../../../lib/base/assert.ts';
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
@@ -139,7 +140,8 @@ export class TreeBuilder {
     this.#keys = [];
     this.#values = [];
     this.#leafBytes = PAGE_HEADER_BYTES;
-    this.#addChild(0, firstKey, page);
+    // A view would keep the key's value in memory, for hundreds of leaves.
+    this.#addChild(0, new Uint8Array(firstKey), page);
   }
 
   #addChild(i: number, key: Uint8Array, page: number): void {

@@ -1,7 +1,9 @@
 // Owns the "key" bucket in memory: records in the order of their revisions. A deleted record keeps
 // its place until half of all are deleted, so that a compaction does not move the list each time.
+
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
+import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
 
 export class RevisionList {
   #records: RevisionRecord[] = [];
@@ -43,10 +45,13 @@ export class RevisionList {
 
   scan(fromMain: number, fromSub: number, toMain: number, limit: number): RevisionRecord[] {
     const found: RevisionRecord[] = [];
+    let sizeBytes = 0;
     for (let i = this.#placeOf(fromMain, fromSub); found.length < limit; i++) {
       const record = this.#records[i];
-      if (record === undefined || record.main > toMain) break;
-      if (!this.#deleted.has(record)) found.push(record);
+      if (record === undefined || record.main > toMain || sizeBytes >= STORE_READ_BYTES) break;
+      if (this.#deleted.has(record)) continue;
+      found.push(record);
+      sizeBytes += record.value.length;
     }
     return found;
   }

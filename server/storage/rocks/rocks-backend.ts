@@ -187,8 +187,12 @@ export class RocksBackend implements Backend {
     return this.#reader.get(this.#state.layout, main, sub, false);
   }
 
-  getRevisions(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
-    return this.#reader.getMany(this.#state.layout, mains, subs);
+  getRevisions(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number = Infinity,
+  ): (Uint8Array | undefined)[] {
+    return this.#reader.getMany(this.#state.layout, mains, subs, bytesMax);
   }
 
   scanRevisions(

@@ -15,7 +15,7 @@ import { Archiver } from '../../../server/archive/archiver.ts';
 import type { ReplayTarget } from '../../../server/archive/find-replay.ts';
 import { createArchiveMetrics } from '../../../server/archive/metrics.ts';
 import { listChains } from '../../../server/archive/names.ts';
-import { RecentLog } from '../../../server/archive/recent-log.ts';
+import { RecentLog, type RecentLogLimits } from '../../../server/archive/recent-log.ts';
 import { Replay } from '../../../server/archive/replay.ts';
 import { replayTo } from '../../../server/archive/replay-target.ts';
 import { verifyFromBase } from '../../../server/archive/verify-archive.ts';
@@ -39,6 +39,12 @@ export function commandOf(request: Partial<InternalRaftRequest>): Uint8Array {
   return encodeInternalRaftRequest(createInternalRaftRequest(request));
 }
 
+interface WorldOptions {
+  readonly retentionMs?: number;
+  readonly verifies?: boolean;
+  readonly limits?: RecentLogLimits;
+}
+
 export class ArchiveWorld {
   readonly bucket: MemoryBucket = new MemoryBucket();
   readonly time: SteppedTime = new SteppedTime();
@@ -47,21 +53,19 @@ export class ArchiveWorld {
   leader = 0;
   log: Entry[] = [];
   members: Member[] = [];
-  readonly #options: { readonly retentionMs?: number; readonly verifies?: boolean };
+  readonly #options: WorldOptions;
   readonly #shelf: BaseShelf = new BaseShelf();
   #backend: SimBackend = backendOf(new StoreImage());
   #store: Replay = new Replay(this.#backend);
   #term = 1;
   #putCount = 0;
 
-  private constructor(options: { readonly retentionMs?: number; readonly verifies?: boolean }) {
+  private constructor(options: WorldOptions) {
     this.#options = options;
   }
 
   /** With a first base and a head. */
-  static async start(
-    options: { readonly retentionMs?: number; readonly verifies?: boolean } = {},
-  ): Promise<ArchiveWorld> {
+  static async start(options: WorldOptions = {}): Promise<ArchiveWorld> {
     const world = new ArchiveWorld(options);
     world.restart(false);
     world.lead(0);
@@ -134,7 +138,11 @@ export class ArchiveWorld {
   restart(remembers: boolean, isFork: boolean = false): void {
     const last = this.log.at(-1) ?? { index: 0, term: 0 };
     this.members = [0, 1, 2].map((number) => {
-      const recent = new RecentLog(remembers ? { index: 0, term: 0 } : last, LEASES);
+      const recent = new RecentLog(
+        remembers ? { index: 0, term: 0 } : last,
+        LEASES,
+        this.#options.limits,
+      );
       if (remembers) recent.add(this.log, this.nowMs);
       return this.#member(number, recent, isFork);
     });

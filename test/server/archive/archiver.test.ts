@@ -1,6 +1,7 @@
 // Goal: the archive never returns less than its head claims, nor another history. Method: stories
 // of leaders, forks, clocks and buckets, each ended by a restore that is compared with the store.
 // A failure means writes that a restore loses in silence, or an archive that stops growing.
+
 import { describe, expect, it } from 'vitest';
 import { at } from '../../../lib/base/assert.ts';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
@@ -11,6 +12,7 @@ import {
   RETENTION_CHECK_MS,
   VERIFY_INTERVAL_MS,
 } from '../../../server/archive/limits.ts';
+import { recentLogLimits } from '../../../server/archive/recent-log.ts';
 import { ArchiveWorld, settle } from './archive-world.ts';
 
 const DAY_MS = BASE_AGE_MS_MAX;
@@ -357,4 +359,15 @@ describe('a newer format', () => {
     await world.round(DAY_MS);
     expect(world.names('.json')).toContain(record);
   });
+});
+
+it('writes a full segment at once, so that a burst fits into little memory', async () => {
+  const world = await ArchiveWorld.start({ limits: recentLogLimits(2000) });
+  at(world.members, world.leader).archiver.start();
+  for (let i = 0; i < 200; i++) {
+    world.put();
+    await settle();
+  }
+  await world.round();
+  expect([world.chainCount, await world.restore()]).toEqual([1, world.state]);
 });

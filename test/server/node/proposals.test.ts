@@ -2,6 +2,7 @@
 // happens to the log. Method: the queue alone, with made-up entries. A failure means a client that
 // waits for ever, gets another one's answer, or is told that a write failed that is proposed
 // afterwards.
+
 import { describe, expect, it } from 'vitest';
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Command } from '../../../server/apply/command.ts';
@@ -55,6 +56,20 @@ describe('the queue', () => {
     proposals.add(later);
     proposals.requeue(all);
     expect(proposals.takeQueue()).toEqual([...all, later]);
+  });
+
+  it('is bounded in bytes, and keeps room for small proposals', () => {
+    const proposals = new Proposals();
+    const sized = (sizeBytes: number, id: number) =>
+      new Proposal(new Uint8Array(sizeBytes), COMMAND, id + 1);
+    expect([30, 30, 30, 5].map(sized).map((each) => proposals.add(each, 100))).toEqual([
+      true,
+      true,
+      false,
+      true,
+    ]);
+    proposals.failAll(timeout());
+    expect(proposals.add(sized(500, 9), 100)).toBe(true);
   });
 
   it('is bounded', () => {

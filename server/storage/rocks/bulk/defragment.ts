@@ -5,6 +5,7 @@
 // 3. From then on every write goes to both generations, and the small buckets are copied from
 //    memory, which holds their newest values.
 
+import { isFullScan } from '../../../../lib/base/backend.ts';
 import type { Generation } from '../generations/generation.ts';
 import type { Successor } from '../generations/successor.ts';
 import { CATCH_UP_RECORDS, SLICE_ROWS } from '../limits.ts';
@@ -37,19 +38,22 @@ export async function copyLiveRecords(job: CopyJob): Promise<Layout> {
 }
 
 async function catchUp(job: CopyJob, layout: Layout, pacer: Pacer): Promise<void> {
-  const { state, successor } = job;
   // Slices grow, so that no rate of writes stays ahead.
-  for (let limit = CATCH_UP_RECORDS; ; limit += CATCH_UP_RECORDS) {
-    await pacer.pauseFor(successor.generation);
+  for (let batches = 1, isDone = false; !isDone; batches++) {
+    await pacer.pauseFor(job.successor.generation);
     await job.whenCommitted();
-    const records = scanFrom(state.layout, endOf(layout), limit);
-    layout.remove(successor.deletions.splice(-limit));
-    for (const { main, sub, tombstone, value } of records)
-      layout.append(main, sub, tombstone, value);
-    layout.write();
-    if (records.length < limit && successor.deletions.length === 0) break;
+    for (let i = 0; i < batches && !isDone; i++) isDone = copyBatch(job, layout);
   }
-  successor.follow(layout);
+  job.successor.follow(layout);
+}
+
+/** True when nothing is left to copy or to delete. */
+function copyBatch({ state, successor }: CopyJob, layout: Layout): boolean {
+  const records = scanFrom(state.layout, endOf(layout), CATCH_UP_RECORDS);
+  layout.remove(successor.deletions.splice(-CATCH_UP_RECORDS));
+  for (const { main, sub, tombstone, value } of records) layout.append(main, sub, tombstone, value);
+  layout.write();
+  return !isFullScan(records, CATCH_UP_RECORDS) && successor.deletions.length === 0;
 }
 
 /** Without staged writes the batch of the successor is empty, so the copies can use it. */

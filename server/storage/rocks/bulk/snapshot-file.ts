@@ -14,7 +14,7 @@ import type { Generation } from '../generations/generation.ts';
 import { CHUNKS_IN_FLIGHT } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
 import { exportInThread } from './snapshot-thread.ts';
-import { StoreThread } from './store-thread.ts';
+import { isThreadFree, StoreThread } from './store-thread.ts';
 
 export interface SnapshotOptions {
   /** False leaves the file to the page cache: for one that is read once and removed. */
@@ -42,7 +42,7 @@ export async function exportSnapshot(
   const { durable = true, onView = nothing, signal } = options;
   signal?.throwIfAborted();
   try {
-    if (options.inThread !== false) {
+    if (options.inThread !== false && isThreadFree()) {
       const written = await exportInThread({ store, file, durable, onView, signal });
       if (written !== undefined) return written;
       // Without a thread because of the abort, perhaps.

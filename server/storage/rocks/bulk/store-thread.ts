@@ -21,6 +21,23 @@ export type TaskReply = { readonly output: unknown } | { readonly error: string 
 /** What a thread attaches to. */
 export type GenerationHandle = Pick<Generation, 'handle' | 'path' | 'flushBytes'>;
 
+let threadCount = 0;
+let threadCountMax = Infinity;
+
+/** Each thread has a heap of its own. Work that finds none free runs on the event loop. */
+export function limitStoreThreads(count: number): void {
+  threadCountMax = count;
+}
+
+export function isThreadFree(): boolean {
+  return threadCount < threadCountMax;
+}
+
+/** A streamed snapshot always takes a thread, since it would need disk space without one. */
+export function streamThreadsMax(): number {
+  return threadCountMax + 1;
+}
+
 export function isWorthThread(workBytes: number): boolean {
   return workBytes >= THREAD_WORK_BYTES_MIN && canRunThreads();
 }
@@ -61,7 +78,7 @@ export class StoreThread implements Borrower {
     target: Generation,
     workBytes: number,
   ): Promise<StoreThread> {
-    if (isWorthThread(workBytes)) {
+    if (isWorthThread(workBytes) && isThreadFree()) {
       const thread = new StoreThread(source, target, true);
       await thread.call('ping', undefined).catch(() => thread.close());
       if (!thread.#hasCrashed) return thread;
@@ -112,6 +129,8 @@ export class StoreThread implements Borrower {
       ({ handle, path, flushBytes }): GenerationHandle => ({ handle, path, flushBytes }),
     );
     const worker = new Worker(threadScript('store-worker'), { workerData, name: 'store' });
+    threadCount++;
+    worker.once('exit', () => threadCount--);
     worker.on('message', (reply: TaskReply) => {
       if ('error' in reply) this.#noteFailure(reply.error);
       this.#waiting.shift()?.(reply);

@@ -25,6 +25,7 @@ import type {
 } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert, must } from '../../../../lib/base/assert.ts';
+import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
@@ -98,6 +99,7 @@ export class Generation {
       keyEncoding: 'buffer',
       valueEncoding: 'buffer',
       fillCache: false,
+      highWaterMarkBytes: STORE_READ_BYTES,
     };
     this.#revisionBytes = 0;
     this.#borrowers = new Set();

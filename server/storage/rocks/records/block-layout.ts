@@ -8,10 +8,11 @@ import {
   type Revision,
   RevisionKeyScratch,
 } from '../../../../lib/base/revision-key.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { Block, type BlockEntry, spans } from '../../blocks/block.ts';
 import { BlockDirectory, type DirectoryPage } from '../../blocks/block-directory.ts';
 import { BlockPacker } from '../../blocks/block-packer.ts';
-import { SMALL_BLOCK_BYTES } from '../../blocks/limits.ts';
+import { BLOCK_BYTES_MAX, SMALL_BLOCK_BYTES } from '../../blocks/limits.ts';
 import { StoreOpenError } from '../errors.ts';
 import type { Generation } from '../generations/generation.ts';
 import { READ_BLOCKS_MAX } from '../limits.ts';
@@ -64,8 +65,12 @@ export class BlockLayout implements Layout {
     return this.#reader.get(main, sub, tombstone);
   }
 
-  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
-    return this.#reader.getMany(mains, subs);
+  getMany(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number,
+  ): (Uint8Array | undefined)[] {
+    return this.#reader.getMany(mains, subs, bytesMax);
   }
 
   scan(range: ScanRange): RevisionRecord[] {
@@ -122,6 +127,7 @@ export class BlockLayout implements Layout {
 
   #put(block: Block): BlockEntry {
     const entry = block.entry();
+    noteBuffers(entry.payloadBytes);
     this.generation.putRevision(this.#key.encodeBlock(entry.lastMain, entry.lastSub), block.bytes);
     return entry;
   }
@@ -138,7 +144,12 @@ export class BlockLayout implements Layout {
       if (before === undefined) runs.push([]);
       else if (last === undefined || !spans(last, before.lastMain, before.lastSub)) {
         runs.push(before.payloadBytes < SMALL_BLOCK_BYTES ? [before] : []);
-      } else if (at(runs, runs.length - 1).length >= READ_BLOCKS_MAX) runs.push([]);
+      } else if (
+        at(runs, runs.length - 1).length >= READ_BLOCKS_MAX ||
+        before.payloadBytes > BLOCK_BYTES_MAX
+      ) {
+        runs.push([]);
+      }
       at(runs, runs.length - 1).push(entry);
       last = entry;
     }

@@ -2,7 +2,9 @@
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { Block, type BlockEntry, spans } from '../../blocks/block.ts';
 import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import { StoreFatalError } from '../errors.ts';
@@ -20,6 +22,7 @@ export function readBlocks(generation: Generation, entries: readonly BlockEntry[
   while (keyPool.length < entries.length) keyPool.push(new RevisionKeyScratch());
   const keys = entries.map((entry, i) => at(keyPool, i).encodeBlock(entry.lastMain, entry.lastSub));
   return generation.getMany(keys).map((bytes, i) => {
+    noteBuffers(bytes?.length ?? 0);
     if (bytes !== undefined) return new Block(bytes);
     const { lastMain } = at(entries, i);
     throw new StoreFatalError(`cannot read ${generation.path}: revision ${lastMain} is missing`);
@@ -106,11 +109,16 @@ export class BlockReader {
     return i < 0 ? undefined : block.value(i).slice();
   }
 
-  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
+  getMany(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number,
+  ): (Uint8Array | undefined)[] {
     if (mains.length === 1) return [this.get(at(mains, 0), at(subs, 0), false)];
-    const values = new Array<Uint8Array | undefined>(mains.length).fill(undefined);
-    const wanted = this.#group(mains, subs);
-    const isDense = 2 * mains.length >= wanted.reduce((sum, { entry }) => sum + entry.count, 0);
+    const wanted: Wanted[] = [];
+    const count = this.#group(mains, subs, bytesMax, wanted);
+    const values = new Array<Uint8Array | undefined>(count).fill(undefined);
+    const isDense = 2 * count >= wanted.reduce((sum, { entry }) => sum + entry.count, 0);
     const request = { mains, subs, values, isDense };
     const head = wanted[0];
     const listed = this.#listed;
@@ -135,13 +143,18 @@ export class BlockReader {
   scan({ fromMain, fromSub, toMain, limit }: ScanRange): RevisionRecord[] {
     const records: RevisionRecord[] = [];
     let [main, sub] = [fromMain, fromSub];
+    let sizeBytes = 0;
     while (records.length < limit) {
       const entries: BlockEntry[] = [];
       let count = records.length;
+      let plannedBytes = sizeBytes;
       this.#directory.walk(main, sub, (entry) => {
         if (entry.firstMain > toMain) return false;
         count += entry.count;
-        return entries.push(entry) < READ_BLOCKS_MAX && count < limit;
+        plannedBytes += entry.payloadBytes;
+        return (
+          entries.push(entry) < READ_BLOCKS_MAX && count < limit && plannedBytes < STORE_READ_BYTES
+        );
       });
       const last = entries.at(-1);
       if (last === undefined) break;
@@ -149,6 +162,8 @@ export class BlockReader {
         for (let i = n === 0 ? block.firstFrom(main, sub) : 0; i < block.count; i++) {
           const record = block.record(i);
           if (record.main > toMain || records.push(record) === limit) return records;
+          sizeBytes += record.value.length;
+          if (sizeBytes >= STORE_READ_BYTES) return records;
         }
       }
       [main, sub] = [last.lastMain, last.lastSub + 1];
@@ -163,9 +178,14 @@ export class BlockReader {
     return blocks;
   }
 
-  /** Groups the revisions of a request by their block. */
-  #group(mains: ArrayLike<number>, subs: ArrayLike<number>): Wanted[] {
-    const wanted: Wanted[] = [];
+  /** Groups the revisions of a request by block, up to `bytesMax`. Returns how many it took. */
+  #group(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number,
+    wanted: Wanted[],
+  ): number {
+    let sizeBytes = 0;
     // Blocks with equal checksums displace each other, and are read twice at worst.
     const byChecksum = new Map<number, Wanted>();
     let current: Wanted | undefined;
@@ -177,6 +197,8 @@ export class BlockReader {
         if (entry === undefined) continue;
         current = byChecksum.get(entry.crc | 0);
         if (current === undefined || !spans(current.entry, main, sub)) {
+          if (sizeBytes >= bytesMax) return place;
+          sizeBytes += entry.payloadBytes;
           current = { entry, places: [] };
           byChecksum.set(entry.crc | 0, current);
           wanted.push(current);
@@ -184,7 +206,7 @@ export class BlockReader {
       }
       current.places.push(place);
     }
-    return wanted;
+    return mains.length;
   }
 
   #free({ bytes }: Block): void {

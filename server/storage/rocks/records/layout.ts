@@ -21,7 +21,11 @@ export interface Layout {
   last(): Revision | undefined;
   get(main: number, sub: number, tombstone: boolean): Uint8Array | undefined;
   /** See Backend.getRevisions. */
-  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[];
+  getMany(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number,
+  ): (Uint8Array | undefined)[];
   scan(range: ScanRange): RevisionRecord[];
   /** At most once for each write, and before `append`. Ignores records that are not there. */
   remove(names: readonly RecordName[]): void;
@@ -30,7 +34,7 @@ export interface Layout {
   write(): void;
 }
 
-/** Up to `limit` records from a revision on. */
+/** Records from a revision on; see Backend.scanRevisions. */
 export function scanFrom(layout: Layout, { main, sub }: Revision, limit: number): RevisionRecord[] {
   return layout.scan({ fromMain: main, fromSub: sub, toMain: Number.MAX_SAFE_INTEGER, limit });
 }

@@ -2,6 +2,7 @@
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { isFullScan } from '../../../../lib/base/backend.ts';
 import type { Layout, ScanRange } from './layout.ts';
 import type { StagedRevisions } from './staged-revisions.ts';
 
@@ -21,8 +22,9 @@ export class RevisionReader {
     layout: Layout,
     mains: ArrayLike<number>,
     subs: ArrayLike<number>,
+    bytesMax: number,
   ): (Uint8Array | undefined)[] {
-    const values = layout.getMany(mains, subs);
+    const values = layout.getMany(mains, subs, bytesMax);
     if (this.#staged.isEmpty) return values;
     for (let i = 0; i < values.length; i++) {
       const main = at(mains, i);
@@ -50,7 +52,8 @@ export class RevisionReader {
         if (!this.#staged.isDeleted(one.main, one.sub, one.tombstone)) records.push(one);
       }
       const last = found.at(-1);
-      if (last === undefined || found.length < rest.limit) return records;
+      if (last === undefined || !isFullScan(found, rest.limit) || isFullScan(records, range.limit))
+        return records;
       const limit = range.limit - records.length;
       rest = { ...range, fromMain: last.main, fromSub: last.sub + 1, limit };
     }

@@ -3,6 +3,7 @@
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { isFullScan, sizeOfRecords } from '../../../../lib/base/backend.ts';
 import {
   isRevisionKey,
   isTombstoneKey,
@@ -11,6 +12,7 @@ import {
   RevisionKeyScratch,
   subOf,
 } from '../../../../lib/base/revision-key.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { StoreFatalError } from '../errors.ts';
 import type { Generation } from '../generations/generation.ts';
 import type { Layout, RecordName, ScanRange } from './layout.ts';
@@ -33,21 +35,45 @@ export class RowLayout implements Layout {
   }
 
   get(main: number, sub: number, tombstone: boolean): Uint8Array | undefined {
-    return this.#generation.getMany([this.#key.encode(main, sub, tombstone)])[0];
+    const [value] = this.#generation.getMany([this.#key.encode(main, sub, tombstone)]);
+    noteBuffers(value?.length ?? 0);
+    return value;
   }
 
-  getMany(mains: ArrayLike<number>, subs: ArrayLike<number>): (Uint8Array | undefined)[] {
-    return this.#generation.getMany(Array.from(mains, (main, i) => this.#keyOf(main, at(subs, i))));
+  /** One by one, since this layout does not know the size of a row before it is read. */
+  getMany(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    bytesMax: number,
+  ): (Uint8Array | undefined)[] {
+    const values: (Uint8Array | undefined)[] = [];
+    for (let i = 0, sizeBytes = 0; i < mains.length && sizeBytes < bytesMax; i++) {
+      values.push(this.get(at(mains, i), at(subs, i), false));
+      sizeBytes += values[i]?.length ?? 0;
+    }
+    return values;
   }
 
   scan({ fromMain, fromSub, toMain, limit }: ScanRange): RevisionRecord[] {
     if (limit === 0 || fromMain > toMain) return [];
-    const from = this.#keyOf(fromMain, fromSub);
     const to = toMain < Number.MAX_SAFE_INTEGER ? this.#keyOf(toMain + 1, 0) : undefined;
-    const { rows } = this.#generation.scan('revisions', from, to, limit);
     const records: RevisionRecord[] = [];
-    for (let i = 0; i < rows.length; i += 2)
-      records.push(recordOfRow(at(rows, i), at(rows, i + 1)));
+    let from = this.#keyOf(fromMain, fromSub);
+    // The binding counts the keys too, and so may end before the values are enough.
+    while (!isFullScan(records, limit)) {
+      const { rows, finished } = this.#generation.scan(
+        'revisions',
+        from,
+        to,
+        limit - records.length,
+      );
+      for (let i = 0; i < rows.length; i += 2)
+        records.push(recordOfRow(at(rows, i), at(rows, i + 1)));
+      const last = records.at(-1);
+      if (finished || last === undefined) break;
+      from = this.#keyOf(last.main, last.sub + 1);
+    }
+    noteBuffers(sizeOfRecords(records));
     return records;
   }
 

@@ -5,6 +5,7 @@ import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
 import { assert, at } from '../../../../lib/base/assert.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { StoreFatalError } from '../errors.ts';
 import { VIEW_BYTES, VIEW_ROWS } from '../limits.ts';
 
@@ -61,6 +62,7 @@ export class RowStream {
   async next(rowsMax: number): Promise<Rows> {
     if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
     assert(this.#reading === undefined, 'one read of a stream at a time');
+    noteBuffers(VIEW_BYTES);
     this.#reading = new Promise<Rows>((resolve, reject) => {
       native.iterator_nextv(this.#iterator, rowsMax, (error, rows) => {
         if (error === null) resolve(rows);
@@ -81,6 +83,7 @@ export class RowStream {
   nextNow(rowsMax: number): Rows {
     if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
     assert(this.#reading === undefined, 'one read of a stream at a time');
+    noteBuffers(VIEW_BYTES);
     try {
       return native.iterator_nextv_sync(this.#iterator, rowsMax);
     } catch (cause) {

@@ -4,6 +4,8 @@
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { sizeOfRecords } from '../../../../lib/base/backend.ts';
+import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import type { Layout, RecordName } from './layout.ts';
 import { RevisionSet } from './revision-set.ts';
 
@@ -78,13 +80,15 @@ export class StagedRevisions {
     range: { fromMain: number; fromSub: number; toMain: number; limit: number },
   ): void {
     let index = this.#firstFrom(range.fromMain, range.fromSub);
+    let sizeBytes = index < this.#mains.length ? sizeOfRecords(records) : 0;
     for (; index < this.#mains.length && records.length < range.limit; index++) {
       const main = at(this.#mains, index);
-      if (main > range.toMain) return;
+      if (main > range.toMain || sizeBytes >= STORE_READ_BYTES) return;
       const sub = at(this.#subs, index);
       const tombstone = at(this.#tombstones, index);
       if (this.isDeleted(main, sub, tombstone)) continue;
       records.push({ main, sub, tombstone, value: at(this.#values, index) });
+      sizeBytes += at(this.#values, index).length;
     }
   }
 

@@ -4,7 +4,9 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../../lib/base/backend.ts';
+import { isFullScan } from '../../../../lib/base/backend.ts';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
+import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { MemoryBackend } from '../../../support/memory-backend.ts';
 import { hex } from './store-content.ts';
 import { openStore } from './temporary-store.ts';
@@ -150,3 +152,32 @@ describe.each([
     expect(backend.sizeBytes()).toBeGreaterThanOrEqual(backend.sizeInUseBytes());
   });
 });
+
+it.each([0, 3, 9])(
+  'ends reads at a size, and skips nothing, with %i of 9 records committed',
+  async (committed) => {
+    const backend = await openStore();
+    const mains = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+    for (const main of mains) {
+      backend.putRevision(main, 0, false, new Uint8Array(0.75 * STORE_READ_BYTES));
+      if (main === committed) backend.commit();
+    }
+    if (committed > 0)
+      expect(
+        backend.getRevisions(
+          mains,
+          mains.map(() => 0),
+          STORE_READ_BYTES,
+        ),
+      ).toHaveLength(2);
+    for (const main of [1, 2, 5]) backend.deleteRevision(main, 0, false);
+    const seen: number[] = [];
+    for (let isMore = true; isMore; ) {
+      const records = backend.scanRevisions((seen.at(-1) ?? 0) + 1, 0, 9, 1000);
+      expect(records.length).toBeLessThan(4);
+      seen.push(...records.map(({ main }) => main));
+      isMore = isFullScan(records, 1000);
+    }
+    expect(seen).toEqual([3, 4, 6, 7, 8, 9]);
+  },
+);
