@@ -1,4 +1,5 @@
 // `npm run test:slow -- SUITE [arguments]`: the one entry to the suites that `npm test` leaves out.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { printErrorLine, printLine } from '../lib/process/output.ts';
@@ -19,6 +20,7 @@ const SUITES: Readonly<Record<string, readonly [about: string, ...Command[]]>> =
   crash: ['one member that is killed and damaged', BUILD, script('robustness/crash')],
   robustness: ['the history of a cluster under faults', BUILD, script('robustness/robustness')],
   cost: ['requests that could stall a member', BUILD, script('robustness/cost')],
+  memory: ['members under the limit of a cgroup', BUILD, script('robustness/memory/run')],
   smoke: ['the server on another Node, given as a path', BUILD, script('robustness/smoke')],
   cluster: ["clusters of processes, also with Debian's etcd", BUILD, script('cluster/run')],
   client: ['the client while its endpoints are killed', BUILD, script('client/kills/run')],

@@ -1,0 +1,55 @@
+// A memory cgroup for one member, inside the limits that the test itself has. Needs root, or a
+// delegated part of the hierarchy.
+
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { memoryCgroups } from '../../../server/host/memory-limit.ts';
+
+export class Cgroup {
+  /** Runs the command that follows inside the cgroup. */
+  readonly prefix: readonly string[];
+  readonly #path: string;
+  readonly #isV1: boolean;
+
+  /** The limit is on the parent of the process's cgroup, as that of a Pod or a systemd slice is. */
+  constructor(name: string, limitBytes: number) {
+    const parent = memoryCgroups().find(canHaveChildren);
+    if (parent === undefined) throw new Error('this system has no memory controller');
+    this.#path = join(parent, `etcd-ts-${process.pid}-${name}`);
+    mkdirSync(join(this.#path, 'member'), { recursive: true });
+    this.#isV1 = existsSync(join(this.#path, 'memory.limit_in_bytes'));
+    writeFileSync(this.#file('memory.limit_in_bytes', 'memory.max'), String(limitBytes));
+    const swap = this.#file('memory.swappiness', 'memory.swap.max');
+    if (existsSync(swap)) writeFileSync(swap, '0');
+    this.prefix = ['sh', '-c', 'echo $$ > "$0" && exec "$@"', `${this.#path}/member/cgroup.procs`];
+  }
+
+  /** Without the page cache, which the kernel reclaims. */
+  get usedBytes(): number {
+    return countIn(join(this.#path, 'memory.stat'), this.#isV1 ? 'total_rss' : 'anon');
+  }
+
+  get oomKills(): number {
+    return countIn(this.#file('member/memory.oom_control', 'memory.events'), 'oom_kill');
+  }
+
+  remove(): void {
+    rmdirSync(join(this.#path, 'member'));
+    rmdirSync(this.#path);
+  }
+
+  #file(v1: string, v2: string): string {
+    return join(this.#path, this.#isV1 ? v1 : v2);
+  }
+}
+
+function canHaveChildren(path: string): boolean {
+  const control = join(path, 'cgroup.subtree_control');
+  return !existsSync(control) || readFileSync(control, 'utf8').includes('memory');
+}
+
+function countIn(file: string, name: string): number {
+  const [, count] = new RegExp(`^${name} (\\d+)`, 'm').exec(readFileSync(file, 'utf8')) ?? [];
+  if (count === undefined) throw new Error(`${file} lacks ${name}`);
+  return Number(count);
+}
