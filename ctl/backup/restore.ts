@@ -67,6 +67,7 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
   const dataDir = join(order.directory, 'data');
   const reportPath = join(order.directory, 'restored.json');
   if (await isUnmarkedResult(order, reportPath)) return await readFile(reportPath, 'utf8');
+  const isNewDirectory = !existsSync(order.directory);
   await claimVolume(order.directory, requestOf(order));
   if (!existsSync(join(dataDir, 'member'))) {
     await rm(reportPath, { force: true });
@@ -76,6 +77,7 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
       else await restoreMoment(order, order.moment, dataDir);
     } catch (error) {
       await releaseVolume(order.directory);
+      if (isNewDirectory) await rm(order.directory, { recursive: true, force: true });
       throw error;
     }
   }

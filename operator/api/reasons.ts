@@ -155,7 +155,7 @@ export const CONDITION_REASONS = {
   VolumeNotShrunk:
     'storage.size is less than a new volume needs for the database of this member: volumes stay as they are. Raise storage.size, or compact and defragment.',
   VolumeNotGrown:
-    'A volume is smaller than storage.size, or than storage.autoGrow requires. Either its expansion is refused (allowVolumeExpansion of the storage class; see the events), and the operator retries every five minutes; or the storage driver has not completed it, and the message has the conditions of the claim. Other work continues.',
+    'A volume is smaller than storage.size, or than storage.autoGrow requires. Either its expansion is refused (allowVolumeExpansion of the storage class; see the events), and the operator retries every minute; or the storage driver has not completed it, and the message has the conditions of the claim. Other work continues.',
   GrowthLimitReached:
     'The database uses more than 80 % of its quota, and storage.autoGrow.limit allows no larger one. Raise the limit, or delete keys.',
   UnknownMember:
