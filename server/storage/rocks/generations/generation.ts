@@ -81,6 +81,7 @@ export class Generation {
   #bytesSinceLook = 0;
   /** Bytes of revisions put since the last write. */
   #putBytes: number;
+  #preloadBytes = 0;
   #preloadCount = 0;
   #wasWritten = false;
   #closing: Promise<void> | undefined;
@@ -273,9 +274,11 @@ export class Generation {
   }
 
   /** Has another thread read `count` rows from a revision on, for the system's cache. */
-  preload(main: number, sub: number, count: number): void {
+  preload(main: number, sub: number, count: number, blockBytes: number): void {
     // A start reads without returning to the event loop, so it never hears that one has ended.
-    if (this.#preloadCount >= PRELOADS_MAX && this.#wasWritten) return;
+    // Until then each keeps a block or two in memory, in place of the writes that it does not have.
+    const isFull = this.#wasWritten || 2 * this.#preloadBytes >= this.flushBytes;
+    if (this.#preloadCount >= PRELOADS_MAX && isFull) return;
     const from = new RevisionKeyScratch().encodeBlock(main, sub);
     const stream = new RowStream(this.#db, this.#columns.default, from, {
       hasValues: false,
@@ -283,8 +286,10 @@ export class Generation {
     });
     this.lend(stream);
     this.#preloadCount++;
+    this.#preloadBytes += blockBytes;
     const end = (): Promise<void> => {
       this.#preloadCount--;
+      this.#preloadBytes -= blockBytes;
       return stream.close();
     };
     void stream.next(count).then(end, end);

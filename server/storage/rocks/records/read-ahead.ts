@@ -57,16 +57,19 @@ export class ReadAhead {
   #preloadAfter({ lastMain, lastSub }: BlockEntry): void {
     let first: BlockEntry | undefined;
     let count = 0;
+    let blockBytes = 0;
     let sizeBytes = 0;
     this.#directory.walk(lastMain, lastSub + 1, (entry) => {
       first ??= entry;
       this.#lastPreloaded = entry;
       count++;
+      blockBytes = Math.max(blockBytes, entry.payloadBytes);
       sizeBytes += entry.payloadBytes;
       return sizeBytes < READ_AHEAD_BYTES && count < READ_AHEAD_BLOCKS_MAX;
     });
     this.#aheadBytes += sizeBytes;
     this.#creditBytes -= sizeBytes;
-    if (first !== undefined) this.#generation.preload(first.lastMain, first.lastSub, count);
+    if (first !== undefined)
+      this.#generation.preload(first.lastMain, first.lastSub, count, blockBytes);
   }
 }
