@@ -5,12 +5,15 @@
 //
 //   read --hasRoom--> rows (gathered) --> answer (held) --client reads--> gone, admit() lets the next begin
 //     +-- no room --> wait ---------------------------------------------------^
+
 import { ADMITTED_AT_ONCE_MAX, READ_BYTES_COUNTED_MIN } from './limits.ts';
 
 /**
  * Share of the room that one connection may take: clients that do not read leave some to others.
  */
 const SHARES = 4;
+
+const CROWDED_RATIO = 1.25;
 
 /** A read that waits. */
 export interface RoomWaiter {
@@ -167,6 +170,13 @@ export class ConnectionRoom {
   /** True when a read waits for what others hold, whether it has begun or not. */
   get isWanted(): boolean {
     return this.#room.isWanted || (this.#all.isFull && this.#all.readers.size > 0);
+  }
+
+  /**
+   * True well after reads have begun to wait, so that they cannot starve what waits from here on.
+   */
+  get isCrowded(): boolean {
+    return this.#all.heldBytes >= CROWDED_RATIO * this.#all.limitBytes && !this.#isModest();
   }
 
   /** True when even what cannot wait, answers to writes, takes too much. */

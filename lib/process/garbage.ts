@@ -17,12 +17,19 @@ const CHECKS_PER_ALLOWANCE = 8;
 
 let allowanceBytes = WORKER_SHARE * Number(getEnvironmentData(SETTING) ?? Infinity);
 let notedBytes = 0;
-/** The least that buffers took since the last full collection. */
+/** The least that buffers and the heap took since the last full collection. */
 let liveBytes = 0;
+/** The same since the last collection of either kind. */
+let leftBytes = 0;
+let tightBytes = 0;
 let collect: Collect | undefined;
 
-/** Applies to this thread and to the workers that it starts later. */
-export function limitGarbage(garbageBytes: number): void {
+/**
+ * Applies to this thread and to the workers that it starts later. This thread forces no full
+ * collection while the process is smaller than `roomyBytes`.
+ */
+export function limitGarbage(garbageBytes: number, roomyBytes: number): void {
+  tightBytes = roomyBytes;
   allowanceBytes = garbageBytes;
   setEnvironmentData(SETTING, garbageBytes);
   setFlagsFromString('--expose-gc');
@@ -38,14 +45,33 @@ export function noteBuffers(sizeBytes: number): void {
 
 export function collectIfDue(): void {
   notedBytes = 0;
-  const { external_memory: heldBytes, used_heap_size: heapBytes } = getHeapStatistics();
+  const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics();
+  const heldBytes = bufferBytes + heapBytes;
   liveBytes = Math.min(liveBytes, heldBytes);
   // A full collection takes time in proportion to the heap.
   const dueBytes = Math.max(allowanceBytes, heapBytes / 4);
-  if (heldBytes - liveBytes < dueBytes) return;
+  leftBytes = Math.min(leftBytes, heldBytes);
+  if (heldBytes - leftBytes < dueBytes / 2) return;
   collect ??= runInNewContext('gc') as Collect;
   collect({ type: 'minor' });
-  if (getHeapStatistics().external_memory - liveBytes < 0.75 * dueBytes) return;
+  leftBytes = usedBytes();
+  if (leftBytes - liveBytes < dueBytes / 2 || residentBytes() < tightBytes) return;
   collect();
-  liveBytes = getHeapStatistics().external_memory;
+  liveBytes = usedBytes();
+  leftBytes = liveBytes;
+}
+
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    // It opens a file, and the process may have run out of descriptors.
+    return Infinity;
+  }
+}
+
+/** JSON has large values as strings, on the heap. */
+function usedBytes(): number {
+  const statistics = getHeapStatistics();
+  return statistics.external_memory + statistics.used_heap_size;
 }

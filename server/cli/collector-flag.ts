@@ -23,6 +23,7 @@ import {
   RETURNED_BUFFER_BYTES_MIN,
   SMALL_HEAP_BYTES_MAX,
   SMALL_HEAP_GROWTH_PERCENT,
+  TIGHT_MEMORY_RATIO,
 } from './limits.ts';
 
 /** From glibc's malloc.h. */
@@ -35,7 +36,7 @@ export function setCollectorFlag({
 }: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');
   if (garbageBytes < Infinity) {
-    limitGarbage(garbageBytes);
+    limitGarbage(garbageBytes, TIGHT_MEMORY_RATIO * memoryLimitBytes);
     setInterval(collectIfDue, GARBAGE_LOOK_MS).unref();
   }
   if (memoryLimitBytes < 2 * MEMORY_LIMIT_BYTES_MIN) {

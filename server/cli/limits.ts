@@ -6,6 +6,9 @@ export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
 /** How often unused buffers are looked for: the network brings up to 10 MB in this time. */
 export const GARBAGE_LOOK_MS = 20;
 
+/** Below this part of the memory limit, unused buffers are not worth a full collection. */
+export const TIGHT_MEMORY_RATIO = 0.75;
+
 /** From this size on, a freed buffer goes back to the system. Those of sockets are smaller. */
 export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;
 

@@ -254,7 +254,7 @@ export class WatchCatchUp {
       if (watcher.state !== 'ready' || watcher.minRevision > upTo) continue;
       const events = this.#eventsFor(watcher, place, variants);
       if (events.length > 0) {
-        if (watcher.owner.isFull()) {
+        if (watcher.owner.isFull(events)) {
           this.#leaveReady(watcher);
           watcher.state = 'blocked';
           watcher.owner.block(watcher);

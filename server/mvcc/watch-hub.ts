@@ -288,7 +288,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
       variants[watcher.flags] = all;
       const events = eventsFrom(all, watcher.minRevision);
       if (events.length > 0) {
-        if (watcher.owner.isFull()) {
+        if (watcher.owner.isFull(events)) {
           this.#setAside(watcher, (events[0] as WatchEvent).modRevision);
           continue;
         }

@@ -162,8 +162,8 @@ export class WatchStream implements WatcherOwner {
     this.#host.forget(this);
   }
 
-  isFull(): boolean {
-    return this.#sink.isFull();
+  isFull(events?: readonly WatchEvent[]): boolean {
+    return this.#sink.isFull(events);
   }
 
   /** For the hub: events of a watcher. */

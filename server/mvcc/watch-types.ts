@@ -74,6 +74,6 @@ export interface WatchResponse {
  */
 export interface WatchSink {
   /** True when enough responses wait; `WatchStream.drained` tells that this is over. */
-  isFull(): boolean;
+  isFull(events?: readonly WatchEvent[]): boolean;
   send(response: WatchResponse): void;
 }

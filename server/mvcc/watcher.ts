@@ -38,7 +38,7 @@ export interface WatcherOwner {
   /** Its watchers that are in step with the store; they count themselves. */
   syncedCount: number;
   /** True when the stream's sink takes no events now. */
-  isFull(): boolean;
+  isFull(events?: readonly WatchEvent[]): boolean;
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
   /** Ends the watcher: what it still has to see is gone. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;

@@ -12,10 +12,10 @@ import {
 import type { Identity } from '../auth/types.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
-import type { WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
+import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
-import { WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';
+import { SHARED_EVENTS_BYTES_MAX, WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import type { WatchShare } from './tenants/watch-share.ts';
@@ -64,6 +64,7 @@ class WatchCall implements BidiListener, WatchSink {
   readonly #stopProgress: () => void;
   #share: WatchShare | undefined = undefined;
   #isFull = false;
+  #awaitsRoom = false;
   /** Answers to requests that were sent since the call is full. */
   #unreadCount = 0;
   /** What waits because a test holds this stream. */
@@ -112,8 +113,22 @@ class WatchCall implements BidiListener, WatchSink {
 
   // ---- the hub's side
 
-  isFull(): boolean {
-    return this.#isFull || this.#held !== undefined;
+  /** Each stream gets its own copy of large events, so many of them take turns. */
+  isFull(events?: readonly WatchEvent[]): boolean {
+    if (this.#isFull || this.#awaitsRoom || this.#held !== undefined) return true;
+    if (events === undefined || !this.#call.isCrowded || !areLarge(events)) return false;
+    this.#awaitsRoom = true;
+    this.#call.awaitRoom(this);
+    return true;
+  }
+
+  get finished(): boolean {
+    return this.#call.finished;
+  }
+
+  onRoom(): void {
+    this.#awaitsRoom = false;
+    this.#stream.drained();
   }
 
   send(response: WatchResponse): void {
@@ -210,4 +225,13 @@ class WatchCall implements BidiListener, WatchSink {
     this.#stream.close();
     this.#share?.update();
   }
+}
+
+function areLarge(events: readonly WatchEvent[]): boolean {
+  let sizeBytes = 0;
+  for (const { kv, prevKv } of events) {
+    sizeBytes += kv.length + (prevKv?.length ?? 0);
+    if (sizeBytes > SHARED_EVENTS_BYTES_MAX) return true;
+  }
+  return false;
 }

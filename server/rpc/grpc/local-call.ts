@@ -47,6 +47,7 @@ export class LocalCall implements ServerStream, CallHost {
   /** A message that comes in pieces. */
   #gathered: Uint8Array = EMPTY_BYTES;
   #gatheredBytes = 0;
+  #gatheredHeldBytes = 0;
 
   constructor(server: SessionServer, keeper: LocalCallKeeper, peer: GrpcPeer, caller: LocalCaller) {
     this.#server = server;
@@ -84,6 +85,7 @@ export class LocalCall implements ServerStream, CallHost {
     if (this.closed) return;
     this.closed = true;
     this.disconnected = true;
+    this.#holdGathered(0);
     this.#call?.onAborted(ErrorCode.cancel);
     this.taken();
   }
@@ -124,6 +126,7 @@ export class LocalCall implements ServerStream, CallHost {
     if (this.#gatheredBytes < this.#gathered.length) return true;
     const message = this.#gathered;
     this.#gathered = EMPTY_BYTES;
+    this.#holdGathered(0);
     return this.#tell(message);
   }
 
@@ -205,6 +208,8 @@ export class LocalCall implements ServerStream, CallHost {
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void {
     this.#keeper.onLocalFinished(call);
     this.#server.onCallFinished(call.asCall(), entry, status);
+    // It refers to the rows of its answer, which the caller may take long to send.
+    if (call.kind === 'unary') this.#call = undefined;
   }
 
   #tell(bytes: Uint8Array): boolean {
@@ -220,12 +225,22 @@ export class LocalCall implements ServerStream, CallHost {
   #finish(status: GrpcStatusCode, message: string): void {
     if (this.closed) return;
     this.closed = true;
+    this.#holdGathered(0);
     this.#caller.onEnd(status, message);
   }
 
   #gather(sizeBytes: number): void {
+    // Its rows are in memory until the copy is complete.
+    this.#holdGathered(2 * sizeBytes);
     this.#gathered = Buffer.allocUnsafe(sizeBytes);
     this.#gatheredBytes = 0;
+  }
+
+  #holdGathered(sizeBytes: number): void {
+    if (sizeBytes === this.#gatheredHeldBytes) return;
+    this.room.hold(sizeBytes - this.#gatheredHeldBytes);
+    this.#gatheredHeldBytes = sizeBytes;
+    if (this.closed) this.#server.room.admit();
   }
 
   /** One piece in each turn, as a connection takes them. */

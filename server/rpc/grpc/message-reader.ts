@@ -5,6 +5,7 @@
 //   body:  | flag 1 | length 4, big-endian | message | flag | length | message ...
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { ASSEMBLY_START_BYTES, MESSAGE_PREFIX_BYTES } from './limits.ts';
 
 /** What one call of `next` came to. */
@@ -97,6 +98,7 @@ export class MessageReader {
 
   #grow(neededBytes: number): void {
     const doubled = Math.max(ASSEMBLY_START_BYTES, this.#gathered.length * 2, neededBytes);
+    noteBuffers(doubled);
     const larger = new Uint8Array(Math.min(doubled, this.lengthBytes));
     larger.set(this.#gathered.subarray(0, this.#gatheredBytes));
     this.#gathered = larger;

@@ -10,6 +10,7 @@ import { BODY_EVICTED, type HeldBody } from '../../../lib/base/body-budget.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../../lib/base/errors.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
@@ -103,6 +104,10 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
 
   get hasRoom(): boolean {
     return this.host.room.hasRoom;
+  }
+
+  get isCrowded(): boolean {
+    return this.host.room.isCrowded;
   }
 
   charge(account: CallAccount, cost: number): void {
@@ -402,6 +407,7 @@ export function encodeMessage<T>(
   value: T,
   sizeBytes: number = encoder.sizeBytes(value),
 ): Uint8Array {
+  noteBuffers(sizeBytes);
   const bytes = Buffer.allocUnsafe(sizeBytes);
   encoder.write(value, bytes, 0);
   return bytes;

@@ -77,6 +77,8 @@ export interface GrpcCall {
    * read enough; reads that have not begun cost nothing meanwhile.
    */
   readonly hasRoom: boolean;
+  /** So much is unread that large events of watchers wait for room too. */
+  readonly isCrowded?: boolean;
   awaitRoom(waiter: RoomWaiter): void;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;

@@ -2,7 +2,7 @@
 // and no single read of the store grows with their number. Method: a member with more such values
 // than its largest response holds. test/robustness/memory measures the memory itself.
 
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import {
   compareRange,
   compareValue,
@@ -100,4 +100,19 @@ it('counts previous values, and ends only the watchers whose revision does not f
   expect(await refused).toContain("too large for this member's memory limit");
   expect((await plain)[0]).toHaveLength(KEYS.length - 10);
   expect((await few)[0]?.map(({ prevKv }) => wholeKey(prevKv))).toEqual(KEYS.slice(10, 14));
+});
+
+it('serves many streams one large event in turns, and drops none', async () => {
+  const clients = KEYS.map(() => new EtcdClient({ endpoints: [member.endpoint], ...PATIENT }));
+  onTestFinished(() => {
+    for (const each of clients) each.close();
+  });
+  await client.kv.put('k01', bytesOf('k01'));
+  const watchers = clients.map(({ watches }) => watches.open('k01', { prevKv: true }));
+  await Promise.all(watchers.map((watcher) => watcher.whenCreated()));
+  await client.kv.put('k01', bytesOf('k01'));
+  for (const watcher of watchers) {
+    const { value } = await watcher[Symbol.asyncIterator]().next();
+    expect(wholeKey(value?.events[0]?.prevKv)).toBe('k01');
+  }
 });
