@@ -12,7 +12,6 @@ import { runDamagedDisks } from './damaged-disks.ts';
 import { runFailover } from './failover.ts';
 import { runHungDisks } from './hung-disks.ts';
 import { runLeases } from './leases.ts';
-import { runManual } from './manual.ts';
 import { runMembership } from './membership.ts';
 import { runMixed, runSwap } from './mixed.ts';
 import { runPartitions } from './partitions.ts';
@@ -20,17 +19,13 @@ import { runQueues } from './queues.ts';
 import { runQuotas } from './quotas.ts';
 import { runReads } from './reads.ts';
 import { runRecovery } from './recovery.ts';
-import { runService } from './service.ts';
 import { runUsers } from './users.ts';
 import { runV2 } from './v2.ts';
 
 type Part = readonly [name: string, run: (tally: Tally) => Promise<void>];
 
-/** One measures pauses of milliseconds, and the other's builds would disturb its neighbours. */
-const ALONE: readonly Part[] = [
-  ['failover', runFailover],
-  ['service', runService],
-];
+/** It measures pauses of milliseconds. */
+const ALONE: readonly Part[] = [['failover', runFailover]];
 /** These mostly wait, for elections and leases: lanes of one part after the other, side by side. */
 const LANES: readonly (readonly Part[])[] = [
   [
@@ -53,7 +48,6 @@ const LANES: readonly (readonly Part[])[] = [
     ['partitions', runPartitions],
     ['v2', runV2],
     ['archive', runArchive],
-    ['manual', runManual],
   ],
 ];
 

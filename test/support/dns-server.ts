@@ -30,9 +30,9 @@ export class DnsServer {
     });
   }
 
-  static async start(): Promise<DnsServer> {
+  static async start(host = '127.0.0.1', port = 0): Promise<DnsServer> {
     const socket = createSocket('udp4');
-    await new Promise<void>((done) => socket.bind(0, '127.0.0.1', done));
+    await new Promise<void>((done) => socket.bind(port, host, done));
     return new DnsServer(socket);
   }
 

@@ -16,6 +16,7 @@ import type { EtcdCluster } from '../../../operator/api/etcd-cluster.ts';
 import { type EtcdUser, validateUser } from '../../../operator/api/etcd-user.ts';
 import type { Schema } from '../../../operator/api/schema.ts';
 import { problemsText, validateCluster } from '../../../operator/api/validation.ts';
+import { manualBlocks, maybeSpecPart, placeOf } from '../../docs/blocks.ts';
 
 const FOLDER = join(import.meta.dirname, '../../../manifests/samples');
 const PAGES = join(import.meta.dirname, '../../../docs/operator');
@@ -80,4 +81,14 @@ it.each([
   const objects = objectsOf(page);
   expect(objects).not.toEqual([]);
   for (const object of objects) expect(problemsOf(object)).toBe('');
+});
+
+it('accepts every part of a resource that the manual shows or patches', () => {
+  for (const block of manualBlocks()) {
+    for (const part of loadAll(maybeSpecPart(block) ?? '')) {
+      // In a patch, null removes a field.
+      const fields = JSON.parse(JSON.stringify(part), (_, value) => value ?? undefined);
+      expect(problemsOf({ ...HEAD, ...fields }), placeOf(block)).toBe('');
+    }
+  }
 });

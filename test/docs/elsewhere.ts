@@ -1,0 +1,54 @@
+// The blocks of the manual that no procedure of this folder follows: a page, words that identify
+// one block of it, and where it runs or why it cannot.
+
+export type Listed = readonly [page: string, words: string, reason: string];
+
+const operator = (page: string, reason: string, ...words: string[]): Listed[] =>
+  words.map((each) => [`docs/operator/${page}.md`, each, reason]);
+
+const KUBELET = 'needs a real kubelet or Service, which operator.ts lacks';
+const FAULT = 'needs a fault that operator.ts does not produce';
+
+/** Another test runs these, or the same commands. */
+export const RUN_ELSEWHERE: readonly Listed[] = [
+  ['README.md', 'npm test', '.ci/run'],
+  ['docs/console.md', '"prefix"', 'test/docs/blocks.test.ts'],
+  ['docs/package.md', 'npm pack', 'test/package'],
+  ...operator('install', 'test/kubernetes/shipped/day-two.ts', 'kubectl delete etcdclusters'),
+  ...operator('upgrading', 'test/kubernetes/shipped/roll-back.ts', 'rollout status', 'roll-back'),
+];
+
+export const NOT_RUN: readonly Listed[] = [
+  ['docs/performance.md', 'npm run bench', 'needs an idle machine for an hour'],
+  ['docs/releasing.md', 'npm run release', 'rewrites the version in the sources'],
+  ['docs/s3.md', '"Rules"', 'settings of an Amazon S3 bucket; only parsed'],
+  ...operator('install', 'needs Docker', 'docker build', 'kind:up'),
+  ...operator('install', "needs the reader's own cluster", 'KUBECONFIG='),
+  ...operator('platforms', 'needs Argo CD', 'argocd-cm'),
+  ...operator('platforms', 'needs OpenShift', 'oc adm'),
+  ['docs/dashboards/README.md', 'helm upgrade', 'needs the Prometheus operator'],
+  ...operator('backup', KUBELET, 'port-forward'),
+  ...operator('first-cluster', KUBELET, 'kubectl exec'),
+  ...operator('kubectl', KUBELET, 'logs main', 'console main'),
+  ...operator('tls', KUBELET, 'for file in'),
+  ...operator(
+    'troubleshooting',
+    KUBELET,
+    'logs deployment',
+    'logs -l',
+    'kubectl exec',
+    'port-forward',
+  ),
+  ...operator(
+    'install',
+    'needs Helm; test/kubernetes/helm.ts installs both charts',
+    'helm install',
+  ),
+  ...operator('monitoring', 'needs Helm; test/charts renders the alerts', 'helm template'),
+  ...operator('kubectl', "installs into the machine's own npm", 'npm install --global'),
+  ...operator('capacity', 'needs a second pool of nodes', 'rolloutAfter'),
+  ...operator('recovery', FAULT, 'recover-quorum'),
+  ...operator('failures', FAULT, 'vouched-for'),
+  ...operator('troubleshooting', FAULT, 'finalizers'),
+  ...operator('restore', 'alternatives that exclude each other', '--abort'),
+];

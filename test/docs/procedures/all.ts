@@ -1,0 +1,19 @@
+// Every procedure of the manual.
+import type { Procedure } from '../site.ts';
+import { BACKUPS } from './backups.ts';
+import { FIRST_STEPS } from './first-steps.ts';
+import { MIGRATIONS } from './migrations.ts';
+import { REPAIRS } from './repairs.ts';
+import { STARTS } from './starts.ts';
+import { UPGRADES } from './upgrades.ts';
+import { USERS } from './users.ts';
+
+export const PROCEDURES: readonly Procedure[] = [
+  ...BACKUPS,
+  ...UPGRADES,
+  ...MIGRATIONS,
+  ...REPAIRS,
+  ...STARTS,
+  ...USERS,
+  ...FIRST_STEPS,
+];

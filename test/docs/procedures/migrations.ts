@@ -1,0 +1,114 @@
+// From Go etcd and back: docs/migrate.md.
+import { strictEqual } from 'node:assert';
+import { dirname } from 'node:path';
+import { debianEtcd } from '../../cluster/test-cluster.ts';
+import { until } from '../../kubernetes/until.ts';
+import { type Block, block } from '../blocks.ts';
+import { Cluster } from '../cluster.ts';
+import type { Machine } from '../machine.ts';
+import type { Procedure, Site } from '../site.ts';
+
+const PAGE = 'docs/migrate.md';
+const IN_PLACE = {
+  check: block(PAGE, 'etcdutl check'),
+  swap: block(PAGE, '# the old program'),
+  to36: block(PAGE, 'downgrade enable 3.6'),
+  to35: block(PAGE, 'downgrade enable 3.5'),
+  back: block(PAGE, 'swap-back'),
+};
+const REPLACE = block(PAGE, 'member add new1');
+const MIRROR = {
+  copy: block('docs/operator/migration.md', 'make-mirror'),
+  count: block('docs/operator/migration.md', '--count-only'),
+};
+const FLAGS = block('docs/operations.md', '--initial-cluster-state new')
+  .text.replace('etcd ', '')
+  .trim();
+const prepare = async (): Promise<string> => dirname(await debianEtcd());
+
+export const MIGRATIONS: readonly Procedure[] = [
+  { name: 'swap', isCluster: true, blocks: IN_PLACE, prepare, run: inPlace },
+  { name: 'replace', isCluster: true, blocks: { REPLACE }, prepare, run: byReplacing },
+  { name: 'mirror', blocks: MIRROR, prepare, run: mirror },
+];
+
+function useServer(machine: Machine, folder: string): Promise<string> {
+  return machine.sh(`ln -sf '${folder}/etcd' /usr/local/bin/etcd`);
+}
+
+function startGo(site: Site, go: string): Promise<Cluster> {
+  return Cluster.start(site, {
+    start: async (machine) => {
+      await useServer(machine, go);
+      await machine.type(`etcd ${machine.own(FLAGS)}`);
+    },
+  });
+}
+
+async function inPlace(site: Site, go: string): Promise<void> {
+  const cluster = await startGo(site, go);
+  const { first } = cluster;
+  const swapAll = async (commands: Block, folder: string): Promise<void> => {
+    for (const machine of cluster.members) {
+      await useServer(machine, folder);
+      await machine.follow(commands, (output) => cluster.checkHashes(output), { '...': FLAGS });
+      strictEqual(machine.log.includes('etcd-ts-version'), folder !== go);
+    }
+  };
+  const restartAll = async (flag: string): Promise<void> => {
+    for (const machine of cluster.members) {
+      await machine.sh('systemctl stop etcd');
+      await machine.type(`etcd ${machine.own(FLAGS)} ${flag}`);
+    }
+  };
+  const hasVersion = (version: string) => (): Promise<unknown> =>
+    cluster.each(async (machine) => {
+      const tls = site.isSecure ? '--cacert ca.crt --cert root.crt --key root.key' : '';
+      const answer = await machine.type(`curl -fsS ${tls} http://${machine.endpoint}/version`);
+      strictEqual(JSON.parse(answer).etcdcluster, version);
+    });
+
+  await first.sh('cp docs/examples/infra1.yaml /etc/etcd/config.yaml');
+  await first.follow(IN_PLACE.check, /InitialCorruptCheck/);
+  await swapAll(IN_PLACE.swap, '/opt/etcd-ts/bin');
+  await restartAll('');
+  await until('the cluster version rises', hasVersion('3.7.0'));
+  await first.follow(IN_PLACE.to36, hasVersion('3.6.0'));
+  await restartAll('--cluster-version-max 3.6');
+  await first.follow(IN_PLACE.to35, hasVersion('3.5.0'));
+  await swapAll(IN_PLACE.back, go);
+}
+
+async function byReplacing(site: Site, go: string): Promise<void> {
+  const cluster = await startGo(site, go);
+  const [old, ...others] = cluster.members;
+  const added = await cluster.machine(11);
+  const isReplaced = (output: string): Promise<void> => {
+    cluster.members = [...others, added];
+    return cluster.checkHashes(output, 4);
+  };
+  await added.follow(REPLACE, isReplaced, {
+    '<id of new1>': () => cluster.id(added),
+    '<id of infra1>': await cluster.id(old),
+    '<leader>': async () => (await cluster.leader()).endpoint,
+  });
+}
+
+async function mirror(site: Site, go: string): Promise<void> {
+  const old = await startGo(site, go);
+  const machine = await site.machine(5);
+  await machine.sh('cat >> /etc/hosts', '10.0.0.1 old\n127.0.0.1 main-client.default.svc\n');
+  await machine.type('etcd');
+  const hasAllKeys = async (): Promise<void> => {
+    await old.check();
+    await old.stopWriting();
+    const digest = "etcdctl get --prefix '' | sha256sum";
+    await until(
+      'the copy',
+      async () => (await machine.sh(digest)) === (await old.first.sh(digest)),
+    );
+  };
+  // It keeps its terminal.
+  await machine.follow(MIRROR.copy, hasAllKeys, { 'svc:2379': 'svc:2379 &' });
+  await machine.follow(MIRROR.count, /("Count" : [1-9]\d*\n).*\1/s);
+}
