@@ -23,6 +23,7 @@ const SUITES: Readonly<Record<string, readonly [about: string, ...Command[]]>> =
   memory: ['members under the limit of a cgroup', BUILD, script('robustness/memory/run')],
   smoke: ['the server on another Node, given as a path', BUILD, script('robustness/smoke')],
   cluster: ["clusters of processes, also with Debian's etcd", BUILD, script('cluster/run')],
+  manual: ["the manual's commands, as printed", BUILD, script('docs/run')],
   client: ['the client while its endpoints are killed', BUILD, script('client/kills/run')],
   testing: ['etcd-ts/testing in test runners and runtimes', BUILD, script('server/testing/run')],
   console: ['the console in Chromium', BUILD, script('console/run')],
