@@ -89,7 +89,7 @@ export class Workload {
     });
     const all = Array.from({ length: this.#keyCount }, (_, n) => bytesOf(n));
     const sorted = await patiently(() =>
-      kv.get('/data/', { ...PREFIX, sortTarget: 'value', limit: 1 }),
+      kv.get('/data/', { ...PREFIX, sortTarget: 'value', sortOrder: 'ascend', limit: 1 }),
     );
     ok(all.sort(Buffer.compare)[0]?.equals(sorted.kvs[0]?.value ?? NOISE));
     const compare = [compareRange(compareValue('/data/', '!=', ''), PREFIX)];
