@@ -33,8 +33,10 @@ export interface MemoryBudget {
   readonly proposalBytes: number;
   /** Entries on their way to one follower. */
   readonly inflightBytes: number;
-  /** Log that is not in the archive yet; as much again for an upload. */
+  /** Log that is not in the archive yet. */
   readonly archiveBytes: number;
+  /** Parts of a file on their way to S3. */
+  readonly uploadBytes: number;
   readonly auditBytes: number;
   /** Buffers that wait for the garbage collector; Infinity where V8's own bound is small enough. */
   readonly garbageBytes: number;
@@ -56,7 +58,8 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
     answerBytes: Math.floor(48 * MIB + (share(1) - MEMORY_LIMIT_BYTES_MIN) / 2),
     proposalBytes: share(8),
     inflightBytes: Math.min(256 * MIB, share(32)),
-    archiveBytes: Math.min(64 * MIB, share(16)),
+    archiveBytes: Math.min(64 * MIB, share(8) - 16 * MIB),
+    uploadBytes: Math.min(48 * MIB, share(16)),
     auditBytes: Math.min(8 * MIB, share(128)),
     garbageBytes: limitBytes > ROOMY_LIMIT_BYTES ? Infinity : share(16),
     threadCount: share(MEMORY_LIMIT_BYTES_MIN),

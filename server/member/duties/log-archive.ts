@@ -61,10 +61,10 @@ export async function startArchive(
   logger: Logger,
 ): Promise<Archiver> {
   const { registry, book } = parts;
-  const { archiveBytes, limitBytes } = findMemoryBudget(parts.config);
+  const { archiveBytes, uploadBytes, limitBytes } = findMemoryBudget(parts.config);
   const archiver = new Archiver(
     {
-      bucket: await openBucket(archive.url, { ...archive.s3, bufferBytes: archiveBytes }),
+      bucket: await openBucket(archive.url, { ...archive.s3, bufferBytes: uploadBytes }),
       writer: { clusterId: book.clusterId, memberId: book.localId },
       member: archivedMember(parts),
       verifier: archive.isVerified ? openVerifier(parts, archive) : undefined,

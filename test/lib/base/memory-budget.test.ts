@@ -22,7 +22,11 @@ it.each([256, 300, 512, 1023, 1024, 4096, 65_536])(
     const sum = Object.values(others).reduce((a, b) => a + b, 2 * flushBytes);
     expect(sum).toBeLessThan(limitBytes / 2);
     const buffers =
-      more.proposalBytes + more.inflightBytes + 2 * (more.archiveBytes + more.auditBytes);
+      more.proposalBytes +
+      more.inflightBytes +
+      more.archiveBytes +
+      more.uploadBytes +
+      2 * more.auditBytes;
     expect(buffers).toBeLessThan(limitBytes / 3);
     expect(more.answerBytes).toBeLessThan(limitBytes / 2);
   },
