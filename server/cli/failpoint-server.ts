@@ -7,6 +7,7 @@ import { FAILPOINTS, type Failpoint } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { StartError } from '../host/start-error.ts';
 import { FAILPOINT_TERMS_BYTES_MAX } from './limits.ts';
 
 /** What a lone member of etcd 3.5 passes. */
@@ -22,7 +23,13 @@ export function openFailpointServer(
   address: string,
   initial: string,
   logger: Logger,
+  isRemoteAllowed: boolean = false,
 ): Promise<Server> {
+  const portAt = address.lastIndexOf(':');
+  const host = hostToListenOn(address.slice(0, Math.max(portAt, 0)), isRemoteAllowed);
+  logger.warn('GOFAIL_HTTP is set: anyone who reaches this address can crash the member', {
+    address,
+  });
   for (const part of initial.split(';')) {
     const separator = part.indexOf('=');
     const point = maybeFailpoint(part.slice(0, separator));
@@ -34,13 +41,20 @@ export function openFailpointServer(
       response.end(`${messageOf(error)}\n`);
     });
   });
-  const separator = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen(Number(address.slice(separator + 1)), address.slice(0, separator), () =>
-      resolve(server),
-    );
+    server.listen(Number(address.slice(portAt + 1)), host, () => resolve(server));
   });
+}
+
+/** The port has no authentication. */
+function hostToListenOn(given: string, isRemoteAllowed: boolean): string {
+  const host = given.replace(/^\[(.*)\]$/, '$1');
+  if (isRemoteAllowed || /^(?:localhost|::1|127(?:\.\d+){3})$/.test(host)) return host;
+  if (host === '') return '127.0.0.1';
+  throw new StartError(
+    `GOFAIL_HTTP names ${host}, which is not a loopback address; set GOFAIL_HTTP_ALLOW_REMOTE=1 to allow it`,
+  );
 }
 
 async function answer(

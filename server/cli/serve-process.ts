@@ -34,7 +34,12 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
   const failpoints = process.env['GOFAIL_HTTP'] ?? '';
   if (failpoints !== '') {
     const initial = process.env['GOFAIL_FAILPOINTS'] ?? '';
-    await openFailpointServer(failpoints, initial, logging.logger('cli/failpoint-server.ts'));
+    await openFailpointServer(
+      failpoints,
+      initial,
+      logging.logger('cli/failpoint-server.ts'),
+      process.env['GOFAIL_HTTP_ALLOW_REMOTE'] === '1',
+    );
   }
   await checkListeners(config);
   for (const problem of checkCertificates(config)) logger.warn(problem);
