@@ -29,6 +29,7 @@ import { LeaderSearch } from './leader-search.ts';
 import { RETRY_COUNT_MAX, RETRY_JITTER_RATIO, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from './limits.ts';
 import type { CallOptions, Method } from './method.ts';
 import { CALL_OPTIONS } from './option-shapes.ts';
+import { waitOutRefusal } from './refusals.ts';
 import type { MonitoredCall } from './stall-monitor.ts';
 import type { TokenSource } from './token.ts';
 import { within } from './within.ts';
@@ -105,6 +106,7 @@ export class Caller {
             countAttempt(trace, endpoint);
             return await connection.unary(method, request, context);
           } catch (error) {
+            if (await waitOutRefusal(error, attempt, deadlineMs, options.signal)) continue;
             if (!this.#isTokenStale(error, context) || !mayRenewToken(error, attempt)) throw error;
           }
           await this.#pause(attempt, deadlineMs, options.signal);
@@ -172,6 +174,7 @@ export class Caller {
         const failure = toCallFailure(error);
         const isStale = this.reportStreamFailure(stream.connection, failure, options);
         if (hasBegun) throw failure;
+        if (await waitOutRefusal(failure, count, deadlineMs, options.signal)) continue;
         if (
           !search?.retries(failure, stream.connection) &&
           !this.#mayReopen(failure, isStale, count)
@@ -262,6 +265,8 @@ export class Caller {
           tokenRenewed = true;
           continue;
         }
+        this.pool.stalls.delete(monitored);
+        if (await waitOutRefusal(failure, count, deadlineMs, signal)) continue;
         const needsVoter = this.#needsVoter(failure);
         if (isUnavailable(failure) || needsVoter) this.pool.suspect(connection);
         const again =

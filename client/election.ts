@@ -6,6 +6,7 @@ import { GrpcStatus } from '../lib/base/errors.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type { RangeResponse, ResponseHeader } from '../lib/proto/gen/rpc.ts';
 import { BYTES, check, checkOptions, FUNCTION, SESSION, STRING } from './arguments.ts';
+import { stampOf } from './await-change.ts';
 import { ClientError } from './client-error.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate, putOp } from './op.ts';
@@ -21,8 +22,9 @@ import {
   type WaitOptions,
   waitForFront,
 } from './queue-key.ts';
+import { isRateRefusal } from './refusals.ts';
 import type { Session } from './session.ts';
-import { isCompaction } from './watch.ts';
+import { needsRead } from './watch.ts';
 
 /** A leadership as it can be handed to another process. */
 export interface LeaderKey {
@@ -199,7 +201,13 @@ export class Election {
     this.#leader = undefined;
     this.#ownership?.end();
     if (leader === undefined) return;
-    this.#header = (await leavePlace(this.#session, leader, options)).header;
+    try {
+      this.#header = (await leavePlace(this.#session, leader, options)).header;
+    } catch (error) {
+      // The key is still there, and the caller may resign again.
+      if (isRateRefusal(error)) this.#leader ??= leader;
+      throw error;
+    }
   }
 
   #withdraw(): Promise<void> {
@@ -236,6 +244,16 @@ export class Election {
    */
   async *observe(options: WaitOptions = {}): AsyncGenerator<RangeResponse, void, undefined> {
     checkOptions(options, WAIT_OPTIONS);
+    let seen = '';
+    for await (const response of this.#leaders(options)) {
+      const stamp = stampOf(response.kvs[0]);
+      if (stamp !== seen) yield response;
+      seen = stamp;
+    }
+  }
+
+  /** Repeats the current leader whenever it has to read it again. */
+  async *#leaders(options: WaitOptions): AsyncGenerator<RangeResponse, void, undefined> {
     while (options.signal?.aborted !== true) {
       const current = await this.#front(options);
       try {
@@ -250,7 +268,7 @@ export class Election {
           options,
         );
       } catch (error) {
-        if (!isCompaction(error)) throw error;
+        if (!needsRead(error)) throw error;
       }
     }
   }
@@ -261,7 +279,7 @@ export class Election {
     startRevision: number,
     options: WaitOptions,
   ): AsyncGenerator<RangeResponse, void, undefined> {
-    const watcher = this.#session.client.watches.open(leader.key, {
+    const watcher = this.#session.client.watches.follow(leader.key, {
       ...options,
       startRevision,
     });
@@ -275,7 +293,7 @@ export class Election {
 
   /** Waits for a first candidate. */
   async #nextCandidate(empty: RangeResponse, options: WaitOptions): Promise<KeyValue | undefined> {
-    const watcher = this.#session.client.watches.open(this.#prefix, {
+    const watcher = this.#session.client.watches.follow(this.#prefix, {
       ...options,
       prefix: true,
       startRevision: (empty.header?.revision ?? 0) + 1,

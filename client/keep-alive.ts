@@ -65,6 +65,8 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   readonly id: bigint;
   /** Resolves when the keeper ends, with the failure when the lease was lost. */
   readonly done: Promise<CallFailure | undefined>;
+  /** @internal Set when its stream breaks, as it does when the cluster is restored. */
+  wasInterrupted = false;
   readonly #send: (keeper: LeaseKeeper) => void;
   readonly #release: (keeper: LeaseKeeper) => void;
   #resolveDone: (failure: CallFailure | undefined) => void;
@@ -249,6 +251,9 @@ export class KeepAliveStream {
       if (failure !== undefined && !isPassing(failure)) {
         this.#failAll(failure);
         return;
+      }
+      for (const keepers of this.#keepers.values()) {
+        for (const keeper of keepers) keeper.wasInterrupted = true;
       }
       await wait(KEEP_ALIVE_RECONNECT_MS, undefined, { signal }).catch(ignore);
     }

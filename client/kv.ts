@@ -1,5 +1,6 @@
 // Owns reading and writing keys.
 
+import { isEtcdError } from '../lib/base/errors.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import {
   type CompactionResponse,
@@ -40,7 +41,7 @@ import { type Codec, decodeValue, exactText, jsonCodec, jsonText } from './codec
 import type { KeySpace } from './key-space.ts';
 import { LeaderSearch } from './leader-search.ts';
 import type { Leases } from './lease.ts';
-import { LIST_PAGE_KEYS } from './limits.ts';
+import { LIST_PAGE_KEYS, RETRY_WAIT_MAX_MS } from './limits.ts';
 import { type BytesLike, type CallOptions, mapped, reading, writing } from './method.ts';
 import {
   compareValue,
@@ -57,6 +58,8 @@ import {
 import { GET_OPTIONS, VALUE_OPTIONS } from './option-shapes.ts';
 import { asBuffer } from './printable.ts';
 import { rangePages } from './range-pages.ts';
+import { despiteRateLimit, isRefusal } from './refusals.ts';
+import { within } from './within.ts';
 
 const SERVICE = '/etcdserverpb.KV';
 const RANGE = reading(`${SERVICE}/Range`, encodeRangeRequest, decodeRangeResponse);
@@ -204,10 +207,10 @@ export class Kv {
     const requestPut = putRequest(key, value, options);
     const { lease, call } = await this.#leaseFor(options);
     const success = [createRequestOp({ requestPut: { ...requestPut, lease } })];
-    const { succeeded } = await this.txn({ compare, success }, call);
-    // If this fails, the unused lease expires.
-    if (!succeeded && options.ttlSeconds)
-      await this.#leases.revoke(lease, call).catch(() => undefined);
+    const { succeeded } = await this.txn({ compare, success }, call).catch((error: unknown) =>
+      this.#failWrite(error, lease, options),
+    );
+    if (!succeeded && options.ttlSeconds) await this.#dropLease(lease, options);
     return succeeded;
   }
 
@@ -294,10 +297,32 @@ export class Kv {
     const request = putRequest(key, value, options);
     if (!options.ttlSeconds) return this.#caller.unary(this.#methods.put, request, options);
     const { lease, call } = await this.#leaseFor(options);
-    return this.#caller.unary(this.#methods.put, { ...request, lease }, call);
+    return this.#caller
+      .unary(this.#methods.put, { ...request, lease }, call)
+      .catch((error: unknown) => this.#failWrite(error, lease, options));
   }
 
-  /** The lease of a write, granted now for `ttlSeconds`, and the time that is left for the write. */
+  /** Keeps the lease of a write that may have taken effect, as one at the size quota can have. */
+  async #failWrite(error: unknown, lease: bigint, options: WriteOptions): Promise<never> {
+    const isUnused = isEtcdError(error) && isRefusal(error) && error.code !== 'noSpace';
+    if (options.ttlSeconds && isUnused) await this.#dropLease(lease, options);
+    throw error;
+  }
+
+  /** Under a rate limit it goes on in the background. If it fails, the lease expires. */
+  async #dropLease(lease: bigint, { token }: CallOptions): Promise<void> {
+    const call = token === undefined ? {} : { token };
+    const revoked = despiteRateLimit(call, () => this.#leases.revoke(lease, call));
+    await within(
+      revoked.catch(() => undefined),
+      undefined,
+      RETRY_WAIT_MAX_MS,
+    ).catch(() => undefined);
+  }
+
+  /**
+   * The lease of a write, granted now for `ttlSeconds`, and the time that is left for the write.
+   */
   async #leaseFor(options: WriteOptions): Promise<{ lease: bigint; call: CallOptions }> {
     if (!options.ttlSeconds) return { lease: options.lease ?? 0n, call: options };
     if (options.lease || options.ignoreLease) {

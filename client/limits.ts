@@ -24,6 +24,9 @@ export const RETRY_JITTER_RATIO = 0.1;
 /** A member that is back should be found soon, and one that is down not be hammered. */
 export const RETRY_WAIT_MAX_MS = 1_000;
 
+/** Released locks that a session remembers, in case a restore brings them back: about 1 MB. */
+export const RELEASED_KEYS_MAX = 10_000;
+
 /**
  * A member that vanished without a word must not hold a watch for ever. Servers refuse pings more
  * often than every 5 s.

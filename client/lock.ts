@@ -20,6 +20,7 @@ import {
   type WaitOptions,
   waitForFront,
 } from './queue-key.ts';
+import { isRateRefusal } from './refusals.ts';
 import type { Session } from './session.ts';
 
 /**
@@ -115,8 +116,8 @@ export class Mutex implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock, if held. When this throws, the session is orphaned and the lock expires.
-   * @example
+   * Releases the lock, if held. It waits for a rate limit; if `timeoutMs` ends that wait, the lock
+   * is still held. After any other failure the session is orphaned and the lock expires. @example
    * ```ts
    * await mutex.unlock({ timeoutMs: 2000 });
    * ```
@@ -127,7 +128,17 @@ export class Mutex implements AsyncDisposable {
     this.#place = undefined;
     if (place === undefined) return;
     this.#ownership?.end();
-    await leavePlace(this.#session, place, options).finally(place.endTurn);
+    try {
+      await leavePlace(this.#session, place, options);
+    } catch (error) {
+      if (isRateRefusal(error)) {
+        this.#place = place;
+        this.#ownership = new Ownership(this.#session, place);
+      }
+      throw error;
+    } finally {
+      if (this.#place === undefined) place.endTurn();
+    }
   }
 
   /** As `unlock`. */

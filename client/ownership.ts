@@ -1,5 +1,6 @@
 // Tells the holder of a lock or a leadership that it holds it no longer. A live session is not
 // enough: anyone may delete the holder's key, and the next contender then takes over.
+
 import { setMaxListeners } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import { GrpcStatus } from '../lib/base/errors.ts';
@@ -8,7 +9,7 @@ import type { EtcdClient } from './client.ts';
 import { ClientError } from './client-error.ts';
 import { RETRY_WAIT_MAX_MS } from './limits.ts';
 import type { Session } from './session.ts';
-import { isCompaction } from './watch.ts';
+import { needsRead } from './watch.ts';
 
 interface OwnedKey {
   readonly key: string;
@@ -61,12 +62,12 @@ async function untilDeleted(
         seen = current.header?.revision ?? 0;
       }
       const options = { signal, noPut: true, startRevision: seen + 1 };
-      for await (const { events } of client.watches.open(key, options)) {
+      for await (const { events } of client.watches.follow(key, options)) {
         if (events.length > 0) return true;
       }
       return false;
     } catch (error) {
-      if (isCompaction(error)) continue;
+      if (needsRead(error)) continue;
       await wait(RETRY_WAIT_MAX_MS, undefined, { signal }).catch(() => undefined);
     }
   }

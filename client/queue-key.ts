@@ -1,7 +1,7 @@
 // Owns the queue that locks and elections have in common: every contender has a key under a prefix,
 // named after its lease; the one whose key was created first is in front, and the others wait for
 // the key before theirs to go. etcd: client/v3/concurrency/key.go, mutex.go.
-import { GrpcStatus } from '../lib/base/errors.ts';
+
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type {
   RangeResponse,
@@ -12,11 +12,12 @@ import type {
 import { checkOptions } from './arguments.ts';
 import { awaitChange } from './await-change.ts';
 import type { EtcdClient } from './client.ts';
-import { canceled, deadlineExceeded, toCallFailure } from './client-error.ts';
+import { canceled, deadlineExceeded } from './client-error.ts';
 import { TIMER_MS_MAX } from './limits.ts';
 import type { CallOptions } from './method.ts';
 import { compareCreate, deleteOp, getOp, putOp } from './op.ts';
 import { WAIT_OPTIONS } from './option-shapes.ts';
+import { despiteRateLimit, isRateRefusal, isRefusal } from './refusals.ts';
 import type { Session } from './session.ts';
 
 /** Ends a wait with ClientError (canceled). */
@@ -55,15 +56,6 @@ export interface Place {
   readonly header: ResponseHeader | undefined;
 }
 
-/** Failures after which a write is known not to have taken effect. */
-const REFUSALS: ReadonlySet<number> = new Set([
-  GrpcStatus.invalidArgument,
-  GrpcStatus.notFound,
-  GrpcStatus.permissionDenied,
-  GrpcStatus.resourceExhausted,
-  GrpcStatus.unauthenticated,
-]);
-
 export function contenderKey(prefix: string, session: Session): string {
   // Go prints a signed number, and one queue must not hold two keys of one lease.
   return `${prefix}${session.leaseId.toString(16)}`;
@@ -92,17 +84,19 @@ export async function takePlace(
     success: [putOp(key, value, { lease: session.leaseId }), frontOp(prefix)],
     failure: [getOp(key), frontOp(prefix)],
   };
+  await session.released.forget(key);
   try {
     return placeOf(key, await session.client.kv.txn(txn, { idempotent: true }));
   } catch (error) {
-    if (!REFUSALS.has(toCallFailure(error).status)) session.orphan();
+    if (!isRefusal(error)) session.orphan();
     throw error;
   }
 }
 
 /**
  * Deletes the key if it is still this place: a delete that arrives late must not take the session's
- * next one. Orphans the session when it throws, so that the key expires.
+ * next one. After a rate refusal the place is kept. Any other failure orphans the session, so that
+ * the key expires.
  */
 export async function leavePlace(
   session: Session,
@@ -111,9 +105,12 @@ export async function leavePlace(
 ): Promise<TxnResponse> {
   const txn = { compare: [compareCreate(key, '=', createRevision)], success: [deleteOp(key)] };
   try {
-    return await session.client.kv.txn(txn, { ...options, idempotent: true });
+    const call = { ...options, idempotent: true };
+    const response = await despiteRateLimit(call, () => session.client.kv.txn(txn, call));
+    session.released.add(key, createRevision);
+    return response;
   } catch (error) {
-    session.orphan();
+    if (!isRateRefusal(error)) session.orphan();
     throw error;
   }
 }

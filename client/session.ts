@@ -10,6 +10,8 @@ import type { LeaseKeeper, LeasePromise } from './keep-alive.ts';
 import { SESSION_TTL_SECONDS } from './limits.ts';
 import type { CallOptions } from './method.ts';
 import { CALL_OPTIONS, SESSION_OPTIONS, WAIT_OPTIONS } from './option-shapes.ts';
+import { despiteRateLimit } from './refusals.ts';
+import { ReleasedKeys } from './released-keys.ts';
 import { Turns } from './turns.ts';
 
 /** The lease of a session (default: a new one). `signal` and `timeoutMs` apply to its grant. */
@@ -43,6 +45,8 @@ export class Session implements AsyncDisposable {
   readonly lost: AbortSignal;
   /** @internal */
   readonly turns: Turns = new Turns();
+  /** @internal */
+  readonly released: ReleasedKeys;
   readonly #keeper: LeaseKeeper;
 
   private constructor(client: EtcdClient, leaseId: bigint, granted?: LeasePromise) {
@@ -50,6 +54,7 @@ export class Session implements AsyncDisposable {
     this.leaseId = leaseId;
     this.#keeper = client.leases.keepAlive(leaseId, granted);
     this.done = this.#keeper.done;
+    this.released = new ReleasedKeys(client, this.#keeper);
     const losing = new AbortController();
     this.lost = losing.signal;
     setMaxListeners(0, this.lost);
@@ -97,7 +102,11 @@ export class Session implements AsyncDisposable {
   async release(key: string, options: CallOptions = {}): Promise<void> {
     check('key', key, BYTES);
     checkOptions(options, CALL_OPTIONS);
-    if (!this.lost.aborted) await this.client.kv.delete(key, options).catch(() => this.orphan());
+    if (this.lost.aborted) return;
+    // Nobody would learn of a rate refusal, so it is waited out even past the timeout.
+    await despiteRateLimit({ signal: this.lost }, () => this.client.kv.delete(key, options)).catch(
+      () => this.orphan(),
+    );
   }
 
   /**
@@ -122,7 +131,8 @@ export class Session implements AsyncDisposable {
   async close(options: CallOptions = {}): Promise<void> {
     checkOptions(options, CALL_OPTIONS);
     this.orphan();
-    await this.client.leases.revoke(this.leaseId, { ...options, idempotent: true });
+    const call = { ...options, idempotent: true };
+    await despiteRateLimit(call, () => this.client.leases.revoke(this.leaseId, call));
   }
 
   /** As `close`, but a lease that is gone already is no error. */

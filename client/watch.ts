@@ -110,6 +110,21 @@ export function isCompaction(error: unknown): boolean {
   return isEtcdError(reason) && reason.code === 'compacted';
 }
 
+/** Marks the options of `Watches.follow`. */
+const FOLLOWING: unique symbol = Symbol('following');
+
+/** Ends a watcher of `Watches.follow`. */
+export class WatchInterrupted extends ClientError {
+  constructor() {
+    super(GrpcStatus.aborted, 'the watch was interrupted');
+  }
+}
+
+/** True when a watch cannot vouch for what it has missed, so its keys have to be read again. */
+export function needsRead(error: unknown): boolean {
+  return error instanceof WatchInterrupted || isCompaction(error);
+}
+
 /** What the watchers of a client share. */
 interface WatchSource {
   readonly caller: Caller;
@@ -151,6 +166,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   #onDrained: (() => void) | undefined;
   #queuedBytes = 0;
   #needsOwnStream = false;
+  readonly #endsAfterInterruption: boolean;
+  #wasInterrupted = false;
   /** Where to go on after the stream breaks; 0 until the server said where it began. */
   #nextRevision: number;
   /** The first answer, which says that the server has the watch. */
@@ -164,6 +181,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     options: WatchOptions,
   ) {
     this.#space = space;
+    this.#endsAfterInterruption = FOLLOWING in options;
     this.#caller = caller;
     const request = createRequest(key, options);
     this.#request = space?.range(request) ?? request;
@@ -300,6 +318,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
       if (!isPassing(failure, { renewsToken, hasUser: this.#caller.tokens !== undefined })) {
         throw failure;
       }
+      this.#wasInterrupted = true;
       await wait(waitMs, undefined, { signal });
       waitMs = Math.min(waitMs * 2, RETRY_WAIT_MAX_MS);
     }
@@ -347,6 +366,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     if (response.canceled) return new WatchCanceledError(printable(response));
     const revision = response.header?.revision ?? 0;
     if (response.created) {
+      if (this.#endsAfterInterruption && this.#wasInterrupted) return new WatchInterrupted();
       if (this.#nextRevision === 0) this.#nextRevision = revision + 1;
       this.#createdBy ??= printable(response);
       this.#announce();
@@ -403,6 +423,16 @@ export class Watches {
   open(key: BytesLike, options: WatchOptions = {}): Watcher {
     checkOptions(options, WATCH_OPTIONS);
     return new Watcher(this.#source, key, options);
+  }
+
+  /**
+   * As `open`, but it throws WatchInterrupted once it has reconnected: the cluster may have been
+   * restored meanwhile, and its revisions then name other changes.
+   * @internal
+   */
+  follow(key: BytesLike, options: WatchOptions): Watcher {
+    const marked = { ...options, [FOLLOWING]: true };
+    return this.open(key, marked);
   }
 }
 

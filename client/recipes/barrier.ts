@@ -1,5 +1,6 @@
 // Owns barriers: one that holds processes until it is released, and one that lets a group begin and
 // end together. After ZooKeeper's recipes.
+
 import { EventType } from '../../lib/proto/gen/kv.ts';
 import { BYTES, CLIENT, check, INTEGER, SESSION, STRING } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
@@ -16,6 +17,7 @@ import {
   waitForFront,
 } from '../queue-key.ts';
 import type { Session } from '../session.ts';
+import { isCompaction, needsRead } from '../watch.ts';
 
 /**
  * Blocks processes while a key exists. Its methods throw as reads and writes do.
@@ -150,10 +152,27 @@ export class DoubleBarrier {
         getOp(this.#prefix, { prefix: true, countOnly: true }),
       ],
     });
-    let entered = responses[1]?.responseRange?.count ?? 0;
+    const count = responses[1]?.responseRange?.count ?? 0;
+    const revision = header?.revision ?? 0;
+    for (let isEntered = true; isEntered; ) {
+      try {
+        return await this.#countEntries(count, revision, options);
+      } catch (error) {
+        if (!needsRead(error)) throw error;
+        // A restore may have taken the entry back.
+        const { kvs } = await client.kv.get(this.#key, options);
+        isEntered = !isCompaction(error) && kvs[0]?.modRevision === revision;
+      }
+    }
+    await this.#enter(options);
+  }
+
+  async #countEntries(count: number, revision: number, options: WaitOptions): Promise<void> {
+    const { client } = this.#session;
+    let entered = count;
     if (entered >= this.#count) return;
-    const since = { ...options, prefix: true, startRevision: (header?.revision ?? 0) + 1 };
-    for await (const { events } of client.watches.open(this.#prefix, since)) {
+    const since = { ...options, prefix: true, startRevision: revision + 1 };
+    for await (const { events } of client.watches.follow(this.#prefix, since)) {
       for (const { type, kv } of events) {
         if (type === EventType.delete) entered--;
         else if (kv?.version === 1) entered++;

@@ -1,6 +1,7 @@
 // Owns a copy of the keys under a prefix: listed at one revision, kept up to date by a watch, and
 // listed again when the watch fell behind a compaction. After the informers of Kubernetes'
 // client-go.
+
 import { setTimeout as wait } from 'node:timers/promises';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { EventType, type KeyValue } from '../../lib/proto/gen/kv.ts';
@@ -14,6 +15,7 @@ import {
   NUMBER,
   OBJECT,
 } from '../arguments.ts';
+import { stampOf } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import { canceled, deadlineExceeded } from '../client-error.ts';
 import { type Codec, invalidValue } from '../codec.ts';
@@ -22,7 +24,7 @@ import { LIST_PAGE_KEYS, REQUEST_TIMEOUT_MS, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } 
 import type { CallOptions } from '../method.ts';
 import { CALL_OPTIONS, WAIT_OPTIONS } from '../option-shapes.ts';
 import { rangePages } from '../range-pages.ts';
-import { isCompaction, type Watcher } from '../watch.ts';
+import { isCompaction, type Watcher, WatchInterrupted } from '../watch.ts';
 import { within } from '../within.ts';
 import { IndexedMap, type Indexes } from './indexed-map.ts';
 
@@ -62,7 +64,7 @@ export class Informer<Value> implements AsyncDisposable {
   readonly #prefix: string;
   readonly #options: InformerOptions<Value>;
   readonly #map: IndexedMap<Value>;
-  readonly #modRevisions: Map<string, number> = new Map();
+  readonly #stamps: Map<string, string> = new Map();
   readonly #closing: AbortController = new AbortController();
   readonly #signal: AbortSignal;
   #running: Promise<void> | undefined = undefined;
@@ -187,7 +189,8 @@ export class Informer<Value> implements AsyncDisposable {
     for (let isListed = true; !signal.aborted; isListed = false) {
       try {
         if (!isListed) await this.#list();
-        await this.#watch();
+        do await this.#watch().catch(unlessInterrupted);
+        while (!signal.aborted && (await this.#isSameHistory()));
       } catch (error) {
         if (signal.aborted || isCompaction(error)) continue;
         this.#options.onError?.(error);
@@ -205,17 +208,28 @@ export class Informer<Value> implements AsyncDisposable {
       revision ||= header?.revision ?? 0;
       for (const kv of kvs) listed.set(utf8Text(kv.key), kv);
     }
-    const deleted = [...this.#modRevisions.keys()].filter((key) => !listed.has(key));
+    const deleted = [...this.#stamps.keys()].filter((key) => !listed.has(key));
     // Key by key: after a restore of the cluster a record may be older than the one here.
-    const changed = [...listed].filter(
-      ([key, kv]) => this.#modRevisions.get(key) !== kv.modRevision,
-    );
+    const changed = [...listed].filter(([key, kv]) => this.#stamps.get(key) !== stampOf(kv));
     this.#apply([...deleted.map((key): Change => [key, undefined]), ...changed], revision);
     this.#currentMs = askedMs;
   }
 
+  /** False when a restore has taken back changes that this copy has. It saves a new list. */
+  async #isSameHistory(): Promise<boolean> {
+    const newest = { prefix: true, sortTarget: 'mod', sortOrder: 'descend', limit: 1 } as const;
+    const call = { ...newest, revision: this.#revision, signal: this.#signal };
+    const then = await this.#client.kv.get(this.#prefix, call).catch(() => undefined);
+    if (then?.count !== this.#stamps.size) return false;
+    const [kv] = then.kvs;
+    if (kv === undefined) return true;
+    for (const stamp of this.#stamps.values())
+      if (Number.parseInt(stamp, 10) > kv.modRevision) return false;
+    return this.#stamps.get(utf8Text(kv.key)) === stampOf(kv);
+  }
+
   async #watch(): Promise<void> {
-    const watcher = this.#client.watches.open(this.#prefix, {
+    const watcher = this.#client.watches.follow(this.#prefix, {
       prefix: true,
       startRevision: this.#revision + 1,
       progressNotify: true,
@@ -249,10 +263,10 @@ export class Informer<Value> implements AsyncDisposable {
     const { codec, onChange, onInvalid, onError = warn } = this.#options;
     if (kv === undefined) {
       this.#map.delete(key);
-      this.#modRevisions.delete(key);
+      this.#stamps.delete(key);
       return () => onChange?.(key, undefined);
     }
-    this.#modRevisions.set(key, kv.modRevision);
+    this.#stamps.set(key, stampOf(kv));
     try {
       const value = codec.decode(kv.value);
       this.#map.set(key, value);
@@ -265,4 +279,8 @@ export class Informer<Value> implements AsyncDisposable {
 
 function warn(error: Error): void {
   process.emitWarning(error.message, { code: 'ETCD_INVALID_VALUE' });
+}
+
+function unlessInterrupted(error: unknown): void {
+  if (!(error instanceof WatchInterrupted)) throw error;
 }

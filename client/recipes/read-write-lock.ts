@@ -1,5 +1,6 @@
 // Owns a lock for many readers or one writer, first come, first served: a reader waits for the
 // writers before it, a writer for everybody before it. After ZooKeeper's recipe for shared locks.
+
 import { randomUUID } from 'node:crypto';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Compare } from '../../lib/proto/gen/rpc.ts';
@@ -77,6 +78,7 @@ export class ReadWriteLock {
     let ownership: Ownership | undefined;
     const release = (call?: CallOptions): Promise<void> => {
       ownership?.end();
+      this.#session.released.add(key, Number.MAX_SAFE_INTEGER - 1);
       return this.#session.release(key, call);
     };
     try {

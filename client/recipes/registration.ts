@@ -1,5 +1,6 @@
 // Owns a key that exists while its process lives: tied to a session, and written again under a new
 // one when that was lost. Others find such keys with an Informer.
+
 import { setTimeout as wait } from 'node:timers/promises';
 import { BYTES, CLIENT, check, checkOptions, FUNCTION } from '../arguments.ts';
 import type { EtcdClient } from '../client.ts';
@@ -53,7 +54,8 @@ export async function register(
   const open = async (): Promise<Session> => {
     const opened = await Session.open(client, { ...lease, signal });
     await client.kv.put(key, value, { lease: opened.leaseId }).catch((error: unknown) => {
-      opened.orphan();
+      // Otherwise each refused attempt would leave a lease behind.
+      opened.close().catch(() => undefined);
       throw error;
     });
     return opened;

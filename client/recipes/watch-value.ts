@@ -1,7 +1,7 @@
 // Owns following the value of one key, as a program follows its configuration.
 
 import { CLIENT, CODEC, check, checkOptions, FUNCTION } from '../arguments.ts';
-import { awaitChange } from '../await-change.ts';
+import { awaitChange, stampOf } from '../await-change.ts';
 import type { EtcdClient } from '../client.ts';
 import type { Codec } from '../codec.ts';
 import { WAIT_OPTIONS } from '../option-shapes.ts';
@@ -41,11 +41,11 @@ export async function* watchValue<Value>(
       return [];
     }
   };
-  for (let seen = -1; ; ) {
+  for (let seen: string | undefined; ; ) {
     const { kvs, header } = await client.kv.get(key, waiting);
-    const { modRevision = 0, value } = kvs[0] ?? {};
-    if (modRevision !== seen) yield* decoded(value);
-    seen = modRevision;
+    const stamp = stampOf(kvs[0]);
+    if (stamp !== seen) yield* decoded(kvs[0]?.value);
+    seen = stamp;
     await awaitChange(client, key, { ...waiting, startRevision: (header?.revision ?? 0) + 1 });
   }
 }

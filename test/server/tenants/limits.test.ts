@@ -7,7 +7,12 @@ import { b64, failuresOf, rawConnection, sharedEtcd } from './shared-etcd.ts';
 it('limits the rates of one user and names the limit', async () => {
   const { etcd, root, noisy, quiet, post, login } = await sharedEtcd();
   await root.tenants.setLimits({ role: 'noisy' }, { requestsPerSecond: 2 });
-  const refusals = await failuresOf(150, () => noisy.kv.get('/noisy/a'));
+  // Through the gateway, since our client waits for a rate limit.
+  const token = await login('noisy');
+  const refusals = await failuresOf(150, async () => {
+    const { status, text } = await post('/v3/kv/range', { key: b64('/noisy/a') }, token);
+    if (status !== 200) throw JSON.parse(text);
+  });
   expect([...new Set(refusals)]).toEqual([
     'etcdserver: limit exceeded: user "noisy" is limited to 2 requests per second',
   ]);
@@ -20,12 +25,11 @@ it('limits the rates of one user and names the limit', async () => {
   await root.kv.put('/noisy/a', 'x'.repeat(1e6));
   const { id } = await noisy.leases.grant(100);
   await noisy.kv.get('/noisy/a');
-  await expect(noisy.kv.get('/noisy/a')).rejects.toMatchObject({
+  await expect(noisy.kv.get('/noisy/a', { timeoutMs: 2000 })).rejects.toMatchObject({
     code: 'limitExceeded',
     status: 8,
     message: expect.stringContaining('1000 bytes per second'),
   });
-  const token = await login('noisy');
   expect((await post('/v3/kv/range', { key: b64('/noisy/a') }, token)).status).toBe(429);
   expect((await post('/v3/lease/keepalive', { ID: `${id}` }, token)).text).toContain('"TTL":"100"');
   await root.tenants.setLimits({ user: 'noisy' }, { requestsPerSecond: 1e6 });
