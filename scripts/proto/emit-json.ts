@@ -1,8 +1,15 @@
 // Owns the table behind the JSON form of the messages: names, numbers and types of the fields of
 // every message that the JSON gateway takes or gives, and where it serves which method.
+
 import type { EnumType, Field, Message, Schema } from './schema.ts';
 
 /** The TypeScript file for all schemas together. */
+/** The union of all paths, by which the compiler checks tables of methods. */
+export function emitMethodPaths(schemas: readonly Schema[]): string {
+  const paths = schemas.flatMap(({ methods }) => methods.map(({ path }) => `\n  | '${path}'`));
+  return `// Made by scripts/gen-proto.ts. Do not edit.\nexport type MethodPath =${paths.join('')};\n`;
+}
+
 export function emitJsonTable(schemas: readonly Schema[]): string {
   const methods = schemas.flatMap((schema) => schema.methods);
   const served = methods.filter((method) => method.routes.length > 0);

@@ -33,13 +33,7 @@ import type { V2Outcome } from '../v2/store.ts';
 import { type Applied, ApplyJob, type Steps } from './apply-job.ts';
 import { applyAuth, isAuthCommand } from './auth-command.ts';
 import type { AuthCommand, Command } from './command.ts';
-import {
-  attachedRows,
-  commandRows,
-  comparisonCost,
-  isPlainTxn,
-  valuesAtOnce,
-} from './command-rows.ts';
+import { commandRows, comparisonCost, isPlainTxn, valuesAtOnce } from './command-rows.ts';
 import { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, COMPARISON_COST_MAX } from './limits.ts';
 import { commandCost, txnCost } from './quota.ts';
@@ -147,16 +141,12 @@ export class Applier {
    * Checks that would take long are left to the apply.
    */
   predictRefusal(command: Command, identity: Identity | undefined): EtcdError | undefined {
-    const { store, lessor, auth } = this.#deps;
+    const { store, auth } = this.#deps;
     const refusal = this.#refusal(command);
     if (refusal !== undefined || !store.isReady || store.isAhead) return refusal;
     try {
       if (auth.isEnabled) {
-        const rows =
-          command.kind === 'leaseRevoke'
-            ? lessor.attachedTo(command.request.id)
-            : attachedRows(lessor, command);
-        if (rows > APPLY_ROWS_MAX) return undefined;
+        if (this.access.uncheckedKeys(identity, command) > APPLY_ROWS_MAX) return undefined;
         this.access.check(identity, command);
       }
       if (!this.tenants.quotas.isEmpty && !this.needsMeasuring(command)) this.#checkWrite(command);
@@ -197,7 +187,7 @@ export class Applier {
   begin(command: Command, isAnswered: boolean, identity?: Identity): ApplyJob | undefined {
     const { store, lessor, auth } = this.#deps;
     // Rights over a lease are rights over all of its keys.
-    const leaseRows = auth.isEnabled ? attachedRows(lessor, command) : 0;
+    const leaseRows = auth.isEnabled ? this.access.uncheckedKeys(identity, command) : 0;
     if (leaseRows <= APPLY_ROWS_MAX && !this.needsMeasuring(command)) {
       if (command.kind === 'put') return undefined;
       if (command.kind === 'txn' && isPlainTxn(command.request, valuesAtOnce(store)))
@@ -383,7 +373,7 @@ export class Applier {
     const keys = this.#deps.lessor.revoke(id);
     this.#writer.deleteKeys(keys);
     this.tenants.leases.remove(id);
-    return { kind: 'leaseRevoke', revision: this.#deps.store.revision };
+    return { kind: 'leaseRevoke', keys, revision: this.#deps.store.revision };
   }
 
   #checkpoint(request: LeaseCheckpointRequest): void {

@@ -74,24 +74,6 @@ export function commandRows(
   }
 }
 
-/** Keys on the leases that a command attaches keys to. */
-export function attachedRows(lessor: Lessor, command: Command): number {
-  if (command.kind === 'put') {
-    const { lease } = command.request;
-    return lease === 0n ? 0 : lessor.attachedTo(lease);
-  }
-  return command.kind === 'txn' ? attachedRowsOf(lessor, command.request) : 0;
-}
-
-function attachedRowsOf(lessor: Lessor, { success, failure }: TxnRequest): number {
-  let rows = 0;
-  for (const { requestPut, requestTxn } of [...success, ...failure]) {
-    if (requestPut !== undefined) rows += lessor.attachedTo(requestPut.lease);
-    if (requestTxn !== undefined) rows += attachedRowsOf(lessor, requestTxn);
-  }
-  return rows;
-}
-
 /**
  * What the comparisons of ranges cost, on all levels of a transaction: while they are made nothing
  * else can be applied.

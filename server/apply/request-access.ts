@@ -2,7 +2,9 @@
 // order etcd asks. A transaction is judged with all that is in it, whichever branch would run, so
 // that its outcome tells nothing. etcd: server/etcdserver/apply/auth.go.
 
+import { assert } from '../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { EtcdError } from '../../lib/base/errors.ts';
 import type {
   DeleteRangeRequest,
   PutRequest,
@@ -16,11 +18,12 @@ import type { Lessor } from '../lease/lessor.ts';
 import type { Steps } from './apply-job.ts';
 import { isAdminCommand } from './auth-command.ts';
 import type { Command } from './command.ts';
-import { APPLY_ROWS_MAX, OPS_SLICE } from './limits.ts';
+import { OPS_SLICE } from './limits.ts';
 
 /** What is asked before a read, which does not go through the log. */
 export interface ReadRules extends AccessRules {
   checkTxn(identity: Identity | undefined, request: TxnRequest): void;
+  checkLease(identity: Identity | undefined, id: bigint, right: 'read' | 'write'): Steps<boolean>;
 }
 
 /** In place of the end of a range, for one key. */
@@ -78,6 +81,39 @@ export class RequestAccess extends Access implements ReadRules {
     if (this.isEnabled) finish(this.#txn(identity, request));
   }
 
+  /**
+   * Throws unless the user has that permission on all keys of a lease. Returns false, without a
+   * verdict, when its keys changed between two steps.
+   */
+  *checkLease(identity: Identity | undefined, id: bigint, right: 'read' | 'write'): Steps<boolean> {
+    if (this.isAdmin(identity) || this.#lessor.attachedTo(id) === 0) return true;
+    const outside = yield* this.#lessor.countOutside(id, this.rightsOf(identity)[right]);
+    if (outside !== undefined && outside > 0) throw new EtcdError('permissionDenied');
+    return outside !== undefined;
+  }
+
+  /** How many keys of leases the check of a command has to visit. */
+  uncheckedKeys(identity: Identity | undefined, { kind, request }: Command): number {
+    if (kind === 'put') return this.#uncheckedOf(identity, request.lease);
+    if (kind === 'leaseRevoke') return this.#uncheckedOf(identity, request.id);
+    return kind === 'txn' ? this.#uncheckedIn(identity, request) : 0;
+  }
+
+  #uncheckedIn(identity: Identity | undefined, { success, failure }: TxnRequest): number {
+    let count = 0;
+    for (const { requestPut, requestTxn } of [...success, ...failure]) {
+      if (requestPut !== undefined) count += this.#uncheckedOf(identity, requestPut.lease);
+      if (requestTxn !== undefined) count += this.#uncheckedIn(identity, requestTxn);
+    }
+    return count;
+  }
+
+  #uncheckedOf(identity: Identity | undefined, id: bigint): number {
+    const rights = id === 0n ? undefined : this.#store.rightsOf(identity?.name ?? '');
+    if (rights === undefined || rights.isRoot || this.#lessor.isCounted(id, rights.write)) return 0;
+    return this.#lessor.attachedTo(id);
+  }
+
   *#put(identity: Identity | undefined, { key, lease, prevKv }: PutRequest): Steps<void> {
     this.checkWrite(identity, key, NO_END);
     if (lease !== 0n) yield* this.#lease(identity, lease);
@@ -121,16 +157,8 @@ export class RequestAccess extends Access implements ReadRules {
    * nothing to ask about a lease that does not exist.
    */
   *#lease(identity: Identity | undefined, id: bigint): Steps<void> {
-    if (this.isAdmin(identity) || !this.#lessor.has(id)) return;
-    let place: number | undefined;
-    do {
-      const keys: Uint8Array[] = [];
-      place = this.#lessor.readKeys(id, place, APPLY_ROWS_MAX, keys);
-      for (let i = 0; i < keys.length; i++) {
-        this.checkWrite(identity, keys[i] as Uint8Array, NO_END);
-      }
-      if (place !== undefined) yield;
-    } while (place !== undefined);
+    const isComplete = yield* this.checkLease(identity, id, 'write');
+    assert(isComplete, 'the keys of a lease changed while an entry was applied');
   }
 }
 

@@ -58,6 +58,8 @@ export interface LeaseGrantResult {
 
 export interface LeaseRevokeResult {
   readonly kind: 'leaseRevoke';
+  /** The deleted keys, ascending. */
+  readonly keys: Pick<readonly Uint8Array[], 'length' | 'at'>;
   readonly revision: number;
 }
 

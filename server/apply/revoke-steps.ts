@@ -30,7 +30,14 @@ export function* revokeInSteps(
   txn.passOn();
   lessor.revoke(id);
   txn.end();
-  return { outcome: { kind: 'leaseRevoke', revision: store.revision }, answer: undefined };
+  const sorted = {
+    length: order.length,
+    at: (i: number): Uint8Array => keys.at(order[i] as number),
+  };
+  return {
+    outcome: { kind: 'leaseRevoke', keys: sorted, revision: store.revision },
+    answer: undefined,
+  };
 }
 
 /** Puts the keys of a lease into the list, and answers in which order they are to be taken. */
@@ -44,8 +51,12 @@ function* orderOfKeys(lessor: Lessor, id: bigint, keys: PackedKeys): Steps<Uint3
  * The keys of a lease in their order, for who asks. Throws leaseNotFound when it ends meanwhile.
  */
 export function* keysInSteps(lessor: Lessor, id: bigint): Steps<Uint8Array[]> {
-  const keys = new PackedKeys();
-  for (let part = 0; lessor.readPart(id, part, keys); part++) yield;
+  let keys = new PackedKeys();
+  if (!(yield* lessor.walkKeys(id, keys))) {
+    // This way visits the keys of all leases, but allows changes in between.
+    keys = new PackedKeys();
+    for (let part = 0; lessor.readPart(id, part, keys); part++) yield;
+  }
   const order = yield* orderInSteps(keys);
   const sorted = new Array<Uint8Array>(keys.length);
   let size = 0;

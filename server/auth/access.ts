@@ -22,13 +22,13 @@ export class Access implements AccessRules {
 
   checkRead(identity: Identity | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
     if (!this.#store.isEnabled) return;
-    const { isRoot, read } = this.#rightsOf(identity);
+    const { isRoot, read } = this.rightsOf(identity);
     if (!isRoot && !read.covers(key, rangeEnd)) throw new EtcdError('permissionDenied');
   }
 
   checkWrite(identity: Identity | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
     if (!this.#store.isEnabled) return;
-    const { isRoot, write } = this.#rightsOf(identity);
+    const { isRoot, write } = this.rightsOf(identity);
     if (!isRoot && !write.covers(key, rangeEnd)) throw new EtcdError('permissionDenied');
   }
 
@@ -50,7 +50,7 @@ export class Access implements AccessRules {
     if (identity.revision !== this.#store.revision) throw new EtcdError('authOldRevision');
   }
 
-  #rightsOf(identity: Identity | undefined): Rights {
+  protected rightsOf(identity: Identity | undefined): Rights {
     // etcd: revision 0 is how it says that nobody said who asks.
     if (identity === undefined || identity.revision === 0) throw new EtcdError('userEmpty');
     if (identity.revision < this.#store.revision) throw new EtcdError('authOldRevision');

@@ -2,12 +2,14 @@
 // JSON gateway that it makes.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
-import { type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { Identity } from '../auth/types.ts';
 import { errorResponse, jsonResponse, NOT_FOUND } from '../http/responses.ts';
 import type { HttpHandler, HttpRequest, HttpResponse } from '../http/types.ts';
+import type { Tenant } from '../rpc/tenants/tenant.ts';
 import type { SignInState } from './api.ts';
 import { FieldError } from './fields.ts';
 import { isFromPage, isKnownHost, MODE_HEADER, SECURITY_HEADERS } from './guard.ts';
@@ -23,6 +25,9 @@ export interface ConsoleDeps {
   readonly auth: AuthStore;
   /** Throws invalidAuthToken. */
   readonly identityOf: (token: string | undefined) => Identity | undefined;
+  /** Whose limits a request counts against; undefined while authentication is off. */
+  readonly tenantOf: (user: string) => Tenant | undefined;
+  readonly clock: Clock;
   readonly signInState: () => SignInState;
   readonly hostWhitelist: readonly string[];
   readonly logger: Logger;
@@ -37,6 +42,7 @@ const STATUSES: Partial<Record<EtcdErrorCode, number>> = {
   authOldRevision: 401,
   permissionDenied: 403,
   tooManyRequests: 429,
+  limitExceeded: 429,
 };
 
 const UNKNOWN_HOST = errorResponse(
@@ -74,12 +80,24 @@ function createApiHandler(deps: ConsoleDeps): HttpHandler {
     if (route === undefined) return NOT_FOUND;
     return jsonResponse(200, await route(viewer, parse(request.body)));
   };
+  const charged = async (request: HttpRequest, viewer: Viewer): Promise<HttpResponse> => {
+    const tenant = deps.tenantOf(viewer.user);
+    const detail = tenant?.receive(request.body.length, deps.clock.monotonicMs());
+    if (detail !== undefined) {
+      tenant?.onFinished(0, GrpcStatus.resourceExhausted);
+      throw new EtcdError('limitExceeded', { detail });
+    }
+    const response = await answer(request, viewer);
+    const { body } = response;
+    if (typeof body === 'string' || body instanceof Uint8Array) tenant?.onSent(body.length, true);
+    return response;
+  };
   const attempt = async (request: HttpRequest): Promise<HttpResponse> => {
     const gone = new AbortController();
     if (request.exchange !== undefined) request.exchange.onGone = () => gone.abort();
     try {
       const identity = deps.identityOf(request.headers['authorization']);
-      return await asViewer(deps.auth, identity, gone.signal, (viewer) => answer(request, viewer));
+      return await asViewer(deps.auth, identity, gone.signal, (viewer) => charged(request, viewer));
     } catch (error) {
       if (error instanceof FieldError) return jsonResponse(400, { message: error.message });
       if (isEtcdError(error))

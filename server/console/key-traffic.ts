@@ -1,49 +1,32 @@
 // Owns counting the keys that requests name. The handlers of the KV service are wrapped while
 // somebody counts and restored afterwards: at other times a request runs no code of this file.
+
 import { EtcdError } from '../../lib/base/errors.ts';
+import { FairShare } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
-import {
-  decodeDeleteRangeRequest,
-  decodePutRequest,
-  decodeRangeRequest,
-  decodeTxnRequest,
-  type TxnRequest,
-} from '../../lib/proto/gen/rpc.ts';
-import { DecodeError } from '../../lib/proto/reader.ts';
+import { ANY_KEY } from '../rpc/audit/operations.ts';
+import { subjectOf } from '../rpc/audit/request-subjects.ts';
 import type { ServiceTable } from '../rpc/grpc/types.ts';
-import { hasMoreOps } from '../rpc/txn-size.ts';
+import { type MethodTraits, traitsOf } from '../rpc/methods.ts';
 import type { Binary, HotKeys, HotQuery, Interval, Traffic } from './api.ts';
 import { FrequentKeys } from './frequent-keys.ts';
 import { binaryOf, contains, listed, withPrefix } from './intervals.ts';
 import { HOT_COUNTS_MAX, HOT_TXN_OPS_MAX } from './limits.ts';
 import type { Viewer } from './viewer.ts';
+import { ownerOfViewer } from './viewer.ts';
 
 type Use = readonly [key: Binary, kind: keyof Traffic];
-type UsesOf = (message: Uint8Array) => Iterable<Use>;
 
-/** A range counts for its first key. */
-const rangeUses: UsesOf = (message) => [[binaryOf(decodeRangeRequest(message).key), 'reads']];
-
-const USES: Readonly<Record<string, UsesOf>> = {
-  Range: rangeUses,
-  RangeStream: rangeUses,
-  Put: (message) => [[binaryOf(decodePutRequest(message).key), 'writes']],
-  DeleteRange: (message) => [[binaryOf(decodeDeleteRangeRequest(message).key), 'writes']],
-  Txn: (message) =>
-    hasMoreOps(message, HOT_TXN_OPS_MAX) ? [] : txnUses(decodeTxnRequest(message), new Map()),
-};
-
-/** Each key once, and as a write if either branch writes it: the outcome is not known yet. */
-function txnUses(txn: TxnRequest, uses: Map<Binary, keyof Traffic>): Iterable<Use> {
-  const ops = [...txn.success, ...txn.failure];
-  for (const read of [...txn.compare, ...ops.flatMap((op) => op.requestRange ?? [])]) {
-    const key = binaryOf(read.key);
-    if (!uses.has(key)) uses.set(key, 'reads');
-  }
-  for (const { requestPut, requestDeleteRange, requestTxn } of ops) {
-    const write = requestPut ?? requestDeleteRange;
-    if (write !== undefined) uses.set(binaryOf(write.key), 'writes');
-    if (requestTxn !== undefined) txnUses(requestTxn, uses);
+/**
+ * A range counts for its first key. A transaction counts each key once, as a write if either branch
+ * writes it: the outcome is not known yet.
+ */
+function usesOf({ audit, describe }: MethodTraits, message: Uint8Array): Iterable<Use> {
+  const uses = new Map<Binary, keyof Traffic>();
+  const subject = subjectOf(audit, describe, message, HOT_TXN_OPS_MAX);
+  for (const { key, kind = subject.kind } of subject.ranges) {
+    if (key === ANY_KEY.key || uses.has(binaryOf(key))) continue;
+    uses.set(binaryOf(key), kind === 'write' ? 'writes' : 'reads');
   }
   return uses;
 }
@@ -53,6 +36,7 @@ export class KeyTraffic {
   readonly #scheduler: Scheduler;
   /** Each has the keys of its own viewer, so that those of others cannot show in its figures. */
   readonly #counts: Map<FrequentKeys, readonly Interval[]> = new Map();
+  readonly #share: FairShare = new FairShare(HOT_COUNTS_MAX);
   readonly #restores: (() => void)[] = [];
 
   /** `kv`: the table that the gRPC server calls. */
@@ -62,9 +46,10 @@ export class KeyTraffic {
   }
 
   /** Counts for the duration, or until the viewer is gone. Rejects with tooManyRequests. */
-  async count({ read, signal }: Viewer, { prefix, durationMs, limit }: HotQuery): Promise<HotKeys> {
+  async count(viewer: Viewer, { prefix, durationMs, limit }: HotQuery): Promise<HotKeys> {
+    const { read, signal } = viewer;
     signal.throwIfAborted();
-    if (this.#counts.size >= HOT_COUNTS_MAX) throw new EtcdError('tooManyRequests');
+    if (!this.#share.take(ownerOfViewer(viewer))) throw new EtcdError('tooManyRequests');
     if (this.#counts.size === 0) this.#wrapAll();
     const keys = new FrequentKeys();
     this.#counts.set(keys, withPrefix(read, prefix));
@@ -76,26 +61,22 @@ export class KeyTraffic {
       });
     });
     this.#counts.delete(keys);
+    this.#share.release(ownerOfViewer(viewer));
     if (this.#counts.size === 0) for (const restore of this.#restores.splice(0)) restore();
     return keys.top(limit);
   }
 
   #wrapAll(): void {
-    for (const [name, usesOf] of Object.entries(USES)) {
-      const method = this.#kv[`/etcdserverpb.KV/${name}`];
-      if (method !== undefined && method.kind !== 'bidi') this.#wrap(method, usesOf);
+    for (const [path, method] of Object.entries(this.#kv)) {
+      const traits = traitsOf(path);
+      if (traits.isKeyTraffic === true && method.kind !== 'bidi') this.#wrap(method, traits);
     }
   }
 
-  #wrap(method: { handle(call: { message: Uint8Array }): void }, usesOf: UsesOf): void {
+  #wrap(method: { handle(call: { message: Uint8Array }): void }, traits: MethodTraits): void {
     const { handle } = method;
     method.handle = (call) => {
-      try {
-        for (const use of usesOf(call.message)) this.#add(use);
-      } catch (error) {
-        // The handler refuses it, in etcd's words.
-        if (!(error instanceof DecodeError)) throw error;
-      }
+      for (const use of usesOf(traits, call.message)) this.#add(use);
       handle(call);
     };
     this.#restores.push(() => {

@@ -3,13 +3,14 @@
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
-import { FairShare, ROOT_OWNER } from '../../lib/base/fair-share.ts';
+import { FairShare } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Binary } from './api.ts';
 import { binaryOf, boundOf, bytesOf, withPrefix } from './intervals.ts';
 import { SCAN_SLICE_MS, SCANS_MAX } from './limits.ts';
 import type { Viewer } from './viewer.ts';
+import { ownerOfViewer } from './viewer.ts';
 
 export interface Scan {
   readonly prefix: Binary;
@@ -37,8 +38,9 @@ export class Scanner {
   }
 
   /** Rejects with compacted, futureRev or tooManyRequests, and when the viewer is gone. */
-  async scan({ read, signal, user, isAdmin }: Viewer, scan: Scan): Promise<void> {
-    const owner = user === '' ? undefined : isAdmin ? ROOT_OWNER : `user ${user}`;
+  async scan(viewer: Viewer, scan: Scan): Promise<void> {
+    const { read, signal } = viewer;
+    const owner = ownerOfViewer(viewer);
     if (!this.#scans.take(owner)) throw new EtcdError('tooManyRequests');
     try {
       let from = scan.from ?? '';

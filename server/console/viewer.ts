@@ -2,6 +2,7 @@
 // `asViewer`, of those keys alone.
 
 import { EtcdError } from '../../lib/base/errors.ts';
+import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import { KeyRanges } from '../auth/key-ranges.ts';
 import { type Identity, PermissionType } from '../auth/types.ts';
@@ -30,6 +31,10 @@ export async function asViewer<Result>(
   const isStale = auth.isEnabled && (!isEnabled || auth.revision !== revision);
   if (isStale) throw new EtcdError('authOldRevision');
   return result;
+}
+
+export function ownerOfViewer({ user, isAdmin }: Viewer): Owner {
+  return user === '' ? undefined : isAdmin ? ROOT_OWNER : `user ${user}`;
 }
 
 function accountOf(auth: AuthStore, identity: Identity | undefined): Omit<Viewer, 'signal'> {

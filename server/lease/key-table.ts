@@ -14,6 +14,7 @@
 //
 // Everything that takes time in proportion to the size (growing, squeezing out dead bytes) concerns
 // one shard.
+
 import { assert, must } from '../../lib/base/assert.ts';
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Lease } from './lease.ts';
@@ -340,7 +341,7 @@ export class KeyTable {
       (this.#shards[first & SHARD_MASK] as Shard).previous[first >>> SHARD_BITS] = item;
     }
     lease.firstItem = item;
-    lease.itemCount++;
+    countChange(lease, shard, place, 1);
   }
 
   #unlink(shard: Shard, place: number, lease: Lease): void {
@@ -354,6 +355,16 @@ export class KeyTable {
     } else {
       (this.#shards[previous & SHARD_MASK] as Shard).next[previous >>> SHARD_BITS] = next;
     }
-    lease.itemCount--;
+    countChange(lease, shard, place, -1);
+  }
+}
+
+function countChange(lease: Lease, shard: Shard, place: number, change: 1 | -1): void {
+  lease.itemCount += change;
+  lease.changeCount++;
+  if (lease.outside === undefined) return;
+  const key = shard.keyAt(place);
+  for (const [keys, count] of lease.outside) {
+    if (!keys.covers(key, EMPTY_BYTES)) lease.outside.set(keys, count + change);
   }
 }

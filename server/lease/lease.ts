@@ -1,4 +1,5 @@
 // Owns what one lease is, and the table of all leases by id.
+
 import type { DueItem } from '../../lib/base/due-heap.ts';
 import { LEASE_SHARDS } from './limits.ts';
 
@@ -24,6 +25,15 @@ export interface Lease extends DueItem {
   itemCount: number;
   /** The lease's number in KeyTable; -1 as long as no key was attached. */
   slot: number;
+  /** Counts the keys that were attached or detached. */
+  changeCount: number;
+  /** For each recently checked set of permissions, how many attached keys lie outside it. */
+  outside: Map<KeySet, number> | undefined;
+}
+
+/** The keys that a user may access. It must never change. */
+export interface KeySet {
+  covers(key: Uint8Array, rangeEnd: Uint8Array): boolean;
 }
 
 export function createLease(
@@ -42,6 +52,8 @@ export function createLease(
     firstItem: -1,
     itemCount: 0,
     slot: -1,
+    changeCount: 0,
+    outside: undefined,
   };
 }
 

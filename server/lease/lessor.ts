@@ -6,19 +6,32 @@
 // leader therefore waits in `#fresh` and starts its countdown at the next call that brings the time
 // (at most one expiry pass later): it may live up to half a second longer than asked, never
 // shorter. etcd: server/lease/lessor.go.
+
 import type { Backend } from '../../lib/base/backend.ts';
+import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { DueHeap, type DueItem } from '../../lib/base/due-heap.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import { compareMinorVersions } from '../../lib/base/version.ts';
 import { type KeyList, KeyTable } from './key-table.ts';
-import { createLease, FOREVER, type Lease, LeaseTable, lifeMs, NOT_STARTED } from './lease.ts';
+import {
+  createLease,
+  FOREVER,
+  type KeySet,
+  type Lease,
+  LeaseTable,
+  lifeMs,
+  NOT_STARTED,
+} from './lease.ts';
 import { decodeLeaseRecord, encodeLeaseRecord, leaseKey } from './lease-record.ts';
 import {
   CHECKPOINT_INTERVAL_MS,
+  COUNTED_KEYS_MIN,
+  COUNTED_SETS_MAX,
   EXPIRED_RETRY_MS,
   KEY_SHARDS,
   LEASE_TTL_SECONDS_MAX,
   LEASES_REVOKED_PER_SECOND,
+  WALK_STEP_KEYS,
 } from './limits.ts';
 import type { LeaseMetrics } from './metrics.ts';
 import { spreadExpiries } from './spread.ts';
@@ -197,6 +210,43 @@ export class Lessor {
    */
   readKeys(id: bigint, place: number | undefined, max: number, into: KeyList): number | undefined {
     return this.#keys.readKeys(place ?? this.#mustGet(id).firstItem, max, into);
+  }
+
+  /** Appends the keys of a lease in steps. Returns false if they changed between two steps. */
+  *walkKeys(id: bigint, into: KeyList): Generator<undefined, boolean, void> {
+    const lease = this.#mustGet(id);
+    const { changeCount } = lease;
+    let place = this.#keys.readKeys(lease.firstItem, WALK_STEP_KEYS, into);
+    for (; place !== undefined; place = this.#keys.readKeys(place, WALK_STEP_KEYS, into)) {
+      yield;
+      if (this.#leases.get(id) !== lease || lease.changeCount !== changeCount) return false;
+    }
+    return true;
+  }
+
+  /**
+   * How many keys of a lease lie outside a set; undefined if they changed meanwhile. The count is
+   * kept up to date from then on, so only the first call visits the keys.
+   */
+  *countOutside(id: bigint, keys: KeySet): Generator<undefined, number | undefined, void> {
+    const lease = this.#mustGet(id);
+    const known = lease.outside?.get(keys);
+    if (known !== undefined) return known;
+    let count = 0;
+    const push = (key: Uint8Array): void => {
+      if (!keys.covers(key, EMPTY_BYTES)) count++;
+    };
+    if (!(yield* this.walkKeys(id, { push }))) return undefined;
+    if (lease.itemCount < COUNTED_KEYS_MIN) return count;
+    if (lease.outside === undefined || lease.outside.size >= COUNTED_SETS_MAX)
+      lease.outside = new Map();
+    lease.outside.set(keys, count);
+    return count;
+  }
+
+  /** Whether `countOutside` has its answer at once. */
+  isCounted(id: bigint, keys: KeySet): boolean {
+    return this.#leases.get(id)?.outside?.has(keys) === true;
   }
 
   /**

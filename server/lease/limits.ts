@@ -38,3 +38,14 @@ export const KEYS_PER_SHARD_MAX: number = 1 << 22;
 
 /** Unit in which expiries are sorted: finer than the countdown's own steps. */
 export const SPREAD_UNIT_MS = 250;
+
+/** Keys of a lease that are visited in one step: about half a millisecond. */
+export const WALK_STEP_KEYS = 1000;
+
+/** Checking fewer keys costs less than keeping a count of them. */
+export const COUNTED_KEYS_MIN = 16;
+
+/**
+ * Sets of permissions that a lease keeps a count for. Each costs a lookup when a key is attached.
+ */
+export const COUNTED_SETS_MAX = 32;

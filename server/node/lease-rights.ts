@@ -8,13 +8,14 @@ import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { Steps } from '../apply/apply-job.ts';
 import { APPLY_ROWS_MAX } from '../apply/limits.ts';
-import type { AccessRules, Identity } from '../auth/types.ts';
+import type { ReadRules } from '../apply/request-access.ts';
+import type { Identity } from '../auth/types.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import { BACKGROUND_SLICE_MS } from './limits.ts';
 
 export interface LeaseRightsDeps {
   readonly lessor: Lessor;
-  readonly rules: AccessRules;
+  readonly rules: ReadRules;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
 }
@@ -48,13 +49,9 @@ export class LeaseRights {
     const { revision } = rules;
     let keyCount = 0;
     for (const id of leases) {
-      const count = lessor.attachedTo(id);
-      if (count > APPLY_ROWS_MAX) {
+      if (!(yield* rules.checkLease(identity, id, right)))
         yield* this.#checkParts(identity, id, right);
-      } else if (count > 0) {
-        this.#checkKeys(identity, lessor.keysOf(id), right);
-        keyCount += count;
-      }
+      keyCount += 1 + lessor.attachedTo(id);
       if (keyCount < APPLY_ROWS_MAX) continue;
       keyCount = 0;
       yield;
@@ -62,6 +59,7 @@ export class LeaseRights {
     if (revision !== rules.revision) throw new EtcdError('authOldRevision');
   }
 
+  /** Slower, but it allows the keys to change between its steps. */
   *#checkParts(identity: Identity | undefined, id: bigint, right: LeaseRight): Steps<void> {
     const { lessor } = this.#deps;
     for (let part = 0, isMore = true; isMore && lessor.has(id); part++) {

@@ -346,7 +346,9 @@ export class Node implements Proposer {
       return new EtcdError('requestTooLarge');
     }
     if (this.applier.isTooMuch(proposal.command)) return new EtcdError('txnTooExpensive');
-    const isUrgent = this.#options.priorityRequests && proposal.command.kind === 'leaseRevoke';
+    const { kind } = proposal.command;
+    const isUrgent =
+      kind === 'authenticate' || (this.#options.priorityRequests && kind === 'leaseRevoke');
     const lagMax = isUrgent ? PRIORITY_APPLY_LAG_MAX : APPLY_LAG_MAX;
     if (this.#deps.raft.committed - this.#entries.appliedIndex > lagMax) {
       return new EtcdError('tooManyRequests');

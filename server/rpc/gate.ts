@@ -12,6 +12,7 @@ import type { Counter, MetricRegistry } from '../../lib/base/metrics.ts';
 import { decodeRangeRequest } from '../../lib/proto/gen/rpc.ts';
 import type { AnyCall, Interceptor } from './grpc/types.ts';
 import { COUNTED_VERSIONS_MAX, LEADERLESS_CHECKS_MAX, VERSION_LENGTH_MAX } from './limits.ts';
+import { traitsOf } from './methods.ts';
 import { failWith } from './status.ts';
 
 const NO_LEADER_METADATA = 'hasleader';
@@ -47,12 +48,13 @@ export function createGate(deps: GateDeps): Gate {
   let waiters: AnyCall[] = [];
   return {
     interceptor: (call) => {
+      const { inOutage, schedule } = traitsOf(call.path);
       const outage = deps.outage?.();
-      if (outage !== undefined && !isServedInOutage(call.path, outage)) {
+      if (outage !== undefined && inOutage !== 'always' && inOutage !== outage) {
         call.fail(GrpcStatus.unavailable, OUT_OF_SERVICE);
         return false;
       }
-      if (WAITING_CALLS.has(call.path)) waiters.push(call);
+      if (schedule === 'idle') waiters.push(call);
       const refusal = refusalOf(deps, call, count);
       if (refusal !== undefined) failWith(call, refusal);
       else if (call.kind !== 'unary' && wantsLeader(call)) leaderStreams.push(call);
@@ -93,49 +95,15 @@ function wantsLeader(call: AnyCall): boolean {
   return call.metadata(NO_LEADER_METADATA) === 'true';
 }
 
-/** etcd: v3rpc/util.go isRPCSupportedForLearner: what a learner answers from what it has. */
 function isServedByLearner(call: AnyCall, servesReads: boolean): boolean {
-  if (servesReads && LEARNER_READS.has(call.path)) return true;
-  switch (call.path) {
-    case '/etcdserverpb.Maintenance/Status':
-    case '/etcdserverpb.Maintenance/Snapshot':
-    case '/etcdtspb.Disk/Status':
-    case '/etcdtspb.Disk/Scrub':
-      return true;
-    case '/etcdserverpb.KV/Range':
-      return call.kind === 'unary' && decodeRangeRequest(call.message).serializable;
-    default:
-      return false;
-  }
+  const { learner } = traitsOf(call.path);
+  if (learner === 'always' || (servesReads && learner !== undefined)) return true;
+  return (
+    learner === 'serializable' &&
+    call.kind === 'unary' &&
+    decodeRangeRequest(call.message).serializable
+  );
 }
-
-/** A login goes through the log, for which a stalled member would wait. */
-function isServedInOutage(path: string, outage: 'stalled' | 'damaged'): boolean {
-  if (path === '/etcdserverpb.Auth/Authenticate') return outage === 'damaged';
-  return DIAGNOSTIC_CALLS.has(path);
-}
-
-/** What a member answers while it is out of service. */
-const DIAGNOSTIC_CALLS: ReadonlySet<string> = new Set([
-  '/etcdserverpb.Maintenance/Status',
-  '/etcdtspb.Disk/Status',
-  '/etcdtspb.Disk/Scrub',
-  '/grpc.health.v1.Health/Check',
-  '/grpc.health.v1.Health/Watch',
-]);
-
-const WAITING_CALLS: ReadonlySet<string> = new Set([
-  '/v3lockpb.Lock/Lock',
-  '/v3electionpb.Election/Campaign',
-]);
-
-const LEARNER_READS: ReadonlySet<string> = new Set([
-  '/etcdserverpb.KV/Range',
-  '/etcdserverpb.KV/RangeStream',
-  '/etcdserverpb.Watch/Watch',
-  '/etcdserverpb.Cluster/MemberList',
-  '/etcdserverpb.Maintenance/HashKV',
-]);
 
 function createRequestCounter(registry: MetricRegistry): CountRequest {
   // By kind, then by version: one key of both would be a new string to hash for every call.

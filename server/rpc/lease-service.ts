@@ -118,6 +118,7 @@ function revoke(deps: LeaseServiceDeps, call: UnaryCall): void {
           return;
         }
         const { revision } = outcome as LeaseRevokeResult;
+        call.record?.onResponse(outcome);
         call.respondBytes(encodeLeaseRevokeResponse({ header: deps.header.header(revision) }));
       },
     });

@@ -140,6 +140,10 @@ function readable(result: OpResult | ApplyResult | ApplyOutcome): unknown {
   if (result.kind === 'txn') return { ...result, responses: result.responses.map(readable) };
   if (result.kind === 'range') return { ...result, kvs: text(result.kvs) };
   if (result.kind === 'deleteRange') return { ...result, prevKvs: text(result.prevKvs) };
+  if (result.kind === 'leaseRevoke') {
+    const { keys } = result;
+    return { ...result, keys: text(Array.from(keys, (_, i) => keys.at(i))) };
+  }
   return result;
 }
 

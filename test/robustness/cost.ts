@@ -16,6 +16,7 @@ import { MemberProcess } from '../support/member-process.ts';
 import { ROOT } from '../support/paths.ts';
 import { Tally } from '../support/tally.ts';
 import { type CostlyRequest, fill, namedRequests, randomRequest } from './costly-requests.ts';
+import { checkUntouchedState } from './untouched-state.ts';
 
 const { values } = parseArgs({
   options: {
@@ -125,6 +126,7 @@ for (let i = 0; i < Number(values.requests); i++) {
   await measure(request);
   if (request.isDestructive) await refill();
 }
+await checkUntouchedState(tally, keys);
 await member.kill();
 const startMs = performance.now();
 member = await MemberProcess.start(options);

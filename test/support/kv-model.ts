@@ -92,6 +92,9 @@ export class KvModel {
 
   #revoke(id: bigint): unknown {
     if (!this.leases.delete(id)) throw new Refused('leaseNotFound');
+    const keys = this.rows().flatMap((kv) =>
+      kv.lease === id ? [new TextEncoder().encode(kv.key)] : [],
+    );
     this.#write((draft) => {
       for (const kv of [...draft.keys.values()]) {
         if (kv.lease !== id) continue;
@@ -99,7 +102,7 @@ export class KvModel {
         draft.changed = true;
       }
     });
-    return { kind: 'leaseRevoke', revision: this.revision };
+    return { kind: 'leaseRevoke', keys, revision: this.revision };
   }
 
   #compact(revision: number): unknown {

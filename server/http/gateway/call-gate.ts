@@ -4,6 +4,9 @@
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import { WAITING_CALLS_MAX } from './limits.ts';
 
+/** Logins take no slot: root needs one first, and the queue of passwords bounds them. */
+export const LOGIN_OWNER = 'login';
+
 /** A call that waits for its turn. */
 export interface WaitingCall {
   readonly owner: Owner;
@@ -29,7 +32,7 @@ export class CallGate {
 
   /** Begins the call now or in its turn; false when too many wait. */
   enter(call: WaitingCall): boolean {
-    if (this.#isServing && this.#open.take(call.owner)) {
+    if (this.#isServing && this.#takeSlot(call)) {
       call.begin();
       return true;
     }
@@ -40,7 +43,7 @@ export class CallGate {
 
   /** Once for each call that has begun. */
   leave(call: WaitingCall): void {
-    this.#open.release(call.owner);
+    if (call.owner !== LOGIN_OWNER) this.#open.release(call.owner);
     if (this.#waiting.size > 0) this.#admit();
   }
 
@@ -51,9 +54,13 @@ export class CallGate {
     return true;
   }
 
+  #takeSlot({ owner }: WaitingCall): boolean {
+    return owner === LOGIN_OWNER || this.#open.take(owner);
+  }
+
   #admit(): void {
     for (const call of this.#waiting) {
-      if (!this.#isServing || !this.#open.take(call.owner)) continue;
+      if (!this.#isServing || !this.#takeSlot(call)) continue;
       this.forget(call);
       call.begin();
     }

@@ -4,6 +4,7 @@ import { cpuUsage, memoryUsage } from 'node:process';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { formatId, type Member } from '../../cluster/member.ts';
 import { urlTexts } from '../../config/endpoint-url.ts';
 import type { Cluster, MemberRow } from '../../console/api.ts';
@@ -64,6 +65,8 @@ export async function openConsole(
       monitor,
       writeLimits,
     }),
+    tenantOf: (user) => services.tenancy.admission.ofUser(user),
+    clock: SYSTEM_CLOCK,
     signInState: () => ({ hasLeader: hasLeader() }),
     gateway: gateway.handle.bind(gateway),
     metrics: services.metricsHttp,

@@ -4,6 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { LOGIN_OWNER } from '../../http/gateway/call-gate.ts';
 import { metadataOf, peerOf } from '../../http/gateway/call-request.ts';
 import { fileDescriptorLimit } from '../../http/proc-files.ts';
 import type { HttpRequest } from '../../http/types.ts';
@@ -67,7 +68,11 @@ export function createTenancy(
     connections,
     reports,
     openShare: (call, stream) => new WatchShare(budgets, stream, () => admission.tenantOf(call)),
-    ownerOf: (request) => (auth.isEnabled ? admission.tenantOf(asCall(request)).owner : undefined),
+    ownerOf: (request) => {
+      if (!auth.isEnabled) return undefined;
+      const isLogin = request.path === '/v3/auth/authenticate';
+      return isLogin ? LOGIN_OWNER : admission.tenantOf(asCall(request)).owner;
+    },
   };
 }
 

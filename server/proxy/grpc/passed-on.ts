@@ -7,26 +7,14 @@ import {
   encodeLeaseTimeToLiveResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 import type { ServiceTable } from '../../rpc/grpc/types.ts';
+import { METHOD_TRAITS } from '../../rpc/methods.ts';
 import { conversing, streaming } from './relay.ts';
 import { answering, type Upstream } from './upstream.ts';
 
-const UNARY: Readonly<Record<string, string>> = {
-  'etcdserverpb.Lease': 'LeaseGrant LeaseRevoke LeaseLeases',
-  'etcdserverpb.Cluster': 'MemberAdd MemberRemove MemberUpdate MemberPromote',
-  'etcdserverpb.Maintenance': 'Alarm Status Defragment Hash HashKV MoveLeader Downgrade',
-  'etcdserverpb.Auth':
-    'AuthEnable AuthDisable AuthStatus Authenticate UserAdd UserGet UserList UserDelete ' +
-    'UserChangePassword UserGrantRole UserRevokeRole RoleAdd RoleGet RoleList RoleDelete ' +
-    'RoleGrantPermission RoleRevokePermission',
-  'etcdtspb.Tenants': 'SetLimits SetQuota Settings Usage',
-  'v3lockpb.Lock': 'Lock Unlock',
-  'v3electionpb.Election': 'Campaign Proclaim Leader Resign',
-};
-
 export function createPassedOn(upstream: Upstream, keySpace: KeySpace | undefined): ServiceTable {
   const passOn = answering((call, message) => upstream.unary(call, message));
-  const paths = Object.entries(UNARY).flatMap(([service, names]) =>
-    names.split(' ').map((name) => `/${service}/${name}`),
+  const paths = [...METHOD_TRAITS].flatMap(([path, { proxy }]) =>
+    proxy === 'forward' ? [path] : [],
   );
   return {
     ...Object.fromEntries(paths.map((path) => [path, passOn])),

@@ -2,6 +2,7 @@
 
 import { maybeUtf8Text } from '../../../lib/base/bytes.ts';
 import { escapeControls } from '../../../lib/base/safe-text.ts';
+import type { ApplyResult } from '../../apply/result.ts';
 import { AUDIT_RANGES_MAX, AUDIT_TEXT_BYTES_MAX } from './limits.ts';
 
 export const AUDIT_KINDS = ['read', 'write', 'admin', 'login'] as const;
@@ -13,6 +14,10 @@ export interface AuditRange {
   readonly rangeEnd?: Uint8Array;
   /** In a transaction: the branch and the operation, such as "success put". */
   readonly op?: string;
+  /** By default, the kind of the request. */
+  readonly kind?: AuditKind;
+  /** A write that returns the previous value is a read too. */
+  readonly prevKv?: boolean;
 }
 
 /** What a request is about. It has no place for a value or a password. */
@@ -20,6 +25,12 @@ export interface AuditSubject {
   readonly kind: AuditKind;
   readonly ranges: readonly AuditRange[];
   readonly target?: Readonly<Record<string, string | number>> | undefined;
+  /** The keys that the request may turn out to touch, where it names none. */
+  readonly selectAs?: readonly AuditRange[] | undefined;
+  /** Returns the keys that it did touch. `bounds` are those of AuditPolicy. */
+  readonly refine?:
+    | ((result: ApplyResult, bounds: readonly Uint8Array[]) => readonly AuditRange[])
+    | undefined;
 }
 
 export interface AuditCaller {

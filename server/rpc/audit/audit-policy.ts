@@ -1,6 +1,6 @@
 // Validates an audit policy and decides which requests it selects. The first matching rule wins.
 
-import { compareBytes, prefixRangeEnd, utf8Bytes } from '../../../lib/base/bytes.ts';
+import { compareBytes, EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { hasPrefix } from '../../../lib/base/has-prefix.ts';
 import { maybeYamlBoolean } from '../../../lib/base/yaml-boolean.ts';
 import { AUDIT_KINDS, type AuditKind, type AuditRange, type AuditSubject } from './audit-event.ts';
@@ -18,6 +18,8 @@ const DEFAULT_RULES = [{ kinds: ['write', 'admin', 'login'] }];
 
 export class AuditPolicy {
   readonly whenFull: 'drop' | 'refuse';
+  /** The keys at which the verdict on a key can change, ascending. */
+  readonly bounds: readonly Uint8Array[];
   readonly #rules: readonly AuditRule[];
 
   /** Takes the parsed document. Throws an Error that names the wrong field. */
@@ -33,6 +35,8 @@ export class AuditPolicy {
     }
     this.whenFull = whenFull;
     this.#rules = rules.map((rule, index) => readRule(rule, `rules[${index}]`));
+    const prefixes = this.#rules.flatMap((rule) => rule.prefixes ?? []);
+    this.bounds = [EMPTY_BYTES, ...prefixes, ...prefixes.map(prefixRangeEnd)].sort(compareBytes);
   }
 
   /** False when requests of this kind need not be looked at. */
@@ -40,25 +44,27 @@ export class AuditPolicy {
     return this.#rules.some(({ log, kinds }) => log && kinds?.includes(kind) !== false);
   }
 
-  selects(user: string, { kind, ranges }: AuditSubject): boolean {
+  /** One selected operation selects the request, so that none can hide behind another. */
+  selects(user: string, { kind, ranges, selectAs }: AuditSubject): boolean {
+    for (const range of selectAs ?? ranges) if (this.selectsRange(user, kind, range)) return true;
+    return ranges.length === 0 && this.#verdict(user, kind, undefined);
+  }
+
+  selectsRange(user: string, kind: AuditKind, range: AuditRange): boolean {
+    if (this.#verdict(user, range.kind ?? kind, range)) return true;
+    return range.prevKv === true && this.#verdict(user, 'read', range);
+  }
+
+  #verdict(user: string, kind: AuditKind, range: AuditRange | undefined): boolean {
     for (const { log, kinds, users, prefixes } of this.#rules) {
       if (kinds?.includes(kind) === false || users?.includes(user) === false) continue;
-      if (prefixes === undefined || matches(ranges, prefixes, log)) return log;
+      if (prefixes === undefined) return log;
+      // One key of a range selects it, but only all of its keys exclude it.
+      const matches = log ? touches : isWithin;
+      if (range !== undefined && prefixes.some((prefix) => matches(range, prefix))) return log;
     }
     return false;
   }
-}
-
-/** One key selects a request, but only all keys exclude it: no write can hide behind another. */
-function matches(
-  ranges: readonly AuditRange[],
-  prefixes: readonly Uint8Array[],
-  log: boolean,
-): boolean {
-  if (log) return ranges.some((range) => prefixes.some((prefix) => touches(range, prefix)));
-  return (
-    ranges.length > 0 && ranges.every((range) => prefixes.some((prefix) => isWithin(range, prefix)))
-  );
 }
 
 function touches({ key, rangeEnd }: AuditRange, prefix: Uint8Array): boolean {

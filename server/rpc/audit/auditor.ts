@@ -6,12 +6,14 @@ import { EtcdError, GrpcStatus } from '../../../lib/base/errors.ts';
 import type { WatchCreateRequest } from '../../../lib/proto/gen/rpc.ts';
 import { CODE_NAMES } from '../grpc/grpc-metrics.ts';
 import type { GrpcCall, GrpcMethod, GrpcPeer, ServiceTable } from '../grpc/types.ts';
+import { type MethodTraits, traitsOf } from '../methods.ts';
 import { failCall } from '../status.ts';
 import type { RequestCall } from '../tenants/tenant.ts';
 import type { AuditCaller, AuditSubject } from './audit-event.ts';
 import type { AuditPolicy } from './audit-policy.ts';
+import { DeferredLine } from './deferred-line.ts';
 import { LineHead, PendingLine } from './pending-line.ts';
-import { auditedMethod, subjectOf } from './request-subjects.ts';
+import { subjectOf } from './request-subjects.ts';
 
 export interface AuditSink {
   /** True while lines arrive faster than they can be written, or cannot be written at all. */
@@ -93,15 +95,15 @@ export class Auditor {
   #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
     const { policy, nameOf } = this.#deps;
     const name = path.slice(path.lastIndexOf('/') + 1);
-    const audited = auditedMethod(name);
+    const { audit, describe, response } = traitsOf(path);
     // A transaction or an alarm may turn out to be a read.
-    if (method.kind === 'bidi' || !(policy.maySelect(audited.kind) || policy.maySelect('read')))
+    if (method.kind === 'bidi' || !(policy.maySelect(audit) || policy.maySelect('read')))
       return method;
     // A method is only given calls of its own kind.
     const run = method.handle as (call: RequestCall) => void;
-    const headOf = cachedHeads(name);
+    const headOf = cachedHeads(name, response);
     const handle = (call: RequestCall): void => {
-      const subject = subjectOf(audited, call.message);
+      const subject = subjectOf(audit, describe, call.message);
       const user = subject.kind === 'login' ? String(subject.target?.['user'] ?? '') : nameOf(call);
       const refusal = this.refusal(user, subject);
       if (refusal !== undefined) {
@@ -109,7 +111,11 @@ export class Auditor {
         return;
       }
       if (policy.selects(user, subject)) {
-        call.record = new PendingLine(headOf(call.peer, user), subject, this.#write);
+        const head = headOf(call.peer, user);
+        call.record =
+          subject.refine === undefined
+            ? new PendingLine(head, subject, this.#write)
+            : new DeferredLine(head, subject, policy, this.#write);
       }
       run(call);
     };
@@ -118,12 +124,15 @@ export class Auditor {
 }
 
 /** Remembers the last caller of a method on each connection. */
-function cachedHeads(method: string): (peer: GrpcPeer, user: string) => LineHead {
+function cachedHeads(
+  method: string,
+  response: MethodTraits['response'],
+): (peer: GrpcPeer, user: string) => LineHead {
   const heads = new WeakMap<GrpcPeer, LineHead>();
   return (peer, user) => {
     const known = heads.get(peer);
     if (known?.user === user) return known;
-    const head = new LineHead(callerAt(peer, user), method);
+    const head = new LineHead(callerAt(peer, user), method, response);
     if (peer.isGateway !== true) heads.set(peer, head);
     return head;
   };

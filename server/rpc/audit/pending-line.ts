@@ -8,6 +8,7 @@ import { decodeLeaseGrantResponse, readResponseHeader } from '../../../lib/proto
 import { Reader } from '../../../lib/proto/reader.ts';
 import { CODE_NAMES } from '../grpc/grpc-metrics.ts';
 import type { CallRecord } from '../grpc/types.ts';
+import type { MethodTraits } from '../methods.ts';
 import {
   type AuditCaller,
   type AuditSubject,
@@ -19,8 +20,6 @@ import {
 import { REVISION_DIGITS_MAX } from './limits.ts';
 import { hexId } from './request-subjects.ts';
 
-/** Responses of our own services, whose first field is not etcd's header. */
-const HEADERLESS = /^(?:HotKeys|PrefixSizes|Settings|Usage)$/;
 const TAG_HEADER = 10;
 const ZERO = 0x30;
 const KEY_FIELD = ',"key":"';
@@ -30,13 +29,13 @@ const ENDINGS: readonly Uint8Array[] = CODE_NAMES.map(endingOf);
 /** What the lines of one caller and method have in common. */
 export class LineHead {
   readonly user: string;
-  readonly method: string;
+  readonly response: MethodTraits['response'];
   /** Ends with KEY_FIELD. */
   readonly bytes: Uint8Array;
 
-  constructor(caller: AuditCaller, method: string) {
+  constructor(caller: AuditCaller, method: string, response?: MethodTraits['response']) {
     this.user = caller.user;
-    this.method = method;
+    this.response = response;
     this.bytes = Buffer.from(`${callerJson(caller)},"method":${textJson(method)}${KEY_FIELD}`);
   }
 }
@@ -105,11 +104,11 @@ export class PendingLine implements CallRecord {
   }
 
   #readBytes(bytes: Uint8Array): void {
-    const { method } = this.#head;
-    if (bytes[0] !== TAG_HEADER || HEADERLESS.test(method)) return;
+    const { response } = this.#head;
+    if (bytes[0] !== TAG_HEADER || response === 'headerless') return;
     const reader = new Reader(bytes, 1, bytes.length);
     this.#revision = readResponseHeader(reader, reader.end()).revision;
-    if (method === 'LeaseGrant') {
+    if (response === 'lease') {
       this.#fields += `,"lease":"${hexId(decodeLeaseGrantResponse(bytes).id)}"`;
     }
   }

@@ -9,6 +9,7 @@ import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { TenantStore } from '../../apply/tenant-store.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
 import type { BidiMethod, GrpcCall, GrpcMethod, ServiceTable } from '../grpc/types.ts';
+import { traitsOf } from '../methods.ts';
 import { FairScheduler } from './fair-scheduler.ts';
 import { ANONYMOUS_BODY_BYTES_MAX, SWEEP_INTERVAL_MS } from './limits.ts';
 import type { MessageKind } from './message-turns.ts';
@@ -30,13 +31,6 @@ export interface AdmissionDeps {
   readonly onRootCall: (remoteAddress: string) => void;
 }
 
-const RENEWAL = '/etcdserverpb.Lease/LeaseKeepAlive';
-const LOGIN = '/etcdserverpb.Auth/Authenticate';
-
-/** These wait in queues of their own. */
-const IDLE_METHODS = /\/(?:Authenticate|Lock|Campaign|Observe|HotKeys)$/;
-const WRITE_METHODS = /\/(?:Put|DeleteRange|Txn|LeaseGrant|LeaseRevoke)$/;
-
 export class Admission {
   readonly users: Map<string, Tenant> = new Map();
   readonly #addresses: Map<string, Tenant> = new Map();
@@ -49,7 +43,7 @@ export class Admission {
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
-    this.#fair = new FairScheduler(deps.scheduler, deps.requestBytesMax);
+    this.#fair = new FairScheduler(deps, deps.requestBytesMax);
     this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
     this.#bodies = new BodyBudget(deps.requestBytesMax);
     deps.settings.onAccountsChanged = () => {
@@ -96,21 +90,24 @@ export class Admission {
   }
 
   #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
+    const { schedule } = traitsOf(path);
     if (method.kind === 'bidi')
-      return this.#wrapBidi(method, path === RENEWAL ? 'renewal' : 'other');
+      return this.#wrapBidi(method, schedule === 'renewal' ? 'renewal' : 'other');
     const { auth } = this.#deps;
     // A method is only given calls of its own kind.
     const run = method.handle as (call: RequestCall) => void;
     const guard = method.kind === 'serverStream' ? this.#guard : undefined;
-    const kind = IDLE_METHODS.test(path) ? 'idle' : WRITE_METHODS.test(path) ? 'write' : 'other';
-    const isLogin = path === LOGIN;
+    const isLogin = schedule === 'login';
+    const kind = isLogin ? 'idle' : schedule === 'renewal' ? 'other' : schedule;
     const handle = (call: RequestCall): void => {
       guard?.add(call);
       if (!auth.isEnabled) {
         run(call);
         return;
       }
-      const tenant = isLogin ? this.#ofAddress(call) : this.tenantOf(call, call.record?.user);
+      const tenant = isLogin
+        ? this.#ofAddress(call, 'login from ')
+        : this.tenantOf(call, call.record?.user);
       if (tenant.isRoot) this.#deps.onRootCall(call.peer.remoteAddress);
       this.#fair.submit(tenant, call, run, kind);
     };
@@ -148,8 +145,9 @@ export class Admission {
     return { kind: 'bidi', open };
   }
 
-  #ofAddress({ peer }: NamedCall): Tenant {
-    const owner = addressOwner(peer.remoteAddress);
+  /** Logins have a queue apart from the other calls of an address, which could fill it. */
+  #ofAddress({ peer }: NamedCall, label = ''): Tenant {
+    const owner = label + addressOwner(peer.remoteAddress);
     const tenant =
       this.#addresses.get(owner) ??
       new Tenant({ owner, user: '', room: undefined }, this.#fair.release);

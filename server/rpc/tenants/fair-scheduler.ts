@@ -2,8 +2,9 @@
 // amount in a turn of the event loop and have little in progress. The rest waits in the user's own
 // queue, so a quiet user never waits behind another's backlog.
 
-import { AssertionError } from '../../../lib/base/assert.ts';
+import { AssertionError, assert, must } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
 import { ERROR_TABLE, GrpcStatus } from '../../../lib/base/errors.ts';
 import { FairShare } from '../../../lib/base/fair-share.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
@@ -34,6 +35,7 @@ interface DelayedRefusal {
 }
 
 export class FairScheduler {
+  readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #memory: FairShare;
   readonly #backlogged: Set<Tenant> = new Set();
@@ -42,6 +44,8 @@ export class FairScheduler {
   #turn = 0;
   #isTurnPlanned = false;
   #isPacing = false;
+  /** From the last request or turn. Reading the clock for each decision would cost too much. */
+  #nowMs = Number.NEGATIVE_INFINITY;
   #rootMs = Number.NEGATIVE_INFINITY;
   /** The user of the last request, its time, and the time of the last request of another user. */
   #lastUser: Tenant | undefined = undefined;
@@ -51,13 +55,18 @@ export class FairScheduler {
   #quietUser: Tenant | undefined = undefined;
   #quietMs = Number.NEGATIVE_INFINITY;
 
-  constructor(scheduler: Scheduler, queuedBytesMax: number) {
+  constructor(
+    { clock, scheduler }: { readonly clock: Clock; readonly scheduler: Scheduler },
+    queuedBytesMax: number,
+  ) {
+    this.#clock = clock;
     this.#scheduler = scheduler;
     this.#memory = new FairShare(queuedBytesMax);
   }
 
   /** Others yield to this tenant for a while. Nobody yields to a caller who has not logged in. */
   #markActive(tenant: Tenant, nowMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, nowMs);
     if (tenant.isRoot) this.#rootMs = nowMs;
     if (tenant.isRoot || tenant.user === '') return;
     if (tenant !== this.#lastUser) this.#otherMs = this.#lastMs;
@@ -106,14 +115,16 @@ export class FairScheduler {
   readonly release = (tenant: Tenant, cost: number): void => {
     tenant.runningCost -= cost;
     this.#runningCost -= cost;
+    assert(tenant.runningCost >= 0, 'a request has released more than it was charged');
+    assert(this.#runningCost >= tenant.runningCost, 'one user has more in progress than all users');
     if (this.#backlogged.size > 0) this.#planTurn();
   };
 
   #isAlone(tenant: Tenant): boolean {
     return (
       tenant === this.#lastUser &&
-      this.#lastMs - this.#otherMs > ACTIVE_MS &&
-      this.#lastMs - this.#rootMs > ROOT_ACTIVE_MS
+      this.#nowMs - this.#otherMs > ACTIVE_MS &&
+      this.#nowMs - this.#rootMs > ROOT_ACTIVE_MS
     );
   }
 
@@ -121,14 +132,14 @@ export class FairScheduler {
     tenant.pacedCost = 0;
     if (tenant.user === '') return;
     this.#quietUser = tenant;
-    this.#quietMs = this.#lastMs;
+    this.#quietMs = this.#nowMs;
   }
 
   #yields(tenant: Tenant): boolean {
     const next = tenant.queue[0];
     if (next?.kind !== 'write' || tenant === this.#quietUser) return false;
     return (
-      this.#lastMs - this.#quietMs < QUIET_MS && this.#lastMs - next.call.startedMs < YIELD_MS_MAX
+      this.#nowMs - this.#quietMs < QUIET_MS && this.#nowMs - next.call.startedMs < YIELD_MS_MAX
     );
   }
 
@@ -171,6 +182,7 @@ export class FairScheduler {
   readonly #onTurn = (): void => {
     this.#isTurnPlanned = false;
     this.#turn++;
+    this.#nowMs = this.#clock.monotonicMs();
     for (const tenant of this.#backlogged) {
       while (tenant.queue.length > 0 && this.#mayStart(tenant)) this.#startQueued(tenant);
       if (tenant.queue.length === 0) this.#backlogged.delete(tenant);
@@ -184,14 +196,12 @@ export class FairScheduler {
 
   readonly #onPace = (): void => {
     this.#isPacing = false;
-    // Only requests tell the time, and a backlog must age without new ones.
-    this.#lastMs += PACE_MS;
     for (const tenant of this.#backlogged) tenant.pacedCost = 0;
     this.#planTurn();
   };
 
   #startQueued(tenant: Tenant): void {
-    const { call, message, run, kind } = tenant.queue.shift() as QueuedRequest;
+    const { call, message, run, kind } = must(tenant.queue.shift(), 'a queued request');
     this.#memory.release(tenant.owner, message.length + QUEUED_CALL_BYTES);
     if (call.finished) return;
     call.message = message;

@@ -1,10 +1,11 @@
 // Goal: lib/proto/gen is what the sources say. Method: generate again in memory and compare. A
 // failure means that somebody edited a generated file, or a .proto file without running `npm run
 // gen:proto`.
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { emitFile } from '../../../scripts/proto/emit.ts';
-import { emitJsonTable } from '../../../scripts/proto/emit-json.ts';
+import { emitJsonTable, emitMethodPaths } from '../../../scripts/proto/emit-json.ts';
 import { parseSchema, propertyName } from '../../../scripts/proto/schema.ts';
 
 const FOLDER = new URL('../../../lib/proto/', import.meta.url);
@@ -25,10 +26,16 @@ describe('generated codecs', () => {
     expect(generated).toBe(emitJsonTable(schemas));
   });
 
+  it('lists every method', () => {
+    expect(readFileSync(new URL('gen/method-path.ts', FOLDER), 'utf8')).toBe(
+      emitMethodPaths(schemas),
+    );
+  });
+
   it('has no file without a source', () => {
     const expected = schemas.map((schema) => schema.file.replace('.proto', '.ts'));
     expect(readdirSync(new URL('gen/', FOLDER)).sort()).toEqual(
-      [...expected, 'json-table.ts'].sort(),
+      [...expected, 'json-table.ts', 'method-path.ts'].sort(),
     );
   });
 });

@@ -1,6 +1,7 @@
 // Goal: every kind of command changes the state and answers as in etcd, through alarms and quota,
 // and what cannot be applied stops the member. Method: one applier over a store in memory, commands
 // in a row. A failure means members that differ, or clients that get wrong answers.
+
 import { describe, expect, it } from 'vitest';
 import { AssertionError } from '../../../lib/base/assert.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
@@ -124,7 +125,11 @@ describe('leases', () => {
     world.done(grant(1n));
     for (const key of ['c', 'a', 'b']) world.put(key, '', { lease: 1n });
     world.put('d');
-    expect(world.done(revoke(1n))).toEqual({ kind: 'leaseRevoke', revision: 6 });
+    expect(world.done(revoke(1n))).toEqual({
+      kind: 'leaseRevoke',
+      revision: 6,
+      keys: [97, 98, 99].map((byte) => Uint8Array.of(byte)),
+    });
     const deleted = world.backend.scanRevisions(6, 0, 6, 10);
     // A stored deletion is a KeyValue with the key alone: tag, length, key.
     expect(deleted.map(({ value }) => String.fromCharCode(value[2] ?? 0))).toEqual(['a', 'b', 'c']);
@@ -135,7 +140,7 @@ describe('leases', () => {
   it('without keys end without a revision', () => {
     const world = new ApplyWorld();
     world.done(grant(1n));
-    expect(world.done(revoke(1n))).toEqual({ kind: 'leaseRevoke', revision: 1 });
+    expect(world.done(revoke(1n))).toEqual({ kind: 'leaseRevoke', revision: 1, keys: [] });
   });
 
   it('let keys go when they are deleted or put without them', () => {

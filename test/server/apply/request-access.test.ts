@@ -2,6 +2,7 @@
 // errors in its order: the rows "apply" of its table of rights, and every hole that its releases
 // mended there. Method: a user with few rights; each command is applied in one go and in steps, and
 // the store is compared. A failure means that somebody reads or writes what others guard.
+
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -248,7 +249,8 @@ describe('a lease with many keys', () => {
     }
     expect(steps).toBe(4);
     expect(job?.applied.outcome).toMatchObject({ kind: 'put' });
-    expect(world.applier.begin(command, true, { ...alice, name: 'root' })).toBeDefined();
+    expect(world.applier.begin(command, true, { ...alice, name: 'root' })).toBeUndefined();
+    expect(world.applier.begin(command, true, alice)).toBeUndefined();
     world.auth.disable();
     expect(world.applier.begin(command, true, undefined)).toBeUndefined();
   });

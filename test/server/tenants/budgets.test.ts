@@ -254,7 +254,11 @@ it('takes turns at large reads', () => {
 
 function schedulerRig(queuedBytesMax = 1e9) {
   const scheduler = manualScheduler();
-  const fair = new FairScheduler(scheduler, queuedBytesMax);
+  let nowMs = 0;
+  const fair = new FairScheduler(
+    { scheduler, clock: { monotonicMs: () => nowMs } },
+    queuedBytesMax,
+  );
   const tenantOf = (user) => {
     const tenant = new Tenant({ owner: user, user, room: undefined }, fair.release);
     const rig = {
@@ -262,6 +266,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
       started: 0,
       refused: 0,
       send: (count, startedMs = 0, kind = 'other') => {
+        nowMs = Math.max(nowMs, startedMs);
         for (let i = 0; i < count; i++) {
           const call = {
             startedMs,
@@ -277,7 +282,10 @@ function schedulerRig(queuedBytesMax = 1e9) {
   };
   return {
     fair,
-    turn: scheduler.turn,
+    turn: () => {
+      nowMs++;
+      scheduler.turn();
+    },
     noisy: tenantOf('noisy'),
     quiet: tenantOf('quiet'),
     root: tenantOf(ROOT_OWNER),
