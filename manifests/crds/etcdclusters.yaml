@@ -7840,7 +7840,7 @@ spec:
                   type: array
                   description: >-
                     Ready, Available, Progressing, Applied, Degraded, Protected, Secured,
-                    Authenticated, Archived, RotatingAuthorities.
+                    Authenticated, Archived, RotatingAuthorities, DisksHealthy.
                   items:
                     type: object
                     description: A condition.

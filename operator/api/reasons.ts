@@ -13,6 +13,7 @@ export const CONDITION_TYPES = [
   'Authenticated',
   'Archived',
   'RotatingAuthorities',
+  'DisksHealthy',
 ] as const;
 export type ConditionType = (typeof CONDITION_TYPES)[number];
 
@@ -36,6 +37,8 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
     'The log is in the archive of spec.archive, up to the last seconds. Only on clusters with an archive. False blocks no other work.',
   RotatingAuthorities:
     'A CA is being rotated. Present only during the rotation; the message says what the next step waits for.',
+  DisksHealthy:
+    'No member that answers reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
 };
 
 /** Reasons of conditions: what each means, and what a person does about it. */
@@ -200,6 +203,13 @@ export const CONDITION_REASONS = {
   RootSecretMissing:
     'There is no Secret with the name in auth.rootSecretRef. Create it with password; it is found within seconds.',
   RootSecretInvalid: 'The password of root cannot be used; the message says why.',
+  // DisksHealthy
+  NoDiskFaults: 'No member reports a fault of its disk. Nothing to do.',
+  DiskStalled: 'The disk of a member does not respond. Check its volume and its node.',
+  DiskDamaged:
+    'A member has found damaged data. It repairs itself if the others are a quorum; otherwise the message says what to do.',
+  DiskRepaired:
+    'A member has repaired damaged data within the last hour. Replace the member if it happens again.',
   // Archived
   LogArchived:
     'The log is archived up to the last seconds. The message and status.archive.restorable have the time ranges that can be restored. Nothing to do.',
@@ -283,6 +293,9 @@ export const EVENT_REASONS = {
   QuorumLost: 'Fewer voters than a quorum are alive.',
   MemoryLimitTooSmall: 'resources.limits.memory is below what a member needs under load.',
   QuorumRestored: 'The quorum is restored.',
+  DiskStalled: 'The disk of a member does not respond.',
+  DiskDamaged: 'A member has found damaged data.',
+  DiskRepaired: 'A member has repaired damaged data.',
   RecoveryStarted: 'A recovery from one member was requested, and has started.',
   RecoveryRefused: 'A requested recovery is not possible; the message says why.',
   RecoveryFailed: 'The quorum was not recovered; the message says why. Request it again.',

@@ -5,6 +5,7 @@
 // hangs costs nothing. Changes go to one member, the leader if it can be reached; they are not
 // repeated, since an answer may be lost after the change took effect. The next round sees what
 // became of it.
+
 import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
 import { memberAddress } from '../../client/member-address.ts';
@@ -14,6 +15,7 @@ import type { LoadedCertificates } from '../model/loaded.ts';
 import type {
   Alarm,
   ArchiveFigures,
+  DiskReport,
   MemberAnswer,
   MemberEndpoint,
   MemberList,
@@ -35,10 +37,10 @@ import { readRestoreProgress } from './restore-progress.ts';
 const ALARM_NUMBERS = { NOSPACE: 1, CORRUPT: 2 } as const;
 
 /**
- * The one error of a status that is no alarm. How the alarms are written differs between versions,
- * so they are not read here. etcd: server/etcdserver/api/v3rpc/maintenance.go (Status).
+ * The errors of a status that are not alarms. Versions word their alarms differently, so alarms are
+ * not parsed here. etcd: server/etcdserver/api/v3rpc/maintenance.go (Status).
  */
-const NO_LEADER = 'etcdserver: no leader';
+const NOT_AN_ALARM = /^etcdserver: (no leader|the disk is stalled|the store is damaged)/;
 
 /** Users are cluster-users.ts' part. */
 type Asked = Exclude<MemberAct, { readonly kind: 'changeAuth' }>;
@@ -79,11 +81,13 @@ export class EtcdMembers {
 
   async status(endpoint: MemberEndpoint, signal: AbortSignal): Promise<MemberAnswer> {
     const client = this.#clients.get(endpoint);
+    const diskReport = readDisk(client, endpoint.url, signal);
     const reply = await client.maintenance.status({ signal }).catch((error: unknown) => {
       this.#clients.forget(endpoint.url, client);
       throw error;
     });
     const { memberId = 0n, clusterId = 0n } = reply.header ?? {};
+    const disk = await diskReport;
     return {
       kind: 'answered',
       memberId: hex(memberId),
@@ -101,7 +105,8 @@ export class EtcdMembers {
       revision: reply.header?.revision ?? 0,
       raftTerm: reply.raftTerm,
       raftAppliedIndex: reply.raftAppliedIndex,
-      hasAlarms: reply.errors.some((text) => text !== NO_LEADER),
+      hasAlarms: reply.errors.some((text) => !NOT_AN_ALARM.test(text)),
+      ...(disk === undefined ? {} : { disk }),
     };
   }
 
@@ -270,6 +275,24 @@ export class EtcdMembers {
       once(searching, 'abort').then(() => undefined),
     ]);
     return leader ?? (await firstOf(asked));
+  }
+}
+
+async function readDisk(
+  client: EtcdClient,
+  url: string,
+  signal: AbortSignal,
+): Promise<DiskReport | undefined> {
+  try {
+    const {
+      stalledMs,
+      lastScrubMs: _,
+      ...report
+    } = await client.maintenance.diskStatus(url, { signal });
+    return { ...report, isStalled: stalledMs > 0 };
+  } catch {
+    // Go etcd and earlier releases lack the method. The status call reports any other failure.
+    return undefined;
   }
 }
 

@@ -3,6 +3,7 @@
 // budget controlled by its UID, all EtcdMembers that name it, and claims with its label (the
 // planner looks at their UID label itself). Objects may be as old as an informer's cache; the
 // member list is read live, from the leader (linearizable), or is unknown.
+
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
@@ -86,6 +87,18 @@ export interface MemberAnswer {
   readonly raftAppliedIndex: number;
   /** Whether it knows of alarms; which they are, the cluster is asked. */
   readonly hasAlarms: boolean;
+  /** Undefined for a member that does not report it, such as Go etcd. */
+  readonly disk?: DiskReport;
+}
+
+export interface DiskReport {
+  readonly isStalled: boolean;
+  /** Damage that is not repaired yet; empty without any. */
+  readonly damage: string;
+  readonly advice: string;
+  /** 0 for never. */
+  readonly lastRepairMs: number;
+  readonly lastRepaired: string;
 }
 
 export type StatusResult =

@@ -33,6 +33,7 @@ import { reconcilePods, startMembers } from './objects/pods.ts';
 import { reconcileServices } from './objects/services.ts';
 import { prepare } from './prepare.ts';
 import { type RollState, rollStateOf } from './rollout/roll-queue.ts';
+import { noteDisks } from './status/disks.ts';
 import { noteMemoryLimit } from './status/memory-limit.ts';
 import { buildStatus } from './status/status.ts';
 import { reportWait } from './status/waits.ts';
@@ -87,6 +88,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
     ...noteTransitions(view, judged),
     ...noteArchive(view, status),
     ...noteRotation(view),
+    ...noteDisks(view),
     ...noteLimit(view, status),
   ];
   return {

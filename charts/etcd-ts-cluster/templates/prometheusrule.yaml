@@ -42,6 +42,40 @@ spec:
           annotations:
             summary: The disk of an etcd member is slow.
             description: Syncing the log takes more than half a second. Give members disks of their own.
+        - alert: EtcdDiskStalled
+          expr: max_over_time(etcd_disk_stalled_seconds[5m]) > 5
+          for: 0m
+          labels:
+            severity: critical
+          annotations:
+            summary: The disk of an etcd member does not respond.
+            description: Check the volume and the node. The member exits after --disk-stall-timeout.
+        - alert: EtcdDiskDamaged
+          expr: etcd_disk_damaged > 0
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: An etcd member has damaged data that is not repaired.
+            description: The DisksHealthy condition of its EtcdCluster says what to do.
+        - alert: EtcdDiskRepaired
+          expr: time() - etcd_disk_last_repair_timestamp_seconds < 3600
+          for: 0m
+          labels:
+            severity: warning
+          annotations:
+            summary: An etcd member has repaired damaged data.
+            description: Its disk returned wrong bytes. Replace the disk if it happens again.
+        - alert: EtcdScrubOverdue
+          expr: >-
+            time() - (etcd_disk_last_scrub_timestamp_seconds > 0 or process_start_time_seconds) > 3 *
+            (etcd_disk_scrub_interval_seconds > 0)
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: An etcd member has not verified its files for three scrub intervals.
+            description: Damage could go unnoticed. Run etcdctl scrub, and read the log of the member.
         - alert: EtcdProposalsFail
           expr: increase(etcd_server_proposals_failed_total[15m]) > 5
           for: 5m

@@ -559,7 +559,7 @@ export interface EtcdClusterStatus {
     /** Active alarms. */
     readonly alarms?: readonly string[];
   }[];
-  /** Ready, Available, Progressing, Applied, Degraded, Protected, Secured, Authenticated, Archived, RotatingAuthorities. */
+  /** Ready, Available, Progressing, Applied, Degraded, Protected, Secured, Authenticated, Archived, RotatingAuthorities, DisksHealthy. */
   readonly conditions?: readonly {
     /** Kind of condition. */
     readonly type: string;

@@ -1,4 +1,5 @@
 // Computes the conditions, on every path, from the same view that the actions were planned on.
+
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { evaluateArchive } from '../backups/archive.ts';
@@ -23,6 +24,7 @@ import {
 } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
+import { evaluateDisks } from './disks.ts';
 
 /** All conditions, in the order in which they are shown. */
 export function judge(
@@ -42,6 +44,7 @@ export function judge(
     evaluateRotation(view),
     evaluateAuth(view),
     evaluateArchive(view),
+    evaluateDisks(view),
   ];
   return [
     readyCondition(view, available, progressing),

@@ -1,5 +1,6 @@
 // Joins the observations into one view: each member with its object, Pod, claim, entry in the
 // member list and own status (identity.ts).
+
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase, type MemberPhase } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
@@ -28,7 +29,7 @@ export interface MemberView {
   readonly isVolumeLost: boolean;
   /** Answers with a cluster ID other than the latched one, or as a seed on other data. */
   readonly isForeign: boolean;
-  /** Answers, is of this cluster, knows a leader, and is not corrupt. */
+  /** Answers, is of this cluster, knows a leader, is not corrupt, and has a working disk. */
   readonly isHealthy: boolean;
   readonly isPodReady: boolean;
   readonly isLeader: boolean;
@@ -161,6 +162,7 @@ function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
         answer?.leaderId !== undefined &&
         !isForeign &&
         !alarms.includes('CORRUPT') &&
+        !(answer.disk?.isStalled || answer.disk?.damage) &&
         (entry === undefined || entry.id === answer.memberId),
       isPodReady: pod?.status?.ready === true && pod.metadata.deletionTimestamp === undefined,
       isLeader: isLeader(entry?.id ?? answer?.memberId, leaderId) && !isForeign,

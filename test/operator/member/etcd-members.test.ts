@@ -1,6 +1,7 @@
 // Goal: what the operator asks of members is what they answer. Method: a real member, and addresses
 // where there is none. A failure means an operator that decides on wrong facts, or waits for a dead
 // member.
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EtcdClient } from '../../../client/client.ts';
 import type { MemberPort } from '../../../operator/controller/ports.ts';
@@ -84,6 +85,11 @@ describe('members', () => {
     expect(added.map(({ peerUrls }) => peerUrls)).toEqual([['http://[::1]:3']]);
     const memberId = added[0]?.id ?? '';
     await members.perform([alive], { kind: 'memberRemove', memberId }, soon());
+  });
+
+  it('report on their disks', async () => {
+    const { disk } = await members.status(alive, soon());
+    expect(disk).toMatchObject({ isStalled: false, damage: '', lastRepairMs: 0 });
   });
 
   it('tell their alarms, which can be disarmed', async () => {

@@ -1,0 +1,51 @@
+// Turns the members' reports on their disks into the DisksHealthy condition and into Events.
+
+import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
+import { formatTime } from '../../api/time.ts';
+import { type Action, warning } from '../../model/action.ts';
+import type { ClusterView } from '../view/view.ts';
+
+const type = 'DisksHealthy';
+/** A repair can be over between two rounds, so it stays in the condition for a while. */
+const REPAIR_SHOWN_MS = 60 * 60_000;
+const WORST_FIRST = ['DiskDamaged', 'DiskStalled', 'DiskRepaired'] as const;
+
+interface Finding {
+  readonly reason: (typeof WORST_FIRST)[number];
+  readonly message: string;
+}
+
+export function evaluateDisks(view: ClusterView): ConditionDraft | undefined {
+  if (view.members.every(({ answer }) => answer?.disk === undefined)) return undefined;
+  const findings = findingsOf(view);
+  const reason = findings[0]?.reason ?? 'NoDiskFaults';
+  const status = reason === 'DiskDamaged' || reason === 'DiskStalled' ? 'False' : 'True';
+  return { type, status, reason, message: findings.map(({ message }) => message).join('; ') };
+}
+
+/** An Event for each finding that the stored condition does not have yet. */
+export function noteDisks(view: ClusterView): readonly Action[] {
+  const known = findCondition(view.cluster.status?.conditions, type)?.message ?? '';
+  return findingsOf(view)
+    .filter(({ message }) => !known.includes(message))
+    .map(({ reason, message }) => ({ kind: 'recordEvent', event: warning(reason, message) }));
+}
+
+function findingsOf({ members, nowMs }: ClusterView): readonly Finding[] {
+  const findings: Finding[] = [];
+  for (const { name, answer } of members) {
+    if (answer?.disk === undefined) continue;
+    const { isStalled, damage, advice, lastRepairMs, lastRepaired } = answer.disk;
+    if (damage !== '') {
+      const message = `${name} is damaged: ${damage}${advice === '' ? '' : ` (${advice})`}`;
+      findings.push({ reason: 'DiskDamaged', message });
+    }
+    if (isStalled)
+      findings.push({ reason: 'DiskStalled', message: `the disk of ${name} is stalled` });
+    if (lastRepairMs > 0 && nowMs - lastRepairMs < REPAIR_SHOWN_MS) {
+      const message = `${name} was repaired at ${formatTime(lastRepairMs)}: ${lastRepaired}`;
+      findings.push({ reason: 'DiskRepaired', message });
+    }
+  }
+  return findings.sort((a, b) => WORST_FIRST.indexOf(a.reason) - WORST_FIRST.indexOf(b.reason));
+}
