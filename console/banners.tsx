@@ -1,6 +1,8 @@
 // Shows above every view what is wrong with the cluster, why, and what to do next.
 import type { JSX } from 'preact';
-import type { Health, MemberRow } from '../server/console/api.ts';
+import type { Health, MemberRow, QuotaRow, Session } from '../server/console/api.ts';
+import { fullness } from '../server/console/fullness.ts';
+import { showUsage } from './access/quotas.tsx';
 import { showMoment, showQuota } from './format.ts';
 import { QUOTA_WARNING_RATIO } from './limits.ts';
 import { t } from './texts/language.ts';
@@ -13,8 +15,8 @@ interface Notice {
   readonly step: string;
 }
 
-export function Banners({ health }: { health: Health }): JSX.Element {
-  const notices = [...availability(health), ...storage(health)];
+export function Banners({ session: { health, fullQuotas } }: { session: Session }): JSX.Element {
+  const notices = [...availability(health), ...storage(health), ...quotas(fullQuotas)];
   return (
     <>
       {notices.map((notice) => (
@@ -57,6 +59,14 @@ function availability({ members, leaderlessSinceMs }: Health): Notice[] {
       ? [t.noQuorumSince(since), t.noQuorumStep]
       : [t.noLeaderSince(since), t.noLeaderStep];
   return [{ tone: 'bad', title, cause, step }];
+}
+
+function quotas(rows: readonly QuotaRow[]): Notice[] {
+  if (rows.length === 0) return [];
+  const text = { cause: rows.map(showUsage).join('\n'), step: t.quotaStep };
+  return rows.some((row) => fullness(row) >= 1)
+    ? [{ tone: 'bad', title: t.quotaFull, ...text }]
+    : [{ tone: 'warn', title: t.quotaNearlyFull, ...text }];
 }
 
 type Holder = Pick<MemberRow, 'name' | 'status'>;

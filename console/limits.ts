@@ -54,3 +54,6 @@ export const PREVIEW_KEYS_MAX = 200;
 
 /** Unchanged lines around a change, as in a unified diff. */
 export const DIFF_CONTEXT_LINES = 5;
+
+/** A longer value is shown without colors, because its many elements would make the page slow. */
+export const HIGHLIGHT_CHARS_MAX = 200_000;

@@ -81,7 +81,7 @@ export function Shell({ session, error, children }: Props) {
           )}
         </div>
         <Problem error={error} />
-        <Banners health={session.health} />
+        <Banners session={session} />
         <View params={params} session={session} mayEdit={mayEdit} />
       </main>
     </div>

@@ -1,5 +1,5 @@
 // Wraps CodeMirror and the YAML parser. They are most of the page's code, so this module is a
-// separate file that loads with the first edit.
+// separate file that loads when it is first needed.
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { json } from '@codemirror/lang-json';
 import { yaml } from '@codemirror/lang-yaml';
@@ -7,17 +7,18 @@ import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror
 import { type Diagnostic, linter } from '@codemirror/lint';
 import { Compartment, EditorState, type Extension } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
-import { tags } from '@lezer/highlight';
+import { highlightCode, tagHighlighter, tags } from '@lezer/highlight';
 import { loadAll, YAMLException } from 'js-yaml';
 
 export type Syntax = 'text' | 'json' | 'yaml';
 
-const COLORS = HighlightStyle.define([
+const TAG_COLORS = [
   { tag: tags.propertyName, color: 'var(--accent)' },
   { tag: tags.string, color: 'var(--good)' },
   { tag: [tags.number, tags.bool, tags.null], color: 'var(--warn)' },
   { tag: [tags.comment, tags.meta], color: 'var(--muted)' },
-]);
+];
+const COLORS = HighlightStyle.define(TAG_COLORS);
 
 const THEME = EditorView.theme({
   '&': { height: 'max(180px, 100vh - 500px)', border: '1px solid var(--line)' },
@@ -29,6 +30,19 @@ const THEME = EditorView.theme({
   // The default underline is a data: image, which the CSP forbids.
   '.cm-lintRange-error': { backgroundImage: 'none', textDecoration: 'underline wavy var(--bad)' },
 });
+
+/** Splits text into pieces with their CSS colors, for showing it without an editor. */
+export function colorize(text: string, syntax: 'json' | 'yaml'): [text: string, color: string][] {
+  const pieces: [string, string][] = [];
+  highlightCode(
+    text,
+    { json, yaml }[syntax]().language.parser.parse(text),
+    tagHighlighter(TAG_COLORS.map(({ tag, color }) => ({ tag, class: color }))),
+    (piece, color) => pieces.push([piece, color]),
+    () => pieces.push(['\n', '']),
+  );
+  return pieces;
+}
 
 export class Editor {
   readonly #view: EditorView;

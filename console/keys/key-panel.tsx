@@ -15,6 +15,7 @@ import { useQuery } from '../use-query.ts';
 import { showValue } from '../value.ts';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
+import { ValueView } from './value-view.tsx';
 
 interface Props {
   readonly name: Binary;
@@ -112,7 +113,7 @@ function Details({ kv, firstRevision }: { kv: KeyValue; firstRevision: number })
           {t.download}
         </button>
       </div>
-      <pre>{text}</pre>
+      <ValueView name={key} format={format} text={text} />
     </>
   );
 }

@@ -1,12 +1,13 @@
 // Owns the tree of keys on the screen, and its keyboard. Focus stays on the tree, which names its
 // active row: rows come and go as it scrolls.
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Binary, TreeRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
 import { showNumber } from '../format.ts';
 import { Problem } from '../parts/display.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { t } from '../texts/language.ts';
+import { useQuery } from '../use-query.ts';
 import type { RowPages } from './row-pages.ts';
 import { usePages } from './use-pages.ts';
 import { ROW_PIXELS, useWindow } from './use-window.ts';
@@ -20,12 +21,29 @@ interface Props {
   readonly onScrolled: (firstRow: number) => void;
 }
 
+/** Reports the selected key's row once, so that the user can scroll away from it afterwards. */
+function useSelectedRow({ pages, selected }: Props, onFound: (row: number) => void): void {
+  const reported = useRef<Binary | undefined>(undefined);
+  const { data } = useQuery([pages.tree, selected], async (signal) =>
+    selected && selected !== reported.current ? { row: await pages.find(selected, signal) } : {},
+  );
+  useEffect(() => {
+    if (data?.row === undefined) return;
+    reported.current = selected;
+    onFound(data.row);
+  }, [data]);
+}
+
 export function KeyTree(props: Props) {
   const { pages, onChoose, onScrolled } = props;
   const view = useWindow(pages.rowCount);
   const error = usePages(pages, view.first);
   const [active, setActive] = useState(0);
   useEffect(() => onScrolled(view.first), [view.first]);
+  useSelectedRow(props, (row) => {
+    setActive(row);
+    view.reveal(row);
+  });
   const choose = (index: number): void => {
     const row = pages.at(index);
     setActive(index);

@@ -1,5 +1,5 @@
 // Owns the rows of one tree at one revision, of which the pages fetched last are kept.
-import type { Outline, Tree, TreeRow } from '../../server/console/api.ts';
+import type { Binary, Outline, Tree, TreeRow } from '../../server/console/api.ts';
 import { PAGE_ROWS, PAGES_MAX } from '../limits.ts';
 import { ask } from '../requests.ts';
 
@@ -34,6 +34,16 @@ export class RowPages {
     return [own, own + 1, own - 1].filter(
       (page) => page >= 0 && page * PAGE_ROWS < this.rowCount && !this.#pages.has(page),
     );
+  }
+
+  /** Undefined if the key has no row: it does not exist, or its folder is collapsed. */
+  async find(key: Binary, signal: AbortSignal): Promise<number | undefined> {
+    const { marks, stride } = this.#outline;
+    const before = marks.filter((mark) => mark.key <= key);
+    const from = before.at(-1);
+    if (from === undefined) return undefined;
+    const rows = await ask('row-of', { ...this.tree, from, key }, signal);
+    return rows === null ? undefined : (before.length - 1) * stride + rows;
   }
 
   async load(page: number, signal: AbortSignal): Promise<void> {

@@ -10,6 +10,7 @@ import { Field } from '../parts/fields.tsx';
 import { t } from '../texts/language.ts';
 import { useQuery } from '../use-query.ts';
 import type { Editor, Syntax } from './editor.ts';
+import { guessSyntax } from './syntax.ts';
 
 /** The bytes to save, and what is wrong with their syntax. */
 export interface Draft {
@@ -87,14 +88,6 @@ export function ValueField({ name, original, reader }: Props): JSX.Element {
       </div>
     </>
   );
-}
-
-/** By the name or the first characters, so that broken text is recognized too. */
-function guessSyntax(name: Binary, text: string): Syntax | undefined {
-  if (/\.ya?ml$/.test(name)) return 'yaml';
-  if (name.endsWith('.json') || /^\s*(?:\{|\[\s*(?:[-\d"{[\]]|true|false|null))/.test(text))
-    return 'json';
-  return /^(?:#.*\r?\n|\r?\n)*(?:---|-|[\w.-]+:)\s/.test(text) ? 'yaml' : undefined;
 }
 
 function warningOf(editor: Editor | undefined, syntax: Syntax): string | undefined {

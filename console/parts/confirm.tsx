@@ -10,15 +10,18 @@ interface Props {
   readonly verb: string;
   readonly question: string;
   /** Undefined while there is nothing to confirm. */
-  readonly act: (() => Promise<void>) | undefined;
+  readonly act: ((form: FormData) => Promise<void>) | undefined;
   readonly children?: ComponentChildren;
   readonly onClose: () => void;
 }
 
 export function Confirm({ verb, question, act, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
+  const form = useRef<HTMLFormElement>(null);
   const close = (): void => dialog.current?.close();
-  const { onSubmit, isBusy, error } = useSubmit(async () => act?.().then(close));
+  const { onSubmit, isBusy, error } = useSubmit(async () =>
+    act?.(new FormData(form.current ?? undefined)).then(close),
+  );
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
     <dialog
@@ -27,7 +30,7 @@ export function Confirm({ verb, question, act, onClose, children }: Props) {
       onClose={onClose}
       onCancel={(event) => isBusy && event.preventDefault()}
     >
-      <form class="card" onSubmit={onSubmit}>
+      <form ref={form} class="card" onSubmit={onSubmit}>
         <p>{question}</p>
         {children && (
           <div class="preview" tabIndex={0}>

@@ -1,19 +1,18 @@
-// Owns the view of users and roles, and of the keys that each may read and write.
-import type { Interval } from '../../server/console/api.ts';
-import { END, prefixEnd } from '../../server/console/intervals.ts';
-import { showKey } from '../binary.ts';
+// The view of users and roles, with their permissions and limits.
+import type { JSX } from 'preact';
+import type { Permissions } from '../../server/console/api.ts';
+import { LimitFacts, SetLimits } from '../access/account-limits.tsx';
+import { type Account, AddAccount, DeleteAccount, UserActions } from '../access/accounts.tsx';
+import { GrantPermission, Grants } from '../access/grants.tsx';
+import { describe } from '../access/ranges.ts';
 import { Problem, Table } from '../parts/display.tsx';
 import { linkTo, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
-interface Account {
-  readonly kind: 'user' | 'role';
-  readonly name: string;
-}
-
-export function Access({ params, session }: ViewProps) {
-  const { data, error } = useApi('accounts', {});
+export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
+  const { data, error, reload } = useApi('accounts', {});
+  const mayEdit = isSwitchedOn && session.isAdmin;
   const kind = params.role === undefined ? 'user' : 'role';
   const name = params[kind] ?? session.user;
   const list = (listed: Account['kind'], names: readonly string[] = []) => (
@@ -39,12 +38,21 @@ export function Access({ params, session }: ViewProps) {
         <div class="card">
           <h2>{t.users}</h2>
           {list('user', data?.users)}
+          {mayEdit && <AddAccount kind="user" onDone={reload} />}
           <h2>{t.roles}</h2>
           {list('role', data?.roles)}
+          {mayEdit && <AddAccount kind="role" onDone={reload} />}
         </div>
         <section class="card" aria-label={t.details} tabIndex={0}>
           {name ? (
-            <Permissions key={kind + name} kind={kind} name={name} />
+            <Details
+              key={kind + name}
+              mayEdit={mayEdit}
+              allRoles={data?.roles ?? []}
+              onDeleted={reload}
+              kind={kind}
+              name={name}
+            />
           ) : (
             <p class="empty">{t.selectAccount}</p>
           )}
@@ -54,11 +62,56 @@ export function Access({ params, session }: ViewProps) {
   );
 }
 
-function Permissions({ kind, name }: Account) {
-  const { data, error } = useApi(kind, { name });
+interface DetailProps extends Account {
+  readonly mayEdit: boolean;
+  readonly allRoles: readonly string[];
+  readonly onDeleted: () => void;
+}
+
+function Details({ kind, name, mayEdit, allRoles, onDeleted }: DetailProps): JSX.Element {
+  const { data, error, reload } = useApi(kind, { name });
   if (data === undefined) return <Problem error={error} />;
+  const isUser = 'roles' in data;
+  const isRoot = isUser ? data.roles.includes('root') : name === 'root';
+  const editsGrants = mayEdit && !isUser && !isRoot;
+  return (
+    <>
+      <h2>
+        {t[kind]} {name}
+      </h2>
+      {mayEdit && (
+        <div class="bar">
+          {isUser && (
+            <UserActions name={name} roles={data.roles} allRoles={allRoles} onDone={reload} />
+          )}
+          {editsGrants && <GrantPermission role={name} onDone={reload} />}
+          {!isRoot && <SetLimits kind={kind} name={name} limits={data.limits} onDone={reload} />}
+          <DeleteAccount kind={kind} name={name} onDone={onDeleted} />
+        </div>
+      )}
+      {isUser && (
+        <div class="bar">
+          <small>{t.roles}</small>
+          {data.roles.map((role) => (
+            <a key={role} class="badge info" href={linkTo('access', { role })}>
+              {role}
+            </a>
+          ))}
+        </div>
+      )}
+      {editsGrants ? (
+        <Grants role={name} grants={data.grants} onDone={reload} />
+      ) : (
+        <PermissionTable permissions={data} />
+      )}
+      <LimitFacts limits={isUser ? data.effectiveLimits : data.limits} />
+    </>
+  );
+}
+
+function PermissionTable({ permissions }: { permissions: Permissions }): JSX.Element {
   const rows = (['read', 'write'] as const).flatMap((permission) =>
-    data[permission].map((interval) => {
+    permissions[permission].map((interval) => {
       const [scope, keys] = describe(interval);
       return (
         <tr key={permission + keys}>
@@ -72,30 +125,8 @@ function Permissions({ kind, name }: Account) {
     }),
   );
   return (
-    <>
-      <h2>
-        {t[kind]} {name}
-      </h2>
-      {'roles' in data && (
-        <div class="bar">
-          <small>{t.roles}</small>
-          {data.roles.map((role) => (
-            <a key={role} class="badge info" href={linkTo('access', { role })}>
-              {role}
-            </a>
-          ))}
-        </div>
-      )}
-      <Table head={[t.permission, t.scope, t.keys]} empty={t.noPermissions}>
-        {rows}
-      </Table>
-    </>
+    <Table head={[t.permission, t.scope, t.keys]} empty={t.noPermissions}>
+      {rows}
+    </Table>
   );
-}
-
-function describe({ begin, end }: Interval): [scope: string, keys: string] {
-  if (begin <= '\0' && end === END) return [t.allKeys, '*'];
-  if (end === `${begin}\0`) return [t.key, showKey(begin)];
-  if (end === prefixEnd(begin)) return [t.prefix, showKey(begin)];
-  return [t.range, `[${showKey(begin)}, ${end === END ? '∞' : showKey(end)})`];
 }

@@ -1,14 +1,16 @@
 // The search in keys and values. The query is in the address, so Back returns to the results.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { SearchQuery } from '../../server/console/api.ts';
+import type { SearchQuery, SearchResult } from '../../server/console/api.ts';
+import { SEARCH_HITS_MAX } from '../../server/console/limits.ts';
 import { maybeText, parseKey, showKey } from '../binary.ts';
 import { showNumber } from '../format.ts';
 import { KeyLink, Problem, Table } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
+import { ask } from '../requests.ts';
 import { setParams, type ViewProps } from '../route.ts';
 import { t } from '../texts/language.ts';
-import { useApi } from '../use-query.ts';
+import { useQuery } from '../use-query.ts';
 
 export function Search({
   params: { prefix = '', text = '', values = '' },
@@ -49,6 +51,22 @@ export function Search({
   );
 }
 
+/** Sends short requests until there is a page of matches or no key is left. */
+async function searchPage(
+  query: SearchQuery,
+  onProgress: (sum: SearchResult | undefined) => void,
+  signal: AbortSignal,
+): Promise<SearchResult> {
+  let sum: SearchResult = { hits: [], keyCount: 0, totalKeys: 0, next: query.from };
+  onProgress(undefined);
+  while (sum.next !== undefined && sum.hits.length < SEARCH_HITS_MAX) {
+    const part = await ask('search', { ...query, from: sum.next, isShort: true }, signal);
+    sum = { ...part, hits: [...sum.hits, ...part.hits], keyCount: sum.keyCount + part.keyCount };
+    onProgress(sum);
+  }
+  return sum;
+}
+
 /** Removing it aborts the request, which ends the member's scan. */
 function Results({
   query,
@@ -58,11 +76,26 @@ function Results({
   onCancel: () => void;
 }): JSX.Element {
   const [from, setFrom] = useState('');
-  const { data, error, isLoading } = useApi('search', { ...query, from });
+  const [progress, setProgress] = useState<SearchResult>();
+  const { data, error, isLoading } = useQuery(from, (signal) =>
+    searchPage({ ...query, from }, setProgress, signal),
+  );
   if (isLoading) {
     return (
       <div class="bar">
-        <small role="status">{t.loading}</small>
+        <progress
+          aria-label={t.search}
+          {...(progress && { max: progress.totalKeys, value: progress.keyCount })}
+        />
+        <small role="status">
+          {progress
+            ? t.searching(
+                showNumber(progress.hits.length),
+                showNumber(progress.keyCount),
+                showNumber(progress.totalKeys),
+              )
+            : t.loading}
+        </small>
         <button type="button" onClick={onCancel}>
           {t.cancel}
         </button>

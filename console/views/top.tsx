@@ -11,7 +11,7 @@ import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 import { TenantCards } from './tenants.tsx';
 
-export function Top({ params: { prefix = '', separator = '/' } }: ViewProps) {
+export function Top({ session, mayEdit, params: { prefix = '', separator = '/' } }: ViewProps) {
   return (
     <>
       <div class="bar">
@@ -20,7 +20,7 @@ export function Top({ params: { prefix = '', separator = '/' } }: ViewProps) {
       </div>
       <Sizes prefix={prefix} separator={separator} />
       <HotKeys key={prefix} prefix={prefix} />
-      <TenantCards />
+      <TenantCards mayEdit={mayEdit && session.isAdmin} />
     </>
   );
 }

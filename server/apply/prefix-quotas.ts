@@ -95,6 +95,12 @@ export class PrefixQuotas {
     return count === 0 ? undefined : nearest(this.#sorted[count - 1], key);
   }
 
+  /** The quotas whose prefixes lie in the range. An empty end means no upper bound. */
+  between(begin: Uint8Array, end: Uint8Array): readonly Quota[] {
+    const below = (key: Uint8Array): number => this.#countUpTo(key) - (this.get(key) ? 1 : 0);
+    return this.#sorted.slice(below(begin), end.length === 0 ? undefined : below(end));
+  }
+
   sizeOf(row: number): number {
     return this.#sizes[row] ?? 0;
   }

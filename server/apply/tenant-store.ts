@@ -21,7 +21,7 @@ import { LeaseOwners } from './lease-owners.ts';
 import { QUOTA_PREFIX_BYTES_MAX, QUOTAS_MAX } from './limits.ts';
 import { PrefixQuotas } from './prefix-quotas.ts';
 
-type AccountKind = 'user' | 'role';
+export type AccountKind = 'user' | 'role';
 
 const LIMIT_FIELDS = ['requestsPerSecond', 'bytesPerSecond', 'watchers', 'leases'] as const;
 
@@ -67,6 +67,10 @@ export class TenantStore {
     return [this.#limits.user, this.#limits.role].flatMap((byName) =>
       [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, limits]) => limits),
     );
+  }
+
+  ownLimits(kind: AccountKind, name: string): AccountLimits | undefined {
+    return this.#limits[kind].get(name);
   }
 
   /** For each field the user's own limit, or else the highest that one of its roles sets. */

@@ -26,6 +26,8 @@ export interface Session extends Permissions {
   readonly txnOpsMax: number;
   readonly requestBytesMax: number;
   readonly health: Health;
+  /** The first few quotas that the user may see and that are full or nearly full. */
+  readonly fullQuotas: readonly QuotaRow[];
 }
 
 /** Times here and below are milliseconds since the epoch, by the member's clock. */
@@ -177,6 +179,8 @@ export interface SearchQuery {
   readonly text: Binary;
   readonly inValues: boolean;
   readonly from: Binary;
+  /** Stops after a fraction of the usual work, so that the page can show progress. */
+  readonly isShort?: boolean;
 }
 
 export interface SearchHit {
@@ -188,6 +192,8 @@ export interface SearchHit {
 export interface SearchResult {
   readonly hits: readonly SearchHit[];
   readonly keyCount: number;
+  /** All keys of the prefix that the user may read. */
+  readonly totalKeys: number;
   /** The first key that was not searched. */
   readonly next: Binary | undefined;
 }
@@ -225,9 +231,37 @@ export interface TenantUsage {
     'requests' | 'refused' | 'receivedBytes' | 'sentBytes' | 'watchers' | 'leases',
     number
   > & { readonly user: string })[];
-  readonly quotas: readonly (Record<'usedBytes' | 'maxBytes' | 'usedKeys' | 'maxKeys', number> & {
-    readonly prefix: Binary;
-  })[];
+  readonly quotas: readonly QuotaRow[];
+}
+
+export interface QuotaRow
+  extends Record<'usedBytes' | 'maxBytes' | 'usedKeys' | 'maxKeys', number> {
+  readonly prefix: Binary;
+}
+
+/** Zero means no limit. */
+export type Limits = Readonly<
+  Record<'requestsPerSecond' | 'bytesPerSecond' | 'watchers' | 'leases', number>
+>;
+
+/** A permission as it was granted. Revoking it takes the same key and range end. */
+export interface Grant {
+  readonly key: Binary;
+  readonly rangeEnd: Binary;
+  /** 0 is read, 1 is write, 2 is both. */
+  readonly permType: number;
+}
+
+export interface UserDetails extends Permissions {
+  readonly roles: readonly string[];
+  readonly limits: Limits;
+  /** Its own limits combined with those of its roles. */
+  readonly effectiveLimits: Limits;
+}
+
+export interface RoleDetails extends Permissions {
+  readonly grants: readonly Grant[];
+  readonly limits: Limits;
 }
 
 /** By path: the request and the response. */
@@ -239,12 +273,14 @@ export interface Api {
   history: [{ key: Binary; upTo: number }, Listing<KeyRevision>];
   outline: [Tree, Outline];
   rows: [TreePage, readonly TreeRow[]];
+  /** How many rows the key lies after the mark; null if it has no row. */
+  'row-of': [Tree & { from: Mark; key: Binary }, number | null];
   changes: [Comparison, Listing<Change>];
   leases: [{ prefix: Binary }, Listing<LeaseRow>];
   'lease-times': [{ ids: readonly string[] }, readonly LeaseTime[]];
   accounts: [object, { users: readonly string[]; roles: readonly string[] }];
-  user: [{ name: string }, Permissions & { roles: readonly string[] }];
-  role: [{ name: string }, Permissions];
+  user: [{ name: string }, UserDetails];
+  role: [{ name: string }, RoleDetails];
   'hot-keys': [HotQuery, HotKeys];
   sizes: [SizeQuery, PrefixSizes];
   tenants: [object, TenantUsage];

@@ -1,5 +1,6 @@
 // Owns checking the fields of requests, those of the page and those of the Top service alike.
-import type { Binary, HotQuery, SearchQuery, SizeQuery, Tree, TreePage } from './api.ts';
+
+import type { Binary, HotQuery, Mark, SearchQuery, SizeQuery, Tree, TreePage } from './api.ts';
 import {
   DEPTH_MAX,
   HOT_DURATION_MS_MAX,
@@ -64,11 +65,15 @@ export function treeOf(request: unknown): Tree {
   };
 }
 
-export function treePageOf(request: unknown): TreePage {
+export function markOf(request: unknown): Mark {
   const from = fieldOf(request, 'from');
+  return { key: binary(from, 'key'), isFolder: fieldOf(from, 'isFolder') === true };
+}
+
+export function treePageOf(request: unknown): TreePage {
   return {
     ...treeOf(request),
-    from: { key: binary(from, 'key'), isFolder: fieldOf(from, 'isFolder') === true },
+    from: markOf(request),
     skip: integer(request, 'skip', 0),
     limit: integer(request, 'limit', 1, ROWS_MAX),
   };
@@ -101,5 +106,6 @@ export function searchQueryOf(request: unknown): SearchQuery {
     text: wanted,
     inValues: fieldOf(request, 'inValues') === true,
     from: binary(request, 'from'),
+    isShort: fieldOf(request, 'isShort') === true,
   };
 }

@@ -34,7 +34,15 @@ export interface ConsoleDeps {
 }
 
 const GATEWAY_READS = ['/v3/auth/authenticate', '/v3/kv/range', '/v3/watch'];
-const GATEWAY_WRITES = ['/v3/kv/txn', '/v3/lease/grant', '/v3/lease/revoke'];
+const GATEWAY_WRITES = [
+  '/v3/kv/txn',
+  '/v3/lease/grant',
+  '/v3/lease/revoke',
+  '/v3/tenants/limits',
+  '/v3/tenants/quota',
+  ...['add', 'delete', 'changepw', 'grant', 'revoke'].map((verb) => `/v3/auth/user/${verb}`),
+  ...['add', 'delete', 'grant', 'revoke'].map((verb) => `/v3/auth/role/${verb}`),
+];
 
 const STATUSES: Partial<Record<EtcdErrorCode, number>> = {
   userEmpty: 401,

@@ -1,7 +1,8 @@
 // Owns keys as the rows of a tree. The member keeps nothing between requests: an outline tells the
 // page how many rows there are and marks some of them, and a page of rows starts at a mark.
-import type { Mark, Outline, Tree, TreePage, TreeRow } from './api.ts';
-import { boundOf, bytesOf, END, folderEnd, listed, prefixEnd, withPrefix } from './intervals.ts';
+
+import type { Binary, Mark, Outline, Tree, TreePage, TreeRow } from './api.ts';
+import { END, folderEnd, listed, prefixEnd } from './intervals.ts';
 import { DEPTH_MAX, MARK_BYTES_MAX, MARKS_MAX } from './limits.ts';
 import type { Scanner } from './scanner.ts';
 import type { Viewer } from './viewer.ts';
@@ -40,15 +41,26 @@ export async function readRows(
     rows.push(key === row.key ? { ...row, key } : { ...row, key, isTruncated: true });
     return rows.length < page.limit;
   });
-  const { index } = scanner.store;
-  return rows.map((row) => {
-    if (!row.isFolder) return row;
-    const keyCount = withPrefix(viewer.read, row.key).reduce(
-      (sum, { begin, end }) => sum + index.countLive(bytesOf(begin), boundOf(end)),
-      0,
-    );
-    return { ...row, keyCount };
+  return rows.map((row) =>
+    row.isFolder ? { ...row, keyCount: scanner.count(viewer, row.key) } : row,
+  );
+}
+
+/** How many rows `key` lies after the mark; null if it has no row. */
+export async function findRow(
+  scanner: Scanner,
+  viewer: Viewer,
+  tree: Tree & { readonly from: Mark },
+  key: Binary,
+): Promise<number | null> {
+  let rows = 0;
+  let found: number | null = null;
+  await walkRows(scanner, viewer, tree, (row) => {
+    if (!row.isFolder && row.key === key) found = rows;
+    rows++;
+    return row.key <= key;
   });
+  return found;
 }
 
 /** Until `take` returns false. A collapsed folder costs one search, whatever it holds. */

@@ -53,6 +53,13 @@ export const METRIC_POINTS_MAX = 180;
 export const SEARCH_HITS_MAX = 200;
 export const SEARCH_KEYS_MAX = 250_000;
 export const SEARCH_BYTES_MAX: number = 128 * 1024 * 1024;
+/** The fraction of those keys and bytes after which a short search request ends. */
+export const SHORT_SEARCH_SHARE = 0.125;
+
+/** A quota of bytes refuses writes before it is exactly full, so the banner comes earlier. */
+export const FULL_QUOTA_RATIO = 0.9;
+/** More would not fit in a banner. */
+export const FULL_QUOTAS_MAX = 5;
 
 /** A longer pattern could make the search of one large value slow. */
 export const SEARCH_TEXT_BYTES_MAX = 200;

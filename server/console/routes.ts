@@ -1,31 +1,30 @@
 // Owns what each path below /api/ answers. All of them only read.
 
-import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { TenantReports } from '../rpc/tenants/tenant-reports.ts';
+import { createAccountRoutes, fullQuotas } from './accounts.ts';
 import type { Api, Session } from './api.ts';
 import { readChanges } from './changes.ts';
 import {
   binary,
   hotQueryOf,
   integer,
+  markOf,
   searchQueryOf,
   sizeQueryOf,
-  text,
   texts,
   treeOf,
   treePageOf,
 } from './fields.ts';
-import { binaryOf } from './intervals.ts';
 import { readHistory } from './key-history.ts';
 import type { KeyTraffic } from './key-traffic.ts';
-import { readOutline, readRows } from './key-tree.ts';
+import { findRow, readOutline, readRows } from './key-tree.ts';
 import { type LeaseDeps, leaseTimes, listLeases } from './leases.ts';
 import { LEASES_MAX } from './limits.ts';
 import type { Monitor } from './monitor.ts';
 import { measurePrefixes } from './prefix-sizes.ts';
 import { search } from './search.ts';
-import { rolePermissions, userPermissions, type Viewer } from './viewer.ts';
+import type { Viewer } from './viewer.ts';
 
 export interface RouteDeps extends LeaseDeps {
   readonly memberName: string;
@@ -41,12 +40,13 @@ export type Route<Response> = (viewer: Viewer, request: unknown) => Response | P
 export type Routes = { readonly [Path in keyof Api]: Route<Api[Path][1]> };
 
 export function createRoutes(deps: RouteDeps): Routes {
-  const { scanner, auth } = deps;
+  const { scanner } = deps;
   return {
     session: ({ signal: _, ...account }) => ({
       ...account,
       ...deps.writeLimits,
       health: deps.monitor.health(),
+      fullQuotas: fullQuotas(deps.reports, account.user),
       member: deps.memberName,
       revision: scanner.store.revision,
       firstRevision: Math.max(scanner.store.compactRevision, 1),
@@ -58,6 +58,13 @@ export function createRoutes(deps: RouteDeps): Routes {
       readHistory(scanner, viewer, binary(request, 'key'), integer(request, 'upTo', 0)),
     outline: (viewer, request) => readOutline(scanner, viewer, treeOf(request)),
     rows: (viewer, request) => readRows(scanner, viewer, treePageOf(request)),
+    'row-of': (viewer, request) =>
+      findRow(
+        scanner,
+        viewer,
+        { ...treeOf(request), from: markOf(request) },
+        binary(request, 'key'),
+      ),
     changes: (viewer, request) =>
       readChanges(scanner, viewer, {
         prefix: binary(request, 'prefix'),
@@ -68,27 +75,6 @@ export function createRoutes(deps: RouteDeps): Routes {
     'lease-times': (_, request) => leaseTimes(deps.leases, texts(request, 'ids', LEASES_MAX)),
     'hot-keys': (viewer, request) => deps.traffic.count(viewer, hotQueryOf(request)),
     sizes: (viewer, request) => measurePrefixes(scanner, viewer, sizeQueryOf(request)),
-    tenants: ({ isAdmin, user }) => {
-      const only = isAdmin ? '' : user;
-      const quotas = deps.reports
-        .settings(only)
-        .quotas.map((quota) => ({ ...quota, prefix: binaryOf(quota.prefix) }));
-      return { users: deps.reports.usage(only), quotas };
-    },
-    // As with UserGet and RoleGet, users may look at themselves and at their own roles.
-    accounts: ({ isAdmin, user }) =>
-      isAdmin
-        ? { users: auth.userNames(), roles: auth.roleNames() }
-        : { users: [user], roles: auth.rolesOf(user) },
-    user: ({ isAdmin, user }, request) => {
-      const name = text(request, 'name');
-      if (!isAdmin && name !== user) throw new EtcdError('permissionDenied');
-      return { ...userPermissions(auth, name), roles: auth.rolesOf(name) };
-    },
-    role: ({ isAdmin, user }, request) => {
-      const name = text(request, 'name');
-      if (!isAdmin && !auth.hasRole(user, name)) throw new EtcdError('permissionDenied');
-      return rolePermissions(auth, name);
-    },
+    ...createAccountRoutes(deps),
   };
 }

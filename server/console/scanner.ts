@@ -57,6 +57,14 @@ export class Scanner {
     }
   }
 
+  /** The current keys of a prefix that the viewer may read. */
+  count({ read }: Viewer, prefix: Binary): number {
+    return withPrefix(read, prefix).reduce(
+      (sum, { begin, end }) => sum + this.store.index.countLive(bytesOf(begin), boundOf(end)),
+      0,
+    );
+  }
+
   #nextTurn(): Promise<void> {
     this.#lastTurn = this.#lastTurn.then(() => new Promise((done) => this.#scheduler.soon(done)));
     return this.#lastTurn;

@@ -1,9 +1,16 @@
 // Finds a substring in keys, and optionally in values. One request does a bounded amount of work,
 // and says where the next can continue.
+
 import type { Binary, SearchHit, SearchQuery, SearchResult } from './api.ts';
 import { foundValue } from './found-value.ts';
 import { binaryOf, bytesOf, END, listed } from './intervals.ts';
-import { EXCERPT_BYTES, SEARCH_BYTES_MAX, SEARCH_HITS_MAX, SEARCH_KEYS_MAX } from './limits.ts';
+import {
+  EXCERPT_BYTES,
+  SEARCH_BYTES_MAX,
+  SEARCH_HITS_MAX,
+  SEARCH_KEYS_MAX,
+  SHORT_SEARCH_SHARE,
+} from './limits.ts';
 import type { Scanner } from './scanner.ts';
 import type { Viewer } from './viewer.ts';
 
@@ -16,12 +23,13 @@ export async function search(
   const wanted = lowerCase(bytesOf(query.text));
   const hits: SearchHit[] = [];
   let [visited, keyCount, bytes] = [0, 0, 0];
+  const share = query.isShort ? SHORT_SEARCH_SHARE : 1;
   let next: Binary | undefined;
   const visit = (key: Binary, row: number): Binary | undefined => {
     if (
       hits.length >= SEARCH_HITS_MAX ||
-      visited++ >= SEARCH_KEYS_MAX ||
-      bytes >= SEARCH_BYTES_MAX
+      visited++ >= SEARCH_KEYS_MAX * share ||
+      bytes >= SEARCH_BYTES_MAX * share
     ) {
       next = key;
       return END;
@@ -40,7 +48,7 @@ export async function search(
     return undefined;
   };
   await scanner.scan(viewer, { prefix: query.prefix, from: query.from, revision, visit });
-  return { hits, keyCount, next };
+  return { hits, keyCount, totalKeys: scanner.count(viewer, query.prefix), next };
 }
 
 /** ASCII letters only, so that offsets and all other bytes stay as they are. */

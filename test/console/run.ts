@@ -1,7 +1,8 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:slow -- console [views] [daily] [outage] [tls] [scroll] [--screenshots]`
+// `npm run test:slow -- console [views] [daily] [tenants] [outage] [tls] [scroll] [--screenshots]`
 // CHROMIUM_BIN names the browser.
+
 import { chromium } from 'playwright-core';
 import { Tally } from '../support/tally.ts';
 import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
@@ -9,11 +10,13 @@ import { DAILY_STEPS } from './daily-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
 import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
 import { withStage } from './stage.ts';
+import { TENANT_STEPS } from './tenant-steps.ts';
 import { VIEW_STEPS } from './view-steps.ts';
 
 const STORIES = [
   ['views', { memberCount: 3 }, { ...VIEW_STEPS, ...ACCESS_STEPS }],
   ['daily', { memberCount: 1 }, DAILY_STEPS],
+  ['tenants', { memberCount: 1 }, TENANT_STEPS],
   ['outage', OUTAGE_SETTING, OUTAGE_STEPS],
   ['tls', TLS_SETTING, TLS_STEPS],
   ['scroll', SCROLL_SETTING, SCROLL_STEPS],

@@ -1,7 +1,8 @@
 // Owns the check of a very long list. Frame times are printed, not judged: they are the machine's.
+
 import { ok } from 'node:assert';
 import { putOp } from '../../client/op.ts';
-import { type Setting, type Steps, see } from './stage.ts';
+import { enter, open, press, type Setting, type Steps, see } from './stage.ts';
 
 const KEY_COUNT = process.env['CI_FULL'] === '1' ? 1_000_000 : 50_000;
 const BATCH = 1000;
@@ -40,6 +41,20 @@ export const SCROLL_STEPS: Steps = {
     await tree.press('End');
     await see(page, nameOf(KEY_COUNT - 1));
     return `5 rows a frame: ${wheel}; top to bottom: ${drag}`;
+  },
+  async 'a search shows its progress, and its link scrolls to the key'({ page }) {
+    const name = nameOf(KEY_COUNT - 4321);
+    await open(page, 'Search');
+    await enter(page, 'Contains', name);
+    const progress = see(page, /Searched 31,250 of [\d,]+ keys/);
+    await page.route('**/api/search', async (route) => {
+      if (route.request().postDataJSON().from !== '') await progress;
+      await route.continue();
+    });
+    await press(page, 'Search');
+    await progress;
+    await page.getByRole('link', { name }).click();
+    await page.getByRole('treeitem', { name, selected: true }).waitFor();
   },
 };
 

@@ -339,6 +339,20 @@ export const METHODS: readonly MethodText[] = [
     kind: 'unary',
     routes: ['/v3/auth/role/revoke'],
   },
+  {
+    path: '/etcdtspb.Tenants/SetLimits',
+    request: 'AccountLimits',
+    response: 'TenantChangeResponse',
+    kind: 'unary',
+    routes: ['/v3/tenants/limits'],
+  },
+  {
+    path: '/etcdtspb.Tenants/SetQuota',
+    request: 'PrefixQuota',
+    response: 'TenantChangeResponse',
+    kind: 'unary',
+    routes: ['/v3/tenants/quota'],
+  },
 ];
 
 export const MESSAGES: Readonly<Record<string, MessageText>> = {
@@ -799,6 +813,20 @@ export const MESSAGES: Readonly<Record<string, MessageText>> = {
   ],
   AuthRoleRevokePermissionResponse: [
     '1 header ResponseHeader',
+  ],
+  AccountLimits: [
+    '1 user string',
+    '2 role string',
+    '3 requests_per_second int64',
+    '4 bytes_per_second int64',
+    '5 watchers int64',
+    '6 leases int64',
+  ],
+  TenantChangeResponse: [],
+  PrefixQuota: [
+    '1 prefix bytes',
+    '2 max_bytes int64',
+    '3 max_keys int64',
   ],
 };
 

@@ -1,9 +1,15 @@
 // Reports settings and usage, of one user or of all, to the Tenants service, the console and the
 // metrics.
 
-import { prefixRangeEnd } from '../../../lib/base/bytes.ts';
+import { compareBytes, prefixRangeEnd } from '../../../lib/base/bytes.ts';
 import type { TenantSettingsResponse, UserUsage } from '../../../lib/proto/gen/tenants.ts';
-import type { TenantStore } from '../../apply/tenant-store.ts';
+import {
+  type AccountLimits,
+  createAccountLimits,
+  type QuotaUsage,
+} from '../../../lib/proto/gen/tenants.ts';
+import type { Quota } from '../../apply/prefix-quotas.ts';
+import type { AccountKind, TenantStore } from '../../apply/tenant-store.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
 import type { Tenant } from './tenant.ts';
 
@@ -20,25 +26,34 @@ export class TenantReports {
 
   /** For a user: its limits, those of its roles, and the prefixes that it may use entirely. */
   settings(user = ''): TenantSettingsResponse {
-    const limits = this.#settings.allLimits();
-    const quotas = this.#settings.quotas.all.map(
-      ({ prefix, maxBytes, maxKeys, usedBytes, usedKeys }) => ({
-        prefix,
-        maxBytes,
-        maxKeys,
-        usedBytes,
-        usedKeys,
-      }),
-    );
+    const quotas = this.quotas(user);
+    const { isRoot = false, roles = [] } = this.#auth.rightsOf(user) ?? {};
+    if (user === '' || isRoot) return { limits: this.#settings.allLimits(), quotas };
+    const ofRoles = [...roles].sort().map((role) => this.#settings.ownLimits('role', role));
+    const limits = [this.#settings.ownLimits('user', user), ...ofRoles];
+    return { limits: limits.filter((one) => one !== undefined), quotas };
+  }
+
+  /** Those of the prefixes that the user may use entirely; all for no user. */
+  quotas(user: string): QuotaUsage[] {
+    const { quotas } = this.#settings;
     const rights = this.#auth.rightsOf(user);
-    if (user === '' || rights?.isRoot === true) return { limits, quotas };
-    const granted = rights === undefined ? [] : [rights.read, rights.write];
-    return {
-      limits: limits.filter((one) => one.user === user || rights?.roles.includes(one.role)),
-      quotas: quotas.filter(({ prefix }) =>
-        granted.some((ranges) => ranges.covers(prefix, prefixRangeEnd(prefix))),
-      ),
-    };
+    if (user === '' || rights?.isRoot === true) return quotas.all.map(usageOf);
+    const usable = (rights === undefined ? [] : [rights.read, rights.write]).flatMap((ranges) =>
+      ranges
+        .list()
+        .flatMap(([begin, end]) => quotas.between(begin, end))
+        .filter(({ prefix }) => ranges.covers(prefix, prefixRangeEnd(prefix))),
+    );
+    return [...new Set(usable)].sort((a, b) => compareBytes(a.prefix, b.prefix)).map(usageOf);
+  }
+
+  ownLimits(kind: AccountKind, name: string): AccountLimits {
+    return this.#settings.ownLimits(kind, name) ?? createAccountLimits({ [kind]: name });
+  }
+
+  effectiveLimits(user: string): AccountLimits {
+    return this.#settings.limitsOf(user);
   }
 
   /** Of users who called this member since it started. */
@@ -56,4 +71,8 @@ export class TenantReports {
         queued: queue.length,
       }));
   }
+}
+
+function usageOf({ prefix, maxBytes, maxKeys, usedBytes, usedKeys }: Quota): QuotaUsage {
+  return { prefix, maxBytes, maxKeys, usedBytes, usedKeys };
 }

@@ -1,0 +1,91 @@
+// Shows and edits the quotas of prefixes.
+import type { JSX } from 'preact';
+import type { QuotaRow } from '../../server/console/api.ts';
+import { fullness } from '../../server/console/fullness.ts';
+import { parseKey, showKey } from '../binary.ts';
+import { showNumber, showSize } from '../format.ts';
+import { TOP_ROWS_MAX } from '../limits.ts';
+import { Share, Table } from '../parts/display.tsx';
+import { Field } from '../parts/fields.tsx';
+import { t } from '../texts/language.ts';
+import type { Editing } from './accounts.tsx';
+import { Action, LimitField } from './action.tsx';
+import { change } from './changes.ts';
+
+interface Props extends Editing {
+  readonly quotas: readonly QuotaRow[];
+  readonly mayEdit: boolean;
+}
+
+export function Quotas({ quotas, mayEdit, onDone }: Props): JSX.Element {
+  const fullest = [...quotas].sort((a, b) => fullness(b) - fullness(a)).slice(0, TOP_ROWS_MAX);
+  return (
+    <section class="card" aria-label={t.quotas}>
+      <div class="bar">
+        <h2 class="grow">{t.quotas}</h2>
+        {mayEdit && <SetQuota onDone={onDone} />}
+      </div>
+      <Table
+        head={[t.prefix, t.keys, t.size, t.share, ...(mayEdit ? [t.actions] : [])]}
+        empty={t.none}
+      >
+        {fullest.map((row) => (
+          <tr key={row.prefix}>
+            <td>
+              <code>{showKey(row.prefix)}</code>
+            </td>
+            <td>{ofLimit(row.usedKeys, row.maxKeys, showNumber)}</td>
+            <td>{ofLimit(row.usedBytes, row.maxBytes, showSize)}</td>
+            <td>
+              <Share part={fullness(row)} whole={1} />
+            </td>
+            {mayEdit && (
+              <td>
+                <SetQuota quota={row} onDone={onDone} />{' '}
+                <Action
+                  label={t.removeQuota}
+                  verb={t.removeQuota}
+                  subject={showKey(row.prefix)}
+                  act={() => change('tenants/quota', { prefix: btoa(row.prefix) })}
+                  onDone={onDone}
+                />
+              </td>
+            )}
+          </tr>
+        ))}
+      </Table>
+    </section>
+  );
+}
+
+export function showUsage({ prefix, usedKeys, maxKeys, usedBytes, maxBytes }: QuotaRow): string {
+  return `${showKey(prefix)} · ${t.keys} ${ofLimit(usedKeys, maxKeys, showNumber)} · ${t.size} ${ofLimit(usedBytes, maxBytes, showSize)}`;
+}
+
+function SetQuota({ quota, onDone }: Editing & { quota?: QuotaRow }): JSX.Element {
+  const save = async (field: (name: string) => string): Promise<void> => {
+    const [maxKeys, maxBytes] = [Number(field('keys')), Number(field('bytes'))];
+    if (maxKeys + maxBytes === 0) throw new Error(t.emptyQuota);
+    await change('tenants/quota', {
+      prefix: btoa(quota?.prefix ?? parseKey(field('prefix'))),
+      maxKeys,
+      maxBytes,
+    });
+  };
+  const title = quota ? { label: t.edit, subject: showKey(quota.prefix) } : { label: t.setQuota };
+  return (
+    <Action {...title} act={save} onDone={onDone}>
+      {quota === undefined && (
+        <Field label={t.prefix}>
+          <input name="prefix" required spellcheck={false} />
+        </Field>
+      )}
+      <LimitField label={t.maxKeys} name="keys" value={quota?.maxKeys ?? 0} />
+      <LimitField label={t.maxBytes} name="bytes" value={quota?.maxBytes ?? 0} />
+    </Action>
+  );
+}
+
+function ofLimit(used: number, limit: number, show: (value: number) => string): string {
+  return limit === 0 ? show(used) : `${show(used)} / ${show(limit)}`;
+}
