@@ -1,5 +1,6 @@
 // Owns labels and annotations. Selectors use cluster and role only: the rest may change without
 // making Pods invisible.
+
 import type { StringMap } from './meta.ts';
 
 export const LABEL_CLUSTER = 'etcd-ts.io/cluster';
@@ -71,6 +72,8 @@ export const ANNOTATION_AUTHORITIES = 'etcd-ts.io/authorities';
 export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
 /** Changed when a Pod's Secrets have: kubelet looks at all of a Pod whose object changes. */
 export const ANNOTATION_FILES = 'etcd-ts.io/files';
+/** On a hibernated EtcdCluster: the number of members to resume with. */
+export const ANNOTATION_AWAKE = 'etcd-ts.io/replicas-awake';
 
 export type MemberRole = 'voter' | 'learner' | 'none';
 

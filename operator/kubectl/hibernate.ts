@@ -1,12 +1,11 @@
 // Implements `hibernate` and `wake`: a cluster without Pods, that keeps its volumes and its size.
+
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
+import { ANNOTATION_AWAKE } from '../api/labels.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
-
-/** On an EtcdCluster that sleeps: the number of members to wake it with. */
-const ANNOTATION_AWAKE = 'etcd-ts.io/replicas-awake';
 
 export const hibernateCommand: Command = command(
   {

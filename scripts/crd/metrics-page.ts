@@ -67,7 +67,7 @@ interface Described {
 
 export function metricsPage(): string {
   const all = describeMetrics(exampleText());
-  const ofClusters = all.filter(({ name }) => name.startsWith('etcd_ts_'));
+  const ofClusters = all.filter(({ name }) => /^etcd_ts_(?!operator_)/.test(name));
   const ofLoop = all.filter((metric) => !ofClusters.includes(metric));
   return `# Metrics of the operator
 
@@ -89,7 +89,7 @@ messages are in the conditions themselves ([conditions.md](conditions.md)).
 
 ## Controller metrics
 
-controller-runtime's and client-go's names and labels, so that dashboards made for other operators work.
+Most have controller-runtime's and client-go's names and labels, so that dashboards made for other operators work.
 
 ${tableOf(ofLoop)}
 `;

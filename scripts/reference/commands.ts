@@ -1,4 +1,5 @@
 // The reference pages of flags and commands.
+
 import { type Command, nameOf } from '../../lib/command-line/command.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { USAGE } from '../../operator/cli/flags.ts';
@@ -22,7 +23,12 @@ export function serverFlagsPage(): string {
 function serverFlag([name, kind, initial, usage, options = {}]: FlagRow): string {
   const { fileKey, choices, ignored } = options;
   const facts = [
-    choices === undefined ? kind : choices.map((choice) => `\`${choice}\``).join(' or '),
+    choices === undefined
+      ? kind
+      : choices
+          .filter((choice) => choice !== '')
+          .map((choice) => `\`${choice}\``)
+          .join(' or '),
     defaultOf(initial),
     fileKey === undefined ? '' : fileKey === '' ? 'not in a file' : `key \`${fileKey}\``,
     ignored === undefined ? '' : 'has no effect',

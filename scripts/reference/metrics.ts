@@ -1,5 +1,6 @@
 // The reference page of a member's metrics. It is made from what a running member exposes, so that
 // it cannot name what is not there.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { entry, page } from './markdown.ts';
 const INTRODUCTION = `\`/metrics\` serves them on the client port and on \`--listen-metrics-urls\`. [Monitoring](../monitoring.md) says which to watch; the
 operator has [its own](../operator/metrics.md). These appear with the first event that they count:
 \`etcd_server_learner_promote_failures\`, \`etcd_server_tls_handshakes_total\` and \`etcd_server_tls_last_handshake_timestamp_seconds\`.
-[Shared clusters](../shared-clusters.md) has those of users, quotas and the audit log.`;
+Those of users, quotas, the audit log and the archive exist while these features are in use.`;
 
 export async function metricsPage(): Promise<string> {
   const lines = describeMetrics(await scrape()).map(({ name, type, help }) =>
@@ -31,6 +32,8 @@ async function scrape(): Promise<string> {
       'advertise-client-urls': 'http://127.0.0.1:0',
       'listen-peer-urls': 'https://127.0.0.1:0',
       'peer-auto-tls': true,
+      'audit-log-path': join(folder, 'audit.log'),
+      'bcrypt-cost': 4,
       metrics: 'extensive',
     },
   });
@@ -39,6 +42,15 @@ async function scrape(): Promise<string> {
     (await fetch(`${server.clientUrls[0]}${path}`)).text();
   try {
     await client.kv.put('key', 'value');
+    await client.tenants.setQuota('key', { maxKeys: 10 });
+    await client.auth.userAdd('root', 'root');
+    await client.auth.userGrantRole('root', 'root');
+    await client.auth.enable();
+    const root = new EtcdClient({
+      endpoints: server.clientUrls,
+      credentials: { user: 'root', password: 'root' },
+    });
+    await root.tenants.settings().finally(() => root.close());
     await get('/readyz');
     return await get('/metrics');
   } finally {

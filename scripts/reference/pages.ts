@@ -1,8 +1,10 @@
 // The generated pages of docs/reference: the script writes them, the test compares them.
+
 import { ETCDCTL } from '../../ctl/commands/program.ts';
 import { ETCDUTL } from '../../ctl/utl/program.ts';
 import { operatorFlagsPage, programPage, serverFlagsPage } from './commands.ts';
 import { DECISIONS_PAGE, decisionsPage } from './concerns.ts';
+import { labelsPage } from './labels.ts';
 import { metricsPage } from './metrics.ts';
 import { resourcesPage } from './resources.ts';
 
@@ -15,6 +17,7 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/metrics.md', await metricsPage()],
     ['docs/reference/operator-flags.md', operatorFlagsPage()],
     ['docs/reference/resources.md', resourcesPage()],
+    ['docs/reference/labels.md', labelsPage()],
     [DECISIONS_PAGE, decisionsPage()],
   ]);
 }

@@ -216,7 +216,7 @@ const MEMBER: readonly FlagRow[] = [
     'Write timeout of connections between members.',
     { ignored: '--raft-write-timeout has no effect: connections end by --raft-read-timeout' },
   ],
-  ['feature-gates', 'features', '', 'Feature gates as Name=true,Other=false:'],
+  ['feature-gates', 'features', '', 'Feature gates, such as Name=true,Other=false.'],
 ];
 
 const CLUSTERING: readonly FlagRow[] = [
@@ -591,7 +591,7 @@ const FEATURES: readonly FlagRow[] = [
     'compaction-batch-limit',
     'int',
     '0',
-    'Number of revisions deleted in one compaction batch (0: 1000); another value turns on the pauses.',
+    'Number of revisions deleted in one compaction batch (0 means 1000). With any other number, compaction pauses between batches.',
   ],
   [
     'compaction-sleep-interval',
@@ -654,7 +654,7 @@ const ARCHIVE: readonly FlagRow[] = [
     'archive-s3-path-style',
     'bool',
     'true',
-    'Use path-style instead of virtual-hosted requests; without archive-s3-endpoint only if given.',
+    'Use path-style instead of virtual-hosted requests. The default applies only with --archive-s3-endpoint.',
   ],
   [
     'archive-s3-keys-dir',

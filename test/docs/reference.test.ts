@@ -1,6 +1,7 @@
 // Goal: the pages that are made from the code say what the code has. Method: they are generated
 // again and compared. A failure means that `npm run gen:docs` was not run, or a table is outdated.
-import { readFileSync } from 'node:fs';
+
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { withHeadlines } from '../../bench/runner/headlines.ts';
@@ -42,4 +43,27 @@ it("decisions.md has the operator's concerns in their order", () => {
   const documented = read('docs/operator/decisions.md').match(/(?<=^\| `)\w+/gm);
   expect(documented).toContain('scale');
   expect(documented).toEqual(CONCERNS.map(({ run }) => run.name));
+});
+
+const sources = (...folders: string[]) =>
+  folders
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, folder), { recursive: true }).map((name) => `${folder}/${name}`),
+    )
+    .filter((path) => /\.ts$|^bin/.test(path))
+    .map(read)
+    .join('');
+
+it('troubleshooting.md quotes messages that exist', () => {
+  const code = sources('lib', 'server');
+  const messages = read('docs/troubleshooting.md').match(/(?<=^\| `)[^`]+/gm) ?? [];
+  expect(messages.length).toBeGreaterThan(15);
+  expect(messages.filter((message) => !code.includes(message))).toEqual([]);
+});
+
+it('environment.md has the variables that the programs read', () => {
+  const names = (text: string) => new Set(text.match(/\b(ETCD_TS|GOFAIL)_[A-Z_]+/g));
+  expect(names(read('docs/reference/environment.md'))).toEqual(
+    names(sources('bin', 'lib', 'server', 'ctl')),
+  );
 });

@@ -1,4 +1,5 @@
 // Users, tenants and the audit log: docs/users.md and docs/shared-clusters.md.
+
 import { deepStrictEqual, doesNotMatch, match, rejects, strictEqual } from 'node:assert';
 import { block, inline } from '../blocks.ts';
 import { Cluster } from '../cluster.ts';
@@ -20,9 +21,9 @@ const TENANTS = {
   removeQuotas: inline(SHARED, 'quota remove'),
 };
 const AUDIT = {
-  start: block(SHARED, '--audit-log-path'),
-  policy: block(SHARED, 'whenFull'),
-  line: block(SHARED, '"via"'),
+  start: block('docs/audit.md', '--audit-log-path'),
+  policy: block('docs/audit.md', 'whenFull'),
+  line: block('docs/audit.md', '"via"'),
 };
 
 export const USERS: readonly Procedure[] = [

@@ -1,4 +1,4 @@
-// Each shared queue and budget in docs/shared-clusters.md: one owner takes all it can, and another
+// Each shared queue and budget in server/rpc/tenants: one owner takes all it can, and another
 // still gets in. Those that need a running member are in faults.test.ts and limits.test.ts.
 
 import { expect, it } from 'vitest';
