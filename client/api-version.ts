@@ -1,3 +1,3 @@
-// Owns the version of the API that servers are told; they count requests by it.
+// The API version that the client reports. Servers count requests by it.
 
 export const API_VERSION = '3.7';

@@ -1,5 +1,5 @@
-// Owns handing values from events to one `for await`: pushed on one side, awaited on the other,
-// ended with or without an error. What was pushed before the end is still delivered.
+// A queue that passes values from event handlers to one `for await` loop. Values that were pushed
+// before the end, or before an error, are still delivered.
 
 export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
   readonly #onTaken: (value: Value) => void;
@@ -38,7 +38,7 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
     waiting.resolve({ done: false, value });
   }
 
-  /** No more values; the first call counts. */
+  /** Ends the queue. Only the first call has an effect. */
   end(error?: unknown): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -69,7 +69,7 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
     });
   }
 
-  /** The error is thrown once, to whoever asks next. */
+  /** The error is thrown only once, from the next call of `next`. */
   #takeError(): unknown {
     const error = this.#error;
     this.#error = undefined;
@@ -78,5 +78,5 @@ export class AsyncQueue<Value> implements AsyncIterator<Value, undefined> {
 }
 
 function ignore(): void {
-  // For queues whose source does not care.
+  // The default for producers that do not track consumption.
 }

@@ -1,4 +1,4 @@
-// Owns users, roles and the switch of authentication.
+// Manages users and roles, and enables or disables authentication.
 import { type Permission, PermissionType } from '../lib/proto/gen/auth.ts';
 import {
   type AuthDisableResponse,
@@ -132,7 +132,7 @@ export class Auth {
   }
 
   /**
-   * Needs a user root with the role root.
+   * Enables authentication. Requires a user named root with the root role.
    * @throws EtcdError `rootUserNotExist`, `rootRoleNotExist`.
    * @example
    * ```ts
@@ -166,7 +166,7 @@ export class Auth {
   }
 
   /**
-   * Without a password the user is known by a certificate.
+   * Adds a user. A user without a password can authenticate only with a client certificate.
    * @throws EtcdError `userAlreadyExist`.
    * @example
    * ```ts

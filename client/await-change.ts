@@ -1,4 +1,4 @@
-// Owns waiting for keys to change, for callers that read them again afterwards.
+// Waits for keys to change, for callers that read them again afterwards.
 
 import { crc32c } from '../lib/base/crc32c.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';

@@ -1,7 +1,7 @@
-// Owns how a call is made: on a connected member, with the token of the user, again elsewhere when
-// that is safe. Calls that only read are repeated when a member is unavailable; a write is sent
-// once, because its answer may be lost after it took effect. etcd: client/v3/retry_interceptor.go,
-// with the difference that nothing is sent before a member is connected.
+// Makes calls: picks a connected member, attaches the user's token, and retries when that is safe.
+// Reads are retried when a member is unavailable. A write is sent once, because its response may be
+// lost after it took effect. etcd: client/v3/retry_interceptor.go, with the difference that nothing
+// is sent before a member is connected.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ClientDuplexStream, type ClientReadableStream, Metadata } from '@grpc/grpc-js';
@@ -48,13 +48,13 @@ export interface OpenStream<Stream> {
 }
 
 export interface StreamOptions extends CallOptions {
-  /** The member to ask; any of the client's when missing. */
+  /** The member to call (default: any of the client's endpoints). */
   readonly endpoint?: string;
 }
 
 /**
- * Answers that say the token is missing or too old, not that the user may not. Nothing was done:
- * the call can be repeated, whatever it is.
+ * Errors that mean a missing or outdated token, not a lack of permission. The request had no
+ * effect, so any call can be retried.
  */
 export const TOKEN_REFUSALS: ReadonlySet<EtcdErrorCode> = new Set([
   'invalidAuthToken',
@@ -62,7 +62,7 @@ export const TOKEN_REFUSALS: ReadonlySet<EtcdErrorCode> = new Set([
   'userEmpty',
 ]);
 
-/** Also the answer to a request that names no user, which a new token would not help. */
+/** Also returned for a request with an empty user name, where a new token does not help. */
 const USER_EMPTY: string = ERROR_TABLE.userEmpty[1];
 
 export class Caller {
@@ -132,7 +132,7 @@ export class Caller {
     }
   }
 
-  /** A stream of answers. The caller turns its errors into failures with toCallFailure. */
+  /** Opens a response stream. The caller converts its errors with toCallFailure. */
   async serverStream<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
@@ -144,9 +144,9 @@ export class Caller {
   }
 
   /**
-   * The answers of a stream that only reads. Until the first one it is opened again: with a new
-   * token, and once for each endpoint while members are unavailable. With `search`, members that
-   * have a leader are tried first.
+   * Yields the responses of a read-only stream. Until the first response the stream is retried:
+   * with a new token, and once for each endpoint while members are unavailable. With `search`,
+   * members that have a leader are tried first.
    */
   async *responses<Request, Response>(
     method: Method<Request, Response>,
@@ -197,8 +197,8 @@ export class Caller {
   }
 
   /**
-   * Says that a stream failed: a new token and another member are taken next time. True when it
-   * failed for a token or for permissions that will be current then.
+   * Records that a stream failed, so that the next one gets a new token or another member. Returns
+   * true if the cause was an outdated token or auth revision.
    */
   reportStreamFailure(connection: Connection, error: CallFailure, options?: CallOptions): boolean {
     publishConnection({ endpoint: connection.endpoint.text, kind: 'streamEnded', error });
@@ -271,7 +271,7 @@ export class Caller {
         if (isUnavailable(failure) || needsVoter) this.pool.suspect(connection);
         const again =
           search.retries(failure, connection) ||
-          // While users and roles change all the time, a new token may be old already.
+          // If users and roles change frequently, even a new token may be outdated.
           (isStale && failure.message !== USER_EMPTY) ||
           (repeatable && isUnavailable(failure)) ||
           needsVoter ||
@@ -285,7 +285,7 @@ export class Caller {
     }
   }
 
-  /** A learner has refused the call unseen, and there are other members to ask. */
+  /** A learner refused the call without running it, and there are other members to try. */
   #needsVoter(failure: CallFailure): boolean {
     return (
       isEtcdError(failure) &&
@@ -325,8 +325,8 @@ export class Caller {
   }
 
   /**
-   * True when the call failed because of its token, which is then forgotten. Without tokens the
-   * certificate says who calls: then only the rights were of a moment ago.
+   * Returns true, and discards the token, if the call failed because of it. With certificate
+   * authentication there is no token, and only the auth revision can be outdated.
    */
   #isTokenStale(error: unknown, context?: CallContext): boolean {
     if (!isEtcdError(error) || !TOKEN_REFUSALS.has(error.code)) return false;
@@ -342,7 +342,7 @@ export class Caller {
   }
 }
 
-/** A member that is ready for a stream, and how to let go of it. */
+/** A connection that is ready for a stream, and the function that releases it. */
 interface PreparedStream {
   readonly connection: Connection;
   readonly context: CallContext;
@@ -360,7 +360,10 @@ function openStream<Stream extends { cancel(): void }>(
   return { call, connection, release };
 }
 
-/** After attempt number `count` was refused for its token. One login settles a missing user. */
+/**
+ * Whether to retry after attempt `count` was refused for its token. A missing user is retried only
+ * once.
+ */
 function mayRenewToken(error: unknown, count: number): boolean {
   return toCallFailure(error).message === USER_EMPTY ? count === 1 : count < RETRY_COUNT_MAX;
 }
@@ -369,9 +372,7 @@ export function isUnavailable(failure: CallFailure): boolean {
   return failure.status === GrpcStatus.unavailable;
 }
 
-/**
- * With the reason when the member cannot be reached: it may cut off connections, not refuse them.
- */
+/** Adds the reason why the member is unreachable. It may accept connections and then close them. */
 function explained(failure: CallFailure, connection: Connection): CallFailure {
   const dialFailures = dialFailuresOf(connection);
   if (!isUnavailable(failure) || isEtcdError(failure) || dialFailures.length === 0) return failure;
@@ -384,8 +385,8 @@ function dialFailuresOf({ dialFailure }: Connection): readonly DialFailure[] {
 }
 
 /**
- * True when the transport says that the member has not seen the call: no byte of it left this
- * machine, or its stream was refused, as by a member that is about to end (RFC 9113 section 8.7).
+ * True if the member certainly did not run the call: nothing was sent, or it refused the stream, as
+ * it does when shutting down (RFC 9113 section 8.7).
  */
 function wasNotSeen(failure: CallFailure): boolean {
   if (!isUnavailable(failure)) return false;

@@ -1,5 +1,5 @@
-// Owns what callers see of failures: an error of etcd's table where the server's text has a row
-// there, and a ClientError with the gRPC status for everything else.
+// Converts failures into what callers see: an EtcdError if the server's message is one of etcd's
+// known errors, and otherwise a ClientError with the gRPC status.
 
 import {
   ERROR_TABLE,
@@ -12,11 +12,11 @@ import {
 import type { DialFailure } from './dial-failure.ts';
 import { DIAL_FAILURES_TOLD_MAX } from './limits.ts';
 
-/** Where a failure was found: in the server's answer, or on this side of the connection. */
+/** Whether the server or the client detected a failure. */
 export type FailureOrigin = 'server' | 'client';
 
 /**
- * A failure without a row in the table of errors.
+ * A failure that is not one of etcd's known errors, such as a timeout or a lost connection.
  * @example
  * ```ts
  * const isLate = error instanceof ClientError && error.status === GrpcStatus.deadlineExceeded;
@@ -59,20 +59,25 @@ const CODE_BY_TEXT: ReadonlyMap<string, EtcdErrorCode> = new Map(
 
 const STATUS_CODES: ReadonlySet<number> = new Set(Object.values(GrpcStatus));
 
-/** The row of the table whose text is `text`. */
+/** The known error whose message is `text`. */
 export function maybeEtcdError(text: string): EtcdError | undefined {
   const code = CODE_BY_TEXT.get(text);
   return code === undefined ? maybeDetailedError(text) : new EtcdError(code);
 }
 
-/** A row that ends in a colon is followed by details, such as the limit that was exceeded. */
+/**
+ * A known message that ends in a colon is followed by details, such as the limit that was exceeded.
+ */
 function maybeDetailedError(text: string): EtcdError | undefined {
   const [, head = '', detail = ''] = /(etcdserver: [a-z ]+:) (.*)/s.exec(text) ?? [];
   const code = CODE_BY_TEXT.get(head);
   return code === undefined ? undefined : new EtcdError(code, { detail });
 }
 
-/** The row whose text `text` contains: some answers quote a whole status. The longest text wins. */
+/**
+ * The known error whose message occurs in `text`, since some responses quote a whole status. The
+ * longest match wins.
+ */
 export function maybeQuotedError(text: string): EtcdError | undefined {
   let found = '';
   for (const known of CODE_BY_TEXT.keys()) {
@@ -81,7 +86,7 @@ export function maybeQuotedError(text: string): EtcdError | undefined {
   return maybeDetailedError(text) ?? maybeEtcdError(found);
 }
 
-/** What a call of the transport failed with, as callers see it. */
+/** Converts an error of the gRPC transport. */
 export function toCallFailure(error: unknown): CallFailure {
   if (isEtcdError(error)) return error;
   if (error instanceof ClientError) return error;
@@ -108,7 +113,7 @@ export function canceled(cause?: unknown): ClientError {
   return new ClientError(GrpcStatus.canceled, 'context canceled', { cause });
 }
 
-/** The reasons behind a message: with their endpoints when there are several. */
+/** The connection failures to append to a message, with their endpoints if there are several. */
 function reasons(failures: readonly DialFailure[]): string {
   const told = failures.slice(0, DIAL_FAILURES_TOLD_MAX).map(({ endpoint, message }) => {
     return failures.length === 1 ? message : `${endpoint}: ${message}`;

@@ -1,5 +1,4 @@
-// Owns putting the client together: one pool of connections, and one object per part of etcd's API
-// over it.
+// Assembles the client: one connection pool, and one object for each part of etcd's API.
 
 import { check, checkOptions, having, STRING, STRINGS } from './arguments.ts';
 import { Auth } from './auth.ts';
@@ -27,29 +26,34 @@ const DEFAULT_ENDPOINT = '127.0.0.1:2379';
 
 /** Where and how an `EtcdClient` connects. Times are in milliseconds. */
 export interface ClientOptions {
-  /** `host:port`, `http://`, `https://`, `unix://` or `unixs://`; calls go to these in turn. */
+  /**
+   * `host:port`, `http://`, `https://`, `unix://` or `unixs://`. Calls are spread over them
+   * round-robin.
+   */
   readonly endpoints: readonly string[];
-  /** Needed for endpoints without a scheme to use TLS, and for certificates of ours. */
+  /**
+   * The CA and the client certificate. Setting it also turns on TLS for endpoints without a scheme.
+   */
   readonly tls?: TlsSource;
   /**
    * A prefix that is added to the keys of requests and removed from those of responses, in `kv`,
    * `watches`, `leases` and all recipes. Permissions in `auth` name whole keys (default: none).
    */
   readonly namespace?: BytesLike;
-  /** Who calls (default: nobody, or the name in the client certificate). */
+  /** Credentials (default: none, or the common name of the client certificate). */
   readonly credentials?: Credentials;
   /** How long a call waits for a connected member (default: 5,000 ms). */
   readonly dialTimeoutMs?: number;
-  /** How long a call waits in all, unless it says otherwise (default: 10,000 ms). */
+  /** The total time for a call that sets no `timeoutMs` (default: 10,000 ms). */
   readonly requestTimeoutMs?: number;
   /**
-   * Pings a silent server after this time. Servers cut off clients that ping more often than every
-   * 5 s.
+   * Pings an idle connection after this time. Servers disconnect clients that ping more often than
+   * every 5 s.
    */
   readonly keepAliveTimeMs?: number;
   /** Closes a connection whose ping is not answered in this time (default: 5,000 ms). */
   readonly keepAliveTimeoutMs?: number;
-  /** Pings also while there are no calls; servers cut off who does it too often. */
+  /** Also pings while no call is in progress. Servers disconnect clients that ping too often. */
   readonly keepAliveWithoutCalls?: boolean;
   /** The largest request, in bytes (default: 2 MiB). */
   readonly sendBytesMax?: number;
@@ -57,7 +61,10 @@ export interface ClientOptions {
   readonly receiveBytesMax?: number;
   /** Channel options of @grpc/grpc-js; they override those that the client sets. */
   readonly grpcOptions?: object;
-  /** Told why a member cannot be reached, again and again while calls and watches wait for it. */
+  /**
+   * Called with the cause after failed connection attempts, about once a second while a member is
+   * unreachable.
+   */
   readonly onDialFailure?: (failure: DialFailure) => void;
 }
 
@@ -87,7 +94,7 @@ export class EtcdClient implements AsyncDisposable {
   readonly tenants: Tenants;
   /** Users, roles and permissions. */
   readonly auth: Auth;
-  /** Makes calls of any method: for programs that pass on the calls of others. */
+  /** Calls any gRPC method, for programs such as proxies that forward calls. */
   readonly caller: Caller;
   readonly #closing: AbortController = new AbortController();
   readonly #pool: ConnectionPool;
@@ -150,7 +157,7 @@ export class EtcdClient implements AsyncDisposable {
   }
 
   /**
-   * Calls go to these from now on; watches and renewals of leases move there, too.
+   * Replaces the endpoints. Watches and lease renewals also move to the new ones.
    * @throws ClientError for an empty list or a malformed endpoint.
    * @example
    * ```ts
@@ -162,8 +169,8 @@ export class EtcdClient implements AsyncDisposable {
   }
 
   /**
-   * Takes the endpoints that the members themselves advertise; members that have not started have
-   * none.
+   * Replaces the endpoints with the client URLs that the voting members advertise. Members that
+   * have not started have none.
    * @example
    * ```ts
    * const endpoints = await client.syncEndpoints();
@@ -179,7 +186,7 @@ export class EtcdClient implements AsyncDisposable {
   }
 
   /**
-   * Fetches the user's token now rather than with the first call. Nothing without credentials.
+   * Fetches the user's token now instead of at the first call. Does nothing without credentials.
    * @throws EtcdError `authFailed`.
    * @example
    * ```ts
@@ -194,7 +201,8 @@ export class EtcdClient implements AsyncDisposable {
   }
 
   /**
-   * Ends all watches and closes all connections. Leases are left to run out.
+   * Ends all watches and closes all connections. Leases are not revoked, and expire after their
+   * TTL.
    * @example
    * ```ts
    * process.once('SIGTERM', () => client.close());

@@ -1,6 +1,6 @@
-// Owns that no connection is made for a client that is closed. The transport goes on connecting to
-// a member that was away when its channel was closed, and keeps what it gets for as long as the
-// process lives; every new connection passes the credentials, which can refuse it.
+// Prevents new connections after a client is closed. grpc-js keeps dialing a member that was down
+// when its channel was closed, and then holds that connection for the life of the process. Every
+// new connection goes through the credentials, so they can refuse it.
 
 import type { Socket } from 'node:net';
 import { ChannelCredentials, type experimental } from '@grpc/grpc-js';
@@ -14,7 +14,7 @@ export class ClosableCredentials extends ChannelCredentials {
   readonly #attempts: Set<Socket> = new Set();
   #isClosed = false;
 
-  /** Those that `reload` returns for each connection, until `close`. */
+  /** Uses the credentials that `reload` returns for each connection, until `close`. */
   constructor(inner: ChannelCredentials, reload: () => ChannelCredentials) {
     super();
     this.#inner = inner;
@@ -26,7 +26,7 @@ export class ClosableCredentials extends ChannelCredentials {
     this.#attempts.clear();
   }
 
-  /** Also ends handshakes, for which the transport would wait for ever. */
+  /** Also aborts handshakes in progress, for which grpc-js has no timeout. */
   close(): void {
     this.#isClosed = true;
     for (const socket of this.#attempts) socket.destroy();

@@ -1,4 +1,4 @@
-// Owns the list of members and its changes.
+// Lists, adds, updates, promotes and removes members.
 import {
   decodeMemberAddResponse,
   decodeMemberListResponse,
@@ -48,7 +48,8 @@ export class Cluster {
   }
 
   /**
-   * Answered by one member alone, which may lag behind, when `linearizable` is false.
+   * Lists the members. With `linearizable: false`, one member answers from its own state, which may
+   * be stale.
    * @example
    * ```ts
    * const { members } = await client.cluster.memberList();
@@ -62,7 +63,7 @@ export class Cluster {
   }
 
   /**
-   * Adds a member, which is to be started afterwards.
+   * Adds a member. Start its process afterwards.
    * @throws EtcdError `unhealthy`, `tooManyLearners`.
    * @example
    * ```ts
@@ -111,7 +112,7 @@ export class Cluster {
   }
 
   /**
-   * Makes a learner that has caught up a voter.
+   * Promotes a learner that has caught up to a voting member.
    * @throws EtcdError `learnerNotReady`, `memberNotLearner`.
    * @example
    * ```ts

@@ -1,5 +1,4 @@
-// Owns turning values into bytes and back, for the recipes that hold values of a program's own
-// type.
+// Converts values to bytes and back, for recipes that store a program's own types.
 
 import { isUtf8 } from 'node:buffer';
 import { utf8Text } from '../lib/base/bytes.ts';
@@ -12,7 +11,7 @@ import { asBuffer } from './printable.ts';
 export interface Codec<Value> {
   /** Turns a value into what is stored. */
   encode(value: Value): BytesLike;
-  /** Throws for bytes that are no such value: any client may have written them. */
+  /** Throws for invalid bytes, which any client may have written. */
   decode(bytes: Uint8Array): Value;
 }
 

@@ -1,6 +1,6 @@
-// Owns the connections of a client, one per endpoint, and picks one for each call: in turn among
-// those that are connected, passing over members at which a call has just failed. A member that
-// goes away is left, and used again when it is back, without anybody saying so.
+// Keeps one connection for each endpoint, and picks one for each call: round-robin among the
+// connected ones, skipping members where a call has just failed. A member that comes back is used
+// again automatically.
 import { GrpcStatus } from '../lib/base/errors.ts';
 import { check, STRING, STRINGS } from './arguments.ts';
 import { ClientError, canceled, deadlineExceeded } from './client-error.ts';
@@ -10,13 +10,13 @@ import { SUSPECT_MS, TIMER_MS_MAX } from './limits.ts';
 import { StallMonitor } from './stall-monitor.ts';
 
 export interface PickOptions {
-  /** Milliseconds since the epoch; Infinity waits for ever. */
+  /** Milliseconds since the epoch; Infinity for no deadline. */
   readonly deadlineMs: number;
   readonly dialTimeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A connection for a while; `giveBack` closes it if it was made for this alone. */
+/** A borrowed connection. `giveBack` closes it unless it belongs to the pool. */
 export interface BorrowedConnection {
   readonly connection: Connection;
   readonly giveBack: () => void;
@@ -50,7 +50,7 @@ export class ConnectionPool {
     return this.#connections.map((connection) => connection.endpoint.text);
   }
 
-  /** Connections to endpoints that stay are kept; calls on those that go are cut. */
+  /** Keeps the connections of endpoints that remain. Calls on removed endpoints are aborted. */
   setEndpoints(endpoints: readonly string[]): void {
     check('endpoints', endpoints, STRINGS);
     if (endpoints.length === 0) {
@@ -80,7 +80,7 @@ export class ConnectionPool {
     return { connection, giveBack: () => connection.close() };
   }
 
-  /** A connected member. Throws when none can be had in time. */
+  /** Returns a connected member. Throws if none connects in time. */
   async pick(options: PickOptions): Promise<Connection> {
     const giveUpMs = Math.min(options.deadlineMs, Date.now() + options.dialTimeoutMs);
     for (;;) {
@@ -110,7 +110,7 @@ export class ConnectionPool {
     }
   }
 
-  /** Says that a call failed at this member: others go first for a while. */
+  /** Records that a call failed on this member, so that others are preferred for a while. */
   suspect(connection: Connection): void {
     connection.suspectUntilMs = Date.now() + SUSPECT_MS;
     // Endpoints that were added later may not have been needed yet.
@@ -128,7 +128,9 @@ export class ConnectionPool {
     return new Connection(endpoint, this.#options, () => this.#wake());
   }
 
-  /** The next connected member in turn; a suspect only when there is no other. */
+  /**
+   * The next connected member in round-robin order. A suspected one is used only as a last resort.
+   */
   #rotate(): Connection | undefined {
     const nowMs = Date.now();
     const count = this.#connections.length;

@@ -1,5 +1,4 @@
-// Owns one endpoint's channel: knows whether it is connected, connects again when it is not, and
-// starts calls on it.
+// The gRPC channel of one endpoint: tracks its state, reconnects, and starts calls.
 
 import { setMaxListeners } from 'node:events';
 import {
@@ -46,7 +45,7 @@ export interface ConnectionOptions {
   readonly sendBytesMax: number;
   readonly receiveBytesMax?: number | undefined;
   readonly grpcOptions?: object | undefined;
-  /** Told why a member cannot be reached, each time that is found out. */
+  /** Called each time the cause of a connection failure is determined. */
   readonly onDialFailure?: ((failure: DialFailure) => void) | undefined;
 }
 
@@ -56,16 +55,16 @@ export interface CallContext {
   /** Milliseconds since the epoch; Infinity for none. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** The one in the metadata. */
+  /** The token in the metadata. */
   readonly token?: string | undefined;
-  /** The call came with it: only who made the call can renew it. */
+  /** The caller supplied the token, so the client cannot renew it. */
   readonly isTokenGiven?: boolean;
   readonly grpcOptions?: object | undefined;
 }
 
 export class Connection {
   readonly endpoint: Endpoint;
-  /** Until then other members are preferred: a call failed here. */
+  /** A call failed here, so other members are preferred until this time. */
   suspectUntilMs: number;
   #client: Client;
   #gate: ClosableCredentials;
@@ -118,7 +117,7 @@ export class Connection {
     return this.#dialFailure;
   }
 
-  /** True when the endpoint is wrong in itself. */
+  /** True if the endpoint's address is invalid. */
   get isImpossible(): boolean {
     return this.#dialFailure?.kind === 'badAddress';
   }
@@ -148,8 +147,8 @@ export class Connection {
     const client = this.#client;
     this.#gate.close();
     this.#endStuckCheck();
-    // The transport hands an address to its connecting part a turn later, and if that was closed
-    // meanwhile, it connects for ever.
+    // grpc-js passes the address to its subchannel one turn later. If the channel is closed before
+    // that, the subchannel keeps dialing forever.
     setImmediate(() => client.close());
   }
 
@@ -217,7 +216,7 @@ export class Connection {
       { ...context.grpcOptions, deadline: context.deadlineMs },
     );
     cancelOnAbort(call, context.signal);
-    // The transport lets calls run to their end when it is closed, and these have none.
+    // A closed channel waits for its calls to finish, and these streams never do.
     setMaxListeners(0, this.#closing.signal);
     cancelOnAbort(call, this.#closing.signal);
     return call;
@@ -241,13 +240,13 @@ export class Connection {
       this.#credentials = credentialsOf(this.endpoint, tls);
       this.#tls = tls;
     } catch (error) {
-      // Files are renewed one after the other: for a moment they may not match.
+      // Certificate and key files are renewed one after the other, so they may briefly not match.
       publishConnection({ endpoint: this.endpoint.text, kind: 'tlsReloadFailed', error });
     }
     return this.#credentials;
   }
 
-  /** Follows the channel's states for as long as it lives; an idle channel is told to connect. */
+  /** Tracks the channel's state for its lifetime, and makes an idle channel connect. */
   #watchState(): void {
     const channel = this.#client.getChannel();
     const state = channel.getConnectivityState(true);
@@ -302,7 +301,7 @@ export class Connection {
       : findProxyFailure(this.endpoint, this.#proxy, signal);
   }
 
-  /** Finds out why there is no connection, beside the transport's next attempt. */
+  /** Determines why the connection fails, in parallel with the next attempt of grpc-js. */
   #probe(): void {
     const nowMs = performance.now();
     if (nowMs < this.#probedMs + PROBE_INTERVAL_MS) return;
@@ -336,7 +335,7 @@ function cancelOnAbort(
   const onAbort = (): void => call.cancel();
   if (signal.aborted) onAbort();
   else signal.addEventListener('abort', onAbort, { once: true });
-  // Unlike 'close', it also comes for a stream that nobody reads to its end.
+  // Unlike 'close', this event also fires for a stream that is not read to its end.
   call.once('status', () => signal.removeEventListener('abort', onAbort));
 }
 
@@ -347,11 +346,11 @@ function channelOptions(
 ): ClientOptions {
   return {
     'grpc.default_authority': endpoint.authority,
-    // Shared channels of other clients would share their waits after a failure too.
+    // Subchannels shared with other clients would also share their reconnect backoff.
     'grpc.use_local_subchannel_pool': 1,
     'grpc.initial_reconnect_backoff_ms': RECONNECT_WAIT_MS,
     'grpc.max_reconnect_backoff_ms': RECONNECT_WAIT_MAX_MS,
-    // Repeating calls is decided one floor up, where it is known what they do.
+    // Caller decides on retries, because it knows which calls are safe to repeat.
     'grpc.enable_retries': 0,
     'grpc.service_config_disable_resolution': 1,
     'grpc.max_send_message_length': options.sendBytesMax,
@@ -364,7 +363,7 @@ function channelOptions(
   };
 }
 
-/** Throws when certificate and key do not belong together. */
+/** Throws if the certificate and the key do not match. */
 function credentialsOf(endpoint: Endpoint, tls: TlsOptions | undefined): ChannelCredentials {
   if (!isSecure(endpoint, tls !== undefined)) return ChannelCredentials.createInsecure();
   const verify: VerifyOptions = tls?.skipVerify === true ? { rejectUnauthorized: false } : {};

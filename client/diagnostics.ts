@@ -1,5 +1,5 @@
-// Owns what the client publishes on Node's diagnostics channels, for tracing and metrics. Messages
-// hold no keys, values, passwords or tokens.
+// Publishes calls and connection events on Node's diagnostics channels, for tracing and metrics.
+// Messages contain no keys, values, passwords or tokens.
 import {
   type Channel,
   channel,
@@ -47,14 +47,14 @@ export function publishConnection(event: ConnectionEvent): void {
   connectionChannel.publish(event);
 }
 
-/** Runs `call`, with a trace to fill in if anybody listens. */
+/** Runs `call`, with a trace to fill in if the channel has subscribers. */
 export function traced<Response>(
   method: string,
   call: (trace?: CallTrace) => Promise<Response>,
 ): Promise<Response> {
   if (!callChannel.hasSubscribers) return call();
   const trace: CallTrace = { method, endpoint: undefined, attempts: 0 };
-  // The response is kept from the channel, which would publish it.
+  // The response must not be the traced result, because the channel would publish it.
   let response: Response;
   const run = async (): Promise<void> => {
     response = await call(trace);

@@ -1,6 +1,6 @@
-// Owns why a member cannot be reached. The transport only says that it is not connected, so one
-// connection is made by hand and followed to the member's first bytes: name, port, certificates of
-// both sides, HTTP/2. The words are those of etcd's client in Go, which people search for.
+// Determines why a member is unreachable. grpc-js reports only that it is not connected, so a
+// separate connection checks each step: DNS, port, both certificates and HTTP/2. The messages match
+// those of etcd's Go client, because people search for them.
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { type Endpoint, isSecure, type SocketPlace } from './endpoint.ts';
@@ -9,20 +9,20 @@ import type { TlsOptions } from './tls.ts';
 
 /** The reasons why a connection cannot be made. */
 export type DialFailureKind =
-  /** Nobody listens there. */
+  /** Nothing listens on the port. */
   | 'refused'
-  /** No way to the host, or no answer in time. */
+  /** There is no route to the host, or the attempt timed out. */
   | 'unreachable'
   | 'nameNotFound'
-  /** The endpoint itself is wrong: it has no port, or an impossible one. */
+  /** The endpoint has no port, or an invalid one. */
   | 'badAddress'
-  /** TLS was spoken to a port without. */
+  /** The client uses TLS, but the server does not. */
   | 'withoutTls'
-  /** TLS is missing on our side. */
+  /** The server requires TLS, but the client does not use it. */
   | 'needsTls'
-  /** We do not trust the member's certificate. */
+  /** The client does not trust the server's certificate. */
   | 'untrustedServer'
-  /** The member does not trust our certificate, or misses one. */
+  /** The client certificate is missing, or the server does not trust it. */
   | 'untrustedClient'
   /** Something else listens there, such as a peer port. */
   | 'notEtcd'
@@ -69,7 +69,7 @@ const SYSTEM_ERRORS: Readonly<Record<string, Cause>> = {
   ECONNRESET: { kind: 'other', message: 'connection reset by peer' },
 };
 
-/** OpenSSL's names, as Node gives them, of certificates that no known authority has signed. */
+/** OpenSSL's error codes for a certificate that no trusted CA has signed. */
 const UNKNOWN_AUTHORITY: ReadonlySet<string> = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',
@@ -78,7 +78,7 @@ const UNKNOWN_AUTHORITY: ReadonlySet<string> = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ]);
 
-/** Alerts about our certificate: OpenSSL's names and Go's. */
+/** Maps OpenSSL's names of alerts about the client certificate to Go's. */
 const CERTIFICATE_ALERTS: Readonly<Record<string, string>> = {
   'bad certificate': 'bad certificate',
   'certificate expired': 'expired certificate',
@@ -89,7 +89,7 @@ const CERTIFICATE_ALERTS: Readonly<Record<string, string>> = {
   'unsupported certificate': 'unsupported certificate',
 };
 
-/** The client's side of HTTP/2: its magic word and an empty SETTINGS frame. */
+/** The HTTP/2 client preface and an empty SETTINGS frame. */
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
 
 const FRAME_HEADER_BYTES = 9;
@@ -97,7 +97,7 @@ const SETTINGS_TYPE = 4;
 const TLS_ALERT_TYPE = 21;
 
 /**
- * Undefined when the member answers as it should. Never rejects, and ends when aborted or after
+ * Returns undefined if the member responds correctly. Never rejects, and ends when aborted or after
  * PROBE_TIMEOUT_MS.
  */
 export async function findDialFailure(
@@ -111,24 +111,24 @@ export async function findDialFailure(
   const cause = await new Probe(place, secured).run(signal);
   if (cause === undefined) return undefined;
   if (cause.kind !== 'closed') return { endpoint: text, ...cause };
-  // Both a port with TLS and one without HTTP/2 hang up on us without a word.
+  // A TLS port and a port without HTTP/2 both close silently; a TLS probe tells them apart.
   const withTls = await new Probe(place, { skipVerify: true }).run(signal);
   return { endpoint: text, ...(withTls?.kind === 'withoutTls' ? NOT_ETCD : NEEDS_TLS) };
 }
 
-/** The failure of an endpoint to which nobody can connect; undefined for others. */
+/** The failure for an invalid address; undefined for a valid one. */
 export function badAddress({ place, text }: Endpoint): DialFailure | undefined {
   if (typeof place !== 'string') return undefined;
   return { endpoint: text, kind: 'badAddress', message: `dial tcp: ${place}` };
 }
 
-/** The failure of an endpoint that has not answered so far, and nothing else is known. */
+/** The failure for an endpoint that has not responded, while no cause is known. */
 export function dialTimeout({ place, text }: Endpoint): DialFailure {
   const where = typeof place === 'string' ? 'dial tcp' : dialing(place);
   return { endpoint: text, kind: 'unreachable', message: `${where}: i/o timeout` };
 }
 
-/** Why a request by HTTP got no answer, for those who do not speak gRPC. */
+/** Describes why a plain HTTP request got no response. */
 export function dialErrorText(error: unknown, place: SocketPlace): string {
   if (!(error instanceof Error)) return String(error);
   const code = 'code' in error ? String(error.code) : '';
@@ -137,7 +137,7 @@ export function dialErrorText(error: unknown, place: SocketPlace): string {
   return code in SYSTEM_ERRORS ? `${dialing(place)}: connect: ${known.message}` : known.message;
 }
 
-/** One connection by hand. */
+/** One diagnostic connection. */
 class Probe {
   readonly #place: SocketPlace;
   /** Undefined for a connection without TLS. */
@@ -198,14 +198,14 @@ class Probe {
       ...(tls.ca === undefined ? {} : { ca: Buffer.from(tls.ca) }),
       ...(tls.cert === undefined ? {} : { cert: Buffer.from(tls.cert) }),
       ...(tls.key === undefined ? {} : { key: Buffer.from(tls.key) }),
-      // An address is no server name, and Node warns of it.
+      // An IP address is not a valid SNI name, and Node warns about it.
       ...(/^[\d.]+$|:/.test(servername) ? {} : { servername }),
       rejectUnauthorized: tls.skipVerify !== true,
       ALPNProtocols: ['h2'],
     });
   }
 
-  /** What the first bytes say: a member begins with a SETTINGS frame. */
+  /** Checks the first bytes: a member begins with a SETTINGS frame. */
   #judge(received: Buffer): ProbeEnd {
     if (received[0] === TLS_ALERT_TYPE) return this.#cutOff();
     const isSettings = received[3] === SETTINGS_TYPE && received[0] === 0;
@@ -240,7 +240,7 @@ class Probe {
     return tlsCause(error, code, this.#isSecured);
   }
 
-  /** As Go's net package names an attempt to connect. */
+  /** Formats the reason as Go's net package does. */
   #dialing(reason: string): string {
     return `${dialing(this.#place)}: ${reason}`;
   }

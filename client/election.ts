@@ -1,5 +1,5 @@
-// Owns elections between sessions: a queue of candidates, each with a value, of which the first is
-// the leader. etcd: client/v3/concurrency/election.go.
+// Leader election among sessions: candidates queue up with a value each, and the first is the
+// leader. etcd: client/v3/concurrency/election.go.
 
 import { utf8Text } from '../lib/base/bytes.ts';
 import { GrpcStatus } from '../lib/base/errors.ts';
@@ -26,13 +26,13 @@ import { isRateRefusal } from './refusals.ts';
 import type { Session } from './session.ts';
 import { needsRead } from './watch.ts';
 
-/** A leadership as it can be handed to another process. */
+/** Identifies a leadership, in a form that can be passed to another process. */
 export interface LeaderKey {
   readonly key: string;
   readonly createRevision: number;
 }
 
-/** What a leader's work is given. */
+/** The argument of the function that a leader runs. */
 export interface Leading {
   /** Aborted when the leadership ends: stop working then. */
   readonly signal: AbortSignal;
@@ -64,7 +64,7 @@ export class Election {
     this.#header = undefined;
   }
 
-  /** This session's candidacy while it stands; undefined otherwise. */
+  /** This session's key while it is a candidate or the leader; undefined otherwise. */
   get leaderKey(): LeaderKey | undefined {
     return this.#leader;
   }
@@ -77,7 +77,7 @@ export class Election {
     return this.#ownership?.lost ?? AbortSignal.abort();
   }
 
-  /** The header of the last answer that changed something. */
+  /** The header of the last response that changed the election. */
   get header(): ResponseHeader | undefined {
     return this.#header;
   }
@@ -188,8 +188,8 @@ export class Election {
   }
 
   /**
-   * Gives the leadership, or the place in the queue, to the next.
-   * @throws What a write throws. The session is orphaned then, so that the key expires.
+   * Resigns the leadership, or withdraws the candidacy.
+   * @throws The errors of a write. The session is then orphaned, so that the key expires.
    * @example
    * ```ts
    * await election.resign({ timeoutMs: 2000 });
@@ -273,7 +273,7 @@ export class Election {
     }
   }
 
-  /** Every value the leader proclaims, until its key goes. */
+  /** Yields every value that the leader proclaims, until its key is deleted. */
   async *#follow(
     leader: KeyValue,
     startRevision: number,

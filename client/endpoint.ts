@@ -1,5 +1,5 @@
-// Owns the notation of endpoints ("10.0.0.1:2379", "https://etcd-0:2379", "unix:///run/etcd.sock")
-// and what it says about TLS. etcd: client/v3/internal/endpoint.
+// Parses endpoints ("10.0.0.1:2379", "https://etcd-0:2379", "unix:///run/etcd.sock"), including
+// whether they use TLS. etcd: client/v3/internal/endpoint.
 
 import { isIPv4 } from 'node:net';
 import { GrpcStatus } from '../lib/base/errors.ts';
@@ -16,11 +16,11 @@ export type SocketPlace =
 export interface Endpoint {
   /** As the user wrote it. */
   readonly text: string;
-  /** A text says why nobody can connect to it. */
+  /** Where to connect, or a string that explains why the address is invalid. */
   readonly place: SocketPlace | string;
-  /** The transport's name for it. */
+  /** The gRPC target. */
   readonly target: string;
-  /** What the server is told in `:authority`. */
+  /** The value of the `:authority` header. */
   readonly authority: string;
   readonly tls: EndpointTls;
 }
@@ -34,7 +34,7 @@ const SCHEMES: Readonly<Record<string, { readonly unix: boolean; readonly tls: E
   unixs: { unix: true, tls: 'always' },
 };
 
-/** Throws ClientError for a text that names no endpoint. */
+/** Throws ClientError for a malformed endpoint. */
 export function parseEndpoint(text: string): Endpoint {
   const match = /^([a-z]+):(?:\/\/)?(.*)$/.exec(text);
   const scheme = match?.[1] === undefined ? undefined : SCHEMES[match[1]];
@@ -49,7 +49,8 @@ export function parseEndpoint(text: string): Endpoint {
 function network(text: string, address: string, tls: EndpointTls): Endpoint {
   if (address === '' || /[\s/@?#]/.test(address)) throw bad(text);
   const place = placeOf(address);
-  // The transport's resolver of names waits for a timer even for an address; tests may fake those.
+  // The DNS resolver of grpc-js waits for a timer even for an IP address, and tests may fake
+  // timers.
   const isAddress = typeof place !== 'string' && 'host' in place && isIPv4(place.host);
   return {
     text,
@@ -60,7 +61,7 @@ function network(text: string, address: string, tls: EndpointTls): Endpoint {
   };
 }
 
-/** Host and port, or what Go's net.Dial would say of the address. */
+/** Host and port, or the error that Go's net.Dial gives for the address. */
 function placeOf(address: string): SocketPlace | string {
   const match = /^(?:\[(.+)\]|([^:]*))(?::([^:]*))?$/.exec(address);
   if (match === null) return `address ${address}: too many colons in address`;
@@ -70,7 +71,7 @@ function placeOf(address: string): SocketPlace | string {
   return { host: inBrackets ?? plain, port: Number(port) };
 }
 
-/** True when the transport is to use TLS. */
+/** True if the connection should use TLS. */
 export function isSecure(endpoint: Endpoint, hasTlsOptions: boolean): boolean {
   return endpoint.tls === 'always' || (endpoint.tls === 'optional' && hasTlsOptions);
 }

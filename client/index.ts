@@ -1,5 +1,5 @@
-// Owns what programs get that import the package: `import { EtcdClient } from 'etcd-ts'`. These
-// names stay; whatever is not listed may change with any release.
+// The public API of the package: `import { EtcdClient } from 'etcd-ts'`. These names are stable;
+// anything else may change in any release.
 
 export {
   EtcdError,

@@ -1,6 +1,6 @@
-// Owns keeping leases alive: all leases of a client share one stream, which is opened again on
-// another member when it breaks. A lease that could not be renewed before it ran out, or that the
-// server does not know, is lost, and its keeper says so. etcd: client/v3/lease.go.
+// Keeps leases alive. All leases of a client share one stream, which reopens on another member when
+// it breaks. A keeper reports its lease as lost if the server does not know it, or if it could not
+// be renewed in time. etcd: client/v3/lease.go.
 
 import { EventEmitter } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -39,17 +39,15 @@ type KeepAliveCall = ClientDuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveRes
 interface LeaseKeeperEvents {
   /** The server renewed the lease. */
   renewed: [response: LeaseKeepAliveResponse];
-  /** The lease is gone, or must be taken for gone. Nothing follows. */
+  /** The lease has expired, or must be assumed to have. No event follows. */
   lost: [failure: CallFailure];
 }
 
-/**
- * What the server has promised: the lease lives for `ttl` seconds from some time after `askedMs`.
- */
+/** The server's guarantee: the lease lives for at least `ttl` seconds after `askedMs`. */
 export interface LeasePromise {
   /** In seconds. */
   readonly ttl: number;
-  /** Of performance.now(). */
+  /** When the request was sent, by performance.now(). */
   readonly askedMs: number;
 }
 
@@ -95,7 +93,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
   }
 
   /**
-   * Stops renewing; the lease lives on for its time.
+   * Stops renewing. The lease expires after its remaining TTL.
    * @example
    * ```ts
    * process.once('SIGTERM', () => keeper.stop());
@@ -110,7 +108,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     this.stop();
   }
 
-  /** For the stream: the answer to a renewal of this lease that was sent at `askedMs`. */
+  /** Called by the stream with the response to a renewal that was sent at `askedMs`. */
   take(response: LeaseKeepAliveResponse, askedMs: number): void {
     if (this.#ended) return;
     if (response.ttl <= 0) {
@@ -122,14 +120,15 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> {
     this.emit('renewed', response);
   }
 
-  /** For the stream: no answer will come any more. */
+  /** Called by the stream when it has failed permanently. */
   fail(failure: CallFailure): void {
     this.#end(failure);
   }
 
   #schedule(): void {
     clearTimeout(this.#timer);
-    // What is left is shared, so that after a slow answer there is still time for the next one.
+    // Waits for a fraction of the remaining time, so that a slow response leaves time for another
+    // try.
     const leftMs = Math.max(0, this.#deadlineMs - performance.now());
     const partMs = Math.max(leftMs / KEEP_ALIVE_PARTS, KEEP_ALIVE_PAUSE_MS_MIN);
     const delayMs = Math.min(partMs, leftMs, TIMER_MS_MAX);
@@ -243,7 +242,7 @@ export class KeepAliveStream {
     this.#write?.(id);
   }
 
-  /** Runs while there are keepers. Failures that do not pass end all of them. */
+  /** Runs while there are keepers. A permanent failure ends all of them. */
   async #serve(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const failure = await this.#serveOnce(signal);
@@ -275,7 +274,7 @@ export class KeepAliveStream {
   async #pump({ call, connection }: OpenStream<KeepAliveCall>): Promise<CallFailure> {
     const { stalls } = this.#caller.pool;
     const monitored: MonitoredCall = { connection, abandonWhen: 'silent', waited: undefined };
-    /** When the renewals without an answer were sent, by lease, the oldest first. */
+    /** The send times of unanswered renewals, by lease, oldest first. */
     const asked = new Map<bigint, number[]>();
     const write = (id: bigint): void => {
       asked.set(id, [...(asked.get(id) ?? []), performance.now()]);
@@ -311,7 +310,7 @@ export class KeepAliveStream {
   }
 }
 
-/** From the request, not from the answer: the server began to count in between. */
+/** Counts from the request, because the server started its countdown before it responded. */
 function deadlineOf({ ttl, askedMs }: LeasePromise): number {
   return askedMs + ttl * 1000 * LEASE_TRUSTED_RATIO;
 }
@@ -342,5 +341,5 @@ function isPassing(failure: CallFailure): boolean {
 }
 
 function ignore(): void {
-  // Nothing to do: the loop looks at the signal.
+  // The loop checks the signal.
 }

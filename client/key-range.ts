@@ -1,5 +1,4 @@
-// Owns how callers say which keys they mean: one key, an interval, a prefix, or all keys from one
-// on.
+// Converts options into a key range: one key, an interval, a prefix, or all keys from a given one.
 import { EMPTY_BYTES, prefixRangeEnd, utf8Bytes } from '../lib/base/bytes.ts';
 import { BYTES, check } from './arguments.ts';
 import type { BytesLike } from './method.ts';
@@ -19,7 +18,10 @@ export interface KeyRange {
   readonly rangeEnd: Uint8Array;
 }
 
-/** How the protocol says "no upper end", and, as a key, "the first key there can be". */
+/**
+ * In the protocol this means "no upper bound" as a range end, and "the first possible key" as a
+ * key.
+ */
 const ZERO_BYTE: Uint8Array = new Uint8Array(1);
 
 export function toBytes(text: BytesLike, name: string = 'key'): Uint8Array {

@@ -1,5 +1,5 @@
-// Owns a namespace: clients see the keys below a prefix as if there were no others. Keys of
-// requests get the prefix, keys of answers lose it. Pure. etcd: client/v3/namespace.
+// Implements a namespace, in which a client sees only the keys under a prefix. Adds the prefix to
+// keys in requests, and removes it from keys in responses. etcd: client/v3/namespace.
 import { concatBytes, prefixRangeEnd } from '../lib/base/bytes.ts';
 import { EtcdError } from '../lib/base/errors.ts';
 import type { Event, KeyValue } from '../lib/proto/gen/kv.ts';
@@ -36,7 +36,7 @@ export class KeySpace {
     return concatBytes([this.#prefix, key]);
   }
 
-  /** An end "\0", which means all keys from the first on, becomes the end of the prefix. */
+  /** An open end ("\0") becomes the end of the prefix. */
   range<Range extends KeyRange>(range: Range): Range {
     const { key, rangeEnd } = range;
     const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
@@ -113,7 +113,7 @@ export class KeySpace {
     };
   }
 
-  /** Of the keys of a lease, those that clients can see. */
+  /** The keys of a lease that lie in the namespace. */
   visibleKeys(keys: readonly Uint8Array[]): readonly Uint8Array[] {
     const { length } = this.#prefix;
     return keys
@@ -122,7 +122,7 @@ export class KeySpace {
   }
 }
 
-/** With a prefix the cluster would take what it refuses. */
+/** Once prefixed, an empty key would be accepted, although etcd refuses it. */
 function given(key: Uint8Array): Uint8Array {
   if (key.length === 0) throw new EtcdError('emptyKey');
   return key;

@@ -1,4 +1,4 @@
-// Owns reading and writing keys.
+// Reads and writes keys.
 
 import { isEtcdError } from '../lib/base/errors.ts';
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
@@ -97,7 +97,10 @@ export interface ReadOptions extends CallOptions, Pick<GetOptions, 'revision' | 
 
 /** The options of a write outside a transaction. */
 export interface WriteOptions extends CallOptions, PutOptions {
-  /** Deletes the key after this time, with a new lease. The server raises it to 2 s by default. */
+  /**
+   * Deletes the key after this many seconds, using a new lease. The server's minimum is 2 s by
+   * default.
+   */
   readonly ttlSeconds?: number;
 }
 
@@ -252,7 +255,7 @@ export class Kv {
     return this.#caller.unary(this.#methods.range, rangeRequest(key, options), options);
   }
 
-  /** As get, for a request made elsewhere. */
+  /** Like `get`, but takes a complete request message. */
   async range(request: RangeRequest, options: CallOptions = {}): Promise<RangeResponse> {
     check('request', request, OBJECT);
     check('request.key', request.key, BINARY);
@@ -261,9 +264,9 @@ export class Kv {
   }
 
   /**
-   * The same answer in parts, for ranges too large to be held at once; the last part alone has
-   * header, more and count. Needs etcd 3.7. The revision is fixed by the first part. A later
-   * failure ends the iteration: parts are not asked for again.
+   * Like `get`, but yields the response in parts, for ranges too large to hold in memory. All parts
+   * are of one revision, and only the last has `header`, `more` and `count`. Requires etcd 3.7. A
+   * failure after the first part ends the iteration and is not retried.
    * @example
    * ```ts
    * for await (const { kvs } of client.kv.getStream('jobs/', { prefix: true })) use(kvs);
@@ -302,7 +305,9 @@ export class Kv {
       .catch((error: unknown) => this.#failWrite(error, lease, options));
   }
 
-  /** Keeps the lease of a write that may have taken effect, as one at the size quota can have. */
+  /**
+   * Revokes the new lease only if the write certainly failed. After `noSpace` it may have applied.
+   */
   async #failWrite(error: unknown, lease: bigint, options: WriteOptions): Promise<never> {
     const isUnused = isEtcdError(error) && isRefusal(error) && error.code !== 'noSpace';
     if (options.ttlSeconds && isUnused) await this.#dropLease(lease, options);
@@ -349,7 +354,7 @@ export class Kv {
   }
 
   /**
-   * All of `success` when every comparison holds, all of `failure` otherwise, at one revision.
+   * Atomically runs `success` if every comparison holds, and `failure` otherwise.
    * @throws EtcdError `tooManyOps`, `duplicateKey`.
    * @example
    * ```ts
@@ -363,7 +368,8 @@ export class Kv {
   }
 
   /**
-   * Forgets what was before `revision`. `physical` waits until the space is free.
+   * Discards the history before `revision`. With `physical`, waits until it is removed from the
+   * store.
    * @throws EtcdError `compacted`, `futureRev`.
    * @example
    * ```ts

@@ -1,4 +1,4 @@
-// Owns leases: granting, revoking, asking about them, and keeping them alive.
+// Grants, revokes, inspects and renews leases.
 
 import { EtcdError } from '../lib/base/errors.ts';
 import {
@@ -54,7 +54,8 @@ export class Leases {
   }
 
   /**
-   * `id` 0 lets the server choose. The server may raise the time to live.
+   * Grants a lease. The server chooses the ID unless `id` is set, and raises the TTL to its
+   * minimum.
    * @throws EtcdError `leaseExist`.
    * @example
    * ```ts
@@ -68,7 +69,7 @@ export class Leases {
     check('ttlSeconds', ttlSeconds, FINITE);
     checkOptions(options, { id: ID });
     const { id = 0n } = options;
-    // A second lease that nobody knows of has no keys, and expires.
+    // Safe to retry: a duplicate lease has no keys, and expires.
     return this.#caller.unary(
       GRANT,
       { ttl: ttlSeconds, id },
@@ -77,7 +78,7 @@ export class Leases {
   }
 
   /**
-   * Ends a lease; its keys go.
+   * Revokes a lease, and deletes its keys.
    * @throws EtcdError `leaseNotFound`.
    * @example
    * ```ts
@@ -90,7 +91,7 @@ export class Leases {
   }
 
   /**
-   * A time to live of -1 says that there is no such lease.
+   * Returns the remaining TTL of a lease; -1 if it does not exist.
    * @example
    * ```ts
    * const { ttl, keys } = await client.leases.timeToLive(id, { keys: true });
@@ -136,8 +137,8 @@ export class Leases {
   }
 
   /**
-   * Renews whenever a third of the time to live has passed, until stopped or until the lease is
-   * gone. Without `granted` it is taken to have 5 s until the first renewal is answered.
+   * Renews the lease whenever a third of its TTL has passed, until it is stopped or lost. Without
+   * `granted`, a TTL of 5 s is assumed until the first renewal succeeds.
    * @example
    * ```ts
    * using keeper = client.leases.keepAlive(id);

@@ -1,15 +1,15 @@
-// Owns the client's bounds and waits, each with its reason.
+// The client's limits and delays, each with its reason.
 
-/** A member that accepts no connection within this time is no use to a caller who waits. */
+/** A member that accepts no connection within this time is treated as unreachable. */
 export const DIAL_TIMEOUT_MS = 5_000;
 
 /** Longer than the server takes to give up on a request: 5 s and two election timeouts. */
 export const REQUEST_TIMEOUT_MS = 10_000;
 
-/** etcd: clientv3's default; a server takes 1.5 MiB and some room for the envelope. */
+/** etcd: clientv3's default. A server accepts 1.5 MiB plus overhead. */
 export const SEND_BYTES_MAX: number = 2 * 1024 * 1024;
 
-/** etcd: clientv3's default, math.MaxInt32: a range may be as long as the server makes it. */
+/** etcd: clientv3's default, math.MaxInt32, so that any range response fits. */
 export const RECEIVE_BYTES_MAX: number = 2 ** 31 - 1;
 
 /** etcd: clientv3's default. With the waits below a read outlives an election and a restart. */
@@ -21,20 +21,20 @@ export const RETRY_WAIT_MS = 25;
 /** etcd: clientv3's default. Clients that failed together should not all retry together. */
 export const RETRY_JITTER_RATIO = 0.1;
 
-/** A member that is back should be found soon, and one that is down not be hammered. */
+/** Short enough to find a restarted member soon, and long enough not to flood one that is down. */
 export const RETRY_WAIT_MAX_MS = 1_000;
 
 /** Released locks that a session remembers, in case a restore brings them back: about 1 MB. */
 export const RELEASED_KEYS_MAX = 10_000;
 
 /**
- * A member that vanished without a word must not hold a watch for ever. Servers refuse pings more
- * often than every 5 s.
+ * Detects a member that vanished silently, which would otherwise stall a watch forever. Servers
+ * refuse pings more frequent than every 5 s.
  */
 export const KEEP_ALIVE_TIME_MS = 10_000;
 export const KEEP_ALIVE_TIMEOUT_MS = 5_000;
 
-/** How long a member that failed a call is passed over while others are connected. */
+/** How long a member that failed a call is skipped while others are connected. */
 export const SUSPECT_MS = 1_000;
 
 /**
@@ -42,7 +42,7 @@ export const SUSPECT_MS = 1_000;
  */
 export const PROBE_TIMEOUT_MS = 3_000;
 
-/** A member that stays away is asked for its reason this often. */
+/** How often an unreachable member is probed for the cause. */
 export const PROBE_INTERVAL_MS = 1_000;
 
 /**
@@ -51,13 +51,10 @@ export const PROBE_INTERVAL_MS = 1_000;
  */
 export const STUCK_CHECK_MS = 3_000;
 
-/** Endpoints whose reasons stand in one error: more are not read. */
+/** The number of endpoints whose failures one error message lists, to keep it readable. */
 export const DIAL_FAILURES_TOLD_MAX = 3;
 
-/**
- * Waits of the transport between two attempts to connect. Below a second: a restarted member should
- * be found soon.
- */
+/** The reconnect backoff of grpc-js. At most a second, so that a restarted member is found soon. */
 export const RECONNECT_WAIT_MS = 100;
 export const RECONNECT_WAIT_MAX_MS = 1_000;
 
@@ -76,13 +73,13 @@ export const PROGRESS_RETRY_MS = 100;
 /** Streams kept open with an expired token. Few, because proxies limit a connection's streams. */
 export const RETIRED_WATCH_STREAMS_MAX = 2;
 
-/** A batch split in fragments that is larger than this is a server gone wrong. */
+/** A fragmented batch with more events than this indicates a faulty server. */
 export const FRAGMENT_EVENTS_MAX = 1_000_000;
 
 /** A lease is renewed when a third of its remaining time has passed: renewals may be lost. */
 export const KEEP_ALIVE_PARTS = 3;
 
-/** Renewals without an answer are repeated no faster, however near the end of the lease is. */
+/** The shortest interval between unanswered renewals, even when the lease is about to expire. */
 export const KEEP_ALIVE_PAUSE_MS_MIN = 200;
 
 /** etcd: clientv3/concurrency. */
@@ -95,18 +92,17 @@ export const KEEP_ALIVE_RECONNECT_MS = 500;
 export const TIMER_MS_MAX: number = 2 ** 31 - 1;
 
 /**
- * Time to live that is assumed of a lease until its first renewal is answered. etcd: clientv3
- * assumes it too.
+ * The TTL that is assumed until a lease's first renewal succeeds. etcd: clientv3 assumes it too.
  */
 export const UNKNOWN_TTL_SECONDS = 5;
 
 /**
- * The part of a time to live after which a lease counts as lost here: clocks differ in their rates,
- * timers are late, and its owner has to hear of it before the server lets another in.
+ * The fraction of its TTL after which a lease counts as lost. Clocks drift and timers fire late,
+ * and the owner must learn of the loss before the server gives its lock to another.
  */
 export const LEASE_TRUSTED_RATIO = 0.95;
 
-/** Keys in one answer of a list: half a megabyte at the usual sizes, as an API server's pages. */
+/** Keys in one page of a list, as in kube-apiserver: about half a megabyte at typical sizes. */
 export const LIST_PAGE_KEYS = 500;
 
 /** etcd: the priority queue of clientv3's recipes has 16 bits. */

@@ -1,6 +1,6 @@
-// Owns mutual exclusion between sessions. The lock lasts as long as the session's lease: an owner
-// whose session is done must stop what it does, and a store that is changed under the lock should
-// compare the key's revision in its transactions. etcd: client/v3/concurrency/mutex.go.
+// Mutual exclusion between sessions. The lock lasts as long as the session's lease. An owner whose
+// session has ended must stop its work, and writes under the lock should compare the key's revision
+// in their transactions. etcd: client/v3/concurrency/mutex.go.
 
 import type { Compare, ResponseHeader } from '../lib/proto/gen/rpc.ts';
 import { check, checkOptions, SESSION, STRING } from './arguments.ts';
@@ -36,7 +36,7 @@ import type { Session } from './session.ts';
 export class Mutex implements AsyncDisposable {
   readonly #session: Session;
   readonly #prefix: string;
-  /** Only while the lock is held: a waiter must not pass for the owner. */
+  /** Set only while the lock is held, so that a waiter is never mistaken for the owner. */
   #place: (Place & { readonly endTurn: () => void }) | undefined;
   #header: ResponseHeader | undefined;
   #ownership: Ownership | undefined;
@@ -50,7 +50,7 @@ export class Mutex implements AsyncDisposable {
     this.#header = undefined;
   }
 
-  /** The key that stands for the ownership; empty when the lock is not held. */
+  /** The key that represents ownership; empty when the lock is not held. */
   get key(): string {
     return this.#place?.key ?? '';
   }
@@ -63,20 +63,18 @@ export class Mutex implements AsyncDisposable {
     return this.#ownership?.lost ?? AbortSignal.abort();
   }
 
-  /** The header of the answer that made this the owner. */
+  /** The header of the response with which the lock was acquired. */
   get header(): ResponseHeader | undefined {
     return this.#header;
   }
 
-  /**
-   * Larger for each later owner: other systems refuse a request with an older one. 0 when not held.
-   */
+  /** Increases with each owner, so that other systems can refuse a former one. 0 when not held. */
   get fencingToken(): number {
     return this.#place?.createRevision ?? 0;
   }
 
   /**
-   * Holds in transactions as long as the lock is owned.
+   * A comparison for transactions that is true while the lock is held.
    * @example
    * ```ts
    * await client.kv.txn({ compare: [mutex.isOwner()], success: [putOp('report', text)] });
@@ -92,8 +90,8 @@ export class Mutex implements AsyncDisposable {
 
   /**
    * Waits for the lock, also for other tasks of the same session: it is not reentrant.
-   * @throws ClientError when the signal is aborted or the session is lost. The place in the queue
-   * is given up then.
+   * @throws ClientError when the signal is aborted or the session is lost. The caller then leaves
+   * the queue.
    * @example
    * ```ts
    * await mutex.lock({ signal: AbortSignal.timeout(5000) });
@@ -104,7 +102,7 @@ export class Mutex implements AsyncDisposable {
   }
 
   /**
-   * True when the lock was free; otherwise leaves the queue again. Throws as `lock` does.
+   * Takes the lock if it is free, and returns whether it did. Throws as `lock` does.
    * @example
    * ```ts
    * if (await mutex.tryLock()) await report().finally(() => mutex.unlock());
@@ -117,7 +115,8 @@ export class Mutex implements AsyncDisposable {
 
   /**
    * Releases the lock, if held. It waits for a rate limit; if `timeoutMs` ends that wait, the lock
-   * is still held. After any other failure the session is orphaned and the lock expires. @example
+   * is still held. After any other failure the session is orphaned and the lock expires.
+   * @example
    * ```ts
    * await mutex.unlock({ timeoutMs: 2000 });
    * ```

@@ -1,4 +1,4 @@
-// Owns what is asked of single members, and of the cluster as a whole apart from its data.
+// Maintenance calls: status, alarms, hashes, snapshots, defragmentation and leader transfer.
 
 import { GrpcStatus } from '../lib/base/errors.ts';
 import {
@@ -84,7 +84,7 @@ export class Maintenance {
   }
 
   /**
-   * All alarms that are raised.
+   * Lists the active alarms.
    * @example
    * ```ts
    * const { alarms } = await client.maintenance.alarms();
@@ -124,7 +124,7 @@ export class Maintenance {
   }
 
   /**
-   * The member's own view: version, size, leader, log, alarms.
+   * Returns one member's version, database size, leader, Raft indexes and alarms.
    * @example
    * ```ts
    * const { leader, dbSize } = await client.maintenance.status({ endpoint });
@@ -137,7 +137,7 @@ export class Maintenance {
   }
 
   /**
-   * May take minutes: waits for ever unless told otherwise.
+   * Defragments a member. This can take minutes, so there is no timeout by default.
    * @example
    * ```ts
    * await client.maintenance.defragment(endpoint);
@@ -202,7 +202,7 @@ export class Maintenance {
   }
 
   /**
-   * `endpoint` must be the leader's, or one of the client's that happens to be.
+   * Transfers leadership. The call must reach the leader, so pass the leader's `endpoint`.
    * @throws EtcdError `notLeader`, `badLeaderTransferee`.
    * @example
    * ```ts
@@ -236,8 +236,8 @@ export class Maintenance {
   }
 
   /**
-   * The whole store as a file, in parts; the last part is the SHA-256 of the rest. Throws when the
-   * stream ends early. Waits for ever unless told otherwise.
+   * Streams a snapshot file of the whole store. The last part is the SHA-256 of the rest. Throws if
+   * the stream ends early. There is no timeout by default.
    * @example
    * ```ts
    * for await (const { blob } of client.maintenance.snapshot()) await file.write(blob);

@@ -1,9 +1,7 @@
-// Owns comparing URLs of members for programs that know a cluster through this library alone.
+// Compares member URLs, for programs that use only this library.
 import { addressOf } from '../lib/base/address.ts';
 
-/**
- * The address that a member's URL denotes: two URLs are of the same member when theirs are equal.
- */
+/** Normalizes a member's URL. Two URLs refer to the same member if their results are equal. */
 export function memberAddress(url: string): string {
   return addressOf(url);
 }

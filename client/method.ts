@@ -1,22 +1,19 @@
-// Owns what the transport must know of an RPC: its path, its codecs, and whether losing its answer
-// allows another try.
+// Describes an RPC for the transport: its path, its codecs, and whether it can be retried.
 import { printable } from './printable.ts';
 
 export interface Method<Request, Response> {
   readonly path: string;
   readonly encode: (message: Request) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => Response;
-  /**
-   * True when a second run changes nothing: the call is repeated on another member after a failure.
-   */
+  /** True if running it twice is harmless. It is then retried on another member after a failure. */
   readonly repeatable: boolean;
 }
 
-/** What a caller may say about any call. */
+/** Options that every call accepts. */
 export interface CallOptions {
-  /** Gives up after this time in ms; Infinity never does (default: 10,000; streams: none). */
+  /** The timeout in milliseconds; Infinity for none (default: 10,000, and none for streams). */
   readonly timeoutMs?: number;
-  /** Gives up when aborted. */
+  /** Cancels the call when aborted. */
   readonly signal?: AbortSignal;
   /**
    * Retries a write as a read is retried. Only for writes that may take effect twice, or late, such
@@ -28,16 +25,16 @@ export interface CallOptions {
    * A stream also ends when its member loses the leader (default: false).
    */
   readonly requireLeader?: boolean;
-  /** The token of another user, for whom the call is made; the client's own is not sent. */
+  /** Makes the call on behalf of another user, with this token instead of the client's own. */
   readonly token?: string;
   /** Call options of @grpc/grpc-js other than the deadline, such as `interceptors`. */
   readonly grpcOptions?: object;
 }
 
-/** A key or value: bytes, or a text that stands for its UTF-8. */
+/** A key or value: bytes, or a string that is encoded as UTF-8. */
 export type BytesLike = Uint8Array | string;
 
-/** A call that may be repeated: it only reads. */
+/** A read-only method, which may be retried. */
 export function reading<Request, Response>(
   path: string,
   encode: (message: Request) => Uint8Array,

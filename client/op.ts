@@ -1,5 +1,4 @@
-// Owns building requests on keys, alone or inside a transaction, and the comparisons of
-// transactions.
+// Builds key requests, and the operations and comparisons of transactions.
 import { EMPTY_BYTES } from '../lib/base/bytes.ts';
 import {
   type Compare,
@@ -34,15 +33,15 @@ import {
 
 /** Which keys a read returns, at which revision and in which order. */
 export interface GetOptions extends KeyRangeOptions {
-  /** Most keys in the answer; 0 for all. */
+  /** The maximum number of keys to return; 0 for all. */
   readonly limit?: number;
-  /** The store as it was at this revision; 0 for now. */
+  /** Reads the store as of this revision; 0 for the latest. */
   readonly revision?: number;
   /** The direction of the sort (default: none, which ascends). */
   readonly sortOrder?: keyof typeof SortOrder;
   /** The field to sort by (default: key). */
   readonly sortTarget?: keyof typeof SortTarget;
-  /** Answered by the member alone, which may lag behind. */
+  /** Lets one member answer from its own state, which may be stale. */
   readonly serializable?: boolean;
   /** Leaves out the values. */
   readonly keysOnly?: boolean;
@@ -60,7 +59,7 @@ export interface GetOptions extends KeyRangeOptions {
 
 /** The lease of a put, and whether it returns the previous value (`prevKv`). */
 export interface PutOptions {
-  /** The key goes when this lease ends. */
+  /** The key is deleted when this lease expires or is revoked. */
   readonly lease?: bigint;
   readonly prevKv?: boolean;
   /** Keeps the value and changes the lease only. */
@@ -101,7 +100,7 @@ export function rangeRequest(key: BytesLike, options: GetOptions = {}): RangeReq
     ...keyRange(key, options),
     limit: options.limit ?? 0,
     revision: options.revision ?? 0,
-    // etcd: clientv3 WithSort. Keys come ascending anyway.
+    // etcd: clientv3 WithSort. Ascending key order needs no sort.
     sortOrder: sortTarget === SortTarget.key && sortOrder === SortOrder.ascend ? 0 : sortOrder,
     sortTarget,
     serializable: options.serializable ?? false,
@@ -186,7 +185,7 @@ export function txnOp(options: TxnOptions): RequestOp {
 }
 
 /**
- * Versions count the writes of a key since it was made; 0 for a key that is not there.
+ * Compares the number of writes since the key was created; 0 for a missing key.
  * @example
  * ```ts
  * const exists = compareVersion('a', '>', 0);
@@ -204,7 +203,7 @@ export function compareVersion(
 }
 
 /**
- * 0 for a key that is not there.
+ * Compares the revision at which the key was created; 0 for a missing key.
  * @example
  * ```ts
  * const isMissing = compareCreate('a', '=', 0);
@@ -240,7 +239,7 @@ export function compareMod(
 }
 
 /**
- * False for a key that is not there, whatever the sign.
+ * Compares the value. False for a missing key, whatever the operator.
  * @example
  * ```ts
  * const isIdle = compareValue('state', '=', 'idle');
@@ -267,7 +266,7 @@ export function compareLease(
 }
 
 /**
- * The comparison for every key of a range.
+ * Extends a comparison to every key of a range.
  * @example
  * ```ts
  * const isEmpty = compareRange(compareVersion('jobs/', '=', 0), { prefix: true });

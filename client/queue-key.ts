@@ -1,6 +1,6 @@
-// Owns the queue that locks and elections have in common: every contender has a key under a prefix,
-// named after its lease; the one whose key was created first is in front, and the others wait for
-// the key before theirs to go. etcd: client/v3/concurrency/key.go, mutex.go.
+// The queue that locks and elections share. Each contender has a key under a prefix, named after
+// its lease. The oldest key is at the front, and every other contender waits for the deletion of
+// the key before its own. etcd: client/v3/concurrency/key.go, mutex.go.
 
 import type { KeyValue } from '../lib/proto/gen/kv.ts';
 import type {
@@ -51,25 +51,25 @@ export interface Place {
   readonly createRevision: number;
   /** The front of the queue when the place was taken. */
   readonly front: KeyValue | undefined;
-  /** What the key already held, for a contender that has been here before. */
+  /** The contender's key, if it already existed. */
   readonly existing: KeyValue | undefined;
   readonly header: ResponseHeader | undefined;
 }
 
 export function contenderKey(prefix: string, session: Session): string {
-  // Go prints a signed number, and one queue must not hold two keys of one lease.
+  // Signed, as in Go's client, so that one lease cannot have two keys in a queue.
   return `${prefix}${session.leaseId.toString(16)}`;
 }
 
-/** Asks for the contender in front. */
+/** Reads the contender at the front. */
 export function frontOp(prefix: string): RequestOp {
   return getOp(prefix, { prefix: true, sortTarget: 'create', sortOrder: 'ascend', limit: 1 });
 }
 
 /**
- * Makes the session's key under `prefix` unless it is there. A key that nobody knows of would block
- * the queue for as long as the session lives: so the write is not canceled, and the session is
- * orphaned when its outcome stays unknown.
+ * Creates the session's key under `prefix` unless it exists. A key that the client does not know
+ * about would block the queue for the life of the session. So the write is never canceled, and the
+ * session is orphaned if its outcome is unknown.
  */
 export async function takePlace(
   session: Session,
@@ -94,9 +94,9 @@ export async function takePlace(
 }
 
 /**
- * Deletes the key if it is still this place: a delete that arrives late must not take the session's
- * next one. After a rate refusal the place is kept. Any other failure orphans the session, so that
- * the key expires.
+ * Deletes the key only if its create revision matches, so that a delayed delete cannot remove the
+ * session's next key. After a rate refusal the place is kept. Any other failure orphans the
+ * session, so that the key expires.
  */
 export async function leavePlace(
   session: Session,
@@ -139,8 +139,8 @@ export function isInFront(place: Place): boolean {
 }
 
 /**
- * Waits until every key under `prefix` made up to `createRevision` is gone. Always for the newest
- * of them: each departure wakes one contender, not all.
+ * Waits until every key under `prefix` created up to `createRevision` is deleted. It watches only
+ * the newest of them, so each deletion wakes one contender.
  */
 export async function waitForFront(
   client: EtcdClient,

@@ -1,4 +1,5 @@
-// Tells the failures after which a request is known to have had no effect, and which of them pass.
+// Recognizes failures after which a request certainly had no effect, and waits for those that are
+// temporary.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { GrpcStatus, isEtcdError } from '../lib/base/errors.ts';

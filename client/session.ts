@@ -1,5 +1,5 @@
-// Owns a session: a lease that is kept alive for as long as its owner lives, to which locks and
-// leaderships are tied. etcd: client/v3/concurrency/session.go.
+// A session: a lease that is renewed while its owner runs, and to which locks and leaderships are
+// tied. etcd: client/v3/concurrency/session.go.
 
 import { setMaxListeners } from 'node:events';
 import { isEtcdError } from '../lib/base/errors.ts';
@@ -35,12 +35,12 @@ export class Session implements AsyncDisposable {
   readonly client: EtcdClient;
   /** Pass it as the `lease` of a put to tie a key to this session. */
   readonly leaseId: bigint;
-  /** Resolves when the lease is not kept any more, with the failure when it was lost. */
+  /** Resolves when renewal stops, with the failure if the lease was lost. */
   readonly done: Promise<CallFailure | undefined>;
   /**
-   * Aborted when the lease is not kept any more. Without contact that is before the server can let
-   * it expire, by a monotonic clock; a process that is paused hears of it late, so fence what it
-   * writes.
+   * Aborted when renewal stops. If the cluster is unreachable, this happens before the server can
+   * expire the lease. A paused process learns of it late, so protect its writes with a fencing
+   * token.
    */
   readonly lost: AbortSignal;
   /** @internal */
@@ -110,7 +110,7 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Stops keeping the lease; it ends when its time is over.
+   * Stops renewing the lease, which then expires after its TTL.
    * @example
    * ```ts
    * process.once('SIGTERM', () => session.orphan());
@@ -121,7 +121,7 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Ends the session now, and everything tied to it.
+   * Revokes the lease now, which deletes its keys and releases its locks.
    * @throws EtcdError `leaseNotFound`.
    * @example
    * ```ts

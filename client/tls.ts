@@ -1,9 +1,9 @@
-// Owns what a client may say about TLS, and reading it from files.
+// The client's TLS options, and reading them from files.
 import { readPemFile } from '../lib/process/text-file.ts';
 import { checkOptions, kind } from './arguments.ts';
 
 /**
- * PEM texts. Everything is optional: an empty object asks for TLS with the system's authorities.
+ * Certificates and key in PEM. All are optional: an empty object enables TLS with the default CAs.
  */
 export interface TlsOptions {
   readonly ca?: string | Uint8Array;
@@ -11,7 +11,7 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array;
   /** The name the server's certificate must carry, instead of the endpoint's host. */
   readonly serverName?: string;
-  /** Takes any certificate. Only for tests. */
+  /** Accepts any server certificate. Only for tests. */
   readonly skipVerify?: boolean;
 }
 

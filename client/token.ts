@@ -1,5 +1,4 @@
-// Owns the token of a user: fetched with name and password when first needed, and again after the
-// server refused it.
+// Fetches a user's token when it is first needed, and again after the server refuses it.
 
 import { isEtcdError } from '../lib/base/errors.ts';
 import {
@@ -10,8 +9,8 @@ import {
 import { type CallOptions, type Method, reading } from './method.ts';
 
 /**
- * Who calls: a user with a password, the bearer of a token made elsewhere (a JWT), or whoever the
- * tokens of `source` are of, which several clients may share.
+ * A user with a password, a token issued elsewhere (a JWT), or a token source, which several
+ * clients can share.
  */
 export type Credentials =
   | { readonly user: string; readonly password: string }
@@ -22,8 +21,8 @@ export interface TokenSource {
   /** The token to send, or undefined while the server has authentication switched off. */
   token(options?: CallOptions): Promise<string | undefined>;
   /**
-   * Drops the token that was refused, unless another call has done so; false when there is no other
-   * one to fetch.
+   * Discards the refused token, unless another call already has. Returns false if no other token
+   * can be fetched.
    */
   forget(refused?: string): boolean;
 }
@@ -45,7 +44,7 @@ export class PasswordTokens implements TokenSource {
   readonly #request: AuthenticateRequest;
   readonly #authenticate: Authenticator;
   #current: Promise<string | undefined> | undefined;
-  /** What `#current` came to. */
+  /** The resolved value of `#current`. */
   #fetched: string | undefined;
 
   constructor(request: AuthenticateRequest, authenticate: Authenticator) {
@@ -61,7 +60,7 @@ export class PasswordTokens implements TokenSource {
   }
 
   forget(refused: string | undefined = this.#fetched): boolean {
-    // Calls that were under way together fail together: one of them fetches a token for all.
+    // Concurrent calls fail together, and only one of them should fetch a new token.
     if (refused === this.#fetched) this.#current = undefined;
     return true;
   }
@@ -73,7 +72,7 @@ export class PasswordTokens implements TokenSource {
       this.#fetched = token;
       return token;
     } catch (error) {
-      // A client that is ready for authentication works before it is switched on.
+      // A client with credentials also works before authentication is enabled.
       if (isEtcdError(error) && error.code === 'authNotEnabled') return undefined;
       this.#current = undefined;
       throw error;

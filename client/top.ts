@@ -1,4 +1,4 @@
-// Owns the calls of the Top service, which only etcd-ts has: hot keys and size by prefix.
+// Calls the Top service, which only etcd-ts has: hot keys and size by prefix.
 import {
   decodeHotKeysResponse,
   decodePrefixSizesResponse,

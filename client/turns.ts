@@ -1,5 +1,5 @@
-// Owns taking turns within a process. The contenders of one session have the same key in etcd, so
-// the server cannot keep them apart.
+// Serializes contenders within a process. Those of one session share a key in etcd, so the server
+// cannot tell them apart.
 import { within } from './within.ts';
 
 export class Turns {

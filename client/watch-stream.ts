@@ -17,7 +17,7 @@ import { PROGRESS_RETRY_MS } from './limits.ts';
 import type { Method } from './method.ts';
 import type { MonitoredCall } from './stall-monitor.ts';
 
-/** One watcher's stay on a stream. */
+/** One watcher's subscription to a stream. */
 export interface Subscription {
   readonly request: WatchCreateRequest;
   take(response: WatchResponse): void;

@@ -1,6 +1,6 @@
-// Owns a watcher: it subscribes to a shared stream, and again at the revision after the last one
-// delivered, so that the consumer sees every event once, in order. While its consumer is behind it
-// is unsubscribed. etcd: client/v3/watch.go buffers without bound instead.
+// A watcher. It subscribes to a shared stream, and resubscribes after the last delivered revision,
+// so that the consumer sees every event once and in order. It unsubscribes while the consumer is
+// behind. etcd: client/v3/watch.go buffers without bound instead.
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -41,22 +41,22 @@ import { within } from './within.ts';
 
 /** Which events a watch delivers, and from which revision. */
 export interface WatchOptions extends KeyRangeOptions {
-  /** First revision of interest; 0 for what comes. */
+  /** The first revision to deliver; 0 for future changes only. */
   readonly startRevision?: number;
-  /** Events come with the value before them. */
+  /** Includes the previous value in each event. */
   readonly prevKv?: boolean;
   /**
-   * Now and then an empty batch, which says that all events up to its header's revision were
-   * delivered.
+   * Periodically delivers an empty batch, which means that all events up to its header's revision
+   * were delivered.
    */
   readonly progressNotify?: boolean;
   /** Leaves out puts. */
   readonly noPut?: boolean;
   /** Leaves out deletions. */
   readonly noDelete?: boolean;
-  /** Lets the server split batches over the size of a message; they are joined again here. */
+  /** Lets the server split batches that exceed the message size. The client reassembles them. */
   readonly fragment?: boolean;
-  /** Goes to another member when the one at hand loses its leader. On unless false. */
+  /** Moves to another member when the current one loses its leader (default: true). */
   readonly requireLeader?: boolean;
   /** Ends the iteration without an error. */
   readonly signal?: AbortSignal;
@@ -75,9 +75,9 @@ export class WatchCanceledError extends ClientError {
   override readonly name: string = 'WatchCanceledError';
   /** The oldest revision that can still be watched; 0 unless a compaction is the reason. */
   readonly compactRevision: number;
-  /** What the server said. */
+  /** The server's response. */
   readonly response: WatchResponse;
-  /** The row of the table of errors that says why, where there is one. */
+  /** The known etcd error that caused it, if any. */
   readonly reason: EtcdError | undefined;
 
   constructor(response: WatchResponse) {
@@ -85,7 +85,7 @@ export class WatchCanceledError extends ClientError {
       response.compactRevision === 0
         ? maybeQuotedError(response.cancelReason)
         : new EtcdError('compacted');
-    // etcd: clientv3 takes a cancel without a word for a start in the future.
+    // etcd: clientv3 treats a cancellation without a reason as a future revision.
     const text = response.cancelReason === '' ? new EtcdError('futureRev').message : undefined;
     super(
       reason?.status ?? GrpcStatus.failedPrecondition,
@@ -137,9 +137,9 @@ interface WatchSource {
 const PASSING_STATUSES: ReadonlySet<number> = new Set([
   GrpcStatus.unavailable,
   GrpcStatus.internal,
-  // A member that stops ends its streams with this.
+  // A member that shuts down ends its streams with this status.
   GrpcStatus.canceled,
-  // Of the request for a token: the stream itself has no deadline.
+  // From the login; the stream itself has no deadline.
   GrpcStatus.deadlineExceeded,
 ]);
 const PASSING_CODES: ReadonlySet<EtcdErrorCode> = new Set(['invalidAuthToken', 'authOldRevision']);
@@ -168,9 +168,9 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   #needsOwnStream = false;
   readonly #endsAfterInterruption: boolean;
   #wasInterrupted = false;
-  /** Where to go on after the stream breaks; 0 until the server said where it began. */
+  /** Where to resume after the stream breaks; 0 until the server reports where the watch began. */
   #nextRevision: number;
-  /** The first answer, which says that the server has the watch. */
+  /** The response that confirmed the creation of the watch. */
   #createdBy: WatchResponse | undefined;
   #failure: CallFailure | undefined;
   #fragments: Event[];
@@ -207,7 +207,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   }
 
   /**
-   * Resolves when the server has the watch, with its answer: what is written later is seen.
+   * Resolves with the server's response once the watch is created. All later writes are delivered.
    * @throws What ended the watch; ClientError at the signal or deadline (default: none), which end
    * only this wait.
    * @example
@@ -235,8 +235,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   }
 
   /**
-   * Asks for an empty batch that tells how far the watch is. Lost when the connection is; the
-   * server may stay silent.
+   * Requests an empty batch that reports the watch's revision. The request is lost if the
+   * connection breaks, and the server may ignore it.
    * @example
    * ```ts
    * setInterval(() => watcher.requestProgress(), 5000);
@@ -247,7 +247,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   }
 
   /**
-   * Ends the watch; the iteration ends after the batches that are already here.
+   * Ends the watch. The iteration ends after the batches already received.
    * @example
    * ```ts
    * await watcher.cancel();
@@ -308,7 +308,8 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
         await this.#whenDrained();
         continue;
       }
-      // An oversized message ends a whole stream. Apart, only the watcher that caused it fails.
+      // An oversized message ends a whole stream. On separate streams, only the watcher that caused
+      // it fails.
       if (!this.#needsOwnStream && failure.message.includes('larger than max')) {
         this.#needsOwnStream = true;
         continue;
@@ -361,7 +362,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     });
   }
 
-  /** Delivers one answer; returns the failure that it tells. */
+  /** Delivers one response, and returns the failure that it reports, if any. */
   #take(response: WatchResponse, startRevision: number): CallFailure | undefined {
     if (response.canceled) return new WatchCanceledError(printable(response));
     const revision = response.header?.revision ?? 0;
@@ -396,7 +397,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     return undefined;
   }
 
-  /** Wakes those who wait for the watch to be created, or to have failed. */
+  /** Wakes the callers of `whenCreated`. */
   #announce(): void {
     for (const wake of this.#created) wake();
     this.#created.clear();
@@ -414,7 +415,7 @@ export class Watches {
   }
 
   /**
-   * Starts watching at once; see Watcher.whenCreated for when that is in force.
+   * Opens a watch. Use `Watcher.whenCreated` to wait until the server has created it.
    * @example
    * ```ts
    * await using watcher = client.watches.open('jobs/', { prefix: true });
@@ -464,7 +465,7 @@ function isPassing(
   { renewsToken, hasUser }: { readonly renewsToken: boolean; readonly hasUser: boolean },
 ): boolean {
   const reason = failure instanceof WatchCanceledError ? failure.reason : failure;
-  // Authentication was switched on since: who has a user logs in now.
+  // Authentication was enabled meanwhile, so a client with credentials logs in now.
   if (isEtcdError(reason) && reason.code === 'userEmpty') return renewsToken && hasUser;
   if (isEtcdError(reason) && PASSING_CODES.has(reason.code)) return renewsToken;
   return !(failure instanceof WatchCanceledError) && PASSING_STATUSES.has(failure.status);

@@ -1,4 +1,4 @@
-// Owns giving up a wait for work that others share, and that therefore cannot be canceled.
+// Stops waiting for shared work, which cannot itself be canceled.
 import { canceled, deadlineExceeded } from './client-error.ts';
 import { TIMER_MS_MAX } from './limits.ts';
 

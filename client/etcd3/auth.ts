@@ -1,4 +1,4 @@
-// Owns users and roles as objects. They hold only a name: every method calls the server.
+// Users and roles as objects. They hold only a name, and every method calls the server.
 import type { CallOptions } from '@grpc/grpc-js';
 import type { AuthClient, Permission } from './gen/rpc.ts';
 import { Range, rangeFields } from './range.ts';

@@ -1,5 +1,5 @@
-// Owns what the builders of get, put and delete share: a request that grows by chained calls and is
-// sent each time the builder is awaited.
+// The base class of the get, put and delete builders. Chained calls build a request, which is sent
+// each time the builder is awaited.
 import type { CallOptions } from '@grpc/grpc-js';
 import type { IRequestOp } from './gen/rpc.ts';
 import type { Keyed, KeyPrefix } from './key-prefix.ts';

@@ -1,5 +1,4 @@
-// Owns the seam between the service clients and what carries their calls: the transport, or a
-// program's mock.
+// The interface between the service clients and the transport, or a program's mock of it.
 import type { CallOptions, Client, Metadata, StatusObject } from '@grpc/grpc-js';
 import type { Services } from './gen/rpc.ts';
 import { type CallOptionsFactory, mergeCallOptions } from './options.ts';

@@ -1,4 +1,4 @@
-// Owns one candidate of an election: its key, and waiting until no older key is left.
+// One candidate of an election: creates its key, and waits until no older key is left.
 
 import type { IOperation } from './builder.ts';
 import { awaitEvent, watchAfter } from './candidates.ts';
@@ -102,7 +102,7 @@ export class Campaign extends Emitter<CampaignEvents> {
     if (this.#isElected) this.emit('elected');
   }
 
-  /** Without its key a candidate must not win: the one behind it would win too. */
+  /** A candidate whose key is gone must not win, because the next candidate would win too. */
   async #whileEntered(operation: IOperation): Promise<ITxnResponse> {
     const { id, createRevision } = await this.#entry;
     const response = await this.#candidates

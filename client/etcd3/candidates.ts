@@ -1,4 +1,4 @@
-// Owns reading and watching the keys of an election, for campaigns and observers.
+// Reads and watches the keys of an election, for campaigns and observers.
 import { ClientClosedError, EtcdError } from './errors.ts';
 import type { IKeyValue, IRangeResponse, IResponseHeader } from './gen/rpc.ts';
 import type { Namespace } from './namespace.ts';
@@ -22,8 +22,8 @@ export function watchAfter(header: IResponseHeader, builder: WatchBuilder): Watc
 }
 
 /**
- * Waits for `event`, for a compaction that may have taken it, or for `signal`; then cancels the
- * watcher. Callers read the keys again.
+ * Waits for `event`, for a compaction that may have removed it, or for `signal`, and then cancels
+ * the watcher. Callers read the keys again.
  */
 export async function awaitEvent(
   watcher: Watcher,

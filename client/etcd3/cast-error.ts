@@ -1,4 +1,4 @@
-// Owns which of etcd3's errors stands for a failure of our client, of gRPC or of the server.
+// Maps failures of our client, of gRPC and of the server to etcd3's error classes.
 import { status } from '@grpc/grpc-js';
 import { type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
 import { ClientError, maybeQuotedError } from '../client-error.ts';

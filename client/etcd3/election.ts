@@ -1,5 +1,5 @@
-// Owns naming an election. Its keys are etcd3's, `election/<name>/<lease ID in decimal>`, so
-// programs on either library take part in the same one.
+// An election with etcd3's key layout, `election/<name>/<lease ID in decimal>`, so that programs
+// using either library take part in the same one.
 import { Campaign } from './campaign.ts';
 import { readLeader, valueAs } from './candidates.ts';
 import { ELECTION_TTL_SECONDS } from './limits.ts';

@@ -1,5 +1,5 @@
-// Owns how events are typed: in `on` alone, as etcd3 does. Node's generic EventEmitter would reject
-// programs that compile with etcd3, and older versions of @types/node do not have it.
+// An emitter whose events are typed only in `on`, as in etcd3. Node's generic EventEmitter would
+// reject programs that compile with etcd3, and older versions of @types/node lack it.
 import { EventEmitter } from 'node:events';
 
 export class Emitter<Events extends Record<keyof Events, unknown[]>> extends EventEmitter {

@@ -1,4 +1,4 @@
-// Owns enums as etcd3 has them: members in PascalCase, and names that can be looked up by number.
+// Builds enums like etcd3's: members in PascalCase, with reverse lookup by number.
 
 /** An object that behaves like a compiled TypeScript enum. */
 export function enumOf<const Members extends Record<string, number>>(members: Members): Members {

@@ -1,4 +1,4 @@
-// Owns etcd3's error classes. Their names, base classes and messages are what programs test for.
+// etcd3's error classes. Programs depend on their names, base classes and messages.
 
 /** The property that marks errors after which another attempt may succeed. */
 export const RecoverableError: unique symbol = Symbol('RecoverableError');

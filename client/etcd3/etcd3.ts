@@ -1,4 +1,4 @@
-// Owns the client that programs construct: the root namespace, and the services without keys.
+// The client that programs construct: the root namespace, and the services that do not use keys.
 import { Role, User } from './auth.ts';
 import { callsOf, type ICallable } from './calls.ts';
 import { AuthClient, ClusterClient, MaintenanceClient } from './gen/rpc.ts';

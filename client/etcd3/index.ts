@@ -1,4 +1,4 @@
-// Owns what `etcd-ts/etcd3` exports: every name of the npm package etcd3 1.1.2.
+// The exports of `etcd-ts/etcd3`: every name of the npm package etcd3 1.1.2.
 
 export { type IPermissionRequest, type IPermissionResult, Role, User } from './auth.ts';
 export type { IOperation } from './builder.ts';

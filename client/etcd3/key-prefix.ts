@@ -1,5 +1,5 @@
-// Owns moving keys into a namespace and out of it. The builders do it, not the transport, because
-// etcd3 lets one transaction hold operations of several namespaces.
+// Adds and removes the prefix of a namespace. The builders do this instead of the transport,
+// because etcd3 allows operations of several namespaces in one transaction.
 import { isOpenEnd, Range } from './range.ts';
 
 export interface Keyed {

@@ -1,4 +1,4 @@
-// Owns the life of a lease: granted when constructed, then revoked, released or lost.
+// A lease, which is granted on construction and later revoked, released or lost.
 
 import type { CallOptions } from '@grpc/grpc-js';
 import { castGrpcError } from './cast-error.ts';

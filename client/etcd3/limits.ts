@@ -1,4 +1,4 @@
-// Owns the facade's defaults and waits. Programs written for etcd3 rely on these numbers.
+// Defaults and delays of the etcd3 API. Programs written for etcd3 rely on these numbers.
 
 /** etcd3 makes a call and repeats it three times. */
 export const ATTEMPTS_MAX = 4;

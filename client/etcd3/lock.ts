@@ -1,5 +1,5 @@
-// Owns etcd3's lock: one key under a lease, and no queue. It excludes programs that still use
-// etcd3, but not our Mutex or `etcdctl lock`, which use other keys.
+// etcd3's lock: one key with a lease, and no queue. It excludes programs that still use etcd3, but
+// not our Mutex or `etcdctl lock`, which use other keys.
 import type { CallOptions } from '@grpc/grpc-js';
 import { EtcdLockFailedError } from './errors.ts';
 import type { Lease } from './lease.ts';

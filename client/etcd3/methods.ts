@@ -1,4 +1,4 @@
-// Owns the table of etcd's RPCs under etcd3's names, each as a method that our client can call.
+// Lists etcd's RPCs under etcd3's names, as methods that our client can call.
 
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -17,7 +17,7 @@ export interface Rpc {
   readonly kind: MethodText['kind'];
   readonly request: JsonMessage;
   readonly response: JsonMessage;
-  /** A second run does no harm. etcd: client/v3/retry.go. */
+  /** Safe to retry. etcd: client/v3/retry.go. */
   readonly isRepeatable: boolean;
   /** Our client sends it once: retries belong to the fault policies. */
   readonly method: Method<unknown, unknown>;

@@ -1,4 +1,4 @@
-// Owns the keys under one prefix, and starting everything that is done with keys.
+// A namespace: the entry point for all operations on the keys under one prefix.
 import { Election } from './election.ts';
 import { KVClient, LeaseClient, WatchClient } from './gen/rpc.ts';
 import { KeyPrefix } from './key-prefix.ts';

@@ -1,4 +1,4 @@
-// Owns following the leader of an election: read it, watch it until it goes, and read again.
+// Follows the leader of an election: reads its key, watches it until it is deleted, and repeats.
 
 import { awaitEvent, readLeader, valueAs, watchAfter } from './candidates.ts';
 import { Emitter } from './emitter.ts';

@@ -1,4 +1,4 @@
-// Owns etcd3's options, and what they mean to our client.
+// Defines etcd3's options, and translates them for our client.
 import type { CallOptions, ChannelOptions } from '@grpc/grpc-js';
 import type { ClientOptions } from '../client.ts';
 import { RECEIVE_BYTES_MAX } from '../limits.ts';

@@ -1,10 +1,10 @@
-// Owns running calls under a program's fault policies, and the retries when it has none.
+// Runs calls under a program's fault policies, or with default retries if it has none.
 import { ClientError } from '../client-error.ts';
 import { GRPCUnavailableError } from './errors.ts';
 import { ATTEMPTS_MAX } from './limits.ts';
 import { endpointOf, type FaultPolicy } from './options.ts';
 
-/** Our client passes over a member that has failed, so each attempt goes to another. */
+/** Our client skips a member that has failed, so each attempt goes to another one. */
 export async function repeatWhileUnavailable<Result>(call: () => Promise<Result>): Promise<Result> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -18,7 +18,10 @@ export async function repeatWhileUnavailable<Result>(call: () => Promise<Result>
   }
 }
 
-/** When a circuit opens between attempts, throws the failure that opened it: that says more. */
+/**
+ * If a circuit breaker opens between attempts, throws the failure that opened it, which is more
+ * informative.
+ */
 export async function underPolicy<Result>(
   policy: FaultPolicy,
   call: () => Promise<Result>,

@@ -1,4 +1,4 @@
-// Owns ranges of keys as etcd3's callers describe them.
+// Key ranges, in the forms that etcd3's callers use.
 import { keyRange } from '../key-range.ts';
 
 /** A range, one key, the two ends of a range, or a prefix. */

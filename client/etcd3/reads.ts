@@ -1,4 +1,4 @@
-// Owns the builders that read: `get(key)` and `getAll()`.
+// The builders for reads: `get(key)` and `getAll()`.
 import { Builder } from './builder.ts';
 import { choose } from './enum.ts';
 import {

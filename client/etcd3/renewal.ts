@@ -1,5 +1,5 @@
-// Owns renewing one lease on a stream of its own, on etcd3's schedule and with its events. Our
-// client's keeper shares a stream, tells nothing of it, and gives up a lease sooner.
+// Renews one lease on its own stream, with etcd3's schedule and events. LeaseKeeper does not fit:
+// it shares a stream, emits no stream events, and gives up on a lease sooner.
 
 import { KEEP_ALIVE_PARTS, TIMER_MS_MAX } from '../limits.ts';
 import type { IDuplexStream } from './calls.ts';

@@ -1,6 +1,6 @@
-// Owns one attempt of a software transaction: it stands in for the KV service, remembers reads,
-// holds back writes, and commits them under the guards of its level.
-// etcd: client/v3/concurrency/stm.go.
+// One attempt of a software transaction. It replaces the KV service, records reads, buffers writes,
+// and commits them with the comparisons that its isolation level needs. etcd:
+// client/v3/concurrency/stm.go.
 import type { CallOptions } from '@grpc/grpc-js';
 import { enumOf } from './enum.ts';
 import type {

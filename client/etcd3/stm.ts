@@ -1,5 +1,4 @@
-// Owns software transactions as programs see them: builders that work on the current attempt, and
-// another attempt after a conflict.
+// Software transactions: builders that work on the current attempt, and a retry after a conflict.
 import type { CallOptions } from '@grpc/grpc-js';
 import { STMConflictError } from './errors.ts';
 import type { KVClient } from './gen/rpc.ts';

@@ -1,5 +1,5 @@
-// Owns carrying etcd3's calls over our client, which connects, balances and logs in. Options are
-// translated on the way in and errors on the way out.
+// Sends etcd3's calls through our client, which connects, balances and logs in. Translates options
+// on the way in, and errors on the way out.
 import { type CallOptions, type ClientReadableStream, status } from '@grpc/grpc-js';
 import type { OpenStream } from '../caller.ts';
 import { EtcdClient } from '../client.ts';
@@ -109,14 +109,14 @@ export class Transport implements Calls {
     const own = {
       ...clientCallOptionsOf(options),
       ...(endpoint === undefined ? {} : { endpoint }),
-      // On a member that is cut off, a watch would stay silent for ever.
+      // On a partitioned member, a watch would stay silent forever.
       requireLeader: service === 'Watch',
       signal: this.closed,
     };
     return kind === 'bidi' ? caller.bidiStream(method, own) : caller.serverStream(method, {}, own);
   }
 
-  /** Leaves the choice of a member to our client, unless host policies have a say. */
+  /** Our client chooses the member, unless host policies are set. */
   async #route<Result>(
     { service }: Rpc,
     { deadline = Number.POSITIVE_INFINITY }: CallOptions,

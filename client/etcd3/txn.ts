@@ -1,4 +1,4 @@
-// Owns the builder of transactions: `if`, `and`, `then`, `else`, `commit`.
+// The transaction builder: `if`, `and`, `then`, `else`, `commit`.
 import type { CallOptions } from '@grpc/grpc-js';
 import type { IOperation } from './builder.ts';
 import { choose } from './enum.ts';
@@ -13,7 +13,7 @@ import {
 import type { KeyPrefix } from './key-prefix.ts';
 import { toBuffer } from './range.ts';
 
-/** The signs that a comparison may have. */
+/** The comparison operators. */
 export const comparator: Record<'==' | '===' | '>' | '<' | '!=' | '!==', CompareResult> = {
   '==': CompareResult.Equal,
   '===': CompareResult.Equal,

@@ -1,4 +1,4 @@
-// Owns the types that etcd3 exports though none of its calls takes or returns them. Types only.
+// Types that etcd3 exports although none of its calls uses them.
 import type {
   CompareTarget,
   ICompare,

@@ -1,5 +1,5 @@
-// Owns the stream that all watchers of a client share: open while there are any, and reopened when
-// it breaks. Watches are created one at a time, the order in which etcd3 emits their events.
+// Manages the stream that all watchers of a client share. It is open while there are watchers, and
+// reopens when it breaks. Watches are created one at a time, to keep etcd3's order of events.
 import { TOKEN_REFUSALS } from '../caller.ts';
 import { maybeQuotedError } from '../client-error.ts';
 import { RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } from '../limits.ts';
@@ -18,11 +18,11 @@ export interface WatchSink {
 
 type Stream = IDuplexStream<IWatchRequest, IWatchResponse>;
 
-/** What lasts as long as one stream. */
+/** The state of one stream. */
 interface Link {
   /** Missing while it is being opened. */
   stream?: Stream;
-  /** Whose create request is unanswered. */
+  /** The watcher whose create request is pending. */
   creating?: Watcher | undefined;
   readonly waiting: Set<Watcher>;
   readonly byId: Map<string, Watcher>;

@@ -1,4 +1,4 @@
-// Owns what a program sees of a watch: its builder, its events, and the revision it resumes at.
+// The public side of a watch: its builder, its events, and the revision at which it resumes.
 import { Emitter } from './emitter.ts';
 import { ClientClosedError } from './errors.ts';
 import {

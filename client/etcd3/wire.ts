@@ -1,5 +1,5 @@
-// Owns messages in etcd3's shape, to and from bytes: field names as in the .proto files, 64-bit
-// integers as decimal strings, enums by name, bytes as Buffers, missing messages as null.
+// Encodes and decodes messages in etcd3's shape: field names as in the .proto files, 64-bit
+// integers as decimal strings, enums by name, bytes as Buffers, and missing messages as null.
 import type { JsonField, JsonMessage } from '../../lib/proto/json/descriptor.ts';
 import { Reader } from '../../lib/proto/reader.ts';
 import { sizeId, writeId } from '../../lib/proto/writer.ts';

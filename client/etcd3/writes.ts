@@ -1,4 +1,4 @@
-// Owns the builders that write: `put(key)` and `delete()`.
+// The builders for writes: `put(key)` and `delete()`.
 import { Builder } from './builder.ts';
 import type {
   IDeleteRangeRequest,

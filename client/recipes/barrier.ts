@@ -1,5 +1,5 @@
-// Owns barriers: one that holds processes until it is released, and one that lets a group begin and
-// end together. After ZooKeeper's recipes.
+// Two barriers, following ZooKeeper's recipes: one blocks processes until it is released, and the
+// other lets a group start and finish together.
 
 import { EventType } from '../../lib/proto/gen/kv.ts';
 import { BYTES, CLIENT, check, INTEGER, SESSION, STRING } from '../arguments.ts';
@@ -38,7 +38,8 @@ export class Barrier {
   }
 
   /**
-   * False when it is held already. With a session it is released when that ends.
+   * Holds the barrier; returns false if it is already held. With a session, it is released when the
+   * session ends.
    * @example
    * ```ts
    * if (await barrier.hold(session)) await migrate();
@@ -85,7 +86,7 @@ export class Barrier {
 }
 
 /**
- * For `count` sessions; it may be entered again once it was left.
+ * Lets `count` sessions start and finish together. It can be entered again after it was left.
  * @example
  * ```ts
  * const barrier = new DoubleBarrier(session, 'round', 3);
@@ -143,7 +144,7 @@ export class DoubleBarrier {
     await waitForFront(client, this.#prefix, header?.revision ?? 0, options);
   }
 
-  /** Each counts the same events: nobody has to announce the start, and so nobody can fail to. */
+  /** Every session counts the same events, so no coordinator has to announce the start. */
   async #enter(options: WaitOptions): Promise<void> {
     const { client, leaseId } = this.#session;
     const { header, responses } = await client.kv.txn({

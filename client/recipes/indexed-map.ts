@@ -1,6 +1,6 @@
-// Owns the values of an informer by key, and by the terms of its indexes. Pure.
+// Stores an informer's values by key and by index term.
 
-/** By the name of the index: the terms under which a value is found. */
+/** Maps each index name to a function that returns the terms of a value. */
 export type Indexes<Value> = Readonly<Record<string, (value: Value) => readonly string[]>>;
 
 export class IndexedMap<Value> {
@@ -8,14 +8,14 @@ export class IndexedMap<Value> {
   readonly #indexes: Indexes<Value>;
   /** By index and term, then by key. */
   readonly #found: Map<string, Map<string, Value>> = new Map();
-  /** Where each key is in #found: its value may have been changed by whoever got it. */
+  /** Where each key is in #found. Terms cannot be recomputed, because callers may mutate values. */
   readonly #places: Map<string, readonly string[]> = new Map();
 
   constructor(indexes: Indexes<Value>) {
     this.#indexes = indexes;
   }
 
-  /** Throws what an index throws, and has changed nothing then. */
+  /** If an index function throws, nothing is changed. */
   set(key: string, value: Value): void {
     const places = Object.entries(this.#indexes).flatMap(([index, termsOf]) =>
       termsOf(value).map((term) => placeOf(index, term)),

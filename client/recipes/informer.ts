@@ -1,6 +1,6 @@
-// Owns a copy of the keys under a prefix: listed at one revision, kept up to date by a watch, and
-// listed again when the watch fell behind a compaction. After the informers of Kubernetes'
-// client-go.
+// A local copy of the keys under a prefix, like the informers of Kubernetes' client-go. It lists
+// them at one revision, follows them with a watch, and lists again if the watch falls behind a
+// compaction.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { utf8Text } from '../../lib/base/bytes.ts';
@@ -70,7 +70,7 @@ export class Informer<Value> implements AsyncDisposable {
   #running: Promise<void> | undefined = undefined;
   #watcher: Watcher | undefined = undefined;
   #revision = 0;
-  /** Monotonic; every write that was acknowledged before is in the copy. */
+  /** A monotonic time. The copy includes every write acknowledged before it. */
   #currentMs = 0;
 
   private constructor(client: EtcdClient, prefix: string, options: InformerOptions<Value>) {
@@ -82,7 +82,7 @@ export class Informer<Value> implements AsyncDisposable {
   }
 
   /**
-   * Resolves when all keys are there. Throws when that first list fails.
+   * Creates an informer, and resolves when all keys are loaded. Throws if that first list fails.
    * @example
    * ```ts
    * const web = await Informer.open(client, 'web/', { codec: textCodec, timeoutMs: 30_000 });
@@ -111,7 +111,7 @@ export class Informer<Value> implements AsyncDisposable {
     return informer;
   }
 
-  /** By the whole key, in no particular order. */
+  /** The values by full key, in no particular order. */
   get values(): ReadonlyMap<string, Value> {
     return this.#map.values;
   }

@@ -1,5 +1,5 @@
-// Owns a queue with priorities for many producers and consumers. Keys are NAME/PRIORITY/RANDOM:
-// their order gives the priority, their revisions the order within it.
+// A priority queue for many producers and consumers. Keys are NAME/PRIORITY/RANDOM. Key order gives
+// the priority, and create revisions give the order within one priority.
 import { randomUUID } from 'node:crypto';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import type { KeyValue } from '../../lib/proto/gen/kv.ts';
@@ -12,8 +12,8 @@ import type { CallOptions } from '../method.ts';
 import { frontOp, type TimedWaitOptions, timedWait, type WaitOptions } from '../queue-key.ts';
 
 /**
- * A queue with priorities. For thousands of items, not millions: the server looks at all of a
- * priority to find the oldest.
+ * A priority queue. It suits thousands of items, not millions, because the server scans all items
+ * of a priority to find the oldest.
  * @example
  * ```ts
  * const jobs = new Queue(client, 'jobs', textCodec);
@@ -36,7 +36,8 @@ export class Queue<Value> {
   }
 
   /**
-   * `priority` is 0 to 65535, and lower ones come first (default: 0). Throws RangeError for others.
+   * Adds an item. `priority` is 0 to 65535, and lower ones come first (default: 0). Throws
+   * RangeError for other priorities.
    * @example
    * ```ts
    * await jobs.push('resize', { priority: 1 });
@@ -62,9 +63,9 @@ export class Queue<Value> {
   }
 
   /**
-   * Waits for the first item and removes it. Each is delivered at most once: it is lost with a
-   * consumer that crashes. Throws what the codec throws; that item is removed too, so it blocks
-   * nobody.
+   * Waits for the first item and removes it. Delivery is at most once: the item is lost if the
+   * consumer crashes. If the codec throws, the item is still removed, so that it does not block the
+   * queue.
    * @throws ClientError when the signal is aborted; what reads and writes throw.
    * @example
    * ```ts
@@ -75,14 +76,14 @@ export class Queue<Value> {
     const options = timedWait(waiting);
     for (;;) {
       const item = await this.#front(options);
-      // Not canceled: the item would be gone, and nobody would have it.
+      // Not cancelable, because the item could be deleted without being returned.
       if (item !== undefined && (await this.#client.kv.delete(item.key)).deleted === 1) {
         return this.#codec.decode(item.value);
       }
     }
   }
 
-  /** Undefined when it is worth looking again. */
+  /** Returns undefined if the caller should try again. */
   async #front(options: WaitOptions): Promise<KeyValue | undefined> {
     const all = { ...options, prefix: true };
     const { kvs, header } = await this.#client.kv.get(this.#prefix, {

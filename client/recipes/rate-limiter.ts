@@ -1,5 +1,5 @@
-// Owns a limit that many processes share, in fixed windows. The version of one key counts the
-// permits, and its lease ends the window: no process has to trust its clock, or that of another.
+// A fixed-window rate limit shared by many processes. One key's version counts the permits, and its
+// lease ends the window, so no client clock is involved.
 
 import { BYTES, CLIENT, check, OBJECT } from '../arguments.ts';
 import { awaitChange } from '../await-change.ts';
@@ -41,7 +41,8 @@ export class RateLimiter {
   }
 
   /**
-   * False when this window has no permit left. Each call is a write to the cluster.
+   * Takes a permit; returns false if this window has none left. Each call is a write to the
+   * cluster.
    * @example
    * ```ts
    * if (!(await limiter.tryAcquire())) response.writeHead(429).end();
@@ -52,7 +53,7 @@ export class RateLimiter {
   }
 
   /**
-   * Waits for a permit. Those who wait are served in no particular order.
+   * Waits for a permit. Waiters are served in no particular order.
    * @example
    * ```ts
    * await limiter.acquire({ signal: AbortSignal.timeout(5000) });

@@ -1,5 +1,5 @@
-// Owns a lock for many readers or one writer, first come, first served: a reader waits for the
-// writers before it, a writer for everybody before it. After ZooKeeper's recipe for shared locks.
+// A fair read-write lock, following ZooKeeper's recipe for shared locks. A reader waits for earlier
+// writers, and a writer for all earlier contenders.
 
 import { randomUUID } from 'node:crypto';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -18,7 +18,7 @@ export interface HeldLock extends AsyncDisposable {
   /** The AbortSignal of an {@link AcquiredLock}. Your own implementation may leave it out. */
   // biome-ignore lint/suspicious/noExplicitAny: 0.1.0's users omit it, 0.2.0's read it unchecked
   readonly lost?: any;
-  /** Holds in transactions as long as the lock is held. */
+  /** A comparison for transactions that is true while the lock is held. */
   isOwner(): Compare;
   /** Releases the lock. Never throws: after a failure the session is orphaned. */
   release(options?: CallOptions): Promise<void>;

@@ -1,5 +1,5 @@
-// Owns a key that exists while its process lives: tied to a session, and written again under a new
-// one when that was lost. Others find such keys with an Informer.
+// Keeps a key registered while its process runs. The key is tied to a session, and is written again
+// with a new one if that is lost. Other processes find such keys with an Informer.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { BYTES, CLIENT, check, checkOptions, FUNCTION } from '../arguments.ts';

@@ -1,5 +1,5 @@
-// Owns software transactional memory: a function reads one revision of the store, and its writes
-// are committed together if nothing that it read has changed; otherwise it runs again. etcd:
+// Software transactional memory. A function reads one revision of the store, and its writes commit
+// together if nothing that it read has changed. Otherwise it runs again. etcd:
 // client/v3/concurrency/stm.go.
 import type { Compare, RangeResponse } from '../../lib/proto/gen/rpc.ts';
 import { CLIENT, CODEC, check, checkOptions, FUNCTION, oneOf } from '../arguments.ts';
@@ -124,7 +124,7 @@ class Attempt<Value> implements Transaction<Value> {
     }
   }
 
-  /** That of the first read, for which reads that were begun beside it wait; 0 before it. */
+  /** The revision of the first read, which concurrent reads wait for; 0 before any read. */
   async #revision(): Promise<number> {
     const [first] = this.#reads.values();
     return (await first)?.header?.revision ?? 0;

@@ -1,4 +1,4 @@
-// Owns following the value of one key, as a program follows its configuration.
+// Follows the value of one key, such as a program's configuration.
 
 import { CLIENT, CODEC, check, checkOptions, FUNCTION } from '../arguments.ts';
 import { awaitChange, stampOf } from '../await-change.ts';
