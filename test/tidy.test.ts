@@ -238,8 +238,6 @@ const USED_OUTSIDE: ReadonlySet<string> = new Set([
   'compareRange',
   // The operator's tests speak to an API server of their own without TLS.
   'plainConnection',
-  // The rules that operator-sim holds plans to.
-  'MEMBERSHIP_ACTIONS',
   // The Dockerfile has them too, and a test compares.
   'DEBIAN_SUITE',
   'NODE_MAJOR',

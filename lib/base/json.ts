@@ -82,11 +82,6 @@ export function readStrings(value: unknown, name: string): string[] {
   return readList(value, name).map((item) => readString(item, name));
 }
 
-/** A list of ids, empty when absent or null. Throws JsonFormatError. */
-export function readIds(value: unknown, name: string): bigint[] {
-  return readList(value, name).map((item) => readId(item, name));
-}
-
 function readList(value: unknown, name: string): readonly unknown[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new JsonFormatError(`${name} is not a list`);

@@ -142,14 +142,6 @@ export type MemberAction = Extract<Action, MemberAct>;
 export type KubeAction = Exclude<Action, MemberAct>;
 export type ActionKind = Action['kind'];
 
-/** Actions that change who is a member. A plan has at most one. */
-export const MEMBERSHIP_ACTIONS: ReadonlySet<ActionKind> = new Set([
-  'memberAdd',
-  'memberPromote',
-  'memberRemove',
-  'memberUpdate',
-]);
-
 export function inChain(chain: string, actions: readonly Action[]): readonly Action[] {
   return actions.map((action) => ({ ...action, chain }));
 }

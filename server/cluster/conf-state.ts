@@ -1,7 +1,6 @@
 // Owns the JSON form of raft's ConfState under meta/confState. etcd:
 // server/storage/schema/confstate.go, with the json tags of raftpb.ConfState.
 
-import { parseJson, readBoolean, readIds, readObject } from '../../lib/base/json.ts';
 import type { ConfState } from '../raft/types.ts';
 
 /** {"voters":[1],"learners":[2],"auto_leave":false}; empty lists are left out. */
@@ -17,16 +16,4 @@ export function confStateJson(state: ConfState): string {
 
 function addList(parts: string[], name: string, ids: readonly bigint[]): void {
   if (ids.length > 0) parts.push(`"${name}":[${ids.join(',')}]`);
-}
-
-/** Throws JsonFormatError. */
-export function parseConfState(text: string): ConfState {
-  const fields = readObject(parseJson(text));
-  return {
-    voters: readIds(fields['voters'], 'voters'),
-    learners: readIds(fields['learners'], 'learners'),
-    votersOutgoing: readIds(fields['voters_outgoing'], 'voters_outgoing'),
-    learnersNext: readIds(fields['learners_next'], 'learners_next'),
-    autoLeave: readBoolean(fields['auto_leave'], 'auto_leave'),
-  };
 }

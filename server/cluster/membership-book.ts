@@ -16,7 +16,7 @@ import {
 import type { Logger } from '../../lib/base/logger.ts';
 import { ConfChangeType } from '../../lib/proto/gen/raft.ts';
 import type { ConfChange, ConfState } from '../raft/types.ts';
-import { confStateJson, parseConfState } from './conf-state.ts';
+import { confStateJson } from './conf-state.ts';
 import { MAX_LEARNERS_DEFAULT } from './limits.ts';
 import {
   type ConfChangeContext,
@@ -322,12 +322,6 @@ export class MembershipBook {
   /** Keeps raft's configuration beside the members, in the same batch as the conf change. */
   saveConfState(state: ConfState): void {
     this.#backend.put('meta', CONF_STATE_KEY, utf8Bytes(confStateJson(state)));
-  }
-
-  /** What saveConfState kept. Throws JsonFormatError. */
-  savedConfState(): ConfState | undefined {
-    const value = this.#backend.get('meta', CONF_STATE_KEY);
-    return value === undefined ? undefined : parseConfState(utf8Text(value));
   }
 
   /** Starts over from what the backend holds. Throws JsonFormatError. */

@@ -251,11 +251,6 @@ export class KeyIndex {
     return this.#tree.currentId();
   }
 
-  /** True when the key the walk is at exists at the current revision. */
-  walkIsLive(): boolean {
-    return this.#tree.currentIsLive();
-  }
-
   /**
    * True when the record {main, sub} of the row is what a compaction at `revision` keeps of all
    * records up to it: the newest of them, unless that is a tombstone. `tombstoneAt` keeps a

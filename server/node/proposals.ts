@@ -75,10 +75,6 @@ export class Proposals {
     return this.#byId.size;
   }
 
-  get queuedCount(): number {
-    return this.#queue.length;
-  }
-
   /** Takes a request; false when too many wait already. Large ones leave room for small ones. */
   add(proposal: Proposal, bytesMax: number = Infinity): boolean {
     if (this.#byId.size >= PENDING_PROPOSALS_MAX) return false;

@@ -52,10 +52,6 @@ export class ReadIndexQueue {
     this.#timeoutMs = timeoutMs;
   }
 
-  get hasArrived(): boolean {
-    return this.#arrived.length > 0;
-  }
-
   get pendingCount(): number {
     return this.#pendingCount;
   }

@@ -9,7 +9,7 @@ import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import { LABEL_ROLE } from '../../operator/api/labels.ts';
 import { parseQuantity } from '../../operator/api/quantity.ts';
 import { encryptionOf } from '../../operator/api/tls.ts';
-import { type Action, MEMBERSHIP_ACTIONS } from '../../operator/model/action.ts';
+import type { Action } from '../../operator/model/action.ts';
 import type { Observed } from '../../operator/model/observed.ts';
 import { type Plan, plan } from '../../operator/reconcile/plan.ts';
 import { sealedCluster } from '../../operator/specs/initial-cluster.ts';
@@ -158,7 +158,7 @@ function note(trace: string[], world: World, line: string | undefined): void {
 }
 
 function checkPlan({ api }: World, observed: Observed, result: Plan): void {
-  const changes = result.actions.filter((action) => MEMBERSHIP_ACTIONS.has(action.kind));
+  const changes = result.actions.filter((action) => /^member(Add|Promote|Remove|Update)$/.test(action.kind));
   if (changes.length > 1) throw new Violation('two membership changes in one plan');
   if (changes.length > 0 && observed.memberList.kind === 'unknown') {
     throw new Violation('membership is changed without a member list');

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { goJsonString, JsonFormatError, parseJson } from '../../../lib/base/json.ts';
-import { confStateJson, parseConfState } from '../../../server/cluster/conf-state.ts';
+import { confStateJson } from '../../../server/cluster/conf-state.ts';
 import {
   attributesJson,
   type Member,
@@ -142,7 +142,7 @@ describe('conf state JSON', () => {
     );
   });
 
-  it('is read back, also without auto_leave', () => {
+  it('has all lists of a joint configuration', () => {
     const full = {
       ...none,
       voters: [ID],
@@ -150,10 +150,8 @@ describe('conf state JSON', () => {
       votersOutgoing: [3n],
       learnersNext: [4n],
     };
-    expect(parseConfState(confStateJson({ ...full, autoLeave: true }))).toEqual({
-      ...full,
-      autoLeave: true,
-    });
-    expect(parseConfState(`{"voters":[${ID}]}`)).toEqual({ ...none, voters: [ID] });
+    expect(confStateJson({ ...full, autoLeave: true })).toBe(
+      `{"voters":[${ID}],"learners":[2],"voters_outgoing":[3],"learners_next":[4],"auto_leave":true}`,
+    );
   });
 });

@@ -175,10 +175,8 @@ describe('other facts', () => {
   });
 
   it('the conf state', () => {
-    expect(book.savedConfState()).toBeUndefined();
     book.applyConfChange(add(voter(LOCAL)));
     book.saveConfState(book.confStateOfMembers());
-    expect(book.savedConfState()).toEqual(book.confStateOfMembers());
     expect(utf8Text(backend.get('meta', utf8Bytes('confState')) ?? utf8Bytes(''))).toBe(
       `{"voters":[${LOCAL}],"auto_leave":false}`,
     );

@@ -43,7 +43,6 @@ function setUp(count: number): { proposals: Proposals; waiters: Waiter[]; all: P
 describe('the queue', () => {
   it('hands out in order, once', () => {
     const { proposals, all } = setUp(3);
-    expect(proposals.queuedCount).toBe(3);
     expect(proposals.takeQueue()).toEqual(all);
     expect(proposals.takeQueue()).toEqual([]);
     expect(proposals.pendingCount).toBe(3);

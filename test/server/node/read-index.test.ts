@@ -49,10 +49,8 @@ describe('a turn', () => {
   it('asks once for all reads of it', () => {
     read('a');
     read('b');
-    expect(queue.hasArrived).toBe(true);
     queue.ask(0);
     expect(asked).toHaveLength(1);
-    expect(queue.hasArrived).toBe(false);
     queue.ask(0);
     expect(asked).toHaveLength(1);
     read('c');
