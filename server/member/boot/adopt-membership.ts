@@ -3,7 +3,7 @@
 // snapshot's v2 store and in the log after it. A voter taken for a learner would make this member
 // count another quorum than the others do.
 
-import type { Logger } from '../../../lib/base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
 import { decodeCommand } from '../../apply/command.ts';
 import type { MembershipBook } from '../../cluster/membership-book.ts';
@@ -27,7 +27,8 @@ export async function adoptMembership(
   const view = parseV2Store(storage.snapshotData);
   if (view !== undefined && isInstalled) book.adopt(view);
   else if (view !== undefined) book.amend(view);
-  const membership = createRaftMembership(book, new V2Store(() => 0n), logger, {
+  // The database has most of these changes already, so refusals are normal here.
+  const membership = createRaftMembership(book, new V2Store(() => 0n), SILENT_LOGGER, {
     onChanged: nothing,
     onLowered: nothing,
   });
