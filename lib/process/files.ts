@@ -60,6 +60,19 @@ export async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
+/**
+ * What to append to "permission denied"; empty for other errors. etcd's image runs as root and ours
+ * does not, so the files that it used are often root's.
+ */
+export function ownerAdvice(error: unknown, what: string): string {
+  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
+  if (!hasCode(error, 'EACCES') || uid === undefined) return '';
+  return (
+    `; the member runs as user ${uid}: give it ${what} (chown -R ${uid}:${gid}), ` +
+    'or run it as the owner (docker run --user, runAsUser in Kubernetes)'
+  );
+}
+
 function lacksParent(error: unknown, path: string): boolean {
   return hasCode(error, 'ENOENT') && dirname(path) !== path;
 }

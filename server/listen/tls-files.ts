@@ -8,6 +8,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { ownerAdvice } from '../../lib/process/files.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
 import { checkAuthorities, checkKeyPair } from '../../lib/process/tls-problems.ts';
 import { parseRevokedSerials } from './crl.ts';
@@ -50,7 +51,7 @@ export class TlsFiles {
       this.#revoked = this.#readRevoked();
     } catch (cause) {
       if (cause instanceof ListenError) throw cause;
-      const reason = messageOf(cause);
+      const reason = messageOf(cause) + ownerAdvice(cause, 'the TLS files');
       throw new ListenError(`cannot load TLS files: ${reason}`, { cause });
     }
   }
@@ -78,7 +79,7 @@ export class TlsFiles {
       this.#context = context;
       this.#stamp = stamp;
     } catch (error) {
-      const reason = messageOf(error);
+      const reason = messageOf(error) + ownerAdvice(error, 'the TLS files');
       this.#logger.warn('failed to reload TLS files, keeping those in use', { error: reason });
     }
   }

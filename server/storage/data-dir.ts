@@ -6,7 +6,7 @@ import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf, systemReason } from '../../lib/base/message-of.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { makeDirectoriesSync, ownerAdvice } from '../../lib/process/files.ts';
 import { GENERATION_NAME } from './rocks/generations/pointer.ts';
 import { refuseNewerFormat } from './rocks/opening/store-format.ts';
 
@@ -164,18 +164,9 @@ function inspect(path: string, what: string): readonly fs.Dirent[] {
 }
 
 function inaccessible(what: string, path: string, error: unknown): DataDirError {
-  const message = `cannot access ${what}: ${reasonOf(error, path)}${ownerAdvice(error)}`;
+  const advice = ownerAdvice(error, 'the directory');
+  const message = `cannot access ${what}: ${reasonOf(error, path)}${advice}`;
   return new DataDirError(message, { cause: error });
-}
-
-/** etcd's image runs as root and ours does not, so a directory that it used is often root's. */
-function ownerAdvice(error: unknown): string {
-  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
-  if (codeOf(error) !== 'EACCES' || uid === undefined) return '';
-  return (
-    `; the member runs as user ${uid}: give it the directory (chown -R ${uid}:${gid}), ` +
-    'or run it as the owner (docker run --user, runAsUser in Kubernetes)'
-  );
 }
 
 function codeOf(error: unknown): unknown {

@@ -1,5 +1,7 @@
 // Checks every certificate file of a configuration before a member starts, also those that it uses
 // only when it calls another member.
+import { messageOf } from '../../../lib/base/message-of.ts';
+import { ownerAdvice } from '../../../lib/process/files.ts';
 import { readPemFile } from '../../../lib/process/text-file.ts';
 import {
   checkAuthorities,
@@ -8,6 +10,7 @@ import {
   sameSubjectProblem,
 } from '../../../lib/process/tls-problems.ts';
 import type { ServerConfig, TlsConfig } from '../../config/config.ts';
+import { ListenError } from '../../listen/listen-error.ts';
 
 /** Throws for a file that cannot be used; returns warnings about certificates to reissue. */
 export function checkCertificates({ clientTls, peerTls }: ServerConfig): readonly string[] {
@@ -28,5 +31,10 @@ function checkSide(tls: TlsConfig): readonly string[] {
 }
 
 function read(path: string): PemFile {
-  return { path, bytes: readPemFile(path) };
+  try {
+    return { path, bytes: readPemFile(path) };
+  } catch (cause) {
+    const advice = ownerAdvice(cause, 'the TLS files');
+    throw advice === '' ? cause : new ListenError(messageOf(cause) + advice, { cause });
+  }
 }

@@ -1,0 +1,37 @@
+// Goal: a member that may not read a TLS file says how to fix that. Method: a process without
+// root's power over files. A failure leaves a kubeadm user with a bare "permission denied".
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { PROGRAMS } from '../../support/programs.ts';
+
+const DROP = '-dac_override,-dac_read_search';
+const [PROGRAM, ...PREFIX] =
+  process.getuid?.() === 0 ? ['setpriv', `--bounding-set=${DROP}`, `--inh-caps=${DROP}`] : ['env'];
+
+it.skipIf(spawnSync(PROGRAM, [...PREFIX, 'true']).status !== 0).each([
+  ['https', 'peer.key', true],
+  ['https', 'closed/peer.key', true],
+  ['http', 'peer.key', true],
+  ['https', 'missing.key', false],
+])('with an %s listener and %s, advises on the owner: %s', (scheme, key, isAdvised) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'etcd-ts-unreadable-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'peer.crt'), '');
+  writeFileSync(join(cwd, 'peer.key'), '', { mode: 0 });
+  mkdirSync(join(cwd, 'closed'), 0o600);
+  const flags = [
+    `--listen-peer-urls=${scheme}://127.0.0.1:0`,
+    '--listen-client-urls=http://127.0.0.1:0',
+    '--advertise-client-urls=http://127.0.0.1:0',
+    '--peer-cert-file=peer.crt',
+    `--peer-key-file=${key}`,
+  ];
+  const args = [...PREFIX, process.execPath, PROGRAMS.etcd, ...flags];
+  const { status, stderr } = spawnSync(PROGRAM, args, { cwd, encoding: 'utf8' });
+  expect(status).toBe(1);
+  expect(stderr).toContain(`${key}: ${isAdvised ? 'permission denied' : 'no such file'}`);
+  expect(/runs as user \d+: .*chown.*runAsUser/.test(stderr)).toBe(isAdvised);
+});
