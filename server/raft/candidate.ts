@@ -1,4 +1,4 @@
-// Owns what a candidate or pre-candidate does with messages of its term.
+// Handles current-term messages on a candidate or pre-candidate.
 
 import type { RaftCore } from './core.ts';
 import { recordVote } from './election.ts';
@@ -8,7 +8,7 @@ import { type Message, MessageType } from './types.ts';
 
 export function stepCandidate(core: RaftCore, message: Message): StepResult {
   switch (message.type) {
-    // Somebody leads this term already.
+    // This term already has a leader.
     case MessageType.app:
       core.becomeFollower(message.term, message.from);
       return handleAppend(core, message);
@@ -36,8 +36,7 @@ export function stepCandidate(core: RaftCore, message: Message): StepResult {
 
 function handlePreVoteResp(core: RaftCore, message: Message): StepResult {
   if (core.role !== 'preCandidate') return ignored('notForThisRole');
-  // A grant names the term asked for; one of an earlier round of this member says nothing about
-  // this one.
+  // A grant carries the requested term. Ignore grants from earlier rounds.
   if (!message.reject && message.term !== core.term + 1) return ignored('oldTerm');
   recordVote(core, message.from, !message.reject);
   return TAKEN;

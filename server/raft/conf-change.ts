@@ -1,6 +1,6 @@
-// Owns what one committed configuration change does to the configuration, and whether a
-// configuration from disk or from a peer can be used. One change at a time is safe without joint
-// consensus: majorities of two configurations that differ by one voter overlap (thesis 4.1).
+// Applies a committed configuration change, and validates configurations from disk or a peer. One
+// change at a time is safe without joint consensus: majorities of two configurations that differ by
+// one voter overlap (thesis 4.1).
 
 import { MAX_MEMBERS } from './limits.ts';
 import type { Members } from './members.ts';
@@ -13,9 +13,9 @@ import {
 } from './types.ts';
 
 /**
- * Applies `change`; `next` is where a new member's progress starts. Changes nothing for node id 0
- * (refused when it was applied), for an update, and for the removal or demotion of the last voter,
- * after which nobody could ever decide.
+ * Applies `change`; a new member's progress starts at `next`. Ignores node id 0 (a change refused
+ * at apply time), updates, and the removal or demotion of the last voter, which would make a quorum
+ * impossible.
  */
 export function applyChange(members: Members, change: ConfChange, next: number): void {
   const id = change.nodeId;

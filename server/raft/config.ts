@@ -1,4 +1,4 @@
-// Owns the knobs of the consensus core, their defaults and their checks.
+// Raft's options, their defaults and their validation.
 
 import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { InvalidRaftStateError } from './errors.ts';
@@ -12,7 +12,7 @@ import {
 } from './limits.ts';
 import { type MemberId, NO_MEMBER } from './types.ts';
 
-/** Every knob, resolved. */
+/** All options, with defaults applied. */
 export interface RaftConfig {
   readonly id: MemberId;
   /** A member campaigns after [electionTicks, 2 * electionTicks - 1] ticks without a leader. */
@@ -30,17 +30,17 @@ export interface RaftConfig {
   readonly maxInflightBytes: number;
   readonly maxUncommittedBytes: number;
   /**
-   * Leaves out messages whose news travels with others: a commit waits for entries, until
+   * Sends fewer messages: a new commit index is piggybacked on later entries or held until
    * `noticeCommit` (replication.ts), and is not acknowledged (follower.ts).
    */
   readonly savesMessages: boolean;
   /** A whole number in [0, limit); the only randomness raft has. */
   readonly random: (limit: number) => number;
-  /** Told of role and leader changes only, never per message. */
+  /** Logs only role and leader changes, never individual messages. */
   readonly logger: Logger;
 }
 
-/** What the caller must say; everything else has etcd's default. */
+/** Only `id` and `random` are required; the rest have etcd's defaults. */
 export type RaftOptions = Pick<RaftConfig, 'id' | 'random'> & Partial<RaftConfig>;
 
 function requirePositive(name: string, value: number): void {
@@ -49,7 +49,7 @@ function requirePositive(name: string, value: number): void {
   }
 }
 
-/** Fills in the defaults and refuses what cannot work. */
+/** Applies the defaults and validates the result. */
 export function resolveConfig(options: RaftOptions): RaftConfig {
   const config: RaftConfig = {
     electionTicks: DEFAULT_ELECTION_TICKS,

@@ -1,6 +1,5 @@
-// Owns the state of one member's consensus and the four role changes. The steps in follower.ts,
-// candidate.ts and leader.ts work on it; RawNode keeps it private. Its fields are open to this
-// folder only.
+// One member's Raft state and its four role transitions. follower.ts, candidate.ts and leader.ts
+// operate on it; RawNode hides it from code outside this folder.
 //
 //             election timeout              won pre-vote                 won
 //   follower ------------------> preCandidate ---------> candidate ------------> leader
@@ -48,37 +47,37 @@ export class RaftCore {
   electionTimeout: number;
 
   /**
-   * Nobody listens where the leader did: no need to wait for the rest of its time. Cleared when a
-   * leader is heard.
+   * The leader's address refuses connections, so the rest of the election timeout is skipped.
+   * Cleared by a message from a leader.
    */
   isLeaderGone: boolean;
   /** The last term in which this member campaigned without waiting for a tick. */
   hurriedTerm = 0;
   /**
-   * The last pre-vote that was ignored for the leader's sake, until its sender would ask again: it
-   * may only have noticed first that the leader is gone.
+   * The last pre-vote ignored because the leader seemed alive, kept until its sender would retry.
+   * The sender may simply have been the first to notice that the leader is down.
    */
   earlyPreVote: { readonly message: Message; ticksLeft: number } | undefined = undefined;
 
-  /** Whom leadership is being handed to. */
+  /** The target of a leadership transfer. */
   transferee: MemberId;
   /** No configuration change may be proposed until this index is applied. */
   pendingConfIndex: number;
   /** Bytes proposed in this term and not handed out as committed. */
   uncommittedBytes: number;
-  /** Appends or a new commit index are owed to the members; sent once, with the next Ready. */
+  /** Entries or a new commit index must be sent to the members with the next Ready. */
   owesAppends: boolean;
-  /** Somebody has not been told of the commit index: see flushAppends. */
+  /** The commit index is being withheld from some member: see flushAppends. */
   holdsNotice: boolean;
-  /** Held news is to leave with the next Ready. */
+  /** The next Ready must send the withheld commit index. */
   isNoticeDue: boolean;
-  /** Everybody is told at once of what is committed up to here. */
+  /** Commits up to this index are broadcast immediately. */
   urgentTo: number;
 
-  /** What the leader of this term was told to be here, on a follower. */
+  /** On a follower: the last index acknowledged to this term's leader. */
   acknowledgedTo: number;
 
-  /** Ready to leave. */
+  /** Outgoing messages for the next Ready. */
   messages: Message[];
   readStates: ReadState[];
 
@@ -119,15 +118,15 @@ export class RaftCore {
     return this.members.isVoter(this.id) && !this.log.isInstalling;
   }
 
-  /** Proposals of other members get somewhere from here. */
+  /** True if other members' proposals can be appended here or forwarded to a leader. */
   get canPassProposals(): boolean {
     if (this.role === 'leader') return this.transferee === NO_MEMBER;
     return this.leader !== NO_MEMBER;
   }
 
   /**
-   * Keeps a proposal of another member until they do, or until that has taken too long. False: it
-   * is dropped.
+   * Holds another member's proposal until `canPassProposals` is true or it expires. Returns false
+   * if it was dropped.
    */
   holdProposal(message: Message): boolean {
     return this.heldProposals.add(message, 2 * this.config.electionTicks);
@@ -139,8 +138,8 @@ export class RaftCore {
   }
 
   /**
-   * A message from this member. Requests that are passed on carry no term; nobody's term is at
-   * stake.
+   * Creates a message from this member. Forwarded requests carry no term, so they cannot change the
+   * receiver's.
    */
   draft(type: number, to: MemberId): Draft {
     const term = isForwardedType(type) ? 0 : this.term;
@@ -164,7 +163,7 @@ export class RaftCore {
     this.#announce('became follower');
   }
 
-  /** Asks around without a trace: neither term nor vote change. */
+  /** Starts a pre-vote, which changes neither term nor vote. */
   becomePreCandidate(): void {
     assert(this.role !== 'leader', 'a leader does not campaign');
     this.members.clearVotes();

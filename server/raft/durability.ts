@@ -1,9 +1,9 @@
-// Owns what is on disk and what is on its way there: how far the log was handed out, how far it is
-// durable, and the messages that may only leave once the state they promise is durable.
+// Tracks how much of the log has been handed out for writing and how much is durable, and holds
+// messages until the state they depend on is durable.
 //
-// Writes complete in the order they were handed out, so a write is remembered by one number: up to
-// which index the log is durable once it completes. Cutting the log lowers that number in every
-// write under way. This is what makes the overwritten-tail race harmless:
+// Writes complete in order, so each is tracked by one number: the index up to which the log is
+// durable once it completes. Truncating the log lowers that number in every pending write, which
+// makes the overwritten-tail race harmless:
 //
 //   1. entries 5..6 of term 2 are handed out with token 1
 //   2. a leader of term 3 replaces 5; the new 5 is handed out with token 2        -> token 1 now vouches up to 4
@@ -28,13 +28,13 @@ interface Write {
 const NO_MESSAGES: readonly Message[] = [];
 
 export class Durability {
-  /** The log up to here has been handed out, as it is now. */
+  /** The current log has been handed out for writing up to this index. */
   #handedOutTo: number;
-  /** The log up to here is on disk, as it is now. Invariant: durableTo <= handedOutTo. */
+  /** The current log is on disk up to this index. Invariant: durableTo <= handedOutTo. */
   #durableTo: number;
-  /** Under way, oldest first. */
+  /** Pending writes, oldest first. */
   #writes: Write[];
-  /** Promise state that no Ready has carried yet. */
+  /** Messages that depend on state not yet included in a Ready. */
   #waiting: Message[];
 
   constructor(lastIndex: number) {
@@ -56,7 +56,7 @@ export class Durability {
     return this.#waiting.length > 0;
   }
 
-  /** The token of the oldest write under way; 0 without one. */
+  /** The token of the oldest pending write, or 0. */
   get oldestToken(): number {
     return this.#writes[0]?.token ?? 0;
   }
@@ -70,7 +70,7 @@ export class Durability {
     const last = this.#waiting.length - 1;
     const previous = this.#waiting[last];
     if (previous !== undefined && covers(message, previous)) {
-      // An acknowledgement says everything the one before it said: one per write is enough.
+      // An acknowledgement subsumes the previous one, so one per write is enough.
       if (message.index > previous.index) this.#waiting[last] = message;
       return;
     }
@@ -78,8 +78,8 @@ export class Durability {
   }
 
   /**
-   * The log was cut at `index`: nothing from there on is, or will become, durable through a write
-   * under way.
+   * Records a truncation at `index`. No completed or pending write covers the entries from there
+   * on.
    */
   truncated(index: number): void {
     const keep = index - 1;
@@ -119,7 +119,7 @@ export class Durability {
     return NO_MESSAGES;
   }
 
-  /** Every write up to `token` is durable; returns the messages this sets free, oldest first. */
+  /** Marks all writes up to `token` durable and returns the released messages, oldest first. */
   persisted(token: number): readonly Message[] {
     let count = 0;
     let freed: Message[] | undefined;

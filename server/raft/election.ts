@@ -1,5 +1,5 @@
-// Owns campaigning and voting (paper 5.2 and 5.4.1, thesis 9.6 for the pre-vote). Every role votes
-// by the same rules.
+// Campaigning and voting (paper 5.2 and 5.4.1; thesis 9.6 for pre-vote). All roles vote by the same
+// rules.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
@@ -9,8 +9,8 @@ import { startLeading } from './replication.ts';
 import { type MemberId, type Message, MessageType, NO_MEMBER } from './types.ts';
 
 /**
- * `transfer`: the leader asked for it, so no pre-vote, and voters need not believe that the leader
- * is gone.
+ * A `transfer` is requested by the leader: it skips the pre-vote, and voters respond even though
+ * the leader is alive.
  */
 export type CampaignKind = 'preElection' | 'election' | 'transfer';
 
@@ -36,9 +36,9 @@ export function maybeCampaign(core: RaftCore, kind: CampaignKind): void {
 }
 
 /**
- * Nobody listens where member `id` did. A follower of it takes its time as over, so that it votes
- * for others, and campaigns itself when its turn comes. Nothing is decided by this: a leader that
- * is there after all keeps its quorum, because voters that hear from it do not answer pre-votes.
+ * Handles a report that member `id` refuses connections. Its followers treat the election timeout
+ * as elapsed, so they grant votes and campaign in turn. A false report is harmless: a live leader
+ * keeps its quorum, because voters that hear from it ignore pre-votes.
  */
 export function leaderGone(core: RaftCore, id: MemberId): void {
   if (core.role !== 'follower' || core.leader !== id || !core.config.preVote) return;
@@ -51,9 +51,9 @@ export function leaderGone(core: RaftCore, id: MemberId): void {
 }
 
 /**
- * Once a term: a leader that refuses connections may still be heard, and is then reported again and
- * again. Voters that have not noticed yet answer once they have; Go's are asked again at the next
- * tick.
+ * Runs at most once per term, because a leader that refuses connections may still send messages and
+ * is then reported repeatedly. Voters that have not noticed yet respond once they do; Go members
+ * are asked again at the next tick.
  */
 function campaignAtOnce(core: RaftCore): void {
   if (core.hurriedTerm === core.term) return;
@@ -63,8 +63,8 @@ function campaignAtOnce(core: RaftCore): void {
 }
 
 /**
- * How many voters campaign before member `id` when the leader is gone. All followers learn of that
- * at once, so an order keeps them apart sooner than random timeouts do.
+ * The number of voters that campaign before member `id` when the leader is down. All followers
+ * notice at the same time, so a fixed order avoids split votes faster than random timeouts.
  */
 export function turnOf(core: RaftCore, id: MemberId): number {
   const { all } = core.members;
@@ -102,8 +102,8 @@ function requestVotes(core: RaftCore, kind: CampaignKind): void {
 }
 
 /**
- * Counts the answer of `from`, and acts once the campaign is decided. The first answer of a member
- * stands.
+ * Records the vote of `from` and acts once the election is decided. Only a member's first response
+ * counts.
  */
 export function recordVote(core: RaftCore, from: MemberId, granted: boolean): void {
   const member = core.members.find(from);
@@ -133,7 +133,8 @@ export function answerVoteRequest(core: RaftCore, message: Message): void {
     core.electionElapsed = 0;
     core.vote = message.from;
   }
-  // Under load the logs of followers differ: the longer one need not wait for the shorter to fail.
+  // Follower logs differ under load. The member with the longer log need not wait for the other's
+  // campaign to fail.
   if (isPreVote && !granted && isNextAfter(core, message.from)) {
     core.electionElapsed = 0;
     maybeCampaign(core, 'preElection');
@@ -146,8 +147,8 @@ function isNextAfter(core: RaftCore, id: MemberId): boolean {
 }
 
 /**
- * A grant carries the term asked for, a refusal this member's own, from which the candidate may
- * learn.
+ * A grant carries the requested term. A rejection carries this member's term, so the candidate can
+ * catch up.
  */
 export function sendVoteAnswer(core: RaftCore, request: Message, granted: boolean): void {
   const type =

@@ -1,5 +1,5 @@
-// Owns the error for state that raft cannot start from: what was read from disk or configured makes
-// no sense. It is input, so it is refused with its numbers instead of asserted.
+// The error for invalid persisted state or configuration. Both are input, so they are reported with
+// the offending values instead of asserted.
 
 /**
  * The persisted state or the configuration given to raft contradicts itself; starting would lose

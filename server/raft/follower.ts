@@ -1,5 +1,5 @@
-// Owns what a follower or learner does with messages of its term, one handler per message.
-// Candidates use the handlers for a leader's messages after stepping back to follower.
+// Handles current-term messages on a follower or learner. Candidates reuse the handlers for a
+// leader's messages after reverting to follower.
 
 import { confStateHas } from './conf-change.ts';
 import type { RaftCore } from './core.ts';
@@ -24,7 +24,7 @@ export function stepFollower(core: RaftCore, message: Message): StepResult {
       return TAKEN;
     case MessageType.readIndex:
     case MessageType.transferLeader:
-      // The leader itself asks: what it wants to know is not what this member believes.
+      // Do not forward the presumed leader's own request back to it.
       if (core.leader === NO_MEMBER || core.leader === message.from) return ignored('dropped');
       passOn(core, message);
       return TAKEN;
@@ -48,7 +48,8 @@ export function handleAppend(core: RaftCore, message: Message): StepResult {
   const log = core.log;
   const answer = core.draft(MessageType.appResp, message.from);
   if (message.index < log.committed) {
-    // Late or repeated: the commit index is the most this member can vouch for without comparing.
+    // A late or duplicate append. Without comparing entries, only the commit index can be
+    // acknowledged.
     answer.index = log.committed;
     core.send(answer);
     return TAKEN;
@@ -73,9 +74,9 @@ export function handleAppend(core: RaftCore, message: Message): StepResult {
 }
 
 /**
- * An append that brought a commit and nothing else, after entries this leader was told of before:
- * there is nothing to acknowledge. Should that answer be lost, the leader asks again, and the
- * commit is no news then.
+ * True if the append only advanced the commit index over entries already acknowledged to this
+ * leader, so it needs no response. If that acknowledgement was lost, the leader retries; the retry
+ * does not advance the commit index and gets a response.
  */
 function isKnownNews(core: RaftCore, message: Message, committedBefore: number): boolean {
   return (
@@ -104,14 +105,14 @@ export function handleSnapshot(core: RaftCore, message: Message): StepResult {
   return restored ? TAKEN : ignored('unusableSnapshot');
 }
 
-/** Replaces log and configuration by the snapshot's, unless it brings nothing. */
+/** Replaces the log and configuration with the snapshot's, unless it contains nothing new. */
 function restore(core: RaftCore, snapshot: Snapshot): boolean {
   const { index, term, confState } = snapshot.metadata;
   const log = core.log;
   if (index <= log.committed) return false;
   if (!confStateHas(confState, core.id)) return false;
   if (log.matches(index, term)) {
-    // The entries are all here; only the news of their commitment is missing.
+    // The log already has these entries; only the commit index lags.
     log.commitTo(index);
     return false;
   }
@@ -121,9 +122,8 @@ function restore(core: RaftCore, snapshot: Snapshot): boolean {
 }
 
 /**
- * Proposals, reads and transfers are the leader's business. `from` stays: answers go to where the
- * request began. A proposal may go back to where it came from: its sender passed it on and was
- * elected meanwhile.
+ * Forwards a proposal, read or transfer to the leader. `from` is preserved so that responses reach
+ * the originator. A proposal may return to its sender if the sender has since been elected.
  */
 function passOn(core: RaftCore, message: Message): void {
   const forwarded = core.draft(message.type, core.leader);

@@ -1,7 +1,6 @@
-// Owns proposals of other members that arrived while nobody takes any: a leader is handing over, or
-// the next one is not known yet. Their senders believe that they are on their way and never send
-// them again, so they wait here for a moment instead of getting lost. (etcd-io/raft drops them, and
-// their clients wait for a time-out.)
+// Briefly holds other members' proposals during a leadership transfer or while the leader is
+// unknown. Senders never retry, so these proposals would otherwise be lost. (etcd-io/raft drops
+// them, and their clients time out.)
 
 import { HELD_PROPOSAL_BYTES_MAX } from './limits.ts';
 import type { Message } from './types.ts';
@@ -32,7 +31,7 @@ export class HeldProposals {
     return true;
   }
 
-  /** Hands everything over, in the order of arrival. */
+  /** Removes and returns all proposals, in arrival order. */
   takeAll(): readonly Message[] {
     if (this.#list.length === 0) return NO_MESSAGES;
     const messages = this.#list.map((held) => held.message);
@@ -41,7 +40,7 @@ export class HeldProposals {
     return messages;
   }
 
-  /** A tick has passed: what has waited too long goes, its client was told so or will be soon. */
+  /** Drops expired proposals. Their clients have timed out or soon will. */
   tick(): void {
     if (this.#list.length === 0) return;
     for (const held of this.#list) {

@@ -1,5 +1,5 @@
-// Owns the window of append messages under way to one member, by count and by bytes. A ring of two
-// number arrays: no object per message.
+// The window of in-flight append messages to one member, limited by count and bytes. It is a ring
+// buffer of two number arrays, to avoid an object per message.
 //
 // Example, capacity 4, two messages ending at 7 and 9 after one ending at 5 was acknowledged:
 //
@@ -11,7 +11,7 @@ import { at, broken } from '../../lib/base/assert.ts';
 export class Inflights {
   readonly #capacity: number;
   readonly #bytesMax: number;
-  /** Last entry of each message under way, ascending from `start`. */
+  /** The last index of each in-flight message, ascending from `start`. */
   readonly #lastIndexes: number[];
   readonly #sizes: number[];
   #start: number;

@@ -1,5 +1,4 @@
-// Owns what a leader does with messages of its term, one handler per message, and with its own
-// proposals.
+// Handles current-term messages and local proposals on a leader.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
@@ -41,7 +40,7 @@ export function stepLeader(core: RaftCore, message: Message): StepResult {
   }
 }
 
-/** A proposal that another member passed on. */
+/** Handles a proposal forwarded by another member. */
 function handleProposal(core: RaftCore, message: Message): StepResult {
   const result = proposeEntries(core, message.entries);
   if (result.kind === 'accepted') {
@@ -52,7 +51,7 @@ function handleProposal(core: RaftCore, message: Message): StepResult {
   return isHeld ? TAKEN : ignored('dropped');
 }
 
-/** Undefined when proposals are taken now. */
+/** Returns the reason to drop a proposal, or undefined to accept it. */
 function refusal(core: RaftCore, sizeBytes: number): ProposeResult | undefined {
   if (core.members.find(core.id) === undefined) return { kind: 'dropped', reason: 'noLeader' };
   if (core.transferee !== NO_MEMBER) return { kind: 'dropped', reason: 'transferring' };
@@ -61,7 +60,8 @@ function refusal(core: RaftCore, sizeBytes: number): ProposeResult | undefined {
     core.uncommittedBytes > 0 &&
     core.uncommittedBytes + sizeBytes > core.config.maxUncommittedBytes
   ) {
-    // With nothing uncommitted any size passes, or a large proposal could never get in.
+    // Any size is accepted when nothing is uncommitted; otherwise a large proposal could never
+    // succeed.
     return { kind: 'dropped', reason: 'uncommittedFull' };
   }
   return undefined;
@@ -112,7 +112,7 @@ function handleAppendResp(core: RaftCore, member: Progress, message: Message): S
   } else if (member.state === 'replicate') {
     member.freeInflights(message.index);
   } else if (member.state === 'snapshot' && member.hasCaughtUp(core.log.firstIndex)) {
-    // Whatever snapshot it installed, the log reaches from there.
+    // Whichever snapshot it installed, replication can continue from the log.
     member.becomeProbe();
     member.becomeReplicate();
   }
@@ -125,9 +125,9 @@ function handleAppendResp(core: RaftCore, member: Progress, message: Message): S
 }
 
 /**
- * Finds the next place to try. The member names an index and its term there (`rejectHint`,
- * `logTerm`); every entry of ours above that term after which it could agree is ruled out at once,
- * so a fork costs a round trip per term.
+ * Finds the next index to probe. The member reports an index and its term there (`rejectHint`,
+ * `logTerm`). All our entries with a higher term are skipped at once, so a divergence costs one
+ * round trip per term.
  *
  *   index   1 2 3 4 5 6 7 8 9
  *   ours    1 3 3 3 5 5 5 5 5      refused at 9, hint (6, term 2): nothing of terms 3 and 5 can match,
@@ -145,7 +145,7 @@ function handleRejection(core: RaftCore, member: Progress, message: Message): vo
 function handleHeartbeatResp(core: RaftCore, member: Progress, message: Message): void {
   member.recentActive = true;
   member.resume();
-  // Appends may have been lost. An empty one is enough to hear where the member stands.
+  // Appends may have been lost. An empty append is enough to learn the member's position.
   if (member.state === 'renewal') {
     maybeSendRenewal(core, member);
   } else if (member.match < core.log.lastIndex || member.state === 'probe') {
@@ -158,7 +158,10 @@ function handleHeartbeatResp(core: RaftCore, member: Progress, message: Message)
   }
 }
 
-/** Starts handing leadership to `member`; given up after an election timeout (thesis 3.10). */
+/**
+ * Starts a leadership transfer to `member`, which is aborted after an election timeout (thesis
+ * 3.10).
+ */
 export function transferTo(core: RaftCore, member: Progress): void {
   if (member.isLearner || core.transferee === member.id) return;
   core.transferee = NO_MEMBER;
@@ -175,18 +178,18 @@ export function selfPersisted(core: RaftCore, index: number): void {
   if (self?.acknowledged(index)) advanceCommit(core);
 }
 
-/** Commits what can be, which may set reads free. */
+/** Advances the commit index, which may unblock reads. */
 export function advanceCommit(core: RaftCore): void {
   if (maybeCommit(core)) releaseEarlyReads(core);
 }
 
-/** The configuration changed under a leader. */
+/** Updates the leader after a configuration change. */
 export function configurationChanged(core: RaftCore): void {
   if (!core.members.isVoter(core.id)) {
-    // Removed: nothing is proposed here any more, and the others elect when the heartbeats stop.
-    // That is not now but after an election timeout in which they answered (tick.ts), because they
-    // have yet to learn that the removal is committed: were the one message that says so lost, the
-    // last of two members would wait for the vote of the removed one for ever.
+    // A removed leader accepts no more proposals, and the others hold an election when its
+    // heartbeats stop. It continues for an election timeout in which they respond (tick.ts), so
+    // that they learn that the removal is committed. Otherwise one lost message could leave the
+    // last of two members waiting forever for the removed member's vote.
     core.electionElapsed = 0;
   }
   advanceCommit(core);

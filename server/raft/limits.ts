@@ -1,4 +1,4 @@
-// Owns the numbers that bound the consensus core, each with its reason.
+// Limits of the consensus core, each with its reason.
 
 /**
  * Ticks without a leader before a member campaigns; with 100 ms ticks this is etcd's 1 s election
@@ -16,26 +16,24 @@ export const DEFAULT_HEARTBEAT_TICKS = 1;
 export const DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES: number = 1024 * 1024;
 
 /**
- * Append messages under way to one member. etcd: maxInflightMsgs; with 1 MiB each this fills any
- * link.
+ * In-flight append messages per member. etcd: maxInflightMsgs; with 1 MiB each this fills any link.
  */
 export const DEFAULT_MAX_INFLIGHT_MESSAGES = 512;
 
 /**
- * Append messages for one member in one Ready. etcd fills the whole window at once; here all
- * requests wait meanwhile, and a learner may come back from its snapshot 700 000 entries behind.
+ * Append messages per member in one Ready. etcd fills the whole window at once, but here that
+ * blocks all requests, and a learner may be 700 000 entries behind after its snapshot.
  */
 export const APPENDS_PER_READY_MAX = 8;
 
 /**
- * Bytes under way to one member: bounds what a dead but connected member can hold in our send
- * queues.
+ * In-flight bytes per member. Bounds the send queue of a member that is connected but unresponsive.
  */
 export const DEFAULT_MAX_INFLIGHT_BYTES: number = 256 * 1024 * 1024;
 
 /**
- * Bytes a leader takes before a quorum has any of them: a leader cut off from its quorum must not
- * eat the memory.
+ * Uncommitted bytes a leader accepts. Keeps a leader that has lost its quorum from exhausting
+ * memory.
  */
 export const DEFAULT_MAX_UNCOMMITTED_BYTES: number = 1024 * 1024 * 1024;
 
@@ -46,23 +44,22 @@ export const DEFAULT_MAX_UNCOMMITTED_BYTES: number = 1024 * 1024 * 1024;
 export const MAX_COMMITTED_PER_READY = 8192;
 
 /**
- * Encoded size of an entry beside its data: three tagged varints and the length of the data,
- * rounded up.
+ * Encoded size of an entry excluding its data: three tagged varints and the data length, rounded
+ * up.
  */
 export const ENTRY_OVERHEAD_BYTES = 24;
 
-/** Memory of an entry beside its data: the object, the view of its bytes, its place in the log. */
+/** Memory per entry excluding its data: the object, its byte view and its slot in the log. */
 export const ENTRY_MEMORY_BYTES = 200;
 
 /**
- * Data of others' proposals that wait for the next leader: a second of them at most, on a link of a
- * gigabit.
+ * Bytes of forwarded proposals held for the next leader: at most a second's worth on a gigabit
+ * link.
  */
 export const HELD_PROPOSAL_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * Reads waiting for their confirmation. Beyond it requests are dropped; whoever asked sends again
- * after 500 ms.
+ * Reads awaiting confirmation. Further requests are dropped, and the caller retries after 500 ms.
  */
 export const MAX_PENDING_READS: number = 16 * 1024;
 

@@ -1,6 +1,5 @@
-// Owns the log as raft sees it: the entries, how far they are committed, handed to the state
-// machine and applied, and a snapshot that is being installed. Section 5.3 and 5.4 of the Raft
-// paper.
+// Raft's view of the log: the entries, the committed, applying and applied indexes, and any
+// snapshot being installed. See sections 5.3 and 5.4 of the Raft paper.
 //
 //   firstIndex .. applied .. applying .. min(committed, durable) .. committed .. lastIndex
 //
@@ -81,8 +80,8 @@ export class RaftLog {
   }
 
   /**
-   * Adds what a leader sent after (index, term), which is at or after the commit index, cutting a
-   * tail that differs. Returns the last of the entries, or undefined when this log does not hold
+   * Appends a leader's entries after (index, term), which is at or after the commit index, and
+   * truncates a conflicting tail. Returns the last entry's index, or undefined if the log lacks
    * (index, term). Paper figure 2, AppendEntries 2-4.
    */
   appendAfter(index: number, term: number, entries: readonly Entry[]): number | undefined {
@@ -158,7 +157,7 @@ export class RaftLog {
     return this.#appliableTo() > this.#applying;
   }
 
-  /** Entries no Ready has carried yet. */
+  /** Entries not yet included in a Ready. */
   newEntries(): readonly Entry[] {
     if (!this.hasNewEntries) return NO_ENTRIES;
     return this.memory.slice(this.durability.handedOutTo + 1, this.memory.lastIndex + 1);

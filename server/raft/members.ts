@@ -1,6 +1,6 @@
-// Owns the configuration in force: who votes, who learns, and the leader's progress for each. Kept
-// as one list in ascending order of id: clusters are small, a scan beats a map with bigint keys,
-// and every walk is deterministic.
+// The active configuration: voters, learners and the leader's progress for each. It is a list
+// sorted by id, because clusters are small, a scan is faster than a map with bigint keys, and
+// iteration is deterministic.
 
 import type { InflightWindow } from './progress.ts';
 import { Progress } from './progress.ts';
@@ -43,12 +43,11 @@ export class Members {
     return member !== undefined && !member.isLearner;
   }
 
-  /** True when `id` alone decides. */
   isOnlyVoter(id: MemberId): boolean {
     return this.#voterCount === 1 && this.isVoter(id);
   }
 
-  /** Makes `id` a voter or learner, keeping the progress of a member that changes its part. */
+  /** Makes `id` a voter or learner. An existing member keeps its progress. */
   put(id: MemberId, isLearner: boolean, next: number): void {
     let member = this.find(id);
     if (member === undefined) {
@@ -98,7 +97,7 @@ export class Members {
   }
 
   /**
-   * The highest read round that a quorum of the voters confirmed; `self` confirms whatever it asks.
+   * The highest read round confirmed by a quorum of voters. `self` counts as confirming `round`.
    */
   confirmedRead(self: MemberId, round: number): number {
     const values = this.#values;
@@ -124,7 +123,7 @@ export class Members {
     for (const member of this.#list) member.vote = 'none';
   }
 
-  /** Where the campaign stands. Only voters count. */
+  /** The election result so far. Only voters count. */
   tally(): VoteResult {
     let granted = 0;
     let rejected = 0;

@@ -1,5 +1,5 @@
-// Owns the entries since the last compaction, in memory. Knows indexes and terms, nothing of
-// commitment, durability or members. Raft appends and cuts; the node compacts and looks up.
+// Holds the entries since the last compaction in memory, without tracking commitment, durability or
+// members. Raft appends and truncates; the node compacts and reads.
 //
 // Example: base (index 4, term 2) and entries 5..7
 //
@@ -28,7 +28,7 @@ export class MemoryLog {
   #entries: Entry[];
   #dataBytes: number;
 
-  /** `entries` come from disk: gaps and falling terms are refused, not asserted. */
+  /** `entries` come from disk, so gaps and decreasing terms are errors, not assertion failures. */
   constructor(base: LogBase, entries: readonly Entry[]) {
     let term = base.term;
     let dataBytes = 0;
@@ -48,7 +48,7 @@ export class MemoryLog {
     this.#dataBytes = dataBytes;
   }
 
-  /** Data of all entries together. */
+  /** Total data size of all entries. */
   get dataBytes(): number {
     return this.#dataBytes;
   }
@@ -94,7 +94,7 @@ export class MemoryLog {
     this.#dataBytes += entry.data.length;
   }
 
-  /** Forgets `index` and everything after it. */
+  /** Deletes the entries from `index` on. */
   truncateFrom(index: number): void {
     const length = index - this.#baseIndex - 1;
     if (length < 0 || length > this.#entries.length) {
@@ -105,8 +105,8 @@ export class MemoryLog {
   }
 
   /**
-   * Forgets everything up to and including `index`; its term stays known. Compacting again below is
-   * a no-op.
+   * Deletes the entries up to and including `index`, but keeps its term. A no-op if already
+   * compacted.
    */
   compact(index: number): void {
     if (index <= this.#baseIndex) return;
@@ -127,7 +127,7 @@ export class MemoryLog {
     this.#dataBytes = 0;
   }
 
-  /** The entries at positions [from, to) go. */
+  /** Subtracts the size of the entries at positions [from, to). */
   #forgetBytes(from: number, to: number): void {
     for (let i = from; i < to; i++) this.#dataBytes -= at(this.#entries, i).data.length;
   }

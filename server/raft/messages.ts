@@ -1,5 +1,4 @@
-// Owns making messages: one object shape for all types, filled in before sending. Also which types
-// are what.
+// Creates and classifies messages. All types share one object shape.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { type Entry, type MemberId, type Message, MessageType } from './types.ts';
@@ -34,12 +33,12 @@ export function newDraft(type: number, { to, from, term }: Envelope): Draft {
   };
 }
 
-/** An entry on its way to the leader, which gives it its place. */
+/** Creates an entry whose term and index the leader will assign. */
 export function unplacedEntry(type: number, data: Uint8Array): Entry {
   return { type, term: 0, index: 0, data };
 }
 
-/** Types that never travel: whoever sends one is ignored. */
+/** Local-only types, which are ignored if received from the network. */
 export function isLocalType(type: number): boolean {
   return (
     type === MessageType.hup ||
@@ -50,7 +49,7 @@ export function isLocalType(type: number): boolean {
   );
 }
 
-/** Answers: they mean something only when they come from a member. */
+/** Response types, which are accepted only from members. */
 export function isResponseType(type: number): boolean {
   return (
     type === MessageType.appResp ||
@@ -61,14 +60,14 @@ export function isResponseType(type: number): boolean {
   );
 }
 
-/** Requests passed on to the leader; they carry no term. */
+/** Requests forwarded to the leader. They carry no term. */
 export function isForwardedType(type: number): boolean {
   return type === MessageType.prop || type === MessageType.readIndex;
 }
 
 /**
- * Answers that promise durable state, and real vote requests, which describe the log as it will be
- * after a crash.
+ * Types that must wait for fsync: responses that promise durable state, and vote requests, whose
+ * description of the log must survive a crash.
  */
 export function mustWait(type: number): boolean {
   return (

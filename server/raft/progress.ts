@@ -1,4 +1,4 @@
-// Owns what a leader knows of one member: how far its log matches, what to send next, and how fast.
+// The leader's view of one member: how far its log matches, what to send next, and flow control.
 //
 //                     ack                      too far behind
 //   probe ----------------------> replicate ------------------> snapshot
@@ -8,7 +8,7 @@
 //     +--- reported sent or failed --------------------------------+
 //          (an ack that reaches the leader's log goes straight to replicate)
 //
-// From replicate a member gets a snapshot by way of `renewal`, too: see renewal.ts.
+// A member can also move from replicate to snapshot through `renewal`: see renewal.ts.
 //
 // Invariant: match < next.
 
@@ -19,7 +19,7 @@ export type ProgressState = 'probe' | 'replicate' | 'renewal' | 'snapshot';
 
 export type VoteAnswer = 'none' | 'granted' | 'rejected';
 
-/** How many messages and bytes may be under way to one member. */
+/** Limits on in-flight messages and bytes per member. */
 export interface InflightWindow {
   readonly messages: number;
   readonly bytes: number;
@@ -35,20 +35,21 @@ export class Progress {
   state: ProgressState;
   /** Heard from since the last quorum check; always true for the leader itself. */
   recentActive: boolean;
-  /** No append until the next answer: a probe is out, or the window is full. */
+  /**
+   * Appends are paused until the next response, because a probe is pending or the window is full.
+   */
   #isPaused: boolean;
   /**
-   * The highest commit index on its way to the member; may fall back when messages are assumed
-   * lost.
+   * The highest commit index sent to the member. It may decrease when messages are assumed lost.
    */
   #sentCommit: number;
-  /** Requests of this member wait there for the news that the log is committed up to here. */
+  /** The commit index that pending requests on the member are waiting for. */
   #awaitedCommit: number;
   /** In state snapshot: the index of the snapshot sent. */
   #pendingSnapshot: number;
-  /** In state snapshot: nothing but the snapshot helps, whatever the member acknowledges. */
+  /** In state snapshot: the member needs the snapshot regardless of what it acknowledges. */
   #isRenewed: boolean;
-  /** In state renewal: so many answers may still pass without a snapshot. */
+  /** In state renewal: heartbeat responses left before the renewal is abandoned. */
   #answersLeft: number;
   readonly #inflights: Inflights;
   /** The answer to this member's vote request, in a campaign. */
@@ -123,15 +124,15 @@ export class Progress {
   }
 
   /**
-   * Gets nothing until a snapshot can be made that is newer than all it was sent, or until it has
-   * answered so many heartbeats.
+   * Pauses appends until a snapshot newer than every sent entry is available, or for `answersMax`
+   * heartbeat responses.
    */
   becomeRenewal(answersMax: number): void {
     this.#enter('renewal');
     this.#answersLeft = answersMax;
   }
 
-  /** In state renewal: an answer came, and there is no such snapshot yet. */
+  /** In state renewal: counts a response that arrived before the snapshot was available. */
   renewalWaits(): void {
     this.#answersLeft--;
     if (this.#answersLeft === 0) this.becomeProbe();
@@ -146,7 +147,7 @@ export class Progress {
     this.#sentCommit = index;
   }
 
-  /** In state snapshot: the log, which begins at `firstIndex`, is what the member needs next. */
+  /** In state snapshot: true if the member can continue from a log that starts at `firstIndex`. */
   hasCaughtUp(firstIndex: number): boolean {
     if (this.#isRenewed && this.match < this.#pendingSnapshot) return false;
     return this.match + 1 >= firstIndex;
@@ -156,12 +157,12 @@ export class Progress {
   snapshotReported(delivered: boolean): void {
     if (!delivered) this.#pendingSnapshot = 0;
     this.becomeProbe();
-    // Delivered: the member answers by itself. Failed: the next heartbeat answer is early enough to
-    // try again.
+    // After delivery, wait for the member's response. After a failure, retry on the next heartbeat
+    // response.
     this.#isPaused = true;
   }
 
-  /** A heartbeat answer: one message may go out even if earlier ones were lost. */
+  /** Called on a heartbeat response. Allows one more message even if earlier ones were lost. */
   resume(): void {
     this.#isPaused = false;
   }
@@ -185,7 +186,7 @@ export class Progress {
   }
 
   /**
-   * Requests that came through this member are answered there, once it knows that `index` is
+   * Records that requests forwarded by the member cannot complete until it learns that `index` is
    * committed.
    */
   awaitsCommit(index: number): void {
@@ -193,8 +194,8 @@ export class Progress {
   }
 
   /**
-   * Whether the news of a commit may travel with later entries. `urgentTo`: nobody's news up to
-   * there may.
+   * Whether the commit index may be piggybacked on later entries. Commits up to `urgentTo` are
+   * never delayed.
    */
   mayWaitForCommit(urgentTo: number): boolean {
     if (this.state !== 'replicate') return false;
@@ -202,13 +203,14 @@ export class Progress {
   }
 
   /**
-   * True when sending `committed` now tells the member something that is not already on its way.
+   * True if sending `committed` would advance the member's commit index beyond the one already
+   * sent.
    */
   canBumpCommit(committed: number): boolean {
     return committed > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** The member holds everything up to `index`; true when that is news. */
+  /** Records that the member has all entries up to `index`. Returns true if `match` advanced. */
   acknowledged(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -230,11 +232,11 @@ export class Progress {
       if (rejected <= this.match) return false;
       this.next = this.match + 1;
     } else {
-      // One probe is out at a time, so the refusal must name it.
+      // Only one probe is in flight, so the rejection must refer to it.
       if (rejected !== this.next - 1) return false;
       const next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
-      // It denies what it has acknowledged: its state was lost. Asking again at once would go on
-      // for ever.
+      // The member rejects an entry it acknowledged, so it lost state. An immediate retry would
+      // loop forever.
       if (next === this.next) return false;
       this.next = next;
       this.#isPaused = false;

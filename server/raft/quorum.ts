@@ -1,7 +1,5 @@
-// Owns the arithmetic of majorities. An empty set of voters decides nothing: it neither commits nor
-// elects.
+// Quorum arithmetic. An empty set of voters can neither commit nor elect.
 
-/** Voters needed to decide among `voterCount`. */
 export function quorumSize(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
@@ -28,7 +26,7 @@ export function quorumValue(values: number[]): number {
 export type VoteResult = 'pending' | 'won' | 'lost';
 
 /**
- * Where an election stands: lost as soon as the voters still silent cannot make a quorum any more.
+ * The election result so far. It is lost as soon as the outstanding votes cannot complete a quorum.
  */
 export function voteResult(votes: {
   readonly voterCount: number;

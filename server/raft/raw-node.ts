@@ -1,6 +1,5 @@
-// Owns the face of the consensus core: inputs come in as calls, everything raft wants done comes
-// out as a `Ready`. No clock, no disk, no network, no randomness of its own: the same calls give
-// the same Readys.
+// The interface of the consensus core: inputs are method calls, and all output is a `Ready`. It has
+// no clock, disk, network or randomness of its own, so the same calls produce the same Readys.
 //
 // The cycle and its order are described at `Ready` in types.ts. Idea: etcd-io/raft, RawNode with
 // asynchronous writes.
@@ -62,7 +61,9 @@ export class RawNode {
   #lastToken: number;
   #persistedToken: number;
 
-  /** `log` is the member's log as read from disk; raft appends to it and cuts it from here on. */
+  /**
+   * `log` is the member's log as read from disk. From now on Raft appends to it and truncates it.
+   */
   constructor(options: RaftOptions, log: MemoryLog, initial: InitialState) {
     const config: RaftConfig = resolveConfig(options);
     const hardState = recoverHardState(log, initial);
@@ -82,12 +83,12 @@ export class RawNode {
     tickCore(this.#core);
   }
 
-  /** A message arrived from another member. Whatever it holds, it cannot break this one. */
+  /** Handles a message from another member. Invalid messages are ignored. */
   step(message: Message): StepResult {
     return stepMessage(this.#core, message);
   }
 
-  /** Proposes a batch of commands: all of them are taken, or passed on to the leader, or none. */
+  /** Proposes a batch of commands, which is accepted, forwarded or dropped as a whole. */
   propose(batch: readonly Uint8Array[]): ProposeResult {
     if (batch.length === 0) return ACCEPTED;
     if (this.#core.role === 'leader') return proposeCommands(this.#core, batch);
@@ -137,23 +138,23 @@ export class RawNode {
     }
     if (core.leader === NO_MEMBER) return false;
     const message = core.draft(MessageType.transferLeader, core.leader);
-    // The wire says whom leadership goes to in `from`.
+    // The wire format carries the transferee in `from`.
     message.from = to;
     core.send(message);
     return true;
   }
 
   /**
-   * Gives `id` the leader's state in place of its own, which is wrong although its log is right.
-   * False when that cannot be tried now.
+   * Replaces the state of member `id`, which is corrupt despite a correct log, with the leader's.
+   * Returns false if that cannot be attempted now.
    */
   renew(id: MemberId): boolean {
     return renewMember(this.#core, id);
   }
 
   /**
-   * A committed configuration change is applied; node id 0 for one that was refused. Returns what
-   * is in force now.
+   * Applies a committed configuration change (node id 0 if it was refused) and returns the new
+   * configuration.
    */
   applyConfChange(change: ConfChange): ConfState {
     const core = this.#core;
@@ -162,15 +163,12 @@ export class RawNode {
     return core.members.confState();
   }
 
-  /**
-   * True while members have yet to hear of a commit, which waits for entries to travel with:
-   * `noticeCommit` sends it.
-   */
+  /** True while a commit index is held to be piggybacked on entries. `noticeCommit` sends it. */
   get holdsNotice(): boolean {
     return this.#core.holdsNotice;
   }
 
-  /** Nothing was proposed for a moment: what is committed is told without entries. */
+  /** Sends the held commit index without entries. Called when proposals pause. */
   noticeCommit(): void {
     if (!this.#core.holdsNotice) return;
     this.#core.isNoticeDue = true;
@@ -182,7 +180,7 @@ export class RawNode {
     handleUnreachable(this.#core, id);
   }
 
-  /** Nobody listens where `id` did: its process has ended, or its host refuses connections. */
+  /** Reports that `id` is not listening: its process has exited or its host refuses connections. */
   reportGone(id: MemberId): void {
     leaderGone(this.#core, id);
   }
@@ -194,7 +192,7 @@ export class RawNode {
 
   // ---- the Ready cycle
 
-  /** True when `ready` has something to say. */
+  /** True if `ready` would return any work. */
   hasReady(): boolean {
     const core = this.#core;
     const log = core.log;
@@ -236,8 +234,8 @@ export class RawNode {
       snapshot !== undefined ||
       core.term !== this.#hardState.term ||
       core.vote !== this.#hardState.vote ||
-      // The removed member of two stops soon, and the other one could not ask it again whether it
-      // was removed.
+      // In a two-member cluster the removed member soon stops, so the other could not relearn this
+      // commit from it.
       (hardState !== undefined && committed.some(isConfChange));
     const free = log.durability.handOut(token, log.lastIndex, mustSync);
     for (const message of free) this.#release(message);
@@ -291,7 +289,7 @@ export class RawNode {
   // ---- the log
 
   /**
-   * Forgets entries up to `index`, which must be applied. Members that still need them get a
+   * Deletes entries up to `index`, which must be applied. Members that still need them get a
    * snapshot.
    */
   compact(index: number): void {
@@ -304,16 +302,13 @@ export class RawNode {
     return this.#core.log.firstIndex;
   }
 
-  /** Memory that the entries of the log take. */
+  /** Memory used by the log's entries. */
   get logBytes(): number {
     const { dataBytes, firstIndex, lastIndex } = this.#core.log.memory;
     return dataBytes + (lastIndex - firstIndex + 1) * ENTRY_MEMORY_BYTES;
   }
 
-  /**
-   * Up to here every member has the log that a leader sends it as a stream of entries; Infinity
-   * when this is no leader.
-   */
+  /** The lowest match index among members in state replicate; Infinity on a non-leader. */
   get streamedIndex(): number {
     return this.#core.role === 'leader' ? streamedIndex(this.#core) : Number.POSITIVE_INFINITY;
   }
@@ -353,7 +348,6 @@ export class RawNode {
     return role === 'follower' && 2 * electionElapsed >= config.electionTicks;
   }
 
-  /** The term this member is in. */
   get currentTerm(): number {
     return this.#core.term;
   }
@@ -376,12 +370,9 @@ export class RawNode {
     return statusOf(this.#core);
   }
 
-  // ---- inside
+  // ---- internals
 
-  /**
-   * A message whose promise is durable: to its receiver, or counted here when it is this member's
-   * own vote.
-   */
+  /** Sends a message whose state is now durable, or counts it if it is this member's own vote. */
   #release(message: Message): void {
     const core = this.#core;
     if (message.to !== core.id) {
@@ -391,7 +382,7 @@ export class RawNode {
     }
   }
 
-  /** Passes a proposal on, in messages of bounded size. */
+  /** Forwards a proposal in messages of bounded size. */
   #passOnProposal(entries: readonly Entry[]): ProposeResult {
     const core = this.#core;
     if (core.leader === NO_MEMBER) return NO_LEADER;
@@ -454,7 +445,7 @@ export class RawNode {
     }
   }
 
-  /** Commands of this leader's term that go to the state machine make room for new ones. */
+  /** Subtracts this term's committed entries from the uncommitted bytes. */
   #reduceUncommitted(committed: readonly Entry[]): void {
     const core = this.#core;
     if (core.uncommittedBytes === 0) return;

@@ -1,5 +1,5 @@
-// Owns a leader's linearizable reads (thesis 6.4): each is given the commit index of its arrival
-// and may be answered once a quorum has confirmed, after that, that the leader still leads.
+// Tracks a leader's linearizable reads (thesis 6.4). Each records the commit index on arrival and
+// may be served once a quorum has subsequently confirmed the leadership.
 //
 // Reads are numbered from 1 in order of arrival; the number of the last one is the round that a
 // heartbeat asks the members to confirm. One confirmation covers every read up to its round,
@@ -7,7 +7,7 @@
 //
 //   confirmed 3, pending [4 5 6]: heartbeats carry 6; a quorum of acks at 5 answers reads 4 and 5
 //
-// The context is ours to choose, members echo it (etcd 3.7 does the same; older leaders send the
+// The leader chooses the context and members echo it (as in etcd 3.7; older leaders send the
 // request's context).
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -15,8 +15,7 @@ import { MAX_PENDING_READS } from './limits.ts';
 import type { Entry, MemberId } from './types.ts';
 
 /**
- * A read somebody asked for. `entries` is the single entry that carries the caller's context, to be
- * sent back.
+ * A read request. `entries` is a single entry with the caller's context, which the response echoes.
  */
 export interface ReadRequest {
   readonly from: MemberId;
@@ -37,7 +36,7 @@ export class ReadOnly {
   #early: ReadRequest[];
   #pending: IndexedRead[];
   #confirmed: number;
-  /** Reads arrived that no heartbeat has asked about yet. */
+  /** Some reads are not yet covered by a heartbeat. */
   #needsRound: boolean;
 
   constructor() {
@@ -64,7 +63,7 @@ export class ReadOnly {
     this.#early.push(request);
   }
 
-  /** Hands over the early reads: the leader knows its commit index now. */
+  /** Removes and returns the early reads, once the leader's commit index is current. */
   takeEarly(): readonly ReadRequest[] {
     const early = this.#early;
     if (early.length > 0) this.#early = [];
@@ -76,7 +75,7 @@ export class ReadOnly {
     this.#needsRound = true;
   }
 
-  /** What the heartbeats of this moment carry; empty when no read waits. */
+  /** The context for the next heartbeats; empty if no read is pending. */
   heartbeatContext(): Uint8Array {
     this.#needsRound = false;
     if (this.#pending.length === 0) return EMPTY_BYTES;
@@ -105,7 +104,7 @@ export class ReadOnly {
     return reads;
   }
 
-  /** Forgets everything: leadership or term changed, whoever asked will notice and ask again. */
+  /** Drops all reads after a change of leader or term. Callers notice the change and retry. */
   reset(): void {
     this.#early = [];
     this.#pending = [];

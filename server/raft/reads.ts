@@ -1,11 +1,10 @@
-// Owns the leader's side of read-index requests: when they are asked about, and whom the answers go
-// to.
+// Handles read-index requests on the leader: queues them for confirmation and routes the responses.
 
 import type { RaftCore } from './core.ts';
 import type { ReadRequest } from './read-only.ts';
 import { MessageType } from './types.ts';
 
-/** Takes a read, from this node or passed on by a member. False when too many wait. */
+/** Accepts a local or forwarded read. Returns false if too many are pending. */
 export function takeRead(core: RaftCore, request: ReadRequest): boolean {
   if (core.readOnly.isFull) return false;
   if (!core.hasCommittedInTerm) {

@@ -1,12 +1,12 @@
-// Owns giving a member the leader's state although its log is complete: what it made of the log is
-// wrong. A follower takes no snapshot of what it has committed, so the leader lets it fall behind:
+// Sends the leader's state to a member whose log is complete but whose applied state is wrong. A
+// follower ignores a snapshot at or below its commit index, so the leader lets it fall behind:
 //
 //   1. nothing more is sent to the member, and an empty entry is appended that it does not have
 //   2. once that entry is applied here, a snapshot is newer than all the member was ever sent
-//   3. the member replaces log and state by it, as one that was away for long
+//   3. the member installs that snapshot, as it would after a long outage
 //
-// The cluster goes on without the member meanwhile. Where it cannot commit without it, the member
-// takes entries again after an election timeout, and keeps what it has.
+// Meanwhile the cluster runs without the member. If it cannot commit that way, replication resumes
+// after an election timeout and the member keeps its state.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
@@ -23,7 +23,7 @@ export function renewMember(core: RaftCore, id: MemberId): boolean {
   return true;
 }
 
-/** The member answered a heartbeat: it is there to take a snapshot. */
+/** Called on a heartbeat response, which shows that the member can receive a snapshot. */
 export function maybeSendRenewal(core: RaftCore, member: Progress): void {
   if (core.log.applied >= member.next) maybeSendSnapshot(core, member);
   else member.renewalWaits();

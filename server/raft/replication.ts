@@ -1,17 +1,16 @@
-// Owns a leader's sending: appends, snapshots and heartbeats, and moving the commit index. Appends
-// that are owed are sent once per Ready, so that everything proposed, acknowledged and committed in
-// one turn shares a message.
+// Sends a leader's appends, snapshots and heartbeats, and advances the commit index. Appends are
+// sent once per Ready, so everything proposed, acknowledged and committed in one turn shares a
+// message.
 //
-// The news of a commit may wait for the next entries to travel with. A client that writes one key
-// after the other would otherwise cost two messages, two answers and four wake-ups more per write,
-// for something its next write says anyway:
+// A new commit index may be piggybacked on the next entries. Otherwise each write of a sequential
+// client would cost two more messages, two responses and four wake-ups, for information that its
+// next write carries anyway:
 //
 //   held:     put 7 -> append 7, commit 6 -> ack 7 | put 8 -> append 8, commit 7 -> ack 8 | ...
 //   at once:  put 7 -> append 7, commit 6 -> ack 7 -> append nothing, commit 7 -> ack 7 | put 8 -> ...
 //
-// It does not wait where a request does, nor where it decides who the members are or who leads; the
-// owner of this node calls `noticeCommit` when nothing else was proposed for a moment. Heartbeats
-// carry it in any case.
+// The commit index is not delayed if a request is waiting for it or if it affects membership or
+// leadership. The node calls `noticeCommit` when proposals pause. Heartbeats always carry it.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
@@ -31,13 +30,13 @@ export function appendOwn(core: RaftCore, type: number, data: Uint8Array): void 
 }
 
 /**
- * Takes over a won election: an empty entry of the new term lets older entries commit (thesis
+ * Becomes leader and appends an empty entry, which lets entries of older terms commit (thesis
  * 3.6.2).
  */
 export function startLeading(core: RaftCore): void {
   core.becomeLeader();
   appendOwn(core, EntryType.normal, EMPTY_BYTES);
-  // Reads on every member wait for this entry, and what is before it may change the configuration.
+  // Reads on every member wait for this entry, and earlier entries may change the configuration.
   core.urgentTo = core.log.lastIndex;
 }
 
@@ -90,7 +89,7 @@ export function maybeSendAppend(core: RaftCore, member: Progress, evenEmpty: boo
  * instead.
  */
 export function maybeSendSnapshot(core: RaftCore, member: Progress): boolean {
-  // A member that does not answer would only tie up a snapshot; its heartbeat answer comes first.
+  // An unresponsive member would only tie up a snapshot, so wait for a heartbeat response.
   if (!member.recentActive) return false;
   const index = core.log.applied;
   const message = core.draft(MessageType.snap, member.id);
@@ -103,9 +102,7 @@ export function maybeSendSnapshot(core: RaftCore, member: Progress): boolean {
   return true;
 }
 
-/**
- * Sends what is owed to every member: new entries, or the commit index when that is all the news.
- */
+/** Sends each member its new entries, or just the commit index if there are none. */
 export function flushAppends(core: RaftCore): void {
   if (!core.owesAppends) return;
   const mayHold = core.config.savesMessages && !core.isNoticeDue && core.transferee === NO_MEMBER;
@@ -120,13 +117,13 @@ export function flushAppends(core: RaftCore): void {
       if (isHeld) core.holdsNotice = true;
       continue;
     }
-    // The rest follows the member's answers.
+    // The remaining entries are sent as the member responds.
     let count = 1;
     while (count < APPENDS_PER_READY_MAX && maybeSendAppend(core, member, false)) count++;
   }
 }
 
-/** Asks every member whether this is still the leader, for the reads that wait. */
+/** Sends heartbeats, which also confirm the leadership for pending reads. */
 export function broadcastHeartbeat(core: RaftCore): void {
   const context = core.readOnly.heartbeatContext();
   const committed = core.log.committed;
@@ -142,8 +139,8 @@ export function broadcastHeartbeat(core: RaftCore): void {
 }
 
 /**
- * Commits what a quorum holds, but only up to entries of this term (paper 5.4.2). True when it
- * moved.
+ * Commits up to the last current-term entry stored on a quorum (paper 5.4.2). Returns true if the
+ * index advanced.
  */
 export function maybeCommit(core: RaftCore): boolean {
   const index = core.members.committedIndex();
@@ -154,8 +151,8 @@ export function maybeCommit(core: RaftCore): boolean {
 }
 
 /**
- * Up to here all members that take the log entry by entry have it; cut off behind it, they would
- * need a snapshot.
+ * The lowest match index among members in state replicate. Compacting past it would force a
+ * snapshot.
  */
 export function streamedIndex(core: RaftCore): number {
   let index = core.log.lastIndex;

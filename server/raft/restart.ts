@@ -1,12 +1,12 @@
-// Owns turning what was read from disk into a state to start from, refusing what would lose
-// committed entries.
+// Derives the initial state from persisted state, and rejects any that would lose committed
+// entries.
 
 import { confStateProblem } from './conf-change.ts';
 import { InvalidRaftStateError } from './errors.ts';
 import type { MemoryLog } from './memory-log.ts';
 import { type ConfState, type HardState, NO_MEMBER } from './types.ts';
 
-/** What a member knows when it starts; the log itself comes beside it. */
+/** A member's state at startup. The log is passed separately. */
 export interface InitialState {
   readonly hardState: HardState;
   /** As of `applied`. */
@@ -33,12 +33,12 @@ export function recoverHardState(log: MemoryLog, initial: InitialState): HardSta
   }
   const problem = confStateProblem(initial.confState);
   if (problem !== undefined) throw new InvalidRaftStateError(`raft: configuration has ${problem}`);
-  // 1. The commit index is written without a sync. Whatever was applied or snapshotted was
-  // committed all the same.
+  // 1. The commit index is written without fsync, but applied or snapshotted entries are known to
+  //    be committed.
   const commit = Math.max(hardState.commit, baseIndex, applied);
-  // 2. A crash may fall between entries of a new term and the hard state after them. This member
-  // promised nothing in
-  //    that term yet, so it may enter it without a vote; campaigning in an older one would put falling terms into logs.
+  // 2. A crash may occur between writing a new term's entries and its hard state. This member has
+  //    promised nothing in that term, so it may enter it without a vote. Campaigning in an older
+  //    term would put decreasing terms into logs.
   const isBehind = hardState.term < log.lastTerm;
   return {
     term: isBehind ? log.lastTerm : hardState.term,

@@ -1,11 +1,10 @@
-// Owns the picture of a member's state that others may look at: health, metrics, status requests,
-// tests.
+// A read-only view of Raft's state for health checks, metrics, status requests and tests.
 
 import type { RaftCore } from './core.ts';
 import type { ProgressState } from './progress.ts';
 import type { MemberId, RaftRole } from './types.ts';
 
-/** What a leader knows of one member. */
+/** The leader's view of one member. */
 export interface MemberStatus {
   readonly id: MemberId;
   readonly match: number;

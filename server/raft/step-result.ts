@@ -1,26 +1,26 @@
-// Owns what `step` says about a message: taken, or ignored and why. Bad input from the network is
-// never an error here; the node counts and logs it.
+// The result of `step`: accepted, or ignored with a reason. Bad network input never throws; the
+// node counts and logs it.
 
 export type IgnoredReason =
-  /** A type that never travels, or that does not exist. */
+  /** A local-only or unknown type. */
   | 'badType'
-  /** Not for this member, or from nobody. */
+  /** Wrong recipient or invalid sender. */
   | 'badAddress'
-  /** Numbers, entries or snapshot that contradict themselves. */
+  /** Inconsistent numbers, entries or snapshot. */
   | 'malformed'
-  /** An answer from somebody outside of the configuration. */
+  /** A response from a sender outside the configuration. */
   | 'unknownMember'
-  /** Of an earlier term. */
+  /** From an earlier term. */
   | 'oldTerm'
-  /** A candidate while this member hears from a leader. */
+  /** A vote request while this member has a live leader. */
   | 'leaderAlive'
-  /** Nothing this role does with this type. */
+  /** The current role does not handle this type. */
   | 'notForThisRole'
-  /** A request that would be passed on, but there is no leader, or it cannot take it. */
+  /** A request for the leader, when there is none or it cannot accept the request. */
   | 'dropped'
-  /** The leader believes in entries that are not here: durable state was lost. */
+  /** The leader refers to entries that this log lacks: durable state was lost. */
   | 'beyondLog'
-  /** A snapshot that is not newer, or does not know this member. */
+  /** A snapshot that is stale or does not include this member. */
   | 'unusableSnapshot';
 
 export type StepResult =

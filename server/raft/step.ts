@@ -1,5 +1,5 @@
-// Owns the way of a message into the state: checks, then the term rules that are the same for every
-// role (paper 5.1), then the role's step.
+// Processes an incoming message: validation, then the term rules common to all roles (paper 5.1),
+// then the role's handler.
 
 import { equalBytes } from '../../lib/base/bytes.ts';
 import { stepCandidate } from './candidate.ts';
@@ -12,11 +12,10 @@ import { ignored, type StepResult, TAKEN } from './step-result.ts';
 import { type Message, MessageType, NO_MEMBER } from './types.ts';
 import { messageProblem } from './validate.ts';
 
-/** Takes a message from the network. */
 export function stepMessage(core: RaftCore, message: Message): StepResult {
   const problem = messageProblem(core, message);
   if (problem !== undefined) return ignored(problem);
-  // Term 0: a request on its way to the leader, of no term.
+  // Forwarded requests have term 0 and bypass the term rules.
   if (message.term !== 0) {
     if (message.term > core.term) {
       if (isHeldOff(core, message)) return holdOff(core, message);
@@ -45,8 +44,8 @@ function stepRole(core: RaftCore, message: Message): StepResult {
 }
 
 /**
- * A member that hears from its leader does not listen to candidates, unless that leader sent them
- * (thesis 4.2.3).
+ * A member with a live leader ignores vote requests, except in a leadership transfer (thesis
+ * 4.2.3).
  */
 function isHeldOff(core: RaftCore, message: Message): boolean {
   if (message.type !== MessageType.vote && message.type !== MessageType.preVote) return false;
@@ -65,10 +64,7 @@ function holdOff(core: RaftCore, message: Message): StepResult {
   return ignored('leaderAlive');
 }
 
-/**
- * A higher term makes a follower of anyone, except that pre-votes are only questions about a future
- * term.
- */
+/** Steps down on a higher term. Pre-votes are exempt because they only ask about a future term. */
 function adoptTerm(core: RaftCore, message: Message): void {
   if (message.type === MessageType.preVote) return;
   if (message.type === MessageType.preVoteResp && !message.reject) return;
@@ -85,15 +81,15 @@ function answerOldTerm(core: RaftCore, message: Message): StepResult {
     (checkQuorum || preVote) &&
     (message.type === MessageType.heartbeat || message.type === MessageType.app)
   ) {
-    // This member may be stuck at a higher term that nobody would hear of, because its candidacies
-    // are held off. An empty answer tells the old leader, and a new election takes this member back
-    // in.
+    // This member may be stuck at a higher term that the others never see, because they ignore its
+    // vote requests. An empty response informs the leader, and a new election lets this member
+    // rejoin.
     core.send(core.draft(MessageType.appResp, message.from));
     return TAKEN;
   }
   if (message.type === MessageType.preVote) {
-    // Silence could deadlock members of which one raised its term before pre-votes were switched
-    // on.
+    // Ignoring it could deadlock the cluster if a member raised its term before pre-vote was
+    // enabled.
     sendVoteAnswer(core, message, false);
     return TAKEN;
   }

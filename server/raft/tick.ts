@@ -1,4 +1,4 @@
-// Owns the passing of time: election timeouts, heartbeats, quorum checks and giving up a transfer.
+// Handles ticks: election timeouts, heartbeats, quorum checks and transfer timeouts.
 
 import type { RaftCore } from './core.ts';
 import { maybeCampaign, turnOf } from './election.ts';
@@ -6,7 +6,6 @@ import { GONE_RETRY_TICKS, GONE_TURN_TICKS } from './limits.ts';
 import { broadcastHeartbeat } from './replication.ts';
 import { NO_MEMBER } from './types.ts';
 
-/** One tick has passed. */
 export function tickCore(core: RaftCore): void {
   core.heldProposals.tick();
   if (core.role === 'leader') tickLeader(core);
@@ -25,7 +24,7 @@ function tickElection(core: RaftCore): void {
 
 function timeoutOf(core: RaftCore): number {
   if (!core.isLeaderGone) return core.electionTimeout;
-  // Voters that still wait for that leader (Go members do) ignore pre-votes: they are asked again.
+  // Retry, because voters still waiting for that leader (as Go members do) ignore pre-votes.
   if (core.role === 'preCandidate') return GONE_RETRY_TICKS;
   return core.config.electionTicks + 1 + GONE_TURN_TICKS * turnOf(core, core.id);
 }
@@ -34,7 +33,7 @@ function tickLeader(core: RaftCore): void {
   core.heartbeatElapsed++;
   core.electionElapsed++;
   const isRemoved = !core.members.isVoter(core.id);
-  // Until now they may have answered what was sent before the removal was committed.
+  // Responses so far may be to messages sent before the removal was committed.
   if (isRemoved && core.electionElapsed === core.config.electionTicks >> 1) {
     core.members.clearActive(core.id);
   }
@@ -44,7 +43,7 @@ function tickLeader(core: RaftCore): void {
     if (isRemoved) {
       if (hasHandedOver(core)) return;
     } else if (core.config.checkQuorum && !checkQuorum(core)) return;
-    // Clients have waited long enough: the successor did not take over, proposals are taken again.
+    // The transfer timed out. Accept proposals again.
     core.transferee = NO_MEMBER;
   }
   if (core.heartbeatElapsed >= core.config.heartbeatTicks) {
@@ -54,9 +53,9 @@ function tickLeader(core: RaftCore): void {
 }
 
 /**
- * Whoever has not answered for an election timeout gets no more entries on trust, but one message
- * until an answer comes: what it lacks would otherwise stay in the log for its sake, and in queues.
- * (etcd's transport reports most of them unreachable.)
+ * Moves members that were silent for an election timeout to state probe. Otherwise the entries they
+ * lack would be retained in the log and in queues. (etcd's transport reports most such members as
+ * unreachable.)
  */
 function probeSilentMembers(core: RaftCore): void {
   for (const member of core.members.all) {
@@ -68,9 +67,9 @@ function probeSilentMembers(core: RaftCore): void {
 }
 
 /**
- * A leader that was removed steps down when a quorum of those who stay answered of late: they know
- * by its heartbeats, and elect. While they do not answer it goes on: if it gave up, the last of two
- * members would wait for its vote for ever, which it must not give to a shorter log.
+ * A removed leader steps down once a quorum of the remaining voters has responded recently, and so
+ * has learned of the removal from heartbeats. If it stepped down earlier, the last of two members
+ * would wait forever for its vote, which it must not grant to a shorter log.
  */
 function hasHandedOver(core: RaftCore): boolean {
   if (!core.members.isQuorumActive()) return false;
@@ -79,8 +78,8 @@ function hasHandedOver(core: RaftCore): boolean {
 }
 
 /**
- * A leader that a quorum has not answered for an election timeout steps down; somebody else may
- * lead already.
+ * Steps down if no quorum responded within an election timeout, since another member may already be
+ * leader.
  */
 function checkQuorum(core: RaftCore): boolean {
   const isActive = core.members.isQuorumActive();

@@ -1,9 +1,8 @@
-// Owns the words of the consensus core: entries, hard state, messages, configuration and the
-// `Ready` value that tells the node what to persist, send and apply. Shapes and numbers are
-// etcd-io/raft's raftpb, so that lib/proto can carry them to disk and to peers without a mapping
-// in between.
+// Types of the consensus core: entries, hard state, messages, configuration and `Ready`. Shapes and
+// numbers match etcd-io/raft's raftpb, so lib/proto can encode them for disk and peers without
+// conversion.
 
-/** A member's id; uses all 64 bits. 0n means "nobody". */
+/** A member's id, using all 64 bits. 0n means no member. */
 export type MemberId = bigint;
 
 export const NO_MEMBER: MemberId = 0n;
@@ -22,10 +21,10 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** What a member must never forget: persisted before any message that depends on it is sent. */
+/** State that must be persisted before any message that depends on it is sent. */
 export interface HardState {
   readonly term: number;
-  /** Who got this member's vote in `term`. */
+  /** The candidate this member voted for in `term`. */
   readonly vote: MemberId;
   readonly commit: number;
 }
@@ -46,13 +45,13 @@ export interface SnapshotMetadata {
   readonly term: number;
 }
 
-/** State up to `metadata.index`; `data` means nothing to raft. */
+/** State up to `metadata.index`. `data` is opaque to Raft. */
 export interface Snapshot {
   readonly data: Uint8Array;
   readonly metadata: SnapshotMetadata;
 }
 
-/** raftpb.MessageType; the numbers are the wire's. */
+/** raftpb.MessageType, with its wire values. */
 export const MessageType = {
   hup: 0,
   beat: 1,
@@ -125,7 +124,7 @@ export interface ReadState {
   readonly context: Uint8Array;
 }
 
-/** Whether a read-index request was taken. */
+/** Whether a read-index request was accepted. */
 export type ReadIndexResult =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'dropped'; readonly reason: 'noLeader' | 'tooManyReads' };
@@ -163,7 +162,7 @@ export interface Ready {
   readonly mustSync: boolean;
 }
 
-/** Why a proposal was not taken. */
+/** Whether a proposal was accepted, and if not, why. */
 export type ProposeResult =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'dropped'; readonly reason: 'noLeader' | 'transferring' | 'uncommittedFull' };

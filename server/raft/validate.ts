@@ -1,5 +1,5 @@
-// Owns the check of messages from the network before they touch any state. Everything that the
-// steps rely on is established here, so that no message can break an invariant.
+// Validates network messages before they touch any state. It checks every precondition of the
+// handlers, so no message can break an invariant.
 
 import { at } from '../../lib/base/assert.ts';
 import { confStateProblem } from './conf-change.ts';
@@ -63,7 +63,7 @@ function requestProblem(message: Message): IgnoredReason | undefined {
   return undefined;
 }
 
-/** The joint form of configuration changes stops every etcd that meets it. */
+/** Excludes ConfChangeV2, which crashes any etcd that applies it. */
 function isLoggable(type: number): boolean {
   return type === EntryType.normal || type === EntryType.confChange;
 }
