@@ -1,6 +1,6 @@
-// Owns the memory of the key arena: blocks of bytes in large chunks, and their reuse. A block is
-// named by a 31-bit reference: chunk number (14 bits) and offset in 8-byte units (17 bits); 0 names
-// none. A freed block links to the next free one of its size class through its first four bytes.
+// Allocates and reuses the key arena's byte blocks within large chunks. A block has a 31-bit
+// reference: chunk number (14 bits) and offset in 8-byte units (17 bits); 0 is null. The first four
+// bytes of a freed block link to the next free block of its size class.
 
 import { assert } from '../../lib/base/assert.ts';
 import { ARENA_CHUNK_BYTES, ARENA_CHUNKS_MAX, ARENA_OWN_CHUNK_BYTES } from './limits.ts';
@@ -20,9 +20,9 @@ export class ArenaBlocks {
   readonly #chunks: Uint8Array[] = [];
   /** Heads of the free lists, by size class. */
   readonly #free: Uint32Array = new Uint32Array(CLASSES);
-  /** Chunk numbers whose own-chunk key is gone. */
+  /** Reusable numbers of dedicated chunks whose key was freed. */
   readonly #freeChunks: number[] = [];
-  /** The chunk that new blocks are cut from, and the first unit of it that is unused. */
+  /** The chunk that new blocks are allocated from, and its first unused unit. */
   #current = -1;
   #top = 0;
   #usedBytes = 0;
@@ -43,7 +43,7 @@ export class ArenaBlocks {
     return this.#chunks[ref >>> OFFSET_BITS] as Uint8Array;
   }
 
-  /** Gives back a block of the size it was allocated with. */
+  /** Frees a block. `sizeBytes` must be the size it was allocated with. */
   free(ref: number, sizeBytes: number): void {
     const units = (sizeBytes + 7) >>> UNIT_SHIFT;
     const number = ref >>> OFFSET_BITS;
@@ -60,7 +60,7 @@ export class ArenaBlocks {
     this.#pushFree(ref, reserved);
   }
 
-  /** A block of `sizeBytes`, 1 at least; its content is undefined. */
+  /** Allocates an uninitialized block of `sizeBytes` (at least 1). */
   allocate(sizeBytes: number): number {
     const units = (sizeBytes + 7) >>> UNIT_SHIFT;
     if (units << UNIT_SHIFT > ARENA_OWN_CHUNK_BYTES)
@@ -71,7 +71,7 @@ export class ArenaBlocks {
     if (free !== 0) return free;
     if (this.#current < 0 || this.#top + reserved > ARENA_CHUNK_BYTES >>> UNIT_SHIFT) {
       this.#current = this.#addChunk(ARENA_CHUNK_BYTES);
-      // Unit 0 of the first chunk stays unused: its reference is the one that names no key.
+      // Unit 0 of the first chunk stays unused because reference 0 is null.
       this.#top = this.#current === 0 ? 1 : 0;
     }
     const ref = (this.#current << OFFSET_BITS) | this.#top;
@@ -80,8 +80,7 @@ export class ArenaBlocks {
   }
 
   #allocateChunk(sizeBytes: number): number {
-    // One unit more than a regular chunk's size would make it look like a regular one, hence never
-    // that size.
+    // `free` recognizes a dedicated chunk by its size, so it must differ from the regular size.
     const size = sizeBytes === ARENA_CHUNK_BYTES ? sizeBytes + 8 : sizeBytes;
     this.#usedBytes += size;
     const number = this.#addChunk(size);

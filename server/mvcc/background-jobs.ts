@@ -1,8 +1,7 @@
-// Owns the two long walks over all records: compaction and HashKV. Both advance in slices that the
-// node schedules between other work; the store may be written to between two slices, because
-// neither looks at anything newer than its own revision. A compaction waits while a hash is being
-// computed, since it deletes what the hash reads. etcd: server/storage/mvcc/kvstore_compaction.go,
-// hash.go.
+// The two long scans over all records: compaction and HashKV. Both run in slices scheduled by the
+// node. Writes between slices are safe because neither reads past its own revision. A compaction
+// waits for running hashes, since it deletes records that they read. etcd:
+// server/storage/mvcc/kvstore_compaction.go, hash.go.
 
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
@@ -17,12 +16,12 @@ import { SweepRun } from './sweep-run.ts';
  */
 const ROWS_PER_RECORD = 4;
 
-/** What the jobs need of their store. */
+/** The store interface that jobs use. */
 export interface JobHost {
   readonly backend: Backend;
   readonly index: KeyIndex;
   readonly engines: WalkEngines;
-  /** Changes when the store is replaced: jobs of the old one are void. */
+  /** Changes when the store is replaced, which invalidates existing jobs. */
   readonly epoch: number;
   /** True when this compaction is the oldest one unfinished and no hash is being computed. */
   mayCompact(job: CompactionJob): boolean;
@@ -30,9 +29,7 @@ export interface JobHost {
   finishHash(job: HashKvJob): void;
 }
 
-/**
- * Visits rows until one is found that keeps a record: etcd treats an empty keep set in its own way.
- */
+/** Scans rows until one retains a record, because etcd treats an empty keep set specially. */
 class KeepProbe {
   readonly #index: KeyIndex;
   readonly #revision: number;
@@ -61,14 +58,14 @@ class KeepProbe {
 }
 
 /**
- * How a job visits the records: one by one on the event loop, or in a sweep of whole blocks, for
- * which its owner must be able to wait.
+ * How a job visits records: one by one on the event loop, or in an asynchronous sweep of whole
+ * blocks.
  */
 export type WalkEngine = 'records' | 'sweep';
 
 export type WalkEngines = Readonly<Record<'compaction' | 'hash', WalkEngine>>;
 
-/** A walk over the records, of which a sweep may do the first part, as a rule all. */
+/** A scan over the records. A sweep may handle the first part, and usually handles all of it. */
 export abstract class RecordWalk {
   readonly engine: WalkEngine;
   sweepRun: SweepRun | undefined = undefined;
@@ -80,7 +77,9 @@ export abstract class RecordWalk {
     this.engine = backend.openSweep === undefined ? 'records' : wanted;
   }
 
-  /** Not for an empty keep set, whose rules only the walk by records knows. */
+  /**
+   * Must not be used with an empty keep set; only the record-by-record scan implements that case.
+   */
   protected beginSweep(host: JobHost, hasher: KeyValueHasher, isCompaction: boolean): void {
     if (this.engine !== 'sweep') return;
     const { hash: crc, revision, compactRevision } = hasher.result();
@@ -102,11 +101,13 @@ export abstract class RecordWalk {
 
 type CompactionPhase = 'probe' | 'records' | 'rows' | 'done';
 
-/** One compaction. Void, and done, once the store was restored. */
+/** One compaction. Restoring the store invalidates it and marks it done. */
 export class CompactionJob extends RecordWalk {
   readonly revision: number;
   readonly previousRevision: number;
-  /** False when a former life deleted some of what it covers: its hash can then not be compared. */
+  /**
+   * False if some of its records were deleted before a restart, which makes its hash incomparable.
+   */
   readonly hashIsComplete: boolean;
   readonly #host: JobHost;
   readonly #epoch: number;
@@ -136,8 +137,8 @@ export class CompactionJob extends RecordWalk {
   }
 
   /**
-   * Handles up to `records` records; `batch` after so many, `waiting` when another job must finish
-   * first.
+   * Handles up to `records` records. Returns `batch` at that limit, or `waiting` if another job
+   * must finish first.
    */
   step(records: number): 'working' | 'batch' | 'waiting' | 'done' {
     if (this.done) return 'done';
@@ -190,7 +191,7 @@ export class CompactionJob extends RecordWalk {
   }
 }
 
-/** One HashKV. Its owner steps it to the end or cancels it: until then no compaction advances. */
+/** One HashKV. It blocks compactions until the caller steps it to the end or cancels it. */
 export class HashKvJob extends RecordWalk {
   readonly #host: JobHost;
   readonly #epoch: number;
@@ -225,7 +226,7 @@ export class HashKvJob extends RecordWalk {
     return this.#result;
   }
 
-  /** True when stepping changes nothing any more. */
+  /** True once finished, canceled or invalidated. */
   get done(): boolean {
     return this.#result !== undefined || this.#canceled || this.#host.epoch !== this.#epoch;
   }
@@ -245,7 +246,7 @@ export class HashKvJob extends RecordWalk {
     return this.done;
   }
 
-  /** Gives up, so that compactions may go on. */
+  /** Cancels the job, which unblocks compactions. */
   cancel(): void {
     this.sweepRun?.close();
     if (this.done) return;
@@ -271,9 +272,9 @@ export class HashKvJob extends RecordWalk {
   }
 
   /**
-   * False for a record that a scheduled compaction has yet to delete. It makes a difference when no
-   * record at all is in the keep set. etcd: hashes it then, so that a digest depends on how far the
-   * member has come with deleting.
+   * False for a record that a scheduled compaction has yet to delete. This matters only when the
+   * keep set is empty. etcd: hashes such records, so its digest depends on the compaction's
+   * progress.
    */
   #outlivesCompaction({ main, sub, value }: RevisionRecord, index: KeyIndex): boolean {
     if (!this.#probe.isEmpty) return true;

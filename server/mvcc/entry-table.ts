@@ -1,11 +1,9 @@
-// Owns the current state of every key in the index, one fixed-size row per key in chunked typed
-// arrays: growing adds a chunk and copies nothing. Row numbers ("ids") stay the same for the life
-// of a key; id 0 names no row.
+// The current state of every key in the index, as fixed-size rows in chunked typed arrays that grow
+// without copying. A key keeps its row number ("id") while it is indexed; id 0 is null.
 //
-// A row: main and sub of the last modification, create revision, version (0 when the last
-// modification deleted the key), the key's reference in the arena and the head of its older
-// revisions. All of it lies together: with millions of keys every other place that is looked at is
-// a cache miss.
+// A row holds the main and sub revision of the last modification, the create revision, the version
+// (0 for a deleted key), the key's arena reference and the head of its history. They are adjacent
+// because, with millions of keys, each separate location costs a cache miss.
 
 import { assert } from '../../lib/base/assert.ts';
 import { INDEX_ENTRIES_MAX } from './limits.ts';
@@ -46,7 +44,7 @@ export class EntryTable {
     return id;
   }
 
-  /** Forgets a row. Its key reference becomes 0, which is how walks recognise it. */
+  /** Frees a row. Scans recognize freed rows by a key reference of 0. */
   remove(id: number): void {
     this.#rows.set(id, KEY, 0);
     this.setHistory(id, this.#freeHead);

@@ -1,5 +1,5 @@
-// Owns the events of one work unit of the watch hub, a transaction or a catch-up slice, made from
-// stored records only when some watcher needs them, and shared by all watchers that see them alike.
+// The events of one transaction or catch-up slice. They are built lazily from stored records and
+// shared by watchers with the same options.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
@@ -7,7 +7,7 @@ import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
 import { WatchEvent } from './watch-types.ts';
 import { NO_DELETE, NO_PUT, WITH_PREV_KV } from './watcher.ts';
 
-/** What the hub reads from; the store. */
+/** The store interface that the hub reads from. */
 export interface WatchSource {
   readonly backend: Backend;
   readonly index: KeyIndex;
@@ -19,7 +19,7 @@ export interface WatchSource {
   valueAt(row: number, revision: number): Uint8Array | undefined;
 }
 
-/** The counters the hub moves; see MvccStats. */
+/** The counters that the hub updates; see MvccStats. */
 export interface WatchCounters {
   events: number;
   pendingEvents: number;
@@ -44,7 +44,6 @@ export class EventBatch {
     this.#source = source;
   }
 
-  /** Forgets all items. */
   clear(): void {
     if (this.#mains.length === 0) return;
     this.previousBytes = 0;
@@ -81,7 +80,7 @@ export class EventBatch {
     return this.#mains[item] as number;
   }
 
-  /** The event at a position; made once. */
+  /** The event at a position, cached after the first call. */
   event(item: number, withPrev: boolean): WatchEvent {
     const known = withPrev ? this.#withPrev[item] : this.#plain[item];
     if (known !== undefined) return known;
@@ -110,7 +109,7 @@ export class EventBatch {
   }
 }
 
-/** The events from `revision` on; the list itself, which others share, where that is all. */
+/** The events from `revision` on. Returns the shared list itself if all of them qualify. */
 export function eventsFrom(events: WatchEvent[], revision: number): WatchEvent[] {
   let first = 0;
   while (first < events.length && (events[first] as WatchEvent).modRevision < revision) first++;

@@ -1,6 +1,6 @@
-// Owns the events that wait for the end of a batch of applied entries. A response costs the server
-// far more than an event in it, so the many watchers of one range get one response for the batch
-// instead of one for each revision: the busier the member, the less an event costs.
+// Holds events until the end of a batch of applied entries. A response costs far more than an
+// event, so the watchers of a popular range get one response per batch instead of one per revision.
+// The cost per event thus falls as load rises.
 
 import { EventBatch, type WatchSource } from './event-batch.ts';
 import { HELD_EVENTS_BYTES_MAX } from './limits.ts';
@@ -44,7 +44,7 @@ export class HeldEvents {
     }
     const item = this.#lastItem;
     held.items.push(item);
-    // Made now: a compaction later in the batch would take the previous value away.
+    // Build the event now, because a compaction later in the batch could remove the previous value.
     const { kv, prevKv } = this.batch.event(item, held.needsPrevious);
     this.#sizeBytes += kv.length + (prevKv?.length ?? 0);
   }

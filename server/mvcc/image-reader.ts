@@ -1,5 +1,5 @@
-// Owns reading an image of the index (its form is in index-image.ts) and deciding whether it may be
-// used: it must be whole, of this store, and not be older than what was compacted.
+// Reads an index checkpoint (format: index-image.ts) and checks that it is complete, belongs to
+// this store and is not older than the compact revision.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
@@ -8,34 +8,34 @@ import { END_PIECE, HEAD_PIECE, ROWS_PIECE, recordChecksum } from './index-image
 import { KeyIndex } from './key-index.ts';
 import { INDEX_IMAGE_VERSION } from './limits.ts';
 
-/**
- * Gives the pieces back in their order. They are as they were written: who keeps them has seen to
- * that.
- */
+/** Returns the pieces in order. The source is responsible for verifying their integrity. */
 export interface ImageSource {
-  /** The next piece, valid until the next call; undefined where the image ends or is broken. */
+  /** The next piece, valid until the next call; undefined at the end or on corruption. */
   next(): Uint8Array | undefined;
 }
 
 export interface IndexImage {
   readonly index: KeyIndex;
-  /** The image knows all records up to this revision... */
+  /** The checkpoint includes all records up to this revision... */
   readonly begun: number;
   /** ...none after this one, and some in between. */
   readonly ended: number;
-  /** Of the first record of revision `ended`. */
+  /** Checksum of the first record of revision `ended`. */
   readonly checksum: number;
   /** Lease of every live key that has one, by index row. */
   readonly leases: Map<number, bigint>;
 }
 
-/** How far compaction has come, as the store's own marks say; -1 when it was never compacted. */
+/** The store's recorded compaction progress; -1 if it was never compacted. */
 export interface CompactMarks {
   readonly finished: number;
   readonly scheduled: number;
 }
 
-/** Reads an image, which needs no store; undefined when it is not whole, or of another form. */
+/**
+ * Reads a checkpoint without accessing the store. Returns undefined if it is incomplete or has
+ * another format.
+ */
 export function readImage(source: ImageSource): IndexImage | undefined {
   const head = new PieceReader(source.next());
   if (head.kind !== HEAD_PIECE || head.number() !== INDEX_IMAGE_VERSION) return undefined;
@@ -49,20 +49,20 @@ export function readImage(source: ImageSource): IndexImage | undefined {
   return { index, leases, begun, ended: piece.number(), checksum: piece.number() };
 }
 
-/** Brings an image to the state of compaction of a store; undefined when it is not one of it. */
+/** Compacts a checkpoint to match the store. Returns undefined if it is unusable for this store. */
 export function fitImage(
   image: IndexImage,
   backend: Backend,
   marks: CompactMarks,
 ): IndexImage | undefined {
-  // What compaction has deleted since might be missing in the image.
+  // A later compaction may have deleted records that the checkpoint never saw.
   if (Math.max(marks.finished, marks.scheduled) > image.begun) return undefined;
   if (recordChecksum(backend, image.ended) !== image.checksum) return undefined;
   compactRows(image.index, marks.finished);
   return image;
 }
 
-/** Drops what a compaction has dropped since, or while, the image was made. */
+/** Drops the records that were compacted during or after the checkpoint. */
 function compactRows(index: KeyIndex, revision: number): void {
   if (revision < 0) return;
   const end = index.endId;
@@ -77,7 +77,7 @@ class RowLoader {
   #row = 0;
 
   load(piece: PieceReader): void {
-    // A key with very many records goes on in the next piece.
+    // A key with many records continues in the next piece.
     for (let isFirst = true; !piece.isAtEnd; isFirst = false) this.#loadRow(piece, isFirst);
   }
 
@@ -110,7 +110,7 @@ class RowLoader {
       this.#key = larger.subarray(0, length);
     }
     piece.copy(this.#buffer, shared, own);
-    // Neighbours often are of one length: then the view need not be made again.
+    // Adjacent keys often have the same length, so the view can be reused.
     if (this.#key.length !== length) this.#key = this.#buffer.subarray(0, length);
     return this.#key;
   }

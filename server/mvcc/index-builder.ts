@@ -9,18 +9,18 @@ export class IndexBuilder {
   readonly index: KeyIndex;
   /** Lease of every live key that has one, by index row. */
   readonly leases: Map<number, bigint>;
-  /** The revision at which its image was begun; 0 without one. */
+  /** The index checkpoint's start revision, or 0. */
   readonly imageRevision: number;
-  /** Where the next record may be. */
+  /** The lowest possible position of the next record. */
   nextMain: number;
   nextSub = 0;
   revision: number;
   recordCount = 0;
   readonly #reader: KeyValueReader = new KeyValueReader();
-  /** The image may know records up to this revision. */
+  /** The checkpoint may include records up to this revision. */
   readonly #imageEnd: number;
 
-  /** With an image, only the records that came after its beginning are needed. */
+  /** With a checkpoint, only records after its start revision are needed. */
   constructor(image?: IndexImage) {
     this.index = image?.index ?? new KeyIndex();
     this.leases = image?.leases ?? new Map();
@@ -43,9 +43,9 @@ export class IndexBuilder {
       this.index.restoreTombstone(reader.key(), record.main, record.sub);
       if (this.leases.size > 0) this.leases.delete(this.index.find(reader.key()));
     } else {
-      // etcdutl snapshot restore --bump-revision leaves a record with no bytes at all. etcd holds
-      // it for a put of the empty key, which no request can name, and keeps it in every digest;
-      // version 0 would say it was deleted.
+      // etcdutl snapshot restore --bump-revision leaves an empty record. etcd treats it as a put of
+      // the empty key, which no request can address, and includes it in every digest. Version 0
+      // would mark it deleted.
       const version = Math.max(reader.version, 1);
       const row = this.index.restorePut(
         reader.key(),
@@ -59,7 +59,7 @@ export class IndexBuilder {
     }
   }
 
-  /** The walk that made the image came by the key after the record was written. */
+  /** True if the checkpoint's scan reached the key after this record was written. */
   #isInImage({ main, sub }: RevisionRecord): boolean {
     const row = this.index.find(this.#reader.key());
     return row !== 0 && this.index.isKnown(row, main, sub);

@@ -1,21 +1,20 @@
-// Owns the form in which the index is kept on disk, and making one while the store is used: a start
-// reads it and then only the records that are newer, instead of every record of every key. An image
-// is a copy of what the records say, no more: whoever cannot use one reads the records.
+// Defines the index checkpoint format and creates a checkpoint while the store is in use. Startup
+// loads it and then reads only newer records. It is derived data: without a usable checkpoint, all
+// records are read.
 //
-//   head   'H' | version of this form, revision at which the image was begun                  numbers are varints
+//   head   'H' | format version, start revision of the checkpoint                       numbers are varints
 //   rows   'R' | keys ascending: bytes shared with the key before, bytes of its own, those bytes, 2 * records + 1 if there
 //                is a lease | per record: main, sub, version (0 for a tombstone), main - create unless a tombstone | lease
 //   end    'E' | revision at which it was ended, checksum of the first record of that revision
 //
-// The store goes on while it is walked, so each key is as it was when the walk came by: at `begun` or later. Worked
-// example, begun at 100:
+// Writes continue during the scan, so each key is saved as the scan finds it, at `begun` or later.
+// Example, begun at 100:
 //   the walk passes "a" (50), then "a" is put at 101, then the walk takes "b" (60, 102) and ends at 103
-//   image: a 50, b 60 102      start: image, then the records from 101 on: a 101 is new, b 102 is known, a key put at 103 is new
-// Compaction only removes records that the image knows too, as long as it stays at or below `begun`; what the image still
-// has of them is dropped after reading. Past `begun` it removes deletions that the image does not know of, and keys
-// would rise from the dead: such an image is void. That the store has the record of the end, with
-// its very bytes, shows that the image is one of this store, and that this store did not lose what
-// the image knows (a loss of power may take it back).
+//   checkpoint: a 50, b 60 102      startup: checkpoint, then the records from 101 on: a 101 is new, b 102 is known, a key put at 103 is new
+// A compaction at or below `begun` removes only records that the checkpoint has seen, and these are
+// dropped after loading. A later compaction may remove tombstones that it lacks, which would
+// resurrect keys, so the checkpoint becomes invalid. A matching record at the end revision shows
+// that the checkpoint belongs to this store and that no power loss has rolled the store back.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
@@ -28,7 +27,7 @@ export const HEAD_PIECE = 0x48;
 export const ROWS_PIECE = 0x52;
 export const END_PIECE = 0x45;
 
-/** Two lengths and a count before the records of a row, a lease behind them. */
+/** Two lengths and a count before a row's records, and a lease after them. */
 const IMAGE_ROW_HEAD_BYTES = 5 + 5 + 5 + 8;
 
 /** Four numbers of eight bytes at most. */
@@ -40,7 +39,7 @@ const RECORD_NUMBERS = 4;
 /** The lease of a key, 0n for none. */
 export type LeaseOf = (key: Uint8Array) => bigint;
 
-/** What an image is made of; the store. */
+/** The store interface that a checkpoint reads from. */
 export interface ImageHost {
   readonly backend: Backend;
   readonly index: KeyIndex;
@@ -54,12 +53,9 @@ export interface ImageHost {
 
 type Phase = 'head' | 'rows' | 'end' | 'done' | 'void';
 
-/**
- * Makes one image piece by piece, each a slice of work. Between two pieces the store may be written
- * to.
- */
+/** Creates an index checkpoint, one piece per slice. The store may be written between pieces. */
 export class ImageJob {
-  /** The revision at which the image was begun: what is newer must be read from the records. */
+  /** The checkpoint's start revision. Newer changes must be read from the records. */
   readonly revision: number;
   readonly #host: ImageHost;
   readonly #epoch: number;
@@ -69,9 +65,9 @@ export class ImageJob {
   #phase: Phase = 'head';
   #bytes: Uint8Array = new Uint8Array(2 * IMAGE_PIECE_BYTES);
   #at = 0;
-  /** The key before in the piece. */
+  /** The previous key in the piece. */
   #key: Uint8Array = EMPTY_BYTES;
-  /** Where the walk goes on. */
+  /** The key at which the scan resumes. */
   #next: Uint8Array = EMPTY_BYTES;
   /**
    * A key with very many records is written in parts: the last record written of `next`, 0 for
@@ -93,8 +89,8 @@ export class ImageJob {
   }
 
   /**
-   * The next piece, valid until the next call; undefined behind the last one, and for an image that
-   * came to nothing.
+   * The next piece, valid until the next call; undefined at the end or if the checkpoint was
+   * invalidated.
    */
   next(): Uint8Array | undefined {
     this.#at = 0;
@@ -133,14 +129,14 @@ export class ImageJob {
     else this.#phase = this.#nextAfter > 0 ? 'void' : 'end';
   }
 
-  /** Writes the records of a row, or as many as are a slice's work. Returns how many. */
+  /** Writes a row's records, up to the slice limit, and returns their number. */
   #writeRow(index: KeyIndex, id: number): number {
     const key = index.keyView(id);
     const records = this.#records;
     const after = this.#nextAfter;
     const isAll = index.recordsFrom(id, after, this.#sliceRecords + 1, records);
-    // The part before must be what still is before this one: a compaction may have dropped more
-    // than that, also the key.
+    // This part must continue the previous one, but a compaction may have dropped records or the
+    // key itself.
     if (after > 0 && !(records[0] === after && equalBytes(key, this.#next))) this.#phase = 'void';
     const lease = isAll && index.isLive(id) ? this.#leaseOf(key) : 0n;
     const first = after > 0 ? RECORD_NUMBERS : 0;
@@ -185,7 +181,8 @@ export class ImageJob {
   #writeEnd(): void {
     const { backend, headRevision: revision } = this.#host;
     const checksum = recordChecksum(backend, revision);
-    // A store that never wrote, or got its revision from a compaction's mark.
+    // There is no record if the store was never written or took its revision from a compaction
+    // mark.
     this.#phase = checksum === undefined ? 'void' : 'done';
     this.#begin(END_PIECE);
     this.#number(revision);
@@ -211,8 +208,8 @@ export class ImageJob {
 }
 
 /**
- * Tells a store at a revision from one that has another history or none there; undefined when it
- * has no such record.
+ * A checksum that distinguishes stores with different histories at `revision`; undefined if there
+ * is no record.
  */
 export function recordChecksum(backend: Backend, revision: number): number | undefined {
   const [record] = backend.scanRevisions(revision, 0, revision, 1);

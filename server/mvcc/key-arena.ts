@@ -1,6 +1,6 @@
-// Owns the bytes of all keys in the index. A key is named by the reference of its block instead of
-// a JavaScript object: at a million keys objects would cost more than the keys. Neighbours mostly
-// begin alike, so a key may take its first bytes from a prefix that many share:
+// Stores the bytes of all indexed keys. A key is a block reference, because at a million keys
+// JavaScript objects would cost more than the keys themselves. Adjacent keys usually start alike,
+// so they may share a prefix:
 //
 //   short key   | length < 128 | bytes |
 //   long key    | 255 | length (4) | bytes |
@@ -14,7 +14,7 @@ import { ArenaBlocks, offsetOf, readWord, writeWord } from './arena-blocks.ts';
 import { ByteSlab } from './key-value.ts';
 import { PREFIX_BYTES_MAX, PREFIX_GAIN_BYTES_MIN, SUFFIX_BYTES_MAX } from './limits.ts';
 
-// First bytes.
+// Tags in a key's first byte.
 const SUFFIX = 128;
 const LONG = 255;
 
@@ -24,7 +24,7 @@ const PREFIX_HEAD_BYTES = 5;
 
 export class KeyArena {
   readonly #blocks: ArenaBlocks = new ArenaBlocks();
-  /** For views of keys with a prefix; not the common slab, where answers would keep them alive. */
+  /** For views of prefixed keys. On the shared slab, responses would keep them alive. */
   readonly #joined: ByteSlab = new ByteSlab();
   // The key that `#open` read last. Its byte i is in `#prefix` while i < `#shared`, and from there
   // at `#base + i` of its own chunk.
@@ -33,7 +33,7 @@ export class KeyArena {
   #prefix = 0;
   #base = 0;
 
-  /** Bytes of live blocks, with their heads and rounding. */
+  /** Bytes of live blocks, including headers and rounding. */
   get usedBytes(): number {
     return this.#blocks.usedBytes;
   }
@@ -57,8 +57,8 @@ export class KeyArena {
   }
 
   /**
-   * Stores a key without what it shares with the stored key `neighbour`, where that saves memory.
-   * Both are known to share their first `from` bytes.
+   * Stores a key, sharing a prefix with the stored key `neighbour` if that saves memory. Their
+   * first `from` bytes must be equal.
    */
   addBeside(key: Uint8Array, neighbour: number, from: number): number {
     const order = this.compareFrom(neighbour, key, from);
@@ -70,7 +70,7 @@ export class KeyArena {
     return this.#addSuffix(key, shared, isNew ? this.#addPrefix(key, shared) : this.#prefix);
   }
 
-  /** Forgets a key. The reference must not be used again. */
+  /** Frees a key. The reference must not be used again. */
   free(ref: number): void {
     this.#open(ref);
     this.#blocks.free(ref, this.#base + this.#length - offsetOf(ref));
@@ -116,7 +116,7 @@ export class KeyArena {
     return length < key.length ? -(end + 1) : end + 1;
   }
 
-  /** Reads the head of a key into the fields; returns its chunk. */
+  /** Loads a key's header into the fields and returns its chunk. */
   #open(ref: number): Uint8Array {
     const chunk = this.#blocks.chunkOf(ref);
     const at = offsetOf(ref);
@@ -167,7 +167,10 @@ export class KeyArena {
   }
 }
 
-/** Compares the bytes [from, to) of `key` with those behind `base`; answers as `compareFrom`. */
+/**
+ * Compares bytes [from, to) of `key` with those offset by `base`. The result is as for
+ * `compareFrom`.
+ */
 function compareSpan(
   chunk: Uint8Array,
   base: number,

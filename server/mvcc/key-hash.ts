@@ -1,16 +1,15 @@
-// Owns the short way from a key to its index row: a hash table, because a descent of the tree at a
-// million keys costs some ten cache misses and most reads and writes name one key that exists. The
-// tree stays the owner of order.
+// A hash table from key to index row. Most requests address one existing key, and a tree descent
+// costs about ten cache misses at a million keys. Ordering remains the tree's job.
 //
-// Extendible hashing: the high bits of a key's hash choose a segment through the directory, the low
-// bits a place in it; a segment that gets full is split in two, so the table never grows in one big
-// step. Example with 2 directory bits:
+// Extendible hashing: the high bits of a hash select a segment through the directory, and the low
+// bits a slot. A full segment is split in two, so the table grows incrementally. Example with 2
+// directory bits:
 //   directory 00 01 10 11 -> segments A A B C     A has depth 1, B and C depth 2
 //   A is full: it becomes A0 (hashes 00...) and A1 (hashes 01...); the directory does not grow
 //   B is full: the directory doubles to 3 bits, then B becomes B0 (100...) and B1 (101...)
-// Keys can be chosen so that all their hashes are equal; then the directory would grow without end.
-// At its greatest depth a full segment takes no more keys, and the tree finds those that were left
-// out. So it does with the keys of an image, which are added while the member already serves.
+// Keys crafted to collide would grow the directory without bound. At the maximum depth a full
+// segment therefore accepts no more keys, and lookups fall back to the tree. The same applies to
+// keys from an index checkpoint, which are added in the background after startup.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
@@ -21,16 +20,16 @@ const SEGMENT_PLACES = 1024;
 const PLACE_MASK = SEGMENT_PLACES - 1;
 
 /**
- * A segment is split when 13 of 16 places are taken: the search for a new key then passes 15 places
- * on average, two lines of the processor's cache. A key takes 10 bytes before a split and 20 after.
+ * A segment splits at a load of 13/16, where a miss probes 15 slots (two cache lines) on average. A
+ * key takes 10 bytes before a split and 20 after.
  */
 const SEGMENT_KEYS_MAX = (SEGMENT_PLACES * 13) / 16;
 
-/** What a segment held before it is split. */
+/** Scratch copy of the segment being split. */
 const splitPlaces = new Uint32Array(2 * SEGMENT_PLACES);
 
 class Segment {
-  /** Pairs of hash and row id; id 0 is an empty place. */
+  /** Pairs of hash and row id; id 0 marks an empty slot. */
   readonly places: Uint32Array = new Uint32Array(2 * SEGMENT_PLACES);
   /** Leading hash bits that all keys of the segment share. */
   depth: number;
@@ -47,7 +46,7 @@ export class KeyHash {
   #depth = 1;
   #directory: Segment[] = [new Segment(1), new Segment(1)];
   #leftOut = 0;
-  /** Hash of the key that `find` was asked for last. */
+  /** Hash of the key last passed to `find`. */
   #hash = 0;
 
   constructor(arena: KeyArena, entries: EntryTable) {
@@ -55,7 +54,7 @@ export class KeyHash {
     this.#entries = entries;
   }
 
-  /** True when every key is in the table, so that one not found does not exist. */
+  /** True if every key is in the table, so a miss is definitive. */
   get isComplete(): boolean {
     return this.#leftOut === 0;
   }
@@ -77,7 +76,7 @@ export class KeyHash {
     }
   }
 
-  /** Adds the row of the key that `find` has just not found. */
+  /** Adds the row for the key of the preceding unsuccessful `find`. */
   addLast(id: number): void {
     const hash = this.#hash;
     let segment = this.#directory[hash >>> (32 - this.#depth)] as Segment;
@@ -104,7 +103,6 @@ export class KeyHash {
     this.addLast(id);
   }
 
-  /** Forgets the row of `key`. */
   remove(key: Uint8Array, id: number): void {
     if (this.find(key) !== id) {
       assert(this.#leftOut > 0, 'a key is in the table or was left out');
@@ -116,7 +114,7 @@ export class KeyHash {
     let hole = this.#hash & PLACE_MASK;
     while (places[2 * hole + 1] !== id) hole = (hole + 1) & PLACE_MASK;
     segment.count--;
-    // Keys behind the hole that may stand there move up, so that no probe ends too early.
+    // Shift later keys into the hole where allowed, so that no probe ends early.
     let place = (hole + 1) & PLACE_MASK;
     while (places[2 * place + 1] !== 0) {
       const home = (places[2 * place] as number) & PLACE_MASK;
@@ -131,7 +129,10 @@ export class KeyHash {
     places[2 * hole + 1] = 0;
   }
 
-  /** The segment keeps the lower half: one thrown away would stay resident as free memory. */
+  /**
+   * Reuses the segment for the lower half, because a discarded segment would stay resident as free
+   * memory.
+   */
   #split(low: Segment, hash: number): void {
     if (low.depth === this.#depth) this.#doubleDirectory();
     const span = 1 << (this.#depth - low.depth);

@@ -1,6 +1,6 @@
-// Owns which keys exist at which revision: etcd's treeIndex and keyIndex
-// (server/storage/mvcc/index.go, key_index.go) in typed arrays. Values are not here: a row leads to
-// a {main, sub} under which the backend has the KeyValue.
+// Tracks which keys exist at which revision: etcd's treeIndex and keyIndex
+// (server/storage/mvcc/index.go, key_index.go) in typed arrays. It holds no values; a row gives the
+// {main, sub} under which the backend stores the KeyValue.
 //
 // Worked example, the life of key "a":
 //   put at 2, put at 3, delete at 5, put at 7
@@ -10,8 +10,9 @@
 //   compact(5): history 5 tombstone          etcd keeps a tombstone exactly at the compact revision
 //   compact(6): history empty                nothing before 7 is visible at 6 or later
 //   delete at 8, compact(8): row: tombstone at 8; compact(9): the row and the key are gone
-// etcd groups revisions into generations that a tombstone ends; here every record carries its
-// create revision and version, and a tombstone has version 0, which says the same.
+// etcd groups revisions into lifetimes ("generations") that end with a tombstone. Here the
+// equivalent is that every record carries its create revision and version, and a tombstone has
+// version 0.
 
 import { assert, broken } from '../../lib/base/assert.ts';
 import { EntryTable } from './entry-table.ts';
@@ -26,10 +27,10 @@ export class KeyIndex {
   readonly #history: RevisionHistory = new RevisionHistory();
   readonly #tree: KeyTree = new KeyTree(this.#arena, this.#entries);
   readonly #hash: KeyHash = new KeyHash(this.#arena, this.#entries);
-  /** The rows from 1 to this one came from an image and may be missing in the hash table. */
+  /** Rows 1 to this one came from an index checkpoint and may not be in the hash table yet. */
   #lastUnhashed = 0;
 
-  // What `at` found, or what `put` wrote.
+  // The result of the last `at` or `put`.
   main = 0;
   sub = 0;
   create = 0;
@@ -40,12 +41,12 @@ export class KeyIndex {
     return this.#tree.liveCount;
   }
 
-  /** Keys known, those included that are deleted but still in the history. */
+  /** All keys, including deleted ones that still have history. */
   get size(): number {
     return this.#tree.size;
   }
 
-  /** Older revisions held beside the current one of each key. */
+  /** The number of older revisions, excluding each key's current one. */
   get historyCount(): number {
     return this.#history.recordCount;
   }
@@ -86,9 +87,7 @@ export class KeyIndex {
     return this.#arena.copy(this.#entries.keyRef(id));
   }
 
-  /**
-   * Looks a row up at a revision: true when its key existed then, and the fields say how it was.
-   */
+  /** Returns true if the row's key existed at `revision`, and loads that state into the fields. */
   at(id: number, revision: number): boolean {
     const main = this.#entries.main(id);
     if (main <= revision) {
@@ -128,7 +127,7 @@ export class KeyIndex {
     return this.version !== 0;
   }
 
-  /** Records a put; the fields say the create revision and version it got. Returns the row. */
+  /** Records a put and returns the row. The fields receive its create revision and version. */
   put(key: Uint8Array, main: number, sub: number): number {
     const id = this.find(key);
     if (id === 0) return this.#insert(key, main, sub, main, 1);
@@ -149,8 +148,8 @@ export class KeyIndex {
   }
 
   /**
-   * Records a stored deletion at restore. One without a put before it is what a compaction at it
-   * left: kept.
+   * Records a stored tombstone during restore. A tombstone without a preceding put, left by a
+   * compaction at its revision, is kept.
    */
   restoreTombstone(key: Uint8Array, main: number, sub: number): void {
     const id = this.find(key);
@@ -165,9 +164,9 @@ export class KeyIndex {
   }
 
   /**
-   * Adds the next key of an image to an index that was empty. The keys come in order, and this one
-   * begins with `shared` bytes of the one before. Returns the row, which needs `appendRecord`. By
-   * key it is found only after `endAppend`.
+   * Appends the next key of a checkpoint to an initially empty index. Keys must ascend; `shared` is
+   * the length of the prefix shared with the previous key. Returns the row for `appendRecord`.
+   * Lookups by key work only after `endAppend`.
    */
   appendKey(key: Uint8Array, shared: number): number {
     const entries = this.#entries;
@@ -183,7 +182,7 @@ export class KeyIndex {
     this.#entries.set(id, main, sub, create, version);
   }
 
-  /** Makes the appended keys known. Finding one takes longer until `hashAppended` has come to it. */
+  /** Makes the appended keys searchable. Lookups are slower until `hashAppended` reaches them. */
   endAppend(): void {
     const count = this.#entries.endId - 1;
     this.#tree.fill(count);
@@ -234,8 +233,8 @@ export class KeyIndex {
   }
 
   /**
-   * Puts the walk at the first key from `key` on that exists now: `countLive` said that there is
-   * one.
+   * Starts the walk at the first live key >= `key`. The caller has checked with `countLive` that
+   * one exists.
    */
   walkLive(key: Uint8Array): void {
     this.#tree.walkLive(key);
@@ -252,10 +251,9 @@ export class KeyIndex {
   }
 
   /**
-   * True when the record {main, sub} of the row is what a compaction at `revision` keeps of all
-   * records up to it: the newest of them, unless that is a tombstone. `tombstoneAt` keeps a
-   * tombstone whose main is `revision` itself: the compaction does, HashKV does not. etcd:
-   * key_index.go compact and keep.
+   * True if a compaction at `revision` retains record {main, sub}: it is the row's newest up to
+   * that revision and not a tombstone. `tombstoneAt` also retains a tombstone exactly at
+   * `revision`, as compaction does and HashKV does not. etcd: key_index.go compact and keep.
    */
   isKept(id: number, main: number, sub: number, revision: number, tombstoneAt: boolean): boolean {
     if (!this.#newestAt(id, revision)) return false;
@@ -263,16 +261,15 @@ export class KeyIndex {
     return this.version !== 0 || (tombstoneAt && main === revision);
   }
 
-  /** True when the row keeps any record up to `revision`, which the fields name; see isKept. */
+  /**
+   * True if the row retains a record up to `revision`, which is loaded into the fields; see isKept.
+   */
   keepsAny(id: number, revision: number, tombstoneAt: boolean): boolean {
     if (!this.#newestAt(id, revision)) return false;
     return this.version !== 0 || (tombstoneAt && this.main === revision);
   }
 
-  /**
-   * Forgets what a compaction at `revision` drops of a row, and the row itself when nothing is
-   * left.
-   */
+  /** Compacts a row at `revision`, and removes it if no record remains. */
   compactRow(id: number, revision: number): void {
     const main = this.#entries.main(id);
     const head = this.#entries.history(id);
@@ -337,7 +334,7 @@ export class KeyIndex {
     return true;
   }
 
-  /** Adds the key that `find` has just not found. */
+  /** Inserts the key of the preceding unsuccessful `find`. */
   #insert(key: Uint8Array, main: number, sub: number, create: number, version: number): number {
     const tree = this.#tree;
     tree.findNear(key);

@@ -1,9 +1,7 @@
-// Owns the order of keys: a B+tree of entry ids with counts of live keys in every inner node, so
-// that "how many keys in this range" costs one descent. The keys themselves are in the arena; the
-// tree compares through references.
+// Orders the keys: a B+tree of entry ids whose inner nodes count live keys, so counting a range
+// needs only a descent. Keys are stored in the arena and compared through their references.
 //
-// Worked example with three slots per leaf (64 in truth); (x) marks a deleted key that history
-// still needs:
+// Example with three slots per leaf (really 64); (x) marks a deleted key that still has history:
 //
 //          [ sep "g" ; live 2, 3 ]
 //          /                     \
@@ -52,14 +50,15 @@ export class KeyTree {
   #size = 0;
   #live = 0;
   #version = 0;
-  // The way to the last key sought: nodes and slots from the root down; level #height is the leaf.
+  // The path to the last key searched: nodes and slots from the root down. Level #height is the
+  // leaf.
   readonly #pathNode: Uint32Array = new Uint32Array(TREE_HEIGHT_MAX);
   readonly #pathSlot: Int32Array = new Int32Array(TREE_HEIGHT_MAX);
-  // Where the walk ends: a leaf (0 for no bound) and the slot that no longer belongs to it.
+  // The exclusive end of the walk: a leaf (0 for no bound) and a slot.
   #endLeaf = 0;
   #endSlot = 0;
-  // The separator that ends the path's leaf: 0 when nothing does, NO_FINGER when the path is not
-  // one of `findNear`.
+  // The upper separator of the path's leaf: 0 if none, NO_FINGER if `findNear` did not set the
+  // path.
   #upper: number = NO_FINGER;
 
   constructor(arena: KeyArena, entries: EntryTable) {
@@ -68,7 +67,7 @@ export class KeyTree {
     this.#root = this.#leaves.add();
   }
 
-  /** Keys in the tree, deleted ones that history still needs included. */
+  /** All keys, including deleted ones that still have history. */
   get size(): number {
     return this.#size;
   }
@@ -89,8 +88,8 @@ export class KeyTree {
   }
 
   /**
-   * The same for a key that is to be added, which often belongs beside the one added before: then
-   * that one's leaf is searched without a descent.
+   * Like `find`, for a key about to be inserted. It often belongs next to the previous insert,
+   * whose leaf is then searched without a descent.
    */
   findNear(key: Uint8Array): number {
     if (this.#isBehindLast(key)) return 0;
@@ -103,14 +102,14 @@ export class KeyTree {
   }
 
   /**
-   * Fills the empty tree with the rows from 1 to `lastId`, whose keys ascend. The way down and its
-   * counts are touched once for each leaf.
+   * Fills the empty tree with rows 1 to `lastId`, whose keys ascend. The path and its counts are
+   * updated once per leaf.
    */
   fill(lastId: number): void {
     assert(this.#size === 0, 'only an empty tree is filled');
     for (let id = 1; id <= lastId; id += FANOUT) {
       this.#findEnd();
-      // This makes the next leaf.
+      // This creates the next leaf.
       this.insertAtPath(id);
       this.#findEnd();
       this.#fillLeaf(id, Math.min(FANOUT, lastId - id + 1));
@@ -186,7 +185,7 @@ export class KeyTree {
     return rank;
   }
 
-  /** Adds a live key that `find` has just not found: the path is where it belongs. */
+  /** Inserts a live key at the path left by an unsuccessful `find`. */
   insertAtPath(id: number): void {
     const level = this.#height;
     const leaf = this.#pathNode[level] as number;
@@ -237,7 +236,7 @@ export class KeyTree {
     return seen.keys;
   }
 
-  /** Puts the path behind the last key. */
+  /** Moves the path past the last key. */
   #findEnd(): void {
     this.#upper = NO_FINGER;
     this.#pathNode[0] = this.#root;
@@ -248,7 +247,10 @@ export class KeyTree {
     this.#pathSlot[this.#height] = this.#leaves.count(this.#pathNode[this.#height] as number);
   }
 
-  /** Gives the path's leaf `count` rows from `firstId` on; it has the first, counted as live. */
+  /**
+   * Fills the path's leaf with `count` rows from `firstId` on. The first is already present and
+   * counted as live.
+   */
   #fillLeaf(firstId: number, count: number): void {
     const leaf = this.#pathNode[this.#height] as number;
     const words = this.#leaves.words(leaf);
@@ -303,10 +305,7 @@ export class KeyTree {
     return true;
   }
 
-  /**
-   * True when the path is of `findNear` and `key` belongs into its leaf, not before that one's
-   * first key.
-   */
+  /** True if `findNear` set the path and `key` belongs in its leaf, at or after the first key. */
   #isInFinger(key: Uint8Array): boolean {
     if (this.#upper === NO_FINGER) return false;
     const leaf = this.#pathNode[this.#height] as number;
@@ -318,7 +317,7 @@ export class KeyTree {
     return this.#upper === 0 || this.#arena.compareFrom(this.#upper, key, 0) > 0;
   }
 
-  /** The separator behind the path's leaf; 0 when it is the last. */
+  /** The separator after the path's leaf; 0 for the last leaf. */
   #upperSeparator(): number {
     for (let level = this.#height - 1; level >= 0; level--) {
       const node = this.#pathNode[level] as number;
@@ -387,9 +386,9 @@ export class KeyTree {
   }
 
   /**
-   * When the path is behind its leaf's last slot, moves it to the next leaf's first. False at the
-   * end of the walk, which may be behind a leaf's last slot and is therefore looked for before and
-   * after that move.
+   * Moves to the next leaf if the path is past its leaf's last slot. Returns false at the end of
+   * the walk. The end may itself be past a last slot, so it is checked both before and after the
+   * move.
    */
   #settle(): boolean {
     const leafLevel = this.#height;
@@ -403,8 +402,8 @@ export class KeyTree {
   }
 
   /**
-   * Moves the path to the first live slot at or behind it. A million deleted keys cost no more than
-   * the nodes above them.
+   * Moves to the first live slot at or after the path. Subtrees of deleted keys are skipped by
+   * their counts.
    */
   #settleLive(): void {
     const leafLevel = this.#height;
@@ -439,8 +438,8 @@ export class KeyTree {
   }
 
   /**
-   * Puts the path's slot of an inner node at the first child from `slot` on, with a live key if
-   * need be; false without one.
+   * Selects the first child from `slot` on, which must contain a live key if `isLive`. Returns
+   * false if there is none.
    */
   #nextChild(level: number, slot: number, isLive: boolean): boolean {
     const node = this.#pathNode[level] as number;
@@ -571,7 +570,7 @@ export class KeyTree {
     this.#height++;
   }
 
-  /** A leaf with few slots: joins a neighbour under the same parent, or goes when it is empty. */
+  /** Merges an underfull leaf with a sibling, or removes it if empty. */
   #shrinkLeaf(leaf: number): void {
     const level = this.#height - 1;
     const parent = this.#pathNode[level] as number;
@@ -604,9 +603,8 @@ export class KeyTree {
   }
 
   /**
-   * Takes a child that is freed already out of the path's node at `level`, then shrinks that node.
-   * The child that becomes the first one needs no separator any more: its node's place in the
-   * parent covers it.
+   * Removes an already freed child from the path's node at `level`, then shrinks that node. A new
+   * first child needs no separator, because the parent's separator bounds it.
    */
   #removeChild(level: number, slot: number, separatorMoved: boolean): void {
     const node = this.#pathNode[level] as number;
@@ -634,7 +632,7 @@ export class KeyTree {
     }
   }
 
-  /** An inner node with few children: joins a neighbour, or goes when it is empty. */
+  /** Merges an underfull inner node with a sibling, or removes it if empty. */
   #shrinkInner(level: number): void {
     const node = this.#pathNode[level] as number;
     const parent = this.#pathNode[level - 1] as number;

@@ -1,6 +1,6 @@
-// Owns the bytes of mvccpb.KeyValue as they are stored, hashed and sent: key=1, create_revision=2,
-// mod_revision=3, version=4, value=5, lease=6, in this order, zero and empty fields left out. These
-// bytes enter HashKV, so every member must produce the same ones. etcd: api/mvccpb/kv.proto.
+// Encodes and decodes mvccpb.KeyValue as it is stored, hashed and sent: key=1, create_revision=2,
+// mod_revision=3, version=4, value=5, lease=6, in this order, omitting zero and empty fields.
+// HashKV covers these bytes, so they must be identical on every member. etcd: api/mvccpb/kv.proto.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { VALUE_SLAB_BYTES, VALUE_SLAB_ITEM_BYTES_MAX } from './limits.ts';
@@ -18,10 +18,7 @@ const LOW_32 = 0xffff_ffffn;
 /** Below this many bytes a loop copies faster than TypedArray.set. */
 const LOOP_COPY_BYTES = 32;
 
-/**
- * A stored record whose bytes are not a KeyValue: the disk or another member gave us something
- * broken.
- */
+/** A record from disk or another member is not a valid KeyValue. */
 export class CorruptRecordError extends Error {
   override readonly name: string = 'CorruptRecordError';
 }
@@ -102,8 +99,8 @@ export class KeyValueWriter {
 }
 
 /**
- * Reads KeyValues. One reader is used again and again: `read` points it at some bytes and finds the
- * fields, in any order and with unknown ones skipped, as any protobuf reader must.
+ * A reusable KeyValue reader. As protobuf requires, `read` accepts fields in any order and skips
+ * unknown ones.
  */
 export class KeyValueReader {
   #bytes: Uint8Array = EMPTY_BYTES;
@@ -274,7 +271,7 @@ function varintSize(value: number): number {
   return size;
 }
 
-/** Writes a safe integer >= 0; returns where the next byte goes. */
+/** Writes a safe integer >= 0 and returns the next offset. */
 export function writeVarint(bytes: Uint8Array, start: number, value: number): number {
   let at = start;
   let rest = value;

@@ -1,6 +1,6 @@
-// Owns the digest that members compare: CRC-32C over the bucket name and every record that a member
-// with the same history must also hold, whatever each of them has deleted already. etcd:
-// server/storage/mvcc/hash.go kvHasher.
+// The digest that members compare: CRC-32C over the bucket name and every record that members with
+// the same history must share, regardless of compaction progress. etcd: server/storage/mvcc/hash.go
+// kvHasher.
 
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
@@ -74,7 +74,7 @@ export class KeyValueHasher {
 export class CompactionHashes {
   #hashes: KeyValueHash[] = [];
 
-  /** Keeps the ones of the highest revisions. */
+  /** Retains only the digests of the highest revisions. */
   add(hash: KeyValueHash): void {
     this.#hashes.push(hash);
     this.#hashes.sort((a, b) => a.revision - b.revision);

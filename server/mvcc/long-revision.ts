@@ -1,6 +1,6 @@
-// Owns the events of a revision that has more records than a catch-up slice reads. They go into one
-// response all the same, so each slice appends its part to the lists that will be sent, and the
-// last slice has no more to do than any other.
+// Collects the events of a revision that spans several catch-up slices. They must be sent in one
+// response, so each slice appends to the final lists and the last slice costs no more than the
+// others.
 
 import type { EventBatch } from './event-batch.ts';
 import type { WatchEvent } from './watch-types.ts';
@@ -19,7 +19,7 @@ export class LongRevision {
   /** Where the next slice begins. */
   nextSub = 0;
   readonly #listBytes: Map<WatchEvent[], number> = new Map();
-  /** At most so much is in the lists, which share events. */
+  /** An upper bound on the size of the lists, which share events. */
   #sizeBytes = 0;
 
   constructor(main: number, members: Map<RangePlace, Watcher[]>) {
@@ -51,8 +51,8 @@ export class LongRevision {
   }
 
   /**
-   * Drops the largest lists until the rest fit. Returns the watchers whose list is too large by
-   * itself; the others that lose theirs get a later turn.
+   * Drops the largest lists until the rest fit. Returns the watchers whose list alone is too large;
+   * the other affected watchers are served later.
    */
   shed(bytesMax: number): Watcher[] {
     if (this.#sizeBytes <= bytesMax) return [];

@@ -1,5 +1,5 @@
-// Owns the counters of the store and the watch hub: plain numbers that cost an addition; the
-// metrics layer reads them and gives them etcd's names.
+// Counters of the store and the watch hub. They are plain numbers for speed; the metrics layer
+// exports them under etcd's names.
 
 export class MvccStats {
   /** Keys put, deleted, and reads done, the ones inside transactions included. */
@@ -17,7 +17,7 @@ export class MvccStats {
   events = 0;
   watchStreams = 0;
   watchers = 0;
-  /** Watchers that are not in step with the store. */
+  /** Unsynced watchers. */
   slowWatchers = 0;
   /**
    * Events handed to sinks and not yet taken from them by the rpc layer, which counts them down.

@@ -1,6 +1,6 @@
-// Owns the memory of the index's numbers: rows of whole numbers up to 2^53, four bytes each while
-// they are below 2^32. Rows lie in chunks, so growing copies nothing; a chunk gets a second array
-// for the upper halves when the first of its numbers needs one.
+// A table of integers up to 2^53 for the index, using four bytes each below 2^32. Rows are stored
+// in chunks, so growing copies nothing. A chunk allocates a second array for the upper halves when
+// first needed.
 
 const CHUNK_SHIFT = 13;
 const CHUNK_ROWS = 1 << CHUNK_SHIFT;
@@ -39,7 +39,7 @@ export class NumberTable {
     if (value >= TWO_32 || this.#isWide) this.#setHigh(row >>> CHUNK_SHIFT, at, value);
   }
 
-  /** Sets the first four columns of a row, as `set` does, with one look for its chunk. */
+  /** Sets a row's first four columns with a single chunk lookup. */
   setFour(row: number, first: number, second: number, third: number, fourth: number): void {
     const lows = this.#lows[row >>> CHUNK_SHIFT] as Uint32Array;
     const at = (row & CHUNK_MASK) * this.#columns;

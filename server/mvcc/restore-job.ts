@@ -1,5 +1,5 @@
-// Owns rebuilding the index from the stored records, in slices, at start and after a snapshot was
-// received. Also reads how far compaction came. etcd: server/storage/mvcc/kvstore.go restore.
+// Rebuilds the index from stored records in slices, at startup and after receiving a snapshot. Also
+// reads the compaction marks. etcd: server/storage/mvcc/kvstore.go restore.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
@@ -15,12 +15,11 @@ export const SCHEDULED_COMPACT_KEY: Uint8Array = utf8Bytes('scheduledCompactRev'
 export const FINISHED_COMPACT_KEY: Uint8Array = utf8Bytes('finishedCompactRev');
 
 /**
- * Told every live key that has a lease, once, at the end of a restore. The key is the callee's to
- * keep.
+ * Called at the end of a restore, once for each live key with a lease. The callee may retain the
+ * key.
  */
 export type LeaseFound = (key: Uint8Array, lease: bigint) => void;
 
-/** What a restore found. */
 export interface Restored {
   readonly revision: number;
   /** -1 when the store was never compacted. */
@@ -72,7 +71,7 @@ export class RestoreJob {
     return this.#builder.index;
   }
 
-  /** The revision at which the image it began with was begun; 0 without one. */
+  /** The start revision of the index checkpoint used, or 0. */
   get imageRevision(): number {
     return this.#builder.imageRevision;
   }

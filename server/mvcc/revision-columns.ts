@@ -1,5 +1,5 @@
-// Owns the rows that a select found, as columns that are used again for the next select: enough to
-// filter, sort and count without reading a value.
+// The rows found by a select, in reusable columns. They suffice to filter, sort and count without
+// reading values.
 
 const ROWS_FIRST = 16;
 
@@ -67,7 +67,7 @@ export class RevisionColumns {
     this.version[to] = this.version[from] as number;
   }
 
-  /** Becomes the listed rows of another select, in that order. */
+  /** Replaces the contents with the listed rows of another select, in that order. */
   gather(source: RevisionColumns, rows: ArrayLike<number>): void {
     this.reset();
     this.storeRevision = source.storeRevision;

@@ -1,6 +1,5 @@
-// Owns the older revisions of all keys: per key a chain of blocks of records in ascending order,
-// the newest block first. The current revision of a key is not here but in its row of the entry
-// table, so a key written once has no block at all.
+// Stores the older revisions of each key as a chain of blocks, newest block first, with ascending
+// records in each. The current revision is in the entry table, so a key written once has no block.
 //
 // Worked example, blocks written [older | records]. Key "foo" was put at 2, 5, 6, deleted at 8, put at 9:
 //   row: main 9, version 1                 history: [none | 2 v1, 5 v2, 6 v3, 8 tombstone]
@@ -8,9 +7,9 @@
 // replaced by one twice as large; a full block of 128 cells stays and a new small one is put in
 // front of it:
 //   history: [B1 | 300 v1, 301 v2] -> B1: [none | 127 records]
-// Finding a revision walks blocks by their first record and searches inside one block: a key with
-// 100,000 retained revisions takes some 800 steps at worst. Compaction cuts the chain behind the
-// block it ends in.
+// A lookup follows the chain by each block's first record, then searches one block: at worst about
+// 800 steps for 100,000 retained revisions. Compaction truncates the chain at the block that holds
+// the compact revision.
 
 import { assert } from '../../lib/base/assert.ts';
 import { NumberTable } from './number-table.ts';
@@ -44,7 +43,7 @@ export class RevisionHistory {
   foundCreate = 0;
   foundVersion = 0;
 
-  /** Records held, all keys together. */
+  /** Total records across all keys. */
   get recordCount(): number {
     return this.#recordCount;
   }
@@ -102,7 +101,7 @@ export class RevisionHistory {
     return head;
   }
 
-  /** Forgets a whole chain. */
+  /** Frees a whole chain. */
   free(head: number): void {
     const cells = this.#cells;
     let block = head;
@@ -152,7 +151,7 @@ export class RevisionHistory {
     return low;
   }
 
-  /** A block in the place of `head` with room for one more record. */
+  /** Returns a head block with space for one more record. */
   #writable(head: number): number {
     if (head === 0) return this.#newBlock(1, 0);
     const cells = this.#cells;

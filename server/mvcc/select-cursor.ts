@@ -1,17 +1,17 @@
-// Owns one read of the index: which keys of a range exist at a revision, up to a limit. A big range
-// is read in slices: between two slices the store may change, so a cursor keeps its revision and
-// the key it got to, and asks the history for keys that were changed since.
+// One read of the index: the keys of a range that exist at a revision, up to a limit. Large ranges
+// are read in slices, between which the store may change. The cursor therefore keeps its revision
+// and position, and consults the history for changed keys.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { KeyIndex } from './key-index.ts';
 import type { RevisionColumns } from './revision-columns.ts';
 
-/** What a select asks for; one object may be used again and again. */
+/** Options of a select. The object may be reused. */
 export interface SelectOptions {
   /** The revision to read; 0 or less for the current one. */
   revision: number;
-  /** Rows wanted at most; 0 for all. */
+  /** Maximum rows; 0 for all. */
   limit: number;
   /** True to fill only `total`. */
   countOnly: boolean;
@@ -19,7 +19,7 @@ export interface SelectOptions {
   withTotal: boolean;
 }
 
-/** What a cursor reads from; the store. */
+/** The store interface that a cursor reads from. */
 export interface SelectSource {
   readonly index: KeyIndex;
   readonly compactRevision: number;
@@ -34,7 +34,7 @@ export interface SelectSource {
   readonly headRevision: number;
 }
 
-/** Of the changes of a transaction: all. */
+/** Selects all changes of a transaction. */
 export const ALL_CHANGES: number = Number.POSITIVE_INFINITY;
 
 export class SelectCursor {
@@ -49,11 +49,11 @@ export class SelectCursor {
   #withTotal = false;
   /** True while `total` must be counted key by key. */
   #counting = false;
-  /** While the index is at the revision: keys of the range that are still to come. */
+  /** Keys left in the range; valid while the index is at the read revision. */
   #remaining = 0;
-  /** So many changes of the revision's transaction are seen. */
+  /** The number of visible changes in the revision's transaction. */
   #changes = ALL_CHANGES;
-  /** Compacted beyond this revision, the read cannot go on. */
+  /** The read fails if the store is compacted past this revision. */
   #floor = 0;
   #done = true;
 
@@ -96,8 +96,8 @@ export class SelectCursor {
   }
 
   /**
-   * Makes the read of a range that was just started one of what a transaction saw after so many
-   * changes of its own; it counted `total` keys then.
+   * Restricts a newly started range read to a transaction's view after its first `changes` changes,
+   * when the range had `total` keys.
    */
   startWithin(changes: number, total: number): void {
     this.#changes = changes;
@@ -109,8 +109,8 @@ export class SelectCursor {
   }
 
   /**
-   * Visits up to `maxKeys` keys; true when the read is complete. Throws compacted when history was
-   * cut meanwhile.
+   * Visits up to `maxKeys` keys and returns true when done. Throws compacted if the revision has
+   * since been compacted.
    */
   step(maxKeys: number): boolean {
     if (this.#done) return true;
@@ -134,8 +134,7 @@ export class SelectCursor {
   }
 
   /**
-   * The tree's counts tell how many keys there are at its own revision; at an older one they are
-   * counted.
+   * The tree's counts give the total at the head revision. Older revisions are counted key by key.
    */
   #startCurrent(): void {
     const live = this.#source.index.countLive(this.#key, this.#end);

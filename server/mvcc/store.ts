@@ -1,7 +1,7 @@
-// Owns the multi-version store: the revision, the index in memory and the KeyValues in the backend,
-// kept in step. Synchronous and deterministic: the same commands give the same revisions and the
-// same stored bytes on every member. Long work is handed out as jobs that advance in slices. etcd:
-// server/storage/mvcc/kvstore.go.
+// The multi-version store, which keeps the revision, the in-memory index and the backend's
+// KeyValues consistent. It is synchronous and deterministic: the same commands produce the same
+// revisions and bytes on every member. Long operations are returned as jobs that run in slices.
+// etcd: server/storage/mvcc/kvstore.go.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
@@ -54,7 +54,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   readonly engines: WalkEngines;
   #backend: Backend;
   #index: KeyIndex = new KeyIndex();
-  /** Meaning: an empty store is at revision 1, the first write gets 2. */
+  /** An empty store is at revision 1, and the first write gets 2. */
   #revision = 1;
   #compactRevision = -1;
   #epoch = 0;
@@ -67,7 +67,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Compactions not finished, oldest first. */
   #compactions: CompactionJob[] = [];
   #hashJobs = 0;
-  // Lists for one batched backend read, used again and again.
+  // Reusable lists for a batched backend read.
   readonly #missingMains: number[] = [];
   readonly #missingSubs: number[] = [];
 
@@ -119,18 +119,17 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * Starts rebuilding the store from its backend, or from the one of a received snapshot. `onLease`
-   * is told every live key that has a lease. An image of the index, if it can be used, is taken
-   * over and replaces reading the records, as does a builder that was given this backend's records.
-   * Watchers stay and are brought up to date afterwards.
+   * Starts rebuilding the store from its backend or that of a received snapshot. `onLease` is
+   * called for every live key with a lease. A usable index checkpoint, or a builder already fed
+   * this backend's records, avoids rereading them. Watchers are kept and catch up afterwards.
    */
   restore(onLease?: LeaseFound, backend?: Backend, known?: IndexImage | IndexBuilder): RestoreJob {
     assert(!this.#txn.isOpen, 'no restore inside a transaction');
     this.#ready = false;
     this.#epoch++;
     this.#backend = backend ?? this.#backend;
-    // The revisions stay until the new ones are known: a watcher created meanwhile begins after
-    // what was there.
+    // Keep the old revisions until the restore ends, so that a watcher created meanwhile starts
+    // after them.
     this.#compactions[0]?.sweepRun?.close();
     this.#compactions = [];
     this.#hashJobs = 0;
@@ -154,9 +153,8 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * Starts an image of the index for a later restore of this store; undefined while it is being
-   * restored. Before the image may be used, all that was written up to its end must be durable.
-   * `leaseOf` is asked between transactions only.
+   * Starts an index checkpoint; returns undefined during a restore. All writes up to its end must
+   * be durable before it is used. `leaseOf` is called only between transactions.
    */
   beginImage(leaseOf: LeaseOf, sliceRecords: number = IMAGE_SLICE_RECORDS): ImageJob | undefined {
     return this.#ready ? new ImageJob(this, leaseOf, sliceRecords) : undefined;
@@ -260,8 +258,8 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * Refuses reads below `revision` from now on and returns the job that deletes what is no longer
-   * needed. Throws compacted when that was done before, futureRev when the store is not there yet.
+   * Rejects reads below `revision` from now on and returns the job that deletes obsolete records.
+   * Throws compacted or futureRev if the revision is out of range.
    */
   scheduleCompaction(revision: number): CompactionJob {
     assert(this.#ready, 'the store is restored before it is compacted');
@@ -270,14 +268,14 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     return this.#compactTo(revision);
   }
 
-  /** The oldest compaction that is not finished: what the node steps, also after a restart. */
+  /** The oldest unfinished compaction, which the node steps. It survives a restart. */
   get pendingCompaction(): CompactionJob | undefined {
     return this.#compactions[0];
   }
 
   /**
-   * Whether a compaction under way will leave the digest of `revision`. Computed meanwhile, it
-   * would be another one: only the compaction covers what it deletes.
+   * Whether a pending compaction will produce the digest of `revision`. A digest computed meanwhile
+   * would differ, because only the compaction hashes the records it deletes.
    */
   isHashPending(revision: number): boolean {
     return this.#compactions.some((job) => job.revision === revision && job.hashIsComplete);
@@ -318,10 +316,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.watchHub.notifyCollected(main);
   }
 
-  /**
-   * Lets others read between two steps of a transaction: what it changed does not exist for them
-   * before its end.
-   */
+  /** Allows reads between the steps of a transaction. Its changes stay invisible until it ends. */
   pauseWrite(): void {
     this.#isPaused = true;
   }
@@ -331,15 +326,15 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * True while a transaction that changed something is paused: what the index has in total is not
-   * what readers see.
+   * True while a paused transaction has changes, so the index's counts differ from the readers'
+   * view.
    */
   get isAhead(): boolean {
     return this.#isPaused && this.headRevision > this.#revision;
   }
 
   mayCompact(job: CompactionJob): boolean {
-    // A batch of the store would have a part of the transaction.
+    // During a transaction, the compaction's commit would include part of it.
     return this.#compactions[0] === job && this.#hashJobs === 0 && !this.#txn.isOpen;
   }
 
@@ -367,9 +362,9 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   #compactTo(revision: number): CompactionJob {
-    // Only a compaction that a former life began finds records gone that it has to hash. etcd: also
-    // one that was asked for before the last had ended; its digest is then another one than that of
-    // members who were quicker.
+    // Only a compaction resumed after a restart is missing records that it must hash. etcd: the
+    // same happens to one requested before the previous one finished, so its digest differs from
+    // those of faster members.
     const scheduled = readCompactMark(this.#backend, SCHEDULED_COMPACT_KEY);
     const finished = readCompactMark(this.#backend, FINISHED_COMPACT_KEY);
     const complete = this.#compactions.length > 0 || scheduled === finished;
@@ -381,8 +376,8 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   /**
-   * Reads what the lists of missing revisions name and puts it into the gaps of `into` from `first`
-   * on. It cuts `into` at the first gap that is left.
+   * Reads the missing revisions into the gaps of `into` from `first` on, and truncates `into` at
+   * the first unfilled gap.
    */
   #loadMissing(
     { readRevision, isReadOnce }: RevisionColumns,
@@ -419,7 +414,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 }
 
-/** Marks a gap in a list of values; told apart by identity. */
+/** Marks a gap in a list of values; compared by identity. */
 const NOT_LOADED: Uint8Array = new Uint8Array(0);
 
 const ALL_ROWS: SelectOptions = { revision: 0, limit: 0, countOnly: false, withTotal: false };

@@ -8,7 +8,7 @@ export function encodeMainRevision(main: number): Uint8Array {
   return new RevisionKeyScratch().encode(main, 0, false);
 }
 
-/** The main revision of stored bytes; throws CorruptRecordError when they are none. */
+/** Decodes a stored main revision. Throws CorruptRecordError on invalid bytes. */
 export function decodeMainRevision(bytes: Uint8Array): number {
   if (!hasRevisionForm(bytes)) {
     throw new CorruptRecordError(`stored revision has ${bytes.length} bytes`);

@@ -46,7 +46,7 @@ export class SweepRun {
     this.#sweep?.close();
   }
 
-  /** True when it is over. */
+  /** Returns true when done. */
   step(): boolean {
     const sweep = this.#sweep ?? this.#backend.openSweep?.(this.#rule);
     if (typeof sweep !== 'object') {

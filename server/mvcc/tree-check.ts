@@ -1,5 +1,4 @@
-// Owns checking every rule of the tree's structure, for tests. It visits all nodes in key order and
-// counts what it sees.
+// Checks the tree's invariants for tests, visiting all nodes in key order and counting keys.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { EntryTable } from './entry-table.ts';
@@ -35,7 +34,7 @@ export class TreeCheck {
     this.#height = height;
   }
 
-  /** Checks a node and what is below it; returns the live keys there. */
+  /** Checks a subtree and returns its number of live keys. */
   visit(node: number, level: number): number {
     return level === this.#height ? this.#visitLeaf(node) : this.#visitInner(node, level);
   }

@@ -1,5 +1,5 @@
-// Owns the memory of the B+tree's nodes: fixed-size rows in chunked typed arrays, so that growing
-// copies nothing and no node is a JavaScript object. The tree's rules are in key-tree.ts.
+// Stores the B+tree's nodes as fixed-size rows in chunked typed arrays, so growing copies nothing
+// and nodes are not JavaScript objects. The algorithms are in key-tree.ts.
 //
 // Leaf row:  [count | slot 0 .. slot 63]; a slot is an entry id, its top bit set when the key is deleted.
 // Inner row: [count | child 0..63 | separator 0..63 | live 0..63]; separator i is an arena reference to a key that
@@ -139,7 +139,7 @@ export class InnerPool extends NodePool {
     words[base] = count + 1;
   }
 
-  /** Takes a child out and returns the separator that is needed no more, 0 when there is none. */
+  /** Removes a child and returns the now unused separator, or 0. */
   removeChild(node: number, slot: number): number {
     const words = this.words(node);
     const base = this.base(node);

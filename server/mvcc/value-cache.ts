@@ -1,9 +1,8 @@
-// Owns the encoded KeyValues written or read last, so that reads of hot keys do not reach the
-// backend. A table with one place per revision hash: a newer value simply takes the place, which
-// costs nothing to maintain, and revisions written one after the other fall into different places.
-// What was written is kept as bytes (written-values.ts), since most of it is never read; what was
-// read once is kept as it was given out. There a ring of places in the order of reading bounds the
-// bytes: what came in first goes first.
+// Caches recently written or read KeyValues so that hot keys do not reach the backend. The table is
+// direct-mapped by revision: a newer value overwrites its slot, and consecutive revisions get
+// different slots. Written values are stored as bytes (written-values.ts), since most are never
+// read. Read values are retained as returned, and a ring of slots evicts them in FIFO order to
+// bound their size.
 
 import { VALUE_CACHE_ITEM_BYTES_MAX, VALUE_CACHE_SLOTS } from './limits.ts';
 import { NO_PLACE, WrittenValues } from './written-values.ts';
@@ -22,20 +21,15 @@ export class ValueCache {
   readonly #written: WrittenValues;
   readonly #places: Float64Array;
   readonly #lengths: Uint32Array;
-  /**
-   * Slots in the order their values were read. One that was filled twice is here twice; see #order.
-   */
+  /** Slots in read order. A slot that was filled twice appears twice; see #order. */
   readonly #ring: Uint32Array;
-  /**
-   * The ring position at which a slot was filled last: an older position of it means nothing any
-   * more.
-   */
+  /** The ring position at which each slot was last filled. Its earlier positions are stale. */
   readonly #order: Uint32Array;
   #head = 0;
   #tail = 0;
   #bytes = 0;
 
-  /** Half of the budget is for what was read, half for what was written. */
+  /** The budget is split evenly between read and written values. */
   constructor(budgetBytes: number) {
     this.#budgetBytes = budgetBytes >>> 1;
     this.#slots = slotCountFor(budgetBytes);
@@ -76,7 +70,7 @@ export class ValueCache {
     this.#lengths[slot] = value.length;
   }
 
-  /** Forgets everything: the store was replaced. */
+  /** Called when the store is replaced. */
   clear(): void {
     this.#values.fill(undefined);
     this.#places.fill(NO_PLACE);
@@ -86,7 +80,7 @@ export class ValueCache {
     this.#bytes = 0;
   }
 
-  /** The slot of a revision, empty: whatever had it is forgotten. */
+  /** Returns a revision's slot after evicting its previous value. */
   #claim(main: number, sub: number): number {
     const slot = slotOf(main, sub, this.#slots);
     const old = this.#values[slot];
@@ -99,7 +93,7 @@ export class ValueCache {
     return slot;
   }
 
-  /** What is asked for once may be asked for again: it then costs no copy. */
+  /** Retains the copy, because a value read once is likely to be read again. */
   #firstRead(slot: number): Uint8Array | undefined {
     const value = this.#written.copy(this.#places[slot] as number, this.#lengths[slot] as number);
     if (value !== undefined) this.#keep(slot, value);

@@ -1,5 +1,5 @@
-// Owns how much memory all watchers of a member may take. They are objects on V8's heap, and a
-// process that exceeds its heap ends. etcd has no such limit.
+// Limits the total memory of a member's watchers. They live on V8's heap, and exhausting it kills
+// the process. etcd has no such limit.
 
 import { LONG_WATCHED_BYTES_MAX, SHORT_WATCHED_BYTES_MAX, WATCHER_BYTES } from './limits.ts';
 import type { Watcher } from './watcher.ts';

@@ -1,8 +1,7 @@
-// Owns the watchers that are behind the store, and bringing them up to it in slices. A slice has a
-// leader, the watcher whose turn it is, and takes along those that are about as far: it reads the
-// leader's next records once for all of them. Watchers that are far apart take turns, so one that
-// begins a million revisions ago delays nobody else. etcd: watchable_store.go syncWatchers reads
-// from the oldest of 512 watchers to the end in one go.
+// Brings unsynced watchers up to date in slices. Each slice picks the next watcher as its leader,
+// adds those at nearby revisions, and reads the records once for all of them. Distant watchers take
+// turns, so one that starts a million revisions back does not delay the others. etcd:
+// watchable_store.go syncWatchers reads from the oldest of 512 watchers to the end in one go.
 
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
@@ -21,10 +20,10 @@ import type { WatchEvent } from './watch-types.ts';
 import type { Watcher } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
 
-/** What catching up needs of the hub. */
+/** The hub interface used during catch-up. */
 export interface CatchUpHost {
   becomeSynced(watcher: Watcher): void;
-  /** Told of the events of a long revision, slice by slice, before they are sent together. */
+  /** Called after each slice with the events of a long revision, before they are sent together. */
   prepare: PrepareEvents | undefined;
 }
 
@@ -78,7 +77,7 @@ export class WatchCatchUp {
     this.#group.remove(watcher);
   }
 
-  /** The store was replaced: what was read of it is void. */
+  /** Discards buffered events, for example after the store was replaced. */
   forget(): void {
     this.#long = undefined;
     this.#batch.clear();
@@ -95,9 +94,7 @@ export class WatchCatchUp {
     return this.#ready.length > 0;
   }
 
-  /**
-   * Takes the next leader and its companions; on the way settles the watchers that need no reading.
-   */
+  /** Picks the next leader and nearby watchers, and handles those that need no records. */
   #gather(): Watcher[] {
     const members: Watcher[] = [];
     const candidates = Math.min(this.#ready.length, WATCH_SLICE_CANDIDATES);
@@ -167,11 +164,11 @@ export class WatchCatchUp {
     this.#batch.clear();
   }
 
-  /** Reads on in a long revision; at its end the events are sent. */
+  /** Continues reading a long revision, and sends the events at its end. */
   #readLong(long: LongRevision): void {
     const { main, members, lists } = long;
     if (main < this.#source.compactRevision) {
-      // Some of it is gone: the watchers are behind the compaction now.
+      // The revision was compacted while it was being read.
       this.forget();
       return;
     }
@@ -195,15 +192,15 @@ export class WatchCatchUp {
   }
 
   /**
-   * The revision up to which a full slice is complete. All events of a revision go into one
-   * response, so one that is cut is left to the next slice, or goes on there if it is the only one.
+   * The last complete revision in a full slice. A revision's events share one response, so a
+   * partial revision is deferred to the next slice, or continued there if it is the only one.
    */
   #lastComplete(records: readonly RevisionRecord[]): number {
     const { main, sub } = records[records.length - 1] as RevisionRecord;
     return this.#source.backend.scanRevisions(main, sub + 1, main, 1).length > 0 ? main - 1 : main;
   }
 
-  /** Puts every member on the list of its place. */
+  /** Groups the watchers by RangePlace. */
   #sort(members: Watcher[]): Map<RangePlace, Watcher[]> {
     const places = new Map<RangePlace, Watcher[]>();
     this.#round++;
@@ -218,7 +215,8 @@ export class WatchCatchUp {
   }
 
   /**
-   * Notes records at their places. True when previous values filled the slice: it cuts `records`.
+   * Adds records to the matching places. If previous values fill the slice, truncates `records` and
+   * returns true.
    */
   #collect(records: RevisionRecord[], members: ReadonlyMap<RangePlace, Watcher[]>): boolean {
     for (let i = 0; i < records.length; i++) {
@@ -241,7 +239,7 @@ export class WatchCatchUp {
     return false;
   }
 
-  /** `variants`: the lists of events that are made already, by flags. */
+  /** `variants` holds the event lists already built, keyed by flags. */
   #deliver(
     place: RangePlace,
     watchers: readonly Watcher[],
@@ -305,7 +303,7 @@ function nextSubOf(records: readonly RevisionRecord[]): number {
   return (records[records.length - 1] as RevisionRecord).sub + 1;
 }
 
-/** Asked again after sending, which may have ended the watcher. */
+/** Rechecked after sending, which may have canceled the watcher. */
 function isReady(watcher: Watcher): boolean {
   return watcher.state === 'ready';
 }

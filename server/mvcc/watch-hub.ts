@@ -1,9 +1,9 @@
-// Owns handing events to watchers. A transaction's events go at its end to all watchers that have
-// seen everything before it ("synced"); the others catch up from the backend in slices
-// (watch-catch-up.ts). A watcher whose stream takes no more is set aside and catches up later, so
-// nobody waits for it. etcd: server/storage/mvcc/watchable_store.go; its "victims", which keep
-// undelivered events in memory, are not needed here: the backend still has them. For a range with
-// many watchers, events wait until the batch of entries ends (held-events.ts).
+// Delivers events to watchers. Synced watchers receive a transaction's events when it ends; the
+// others catch up from the backend in slices (watch-catch-up.ts). A watcher with a full stream is
+// set aside and catches up later, so it never blocks the others. etcd:
+// server/storage/mvcc/watchable_store.go; its "victims", which keep undelivered events in memory,
+// are not needed here: the backend still has them. For a range with many watchers, events wait
+// until the batch of entries ends (held-events.ts).
 
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
@@ -31,9 +31,9 @@ export interface WatchOptions {
 }
 
 export class WatchHub implements StreamHost, CatchUpHost {
-  /** Told when there is work for `step` after there was none. */
+  /** Called when `step` has new work. */
   onWork: (() => void) | undefined = undefined;
-  /** Encodes events ahead of time, where there are too many of them for one go. */
+  /** Encodes events incrementally when there are too many to encode at once. */
   prepare: PrepareEvents | undefined = undefined;
   readonly budget: WatchBudget;
   readonly #source: WatchSource;
@@ -42,12 +42,12 @@ export class WatchHub implements StreamHost, CatchUpHost {
   readonly #catchUp: WatchCatchUp;
   readonly #streams: Set<WatchStream> = new Set();
   #round = 0;
-  /** Places that watch keys of the big transaction under way. */
+  /** Places that watch keys of the large transaction in progress. */
   readonly #collected: Set<RangePlace> = new Set();
   #isCollecting = false;
   #mayHold = false;
   #held: HeldEvents | undefined = undefined;
-  // Used again by every transaction.
+  // Reused by every transaction.
   readonly #matched: RangePlace[] = [];
   readonly #touched: RangePlace[] = [];
   readonly #variants: (WatchEvent[] | undefined)[] = new Array(FLAG_VARIANTS).fill(undefined);
@@ -74,7 +74,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
     return this.#catchUp.hasWork;
   }
 
-  /** Watchers in step with the store. */
   get syncedCount(): number {
     return this.#synced.size;
   }
@@ -115,8 +114,9 @@ export class WatchHub implements StreamHost, CatchUpHost {
   }
 
   /**
-   * Runs `write`, whose transactions may reach a range with many watchers in one response. All is
-   * sent when this returns. `write` must not restore the store or step a long transaction.
+   * Runs `write`, coalescing its transactions into one response for ranges with many watchers. All
+   * events are sent before this returns. `write` must not restore the store or step a long
+   * transaction.
    */
   together<T>(write: () => T): T {
     this.#mayHold = true;
@@ -127,8 +127,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   }
 
   /**
-   * Takes a part of a transaction too big to be told in one go: whoever watches one of its keys
-   * will catch up with it from the backend, once it has ended.
+   * Accepts part of a transaction that is too large to deliver at once. Watchers of its keys catch
+   * up from the backend after it ends.
    */
   collect(changes: TxnChanges): void {
     this.#isCollecting = true;
@@ -155,10 +155,9 @@ export class WatchHub implements StreamHost, CatchUpHost {
   }
 
   /**
-   * Called by the store when it was rebuilt; until then it was at `revision`, and the watchers in
-   * step had seen everything up to there. What came after it they have missed. etcd forgets the
-   * former: a watcher of quiet keys that was told of progress is canceled there as if it had been
-   * behind the compaction. (watchable_store.go Restore)
+   * Called after the store is rebuilt. Synced watchers have seen everything up to the old
+   * `revision` and resume after it. etcd does not record this, so it cancels a watcher of idle keys
+   * as compacted even after a progress notification (watchable_store.go Restore).
    */
   afterRestore(revision: number): void {
     this.#catchUp.forget();
@@ -204,11 +203,11 @@ export class WatchHub implements StreamHost, CatchUpHost {
   becomeSynced(watcher: Watcher): void {
     watcher.state = 'synced';
     this.#synced.add(watcher);
-    // It may watch keys that were changed before it came.
+    // The transaction may already have changed keys that it watches.
     if (this.#isCollecting) this.#collected.add(watcher.place as RangePlace);
   }
 
-  /** A watcher in step has to catch up from `revision` on. */
+  /** Makes a synced watcher catch up from `revision`. */
   #fallBehind(watcher: Watcher, revision: number): void {
     this.#synced.remove(watcher);
     watcher.minRevision = revision;
@@ -216,7 +215,9 @@ export class WatchHub implements StreamHost, CatchUpHost {
     this.#catchUp.add(watcher);
   }
 
-  /** Whether its events take too long, or their previous values too much memory, for one go. */
+  /**
+   * Whether immediate delivery would take too long, or need too much memory for previous values.
+   */
   #isTooLarge(changes: TxnChanges): boolean {
     if (changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) return true;
     const bytesMax = this.#source.answerBytesMax / EVENT_COPIES;
@@ -233,7 +234,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
     return trial.previousBytes >= STORE_READ_BYTES;
   }
 
-  /** Whoever watches one of the keys leaves the group, so that no place is found twice. */
+  /** Moves the watchers of the changed keys out of the synced group, so no place matches twice. */
   #leaveToCatchUp(changes: TxnChanges): void {
     const { main } = changes;
     this.#deliverHeld(main - 1);
@@ -249,11 +250,11 @@ export class WatchHub implements StreamHost, CatchUpHost {
     if (this.#catchUp.hasWork) this.onWork?.();
   }
 
-  /** Notes change `i` at the places that it matched. */
+  /** Adds change `i` to the places that it matched. */
   #sortChange(changes: TxnChanges, i: number): void {
     let item = -1;
     for (const place of this.#matched) {
-      // No event overtakes one that is held, even when watchers have left since.
+      // Events must not overtake held events, even if the place now has fewer watchers.
       if ((this.#mayHold && place.size >= HELD_WATCHERS_MIN) || this.#held?.places.has(place)) {
         this.#held ??= new HeldEvents(this.#source);
         this.#held.add(place, changes, i);
@@ -278,9 +279,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   #deliver(place: RangePlace, batch: EventBatch, items: readonly number[], main: number): void {
     const { stats } = this.#source;
     const variants = this.#variants.fill(undefined);
-    // Backwards, because a watcher that cannot take the events leaves the place; a sink that closes
-    // its stream may even take several away, which moves others that were served already to their
-    // positions.
+    // Iterate backwards, because a blocked watcher is removed from the place. A sink that closes
+    // its stream may remove several, which moves already served watchers into their positions.
     for (let i = place.size - 1; i >= 0; i--) {
       const watcher = place.at(i);
       if (watcher === undefined || watcher.minRevision > main) continue;
@@ -301,7 +301,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
     }
   }
 
-  /** The watcher's sink is full: it sees nothing from `main` on until there is room. */
+  /** Blocks a watcher whose sink is full. It resumes from `main` when the sink drains. */
   #setAside(watcher: Watcher, main: number): void {
     this.#synced.remove(watcher);
     watcher.minRevision = main;

@@ -1,5 +1,5 @@
-// Owns the watchers of one client stream: their ids, and the answers to the client's requests.
-// Events are the hub's. etcd: server/storage/mvcc/watcher.go, server/etcdserver/api/v3rpc/watch.go.
+// Manages the watchers of one client stream: assigns ids and responds to requests. The hub delivers
+// the events. etcd: server/storage/mvcc/watcher.go, server/etcdserver/api/v3rpc/watch.go.
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../lib/base/errors.ts';
@@ -14,7 +14,7 @@ import {
 } from './watch-types.ts';
 import { isFromKey, Watcher, type WatcherOwner } from './watcher.ts';
 
-/** What a stream needs of the hub. */
+/** The hub interface that a stream uses. */
 export interface StreamHost {
   /** The store's revision. */
   readonly revision: number;
@@ -28,7 +28,7 @@ export interface StreamHost {
   forget(stream: WatchStream): void;
 }
 
-/** Blocked watchers that are not worth a sweep. */
+/** Stale entries tolerated in the blocked list before it is pruned. */
 const BLOCKED_SWEPT = 64;
 
 /** Shared by all streams: a bigint is an object of 24 bytes. */
@@ -38,14 +38,14 @@ const NO_EVENTS: readonly WatchEvent[] = [];
 
 export class WatchStream implements WatcherOwner {
   syncedCount = 0;
-  /** Bytes of its watchers' keys and range ends, and the part of them that long keys have. */
+  /** Total bytes of watched keys and range ends, and the share of long keys in that total. */
   keyBytes = 0;
   longKeyBytes = 0;
   readonly #host: StreamHost;
   readonly #sink: WatchSink;
   readonly #watchers: Map<bigint, Watcher> = new Map();
   #blocked: Watcher[] = [];
-  /** Watchers whose start revision the store had not reached when that was last asked. */
+  /** Watchers whose start revision was in the future when last checked. */
   #early: Set<Watcher> | undefined = undefined;
   #nextId = 0;
   #closed = false;
@@ -55,7 +55,6 @@ export class WatchStream implements WatcherOwner {
     this.#sink = sink;
   }
 
-  /** Watchers of the stream. */
   get watcherCount(): number {
     return this.#watchers.size;
   }
@@ -64,14 +63,14 @@ export class WatchStream implements WatcherOwner {
     return this.#watchers.values();
   }
 
-  /** Creates a watcher and answers; the answer comes before any of its events. */
+  /** Creates a watcher. The response precedes all of its events. */
   create(request: WatchCreateRequest): void {
     if (this.#closed) return;
     if (request.startRevision < 0) {
       this.refuse(ERROR_TABLE.compacted[1]);
       return;
     }
-    // etcd: an empty key stands for the smallest one.
+    // etcd: an empty key means the smallest key.
     const key = request.key.length === 0 ? new Uint8Array(1) : request.key;
     const { rangeEnd } = request;
     if (rangeEnd.length > 0 && !isFromKey(rangeEnd) && compareBytes(key, rangeEnd) >= 0) {
@@ -93,15 +92,12 @@ export class WatchStream implements WatcherOwner {
     this.#start(request, key);
   }
 
-  /**
-   * Answers a create request with a refusal: also used by the rpc layer when a permission is
-   * missing.
-   */
+  /** Rejects a create request. The rpc layer also calls this when permission is denied. */
   refuse(reason: string): void {
     if (!this.#closed) this.#control(NO_WATCH_ID, true, true, 0, reason);
   }
 
-  /** Cancels a watcher and answers; unknown ids are ignored. */
+  /** Cancels a watcher and responds. Unknown ids are ignored. */
   cancel(watchId: bigint): void {
     const watcher = this.#watchers.get(watchId);
     if (watcher === undefined) return;
@@ -110,13 +106,12 @@ export class WatchStream implements WatcherOwner {
   }
 
   /**
-   * Tells the store's revision in one response for the whole stream, when every watcher has seen
-   * everything up to it. Otherwise, and without watchers, the request is dropped: that is what etcd
-   * does.
+   * Sends one progress response for the stream if every watcher is synced. Otherwise, or without
+   * watchers, the request is dropped, as in etcd.
    */
   requestProgress(): void {
     if (this.#watchers.size === 0 || this.#sink.isFull()) return;
-    // Without a look at each: a client may have a million watchers, and ask as often as it likes.
+    // Avoid visiting each watcher: a client may have a million and request progress at any rate.
     if (this.#host.hasHeldEvents || this.syncedCount < this.#watchers.size) return;
     for (const watcher of this.#early ?? []) {
       if (watcher.startRevision > this.#host.revision) return;
@@ -126,8 +121,8 @@ export class WatchStream implements WatcherOwner {
   }
 
   /**
-   * The progress interval passed: tells the revision to watchers that asked for it and got no event
-   * meanwhile.
+   * Sends periodic progress notifications to watchers that requested them and had no event in this
+   * interval.
    */
   progressTick(): void {
     for (const watcher of this.#watchers.values()) {
@@ -147,7 +142,7 @@ export class WatchStream implements WatcherOwner {
     this.#host.unblock(waiting);
   }
 
-  /** Ends all watchers without an answer. */
+  /** Cancels all watchers without sending responses. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -182,7 +177,7 @@ export class WatchStream implements WatcherOwner {
   }
 
   /**
-   * For the hub: what the watcher still has to see is gone. etcd: the header of this response has
+   * For the hub: the watcher's next revision was compacted. etcd: the header of this response has
    * no revision.
    */
   cancelCompacted(watcher: Watcher, compactRevision: number): void {
@@ -234,7 +229,7 @@ export class WatchStream implements WatcherOwner {
     if (this.#watchers.delete(watcher.id)) this.#countKey(watcher, -1);
     this.#early?.delete(watcher);
     this.#host.stop(watcher);
-    // Watchers that ended while blocked are swept out when they are the greater part of the list.
+    // Prune canceled watchers once they make up most of the list.
     if (this.#blocked.length > 2 * this.#watchers.size + BLOCKED_SWEPT) {
       this.#blocked = this.#blocked.filter(isBlocked);
     }

@@ -1,4 +1,4 @@
-// Owns what crosses the border between the watch hub and the rpc layer: requests in, responses out.
+// The requests and responses exchanged between the watch hub and the rpc layer.
 
 /**
  * Asks for a new watcher. `rangeEnd` as on the wire: empty for one key, a single zero byte for no
@@ -9,7 +9,7 @@ export interface WatchCreateRequest {
   readonly watchId: bigint;
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
-  /** 0 for what happens from now on. */
+  /** 0 to watch only future changes. */
   readonly startRevision: number;
   readonly prevKv: boolean;
   readonly progressNotify: boolean;
@@ -18,13 +18,11 @@ export interface WatchCreateRequest {
   readonly noDelete: boolean;
 }
 
-/**
- * One change of one key. Shared by all watchers that see it; nobody changes it but for `encoded`.
- */
+/** A change to one key, shared by all its watchers. Only `encoded` may be modified. */
 export class WatchEvent {
   readonly tombstone: boolean;
   readonly modRevision: number;
-  /** The encoded KeyValue as sent: of a deletion, key and mod_revision. */
+  /** The encoded KeyValue as sent. For a deletion it has only key and mod_revision. */
   readonly kv: Uint8Array;
   /**
    * The encoded KeyValue before the change; undefined when not asked for, not there, or compacted.
@@ -67,13 +65,13 @@ export interface WatchResponse {
 }
 
 /**
- * Where a stream's responses go, in order. The hub asks `isFull` before it sends events or
- * progress; answers to requests are sent always, so the sink bounds them by the requests it
- * reads. From inside `send` a sink may close its stream, and must not call the hub or a stream
- * otherwise.
+ * Receives a stream's responses in order. The hub checks `isFull` before sending events or
+ * progress. Responses to requests are always sent, so the sink bounds them by limiting the requests
+ * it reads. Inside `send`, a sink may close its stream but must not otherwise call the hub or a
+ * stream.
  */
 export interface WatchSink {
-  /** True when enough responses wait; `WatchStream.drained` tells that this is over. */
+  /** True if too many responses are queued. `WatchStream.drained` signals the end of that. */
   isFull(events?: readonly WatchEvent[]): boolean;
   send(response: WatchResponse): void;
 }

@@ -1,6 +1,5 @@
-// Owns the form in which watchers keep their keys: a string with one character for each byte. It
-// takes 16 bytes beside its content, where a Uint8Array of its own takes about 200, and such
-// strings sort as their bytes do.
+// Represents watched keys as strings with one character per byte. A string has 16 bytes of
+// overhead, against about 200 for a Uint8Array, and sorts in byte order.
 
 /** Bytes converted by one call, whose arguments have to fit on the stack. */
 const CHUNK = 4096;

@@ -1,12 +1,12 @@
-// Owns finding the watchers of a key: a table for single keys and a balanced tree of intervals for
-// ranges. Watchers with the same range share one place, so ten thousand watchers on one prefix are
-// found in one step.
+// Finds the watchers of a key, using a hash table for single keys and an interval tree for ranges.
+// Watchers of the same range share a "place" (RangePlace), so ten thousand watchers of one prefix
+// are found in one step.
 //
-// The tree is a treap ordered by (key, end) that knows the furthest end below each place: a subtree
-// whose furthest end is not behind the key holds no match. Example, looking for "f":
+// The tree is a treap ordered by (key, end). Each node stores the furthest end in its subtree,
+// which is skipped if that end is <= the key. Example, searching for "f":
 //            [c, m) furthest z
 //           /                 \
-//   [a, e) furthest e     [g, z) furthest z     left: e <= f, skipped; [c, m) matches; right: begins behind f
+//   [a, e) furthest e     [g, z) furthest z     left: e <= f, skipped; [c, m) matches; right: begins after f
 // etcd: server/storage/mvcc/watcher_group.go, pkg/adt.
 
 import { assert } from '../../lib/base/assert.ts';
@@ -17,7 +17,7 @@ import type { Watcher, WatcherPlace } from './watcher.ts';
 /** The items of a place that has not joined a round yet; nothing is ever added to them. */
 const UNUSED: number[] = [];
 
-/** Numbers below this are no objects of their own in V8. */
+/** V8 stores numbers below this without a heap allocation. */
 const SMALL_INTEGERS = 2 ** 30;
 
 /** The watchers of one single key or one range. */
@@ -52,7 +52,7 @@ export class RangePlace implements WatcherPlace {
     this.#others.push(watcher);
   }
 
-  /** The last watcher takes the position of the one that leaves. */
+  /** Removes a watcher by moving the last one into its position. */
   remove({ position }: Watcher): void {
     const last = this.#others?.pop();
     if (position === 0) this.#first = last;
@@ -95,7 +95,9 @@ export class WatcherGroup {
   readonly #priorities: Prng;
   readonly #hashSeed: number;
 
-  /** Clients must not know `seed`: they could choose keys that make a list of tree or table. */
+  /**
+   * `seed` must be secret, or clients could choose keys that degrade the tree or table to a list.
+   */
   constructor(seed: number) {
     this.#priorities = new Prng(seed);
     this.#hashSeed = this.#priorities.below(SMALL_INTEGERS);

@@ -1,4 +1,4 @@
-// Owns the state of one watcher.
+// The state of one watcher.
 //
 //   create --(start revision in the past)--> ready <--> blocked          ready: waits for a catch-up slice
 //      |                                       |           ^             blocked: its stream's sink is full
@@ -35,12 +35,12 @@ export interface WatcherPlace {
 
 /** A watcher's stream, as the hub sees it. */
 export interface WatcherOwner {
-  /** Its watchers that are in step with the store; they count themselves. */
+  /** The number of synced watchers, maintained by the watchers' state setter. */
   syncedCount: number;
   /** True when the stream's sink takes no events now. */
   isFull(events?: readonly WatchEvent[]): boolean;
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
-  /** Ends the watcher: what it still has to see is gone. */
+  /** Cancels a watcher whose next revision was compacted. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
   cancelTooLarge(watcher: Watcher, revision: number): void;
   /** Makes the watcher wait until the sink has room. */
@@ -54,9 +54,9 @@ export class Watcher {
   key: string;
   /** Empty for the one key; undefined for no upper bound. */
   end: string | undefined;
-  /** Bits, because every field costs a million watchers 8 MB. */
+  /** A bit field, because each extra field costs 8 MB per million watchers. */
   #options: number;
-  /** What the client asked for; progress is not told before the store is there. */
+  /** The requested start revision. No progress is reported until the store reaches it. */
   readonly startRevision: number;
   /** The next revision the watcher has to see. */
   minRevision: number;

@@ -1,8 +1,7 @@
-// Owns one write transaction: the changes of one applied command, all with the store's next main
-// revision and ascending sub revisions. Writes take effect at once, in the index and in the
-// backend's pending batch; there is no way back, because everything that can fail is checked before
-// the first write. A transaction that changed nothing uses up no revision. etcd:
-// server/storage/mvcc/kvstore_txn.go.
+// One write transaction: the changes of one command, with the next main revision and ascending sub
+// revisions. Writes immediately update the index and the backend's pending batch. There is no
+// rollback, because all checks precede the first write. A transaction without changes consumes no
+// revision. etcd: server/storage/mvcc/kvstore_txn.go.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
@@ -13,11 +12,11 @@ import { TXN_CHANGES_KEPT } from './limits.ts';
 import type { MvccStats } from './mvcc-stats.ts';
 import type { ValueCache } from './value-cache.ts';
 
-/** What happened to keys in one transaction, in order; position i has sub revision i. */
+/** A transaction's changes in order; position i has sub revision i. */
 export interface TxnChanges {
   readonly main: number;
   readonly count: number;
-  /** The first change that is still here: those before it were passed on. */
+  /** The first change still held. Earlier ones were flushed by `passOn`. */
   readonly first: number;
   /** The index row of change i. */
   rowOf(i: number): number;
@@ -31,7 +30,7 @@ export interface TxnChanges {
   keyOf(i: number): Uint8Array;
 }
 
-/** What a transaction needs of its store. */
+/** The store interface that a transaction uses. */
 export interface WriteTarget {
   readonly backend: Backend;
   readonly index: KeyIndex;
@@ -43,7 +42,7 @@ export interface WriteTarget {
    */
   loadCurrent(key: Uint8Array, rangeEnd: Uint8Array, into: Uint8Array[]): void;
   endWrite(changes: TxnChanges): void;
-  /** Takes changes of a transaction that goes on. */
+  /** Accepts changes from a transaction that is still open. */
   passChanges(changes: TxnChanges): void;
   /** The same as `endWrite`, after all changes were passed on. */
   endLongWrite(main: number): void;
@@ -59,7 +58,10 @@ export class WriteTxn implements TxnChanges {
   #rows: number[] = [];
   #kinds: number[] = [];
   #values: Uint8Array[] = [];
-  /** Changes in the lists, which keep their length: V8 frees an array that is cut to none. */
+  /**
+   * The number of changes in the lists. The lists keep their length because V8 frees an array
+   * truncated to zero.
+   */
   #keptCount = 0;
   #main = 0;
   /** Changes that were passed on. */
@@ -148,8 +150,8 @@ export class WriteTxn implements TxnChanges {
   }
 
   /**
-   * Deletes the first `max` keys of [key, rangeEnd), which is not a single key's, and returns where
-   * the rest of them begins: undefined when there are no more.
+   * Deletes the first `max` keys of [key, rangeEnd), which must not be a single-key range. Returns
+   * the next remaining key, if any.
    */
   deleteSome(key: Uint8Array, rangeEnd: Uint8Array, max: number): Uint8Array | undefined {
     const index = this.#target.index;
@@ -172,9 +174,7 @@ export class WriteTxn implements TxnChanges {
     return rest;
   }
 
-  /**
-   * Hands on what was changed so far: a transaction of a million changes does not keep them all.
-   */
+  /** Flushes the changes so far, so that a huge transaction does not hold them all in memory. */
   passOn(): void {
     if (this.#keptCount === 0) return;
     this.#target.passChanges(this);

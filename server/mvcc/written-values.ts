@@ -1,13 +1,11 @@
-// Owns the bytes of the values written last, one behind the other in one buffer that starts over at
-// its end. Values kept as objects of their own would live just long enough for V8 to move each into
-// its old generation, where they are garbage until the next full collection; bytes in a buffer that
-// is there already make none.
+// A ring buffer of recently written values. As separate objects, they would live just long enough
+// to be promoted to V8's old generation and remain garbage until a full collection. A preallocated
+// buffer creates no garbage.
 //
 //   buffer:  [ value 8 | value 9 | .. | rest of value 4 | value 5 | .. | value 7 | unused ]
 //            0                        next                                       length
 //
-// A place is the count of bytes ever used up to there, so it tells by itself whether it was
-// overwritten.
+// A place is a cumulative byte offset, so it alone shows whether the value was overwritten.
 
 import { copyToSlab } from '../../lib/base/slab.ts';
 
@@ -16,10 +14,10 @@ export const NO_PLACE: number = Number.NEGATIVE_INFINITY;
 
 export class WrittenValues {
   readonly #buffer: Uint8Array;
-  /** Bytes ever used; the buffer holds those from here minus its length. */
+  /** Cumulative bytes used. The buffer holds the most recent of them. */
   #end = 0;
 
-  /** Memory is taken by writing to it, not before. */
+  /** The memory becomes resident only when written. */
   constructor(sizeBytes: number) {
     this.#buffer = new Uint8Array(sizeBytes);
   }
@@ -42,7 +40,7 @@ export class WrittenValues {
     return place;
   }
 
-  /** A copy of what was added there, undefined when it was overwritten since. */
+  /** A copy of the value at `place`, or undefined if it was overwritten. */
   copy(place: number, sizeBytes: number): Uint8Array | undefined {
     const size = this.#buffer.length;
     if (place < this.#end - size) return undefined;
