@@ -1,5 +1,4 @@
-// Owns what the services may ask of a member: one interface, so that rpc and http know the node's
-// abilities and nothing of its insides.
+// The interfaces through which rpc and http use the node without depending on its internals.
 
 import type { PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
@@ -7,7 +6,7 @@ import type { Identity } from '../auth/types.ts';
 import type { Proposal, ProposalListener } from './proposals.ts';
 import type { ReadListener } from './read-index.ts';
 
-/** Where this member stands, for Status, health checks and metrics. */
+/** This member's Raft state, for Status, health checks and metrics. */
 export interface RaftView {
   readonly term: number;
   /** 0n: none known. */
@@ -18,17 +17,16 @@ export interface RaftView {
   readonly appliedIndex: number;
 }
 
-/** Requests into the log and reads behind it. */
+/** Proposes requests and orders linearizable reads after them. */
 export interface Proposer {
   /**
-   * Wraps the encoded request `raw` (copied) as payload `field` and decodes it, so that the caller
-   * can check it. Throws DecodeError on malformed bytes. A request that is not submitted leaves no
-   * trace. `identity`: who asks, while authentication is on; every member judges by it whether the
-   * request is done.
+   * Copies the encoded request `raw` into payload `field` and decodes it for the caller to check.
+   * Throws DecodeError on malformed bytes. The request has no effect until submitted. `identity` is
+   * the authenticated user, whose permissions every member checks on apply.
    */
   prepare(field: PayloadFieldNumber, raw: Uint8Array, identity?: Identity): Proposal;
   /**
-   * Puts it into the log. The listener gets the outcome of the apply, or why it never came to one.
+   * Proposes the request. The listener gets the apply's outcome, or the error that prevented it.
    */
   submit(proposal: Proposal, listener: ProposalListener): void;
   /**
@@ -38,7 +36,7 @@ export interface Proposer {
   readIndex(listener: ReadListener): void;
 }
 
-/** For commands of the member itself: nobody waits for one but `done`. */
+/** Proposes the member's internal commands, which have no client. */
 export interface OwnProposer {
   proposeOwn(
     field: PayloadFieldNumber,

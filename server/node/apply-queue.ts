@@ -1,7 +1,6 @@
-// Owns the committed entries on their way into the store: at once as a rule, over many turns of the
-// event loop when there are many, or when one is so big that it is applied in steps. Whatever comes
-// meanwhile waits in its order, and so does what is committed while the store is being replaced.
-// Raft, reads and health checks go on.
+// Applies committed entries, usually at once, but over several turns if there are many or one must
+// be applied in steps. Entries committed meanwhile, or while the store is being replaced, are
+// queued in order. Raft, reads and health checks keep running.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
@@ -22,7 +21,7 @@ export interface ApplyQueueDeps {
   readonly watchHub: Pick<WatchHub, 'together'>;
   /** Everything up to this index is applied. */
   readonly onApplied: (index: number) => void;
-  /** The same, outside of a run of the Ready loop: those who wait for it are to be served. */
+  /** Called after an apply outside the Ready loop, so that pending requests are served. */
   readonly onLateApplied: () => void;
 }
 
@@ -30,16 +29,16 @@ export class ApplyQueue {
   readonly #entries: EntryApplier;
   readonly #deps: ApplyQueueDeps;
   #waiting: Entry[] = [];
-  /** True while a test or the replacement of the store keeps all back. */
+  /** True while a failpoint or a store replacement blocks applying. */
   #isHeld = false;
   #isTurnPlanned = false;
   #isStopped = false;
-  /** The entry that is applied in steps, and since when. */
+  /** The entry being applied in steps, and its start time. */
   #begun: Entry | undefined = undefined;
   #begunMs = 0;
-  /** Told when the entry under way is applied. */
+  /** Called when that entry is applied. */
   #onStepsDone: (() => void) | undefined = undefined;
-  /** Told when nothing waits any more. */
+  /** Called when the queue becomes empty. */
   #onEmpty: (() => void) | undefined = undefined;
 
   constructor(entries: EntryApplier, deps: ApplyQueueDeps) {
@@ -47,7 +46,7 @@ export class ApplyQueue {
     this.#deps = deps;
   }
 
-  /** Applies entries that follow each other, or lets them wait behind others. */
+  /** Applies or queues consecutive entries. */
   add(entries: readonly Entry[]): void {
     if (this.#isHeld || this.#isTurnPlanned) {
       for (const entry of entries) this.#waiting.push(entry);
@@ -57,8 +56,8 @@ export class ApplyQueue {
   }
 
   /**
-   * The store is about to be replaced by a newer one: what waits is in that one. Calls back as soon
-   * as no entry is half applied; what is added from now on waits for `release`.
+   * Prepares for replacing the store, and drops the queued entries because the new store includes
+   * them. Calls back once no entry is partly applied. Later entries wait for `release`.
    */
   hold(done: () => void): void {
     this.#isHeld = true;
@@ -67,13 +66,13 @@ export class ApplyQueue {
     else this.#onStepsDone = done;
   }
 
-  /** Goes on with what was added since. */
+  /** Resumes with the entries added since `hold`. */
   release(): void {
     this.#isHeld = false;
     this.#applyWaiting();
   }
 
-  /** Calls back once nothing waits: at once, as a rule. */
+  /** Calls back once the queue is empty, usually immediately. */
   whenEmpty(done: () => void): void {
     this.#onEmpty = done;
     this.#tellEmpty();
@@ -90,7 +89,7 @@ export class ApplyQueue {
     const point = hasChange ? beforeApplyOneConfChange : beforeApplyOneEntryNormal;
     const waiting = [...entries];
     this.#isHeld = point.holds(() => {
-      // A snapshot may have taken the place of what was held.
+      // A snapshot may have superseded the held entries.
       if (this.#isStopped || this.#waiting !== waiting) return;
       this.release();
       this.#deps.onLateApplied();
@@ -113,7 +112,7 @@ export class ApplyQueue {
     if (next < entries.length) this.#waitAt(entries, next, startMs);
   }
 
-  /** Returns where to go on. */
+  /** Returns the position of the first unapplied entry. */
   #applySlice(entries: readonly Entry[], startMs: number): number {
     let next = this.#entries.apply(entries, 0);
     while (next < entries.length && !this.#entries.isBusy) {
@@ -123,7 +122,7 @@ export class ApplyQueue {
     return next;
   }
 
-  /** The rest of the entries has its turn later. */
+  /** Defers the remaining entries to a later turn. */
   #waitAt(entries: readonly Entry[], next: number, startMs: number): void {
     if (this.#entries.isBusy) {
       this.#begun = entries[next];
@@ -149,7 +148,7 @@ export class ApplyQueue {
     this.#deps.onLateApplied();
   };
 
-  /** Goes on with the entry under way for a slice; true when it is applied. */
+  /** Continues the current entry for one slice. Returns true once it is applied. */
   #step(entry: Entry): boolean {
     const { clock, metrics, slow } = this.#deps;
     const endMs = clock.monotonicMs() + APPLY_SLICE_MS;

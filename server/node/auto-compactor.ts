@@ -1,6 +1,5 @@
-// Owns when to compact on its own: after a time (periodic) or beyond a count of revisions. It only
-// decides; the node proposes the compaction. Only the leader's compactor runs. etcd:
-// server/etcdserver/api/v3compactor.
+// Decides when to auto-compact, by age (periodic) or by revision count. The node proposes the
+// compaction, and only on the leader. etcd: server/etcdserver/api/v3compactor.
 import { REVISION_SAMPLE_INTERVAL_MS } from './limits.ts';
 
 export interface AutoCompaction {
@@ -14,9 +13,8 @@ const HOUR_MS = 3_600_000;
 const SAMPLES_PER_INTERVAL = 10;
 
 /**
- * Decides at every sample; the caller samples at once, then every `sampleIntervalMs`, and reports
- * how a compaction ended. Every member samples, so that a new leader goes on where the former one
- * ended.
+ * The caller samples at startup and every `sampleIntervalMs`, and reports successful compactions.
+ * All members sample, so a new leader can continue where the old one stopped.
  */
 export interface AutoCompactor {
   readonly sampleIntervalMs: number;
@@ -43,9 +41,9 @@ export function createAutoCompactor(
 /**
  * Compacts at the revision that was current one retention ago.
  *
- * Example, retention 1 h: a sample at once and each 6 minutes; the first compaction after 1 h, at
- * the revision of the first sample; then one an hour. With a retention of 10 h the first comes
- * after 10 h, then one an hour, each 10 h back. One that fails is tried again at the next sample.
+ * With a retention of 1 h, samples are taken at startup and every 6 minutes. The first compaction
+ * runs after 1 h, at the first sample's revision, then hourly. With 10 h, the first runs after 10
+ * h, then hourly, each keeping 10 h. A failed compaction is retried at the next sample.
  */
 class PeriodicCompactor implements AutoCompactor {
   readonly sampleIntervalMs: number;
@@ -71,7 +69,7 @@ class PeriodicCompactor implements AutoCompactor {
     this.#samples.push(revision);
     if (this.#samples.length > this.#samplesMax) this.#samples.shift();
     const [target] = this.#samples;
-    // Timers are not exact: what comes a moment too early must not wait for the next sample.
+    // Timers are inexact, so a slightly early sample must still count.
     const waitMs = this.#waitMs - this.sampleIntervalMs / 2;
     if (!isLeader || nowMs - this.#lastSuccessMs < waitMs) return undefined;
     if (target === undefined || target === this.#done) return undefined;
@@ -87,7 +85,7 @@ class PeriodicCompactor implements AutoCompactor {
   }
 }
 
-/** Keeps the newest `retention` revisions, looking every five minutes. */
+/** Keeps the newest `retention` revisions, checking every five minutes. */
 class RevisionCompactor implements AutoCompactor {
   readonly sampleIntervalMs: number = REVISION_SAMPLE_INTERVAL_MS;
   readonly #retention: number;

@@ -1,5 +1,4 @@
-// Owns long work in slices: compaction and hashing. A job does a little per turn, so that requests
-// never wait longer than one slice.
+// Runs compaction and hashing in slices, so that requests never wait longer than one slice.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -46,7 +45,7 @@ export class Background {
   readonly #commit: () => void;
   #isCompacting = false;
   #compactionStartMs = 0;
-  /** Records handled of the batch under way. */
+  /** Records handled in the current batch. */
   #batchRecords = 0;
   /** The store's revision at the last slice. */
   #sliceRevision = 0;
@@ -66,7 +65,7 @@ export class Background {
       readonly metrics: NodeMetrics;
     },
     options: BackgroundOptions,
-    /** Commits what was staged here, and whatever else is. */
+    /** Commits all staged writes, including those of other components. */
     commit: () => void,
   ) {
     this.#store = store;
@@ -79,7 +78,7 @@ export class Background {
     this.#hashTurns = new HashTurns(deps, () => this.#isCompacting);
   }
 
-  /** Runs every compaction that is scheduled; called after one was, and at start. */
+  /** Runs all scheduled compactions. Called at startup and after one is scheduled. */
   compact(): void {
     if (this.#isCompacting || this.#store.pendingCompaction === undefined) return;
     this.#isCompacting = true;
@@ -116,7 +115,7 @@ export class Background {
       done(new EtcdError('timeout'));
       return;
     }
-    // etcd: answers with a digest that members who are done, or have not begun, do not have.
+    // etcd: returns a digest that differs from those of members before or after the compaction.
     if (this.#store.isHashPending(revision)) {
       done(undefined);
       return;
@@ -144,7 +143,7 @@ export class Background {
     this.#isStopped = true;
   }
 
-  /** The store is damaged: a walk over it would end the process. */
+  /** Stops work on a corrupt store, where a scan would crash the process. */
   abandon(): void {
     this.#isDamaged = true;
   }
@@ -197,7 +196,7 @@ export class Background {
     else run.whenReady(() => this.#scheduler.soon(slice));
   }
 
-  /** The steps of one slice: more of them when much was written since the last one. */
+  /** Runs one slice, with more steps if many revisions were written since the last. */
   #compactSteps(job: CompactionJob, startMs: number): StepOutcome {
     const { revision } = this.#store;
     const dueRecords =
@@ -212,9 +211,7 @@ export class Background {
     }
   }
 
-  /**
-   * A part of a batch small enough to look at the clock after it; `batch` when the batch is full.
-   */
+  /** Runs the part of a batch between two clock checks. Returns `batch` when the batch is full. */
   #compactStep(job: CompactionJob): StepOutcome {
     const { compactionBatchLimit } = this.#options;
     const records = Math.min(COMPACTION_STEP_RECORDS, compactionBatchLimit - this.#batchRecords);

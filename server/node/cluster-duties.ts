@@ -1,6 +1,6 @@
-// Owns what a member does for its cluster without being asked, and when: tell the others its name
-// and addresses, keep the cluster version right, compact by itself. etcd:
-// server/etcdserver/server.go publishV3, monitorClusterVersions, monitorDowngrade, and v3compactor.
+// Schedules a member's background duties: publishing its name and URLs, maintaining the cluster
+// version, and auto-compaction. etcd: server/etcdserver/server.go publishV3,
+// monitorClusterVersions, monitorDowngrade, and v3compactor.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -32,7 +32,7 @@ export class ClusterDuties {
   readonly #deps: ClusterDutiesDeps;
   readonly #versions: VersionMonitor;
   readonly #cancels: Cancel[] = [];
-  /** Called once, then forgotten. */
+  /** Called once, then cleared. */
   #onPublished: (() => void) | undefined = undefined;
   #cancelRepeat: Cancel | undefined = undefined;
   #isStopped = false;
@@ -42,7 +42,7 @@ export class ClusterDuties {
     this.#versions = new VersionMonitor(deps);
   }
 
-  /** Publishes this member, again and again until it worked, then calls `onPublished`. */
+  /** Publishes this member, retrying until it succeeds, then calls `onPublished`. */
   start(onPublished: () => void): void {
     const { scheduler, compactor, downgradeCheckMs } = this.#deps;
     this.#onPublished = onPublished;
@@ -60,8 +60,8 @@ export class ClusterDuties {
   }
 
   /**
-   * A snapshot says that this member is published: its own proposal was in it and is answered by
-   * nobody.
+   * Marks this member as published. Also called when a snapshot includes its proposal, which then
+   * gets no response.
    */
   confirmPublished(): void {
     const onPublished = this.#onPublished;
@@ -98,8 +98,8 @@ export class ClusterDuties {
   }
 
   /**
-   * A proposal on its way to the leader is lost with a stream or with that leader; clients would
-   * wait out its timeout. Applied twice it does no harm. Without a leader it has not left yet.
+   * Repeats the proposal, which a broken stream or failed leader may have lost; clients would
+   * otherwise wait for its timeout. It is idempotent. Without a leader it has not been sent yet.
    */
   #repeatPublish(hadLeader: boolean): void {
     const { node, scheduler } = this.#deps;

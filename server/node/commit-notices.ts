@@ -1,6 +1,6 @@
-// Owns when the members hear of a commit that no entries carry to them: at once while writes are
-// rare, so that watchers there wait for nothing, and after a moment where writes follow each other,
-// because the next one brings the news along.
+// Decides when to send a commit index without entries. When writes are rare it is sent at once, so
+// that followers' watchers are not delayed. Otherwise it is held briefly, because the next write
+// will carry it.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -17,7 +17,7 @@ export class CommitNotices {
   #lastIndex = 0;
   #committed = 0;
   #committedMs = Number.NEGATIVE_INFINITY;
-  /** The newest entries came so soon after a commit that they could carry the news of it. */
+  /** The newest entries followed a commit closely enough to carry its index. */
   #isBusy = false;
   #heldSinceMs: number | undefined = undefined;
   #isPlanned = false;
@@ -33,7 +33,7 @@ export class CommitNotices {
     this.#wake = wake;
   }
 
-  /** To be called after each turn of the loop. True when there is news that is to leave now. */
+  /** Called after each turn. Returns true if the held commit index must be sent now. */
   afterTurn(): boolean {
     const { lastIndex, committed, holdsNotice } = this.#raft;
     if (!holdsNotice) this.#heldSinceMs = undefined;
@@ -64,7 +64,7 @@ export class CommitNotices {
     this.#scheduler.after(COMMIT_NOTICE_HOLD_MS, () => {
       this.#isPlanned = false;
       if (!this.#raft.holdsNotice || this.#heldSinceMs === undefined) return;
-      // Most of the time entries have carried what was held when this was planned.
+      // Usually, entries have already carried the index that this timer was set for.
       if (this.#clock.monotonicMs() - this.#heldSinceMs < COMMIT_NOTICE_HOLD_MS) this.#plan();
       else this.#wake();
     });

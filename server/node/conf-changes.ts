@@ -1,5 +1,5 @@
-// Owns changes of the membership on their way through the log: proposed as long as it takes,
-// answered when applied. etcd: server/etcdserver/server.go configure.
+// Tracks pending membership changes: proposes each until Raft accepts it, and responds when it is
+// applied. etcd: server/etcdserver/server.go configure.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { encodeConfChange } from '../../lib/proto/gen/raft.ts';
@@ -27,8 +27,8 @@ export class ConfChanges {
   }
 
   /**
-   * Takes a change; its id must be fresh. `done` is called once: when it is applied or refused, or
-   * after its time.
+   * Queues a change with a fresh id. `done` is called once, when it is applied, refused or timed
+   * out.
    */
   add(change: ConfChange, deadlineMs: number, done: ConfChangeDone, caller?: Caller): void {
     if (this.#waiters.size >= PENDING_CONF_CHANGES_MAX) {
@@ -40,9 +40,9 @@ export class ConfChanges {
   }
 
   /**
-   * Proposes the oldest change, again and again until raft takes it; called at every tick and with
-   * every new change. One at a time: a change proposed while another one is pending becomes an
-   * empty entry, and its waiter would hear of it only by its timeout.
+   * Proposes the oldest change until Raft accepts it; called on every tick and new change. Only one
+   * is proposed at a time, because Raft turns a second pending change into an empty entry and its
+   * caller would time out.
    */
   proposeNext(): void {
     for (const [id, { isProposed, caller }] of this.#waiters) {
@@ -53,7 +53,7 @@ export class ConfChanges {
     oldest.isProposed = this.#propose(oldest.data).kind === 'accepted';
   }
 
-  /** A change was applied, by whichever member it was proposed. */
+  /** Called for every applied change, whichever member proposed it. */
   applied(id: bigint, error: EtcdError | undefined): void {
     const waiter = this.#waiters.get(id);
     if (waiter === undefined) return;

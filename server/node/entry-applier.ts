@@ -1,5 +1,5 @@
-// Owns applying committed entries in order: decode, hand to the applier, answer who waits, and
-// record in the same batch how far the store has come. etcd: server/etcdserver/server.go apply.
+// Applies committed entries in order: decodes them, runs the applier, responds to callers, and
+// records the consistent index in the same batch. etcd: server/etcdserver/server.go apply.
 
 import { assert, broken, must } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
@@ -16,19 +16,19 @@ import { type Entry, EntryType } from '../raft/types.ts';
 import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';
 
-/** Parts of the node that follow the log without answering anybody. */
+/** Callbacks into the rest of the node. */
 export interface EntryEvents {
   /** The empty entry a new leader starts its term with. */
   onTermStarted(term: number): void;
-  /** What a normal entry asks for. Throws DecodeError. */
+  /** Decodes a normal entry's command. Throws DecodeError. */
   commandOf(data: Uint8Array): Command;
-  /** A configuration change; answers its waiter itself. */
+  /** Applies a configuration change and responds to its caller. */
   onConfChange(entry: Entry): void;
-  /** Calls back with the answer of one of this member's own once it was read. */
+  /** Reads the response to a local proposal and passes it to `done`. */
   onAnswerDue(answer: AnswerJob, caller: Proposal, done: (outcome: ApplyOutcome) => void): void;
-  /** One of this member's own got its answer. */
+  /** A local proposal received its response. */
   onAnswered(proposal: Proposal): void;
-  /** Whether an id with this upper part may be one of this member's. */
+  /** The upper bits of this member's request ids. */
   readonly requestIdPrefix: number;
 }
 
@@ -80,10 +80,7 @@ export class EntryApplier {
     return this.#appliedTerm;
   }
 
-  /**
-   * What applying the last entry gave, if it gave anything; forgotten once told, for it may be
-   * large.
-   */
+  /** Outcome of the last applied entry; cleared when read because it may be large. */
   takeLastOutcome(): ApplyOutcome | undefined {
     const outcome = this.#lastOutcome;
     this.#lastOutcome = undefined;
@@ -105,9 +102,9 @@ export class EntryApplier {
   }
 
   /**
-   * Applies entries that follow each other, from `from` on; the answers are written to their
-   * connections, the store is staged. Returns where to go on: behind the last, or earlier, when
-   * these were enough for one go. Busy then, it has begun the entry there, and `step` finishes it.
+   * Applies consecutive entries starting at `from`, writing responses and staging store changes.
+   * Returns the position of the first unapplied entry. If `isBusy` is then true, that entry has
+   * been started and `step` finishes it.
    */
   apply(entries: readonly Entry[], from: number): number {
     let next = from;
@@ -125,12 +122,12 @@ export class EntryApplier {
       next++;
     }
     if (next > from) this.#stage(next - from, sizeBytes);
-    // A big transaction is written in parts, which must not take along what was before it.
+    // A large transaction is written in parts, which must not include earlier entries' changes.
     if (this.#begun !== undefined) this.#commit();
     return next;
   }
 
-  /** Goes on with the entry that was begun; true when it is applied. */
+  /** Continues the started entry. Returns true once it is applied. */
   step(): boolean {
     const { job, entry, proposal } = must(this.#begun, 'an entry is being applied');
     try {
@@ -160,8 +157,8 @@ export class EntryApplier {
   }
 
   /**
-   * Makes what was applied one batch of the store, together with how far it goes. False when there
-   * was nothing, and while an entry is half applied.
+   * Commits the applied entries and the consistent index in one batch. Returns false if nothing is
+   * staged or an entry is partly applied.
    */
   commit(): boolean {
     return this.#begun === undefined && this.#commit();
@@ -179,8 +176,8 @@ export class EntryApplier {
   }
 
   #stage(count: number, sizeBytes: number): void {
-    // A batch is open from its first entry on, also when that writes nothing: who waits for the
-    // commit waits for its index.
+    // Open the batch even if the entry writes nothing, so that callers awaiting a commit wait for
+    // its index.
     if (this.#stagedCount === 0) this.#stageIndex();
     this.#stagedCount += count;
     this.#stagedBytes += sizeBytes;
@@ -196,8 +193,8 @@ export class EntryApplier {
   }
 
   /**
-   * etcd panics, too: another member may have been able to, and then this one would differ without
-   * a sign.
+   * A failure is fatal, as in etcd: if another member applied the entry, this one would silently
+   * diverge.
    */
   #mustApply(entry: Entry): boolean {
     try {
@@ -241,10 +238,7 @@ export class EntryApplier {
     this.#events.onAnswered(proposal);
   }
 
-  /**
-   * A proposal of this member that another leader put into the log comes back as other bytes: found
-   * by its id.
-   */
+  /** A forwarded proposal returns from the leader in a different buffer, so it is matched by id. */
   #forwardedProposal(entry: Entry): Proposal | undefined {
     if (this.#proposals.pendingCount === 0) return undefined;
     const { idHigh, idLow } = decodeRaftRequestEnvelope(entry.data);
@@ -258,7 +252,7 @@ function applyError(entry: Entry, cause: unknown): Error {
   return new Error(`entry ${entry.index} of the log cannot be applied: ${reason}`, { cause });
 }
 
-/** How far a store has come, as `commit` recorded it; zeros for a new store. */
+/** The consistent index and term recorded by `commit`; zeros for a new store. */
 export function readPosition(store: Pick<Backend, 'get'>): {
   readonly index: number;
   readonly term: number;

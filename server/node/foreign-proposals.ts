@@ -1,10 +1,10 @@
-// Owns which proposals of other members get into the log. A committed entry that cannot be applied
-// stops every member, again at each start, since passing over it might hide damage of one log
-// alone: etcd panics for the same reason. So what could never be applied is refused before it is
-// appended, where etcd's leader panics or lets it in.
+// Validates other members' proposals before they are appended. A committed entry that cannot be
+// applied stops every member on every start, because skipping it could hide corruption in one log;
+// etcd panics for the same reason. Such proposals are rejected here, whereas etcd's leader panics
+// or appends them.
 //
-// Every write that a client gives to a follower comes by here, so what was read to judge it is kept
-// until it is applied.
+// Every write sent to a follower passes through here, so the decoded command is cached until it is
+// applied.
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { decodeConfChange } from '../../lib/proto/gen/raft.ts';
@@ -15,7 +15,7 @@ import { type Entry, EntryType, type Message } from '../raft/types.ts';
 import { FOREIGN_COMMANDS_BYTES_MAX, FOREIGN_COMMANDS_MAX } from './limits.ts';
 import type { Membership } from './ports.ts';
 
-/** A command with the bytes it was read from, which raft hands over as they are. */
+/** A command and its source buffer, which Raft passes through unchanged. */
 interface Kept {
   readonly data: Uint8Array;
   readonly command: Command;
@@ -43,7 +43,7 @@ export class ForeignProposals {
     this.#logger = deps.logger;
   }
 
-  /** Commands that were read and are not applied yet. */
+  /** Commands decoded but not yet applied. */
   get keptCount(): number {
     return this.#kept.length - this.#next;
   }
@@ -58,14 +58,17 @@ export class ForeignProposals {
     return entries.length === 0 ? undefined : { ...message, entries };
   }
 
-  /** What is kept may never come back, and would block the rest; it is read again if it does. */
+  /**
+   * Clears the cache, because commands that never commit would block the rest. Any that do commit
+   * are decoded again.
+   */
   forget(): void {
     this.#kept = [];
     this.#next = 0;
     this.#keptBytes = 0;
   }
 
-  /** What the data of a committed entry asks for. Throws DecodeError. */
+  /** Returns a committed entry's command. Throws DecodeError. */
   take(data: Uint8Array): Command {
     const kept = this.#kept[this.#next];
     if (kept?.data !== data) return decodeCommand(data);
@@ -88,13 +91,13 @@ export class ForeignProposals {
     return false;
   }
 
-  /** Why no member could apply what is proposed; undefined when it can be. */
+  /** Why no member could apply the entry, or undefined if it is valid. */
   problemOf({ type, data }: Entry): string | undefined {
     try {
       if (type === EntryType.confChange) {
         return this.#membership.confChangeProblem(decodeConfChange(data));
       }
-      // Raft itself refuses all other types, and an empty entry says nothing.
+      // Raft itself rejects other types, and an empty entry is a no-op.
       if (type !== EntryType.normal || data.length === 0) return undefined;
       const command = decodeCommand(data);
       if (!this.#applier.knows(command)) return 'a request that this version does not know';
@@ -108,7 +111,7 @@ export class ForeignProposals {
   }
 
   #keep(data: Uint8Array, command: Command): void {
-    // Also ends the wait for a proposal that raft has dropped.
+    // This also evicts proposals that Raft has dropped.
     if (this.keptCount >= FOREIGN_COMMANDS_MAX || this.#keptBytes > FOREIGN_COMMANDS_BYTES_MAX) {
       this.forget();
     }

@@ -1,6 +1,6 @@
-// Owns reads of the store for clients: at once while they are small, in slices when they are not,
-// so that a list of a hundred thousand keys never holds the event loop. A sliced read keeps its
-// revision whatever is written meanwhile.
+// Serves client reads: small ones at once and large ones in slices, so that listing a hundred
+// thousand keys never blocks the event loop. A sliced read keeps its revision despite concurrent
+// writes.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -39,9 +39,8 @@ export class KvReader {
   }
 
   /**
-   * Reads a range; calls back at once for a small one. `askedMs`: since when it waited for its read
-   * index. A big one is given up when its `caller` is finished; then it is called back with an
-   * error, too.
+   * Reads a range, synchronously if it is small. `askedMs` is when it began waiting for its read
+   * index. A large read fails with an error once its `caller` is finished.
    */
   range(
     request: RangeRequest,
@@ -55,12 +54,12 @@ export class KvReader {
     else this.#rangeOfTurn(request, done, askedMs);
   }
 
-  /** A range that nothing will be read for: its index did not come. */
+  /** Records a range request that failed to get a read index. */
   unreadable(askedMs: number): void {
     this.#durations.answered('range', false, askedMs);
   }
 
-  /** A transaction that only reads; as `range`. */
+  /** Like `range`, for a read-only transaction. */
   txn(request: TxnRequest, done: ReadDone<TxnResult>, caller?: ReadCaller): void {
     const startMs = this.#clock.monotonicMs();
     if (!isSmallTxn(request, valuesAtOnce(this.#store)) || this.#store.isAhead) {
@@ -85,20 +84,19 @@ export class KvReader {
     return result;
   }
 
-  /** A range between others that waited for the same turn: they share two looks at the clock. */
+  /** Reads one of a turn's ranges, which share two clock readings. */
   #rangeOfTurn(request: RangeRequest, done: ReadDone<RangeResult>, askedMs: number): void {
     this.#durations.beginRange(this.#clock);
     const result = this.#attempt(() => executeRange(this.#store, request));
     done(result);
     this.#durations.endRange(!isEtcdError(result), askedMs);
-    // Who is slow alone has waited long already when the turn began; only for them the clock is
-    // looked at again.
+    // Read the clock again only for a request that was already slow when the turn began.
     if (this.#durations.rangesFromMs - askedMs > this.#slow.warningMs) {
       this.#slow.range(request, result, this.#clock.monotonicMs() - askedMs);
     }
   }
 
-  /** Beside a transaction that is half applied the keys of a range are counted one by one. */
+  /** While a transaction is partly applied, a range's keys must be counted one by one. */
   #isSmall(request: RangeRequest): boolean {
     return (
       isSmall(request, valuesAtOnce(this.#store)) &&

@@ -1,10 +1,8 @@
-// Owns what etcd leaves to a person: a learner that has caught up becomes a voter, and a learner
-// that stands by takes the place of a voter that failed. Only decides, and only on the leader;
-// whoever owns it carries one decision out at a time.
+// Decides, on the leader, to promote caught-up learners and to replace failed voters with standby
+// learners. In etcd both are manual. The caller executes one decision at a time.
 //
-// Beyond etcd, off by default. Deciding needs no memory but for how long something has been so: a
-// new leader comes to the same decisions, so a replacement cut in half by a change of leader is
-// finished by the next one:
+// This extension is off by default. Its only state is how long each condition has lasted, so a new
+// leader reaches the same decisions and finishes an interrupted replacement:
 //
 //   voters A B C, learner D; C silent for the time set -> promote D -> voters A B C D, C silent, an even number of voters
 //                                                       -> remove C  -> voters A B D
@@ -12,19 +10,19 @@
 export interface LearnerKeeperOptions {
   /** A learner at most this many entries behind the leader's log counts as caught up. */
   readonly lagEntriesMax: number;
-  /** Promote a learner that stayed caught up for so long; 0: never. */
+  /** Promote a learner that has been caught up for this long; 0: never. */
   readonly promoteAfterMs: number;
-  /** Let a learner replace a voter that was silent for so long; 0: never. */
+  /** Replace a voter that has been silent for this long; 0: never. */
   readonly replaceAfterMs: number;
 }
 
-/** What the leader knows of one member. */
+/** The leader's view of one member. */
 export interface MemberView {
   readonly id: bigint;
   readonly isLearner: boolean;
   /** Last entry known to be on its disk. */
   readonly match: number;
-  /** It answers at present. */
+  /** The member is currently responding. */
   readonly isActive: boolean;
 }
 
@@ -47,13 +45,13 @@ export class LearnerKeeper {
     return this.#options.promoteAfterMs === 0 && this.#options.replaceAfterMs === 0;
   }
 
-  /** Not the leader: what was seen before says nothing later. */
+  /** Discards observations, which become stale while this member is not the leader. */
   reset(): void {
     this.#caughtUpSinceMs.clear();
     this.#silentSinceMs.clear();
   }
 
-  /** The one thing to do now, if any. `members` are all of them, the leader included. */
+  /** The next action, if any. `members` includes the leader. */
   decide(
     nowMs: number,
     lastIndex: number,
@@ -82,8 +80,7 @@ export class LearnerKeeper {
     if (failed === undefined) return undefined;
     const voters = members.filter((member) => !member.isLearner);
     const healthy = voters.filter((member) => member.isActive).length;
-    // An even number of voters is better off without the silent one, as long as the rest has a
-    // quorum of its own.
+    // With an even number of voters, remove the silent one if the rest form a quorum.
     if (voters.length % 2 === 0) {
       return healthy >= quorum(voters.length - 1) ? { kind: 'remove', id: failed } : undefined;
     }
@@ -108,13 +105,13 @@ function quorum(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
-/** Keeps the begin of what goes on, forgets what ended. */
+/** Records the start time of new ids and deletes absent ones. */
 function track(since: Map<bigint, number>, present: ReadonlySet<bigint>, nowMs: number): void {
   for (const id of since.keys()) if (!present.has(id)) since.delete(id);
   for (const id of present) if (!since.has(id)) since.set(id, nowMs);
 }
 
-/** The one that began first, if it has gone on for `atLeastMs`. */
+/** The id tracked longest, if for at least `atLeastMs`. */
 function longest(
   since: ReadonlyMap<bigint, number>,
   nowMs: number,

@@ -1,6 +1,5 @@
-// Owns what clients do with leases beside granting and revoking them: keep-alives, looks, lists.
-// Only the leader knows how long a lease has left. etcd: server/etcdserver/v3_server.go LeaseRenew,
-// LeaseTimeToLive.
+// Serves lease keep-alives, TTL queries and lists. Only the leader knows a lease's remaining time.
+// etcd: server/etcdserver/v3_server.go LeaseRenew, LeaseTimeToLive.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, type EtcdErrorCode, isEtcdError } from '../../lib/base/errors.ts';
@@ -28,50 +27,43 @@ export interface LeaseAccessDeps {
   /** The clock by which leases expire. */
   readonly leaseClock: Clock;
   readonly scheduler: Scheduler;
-  /** Proposes a checkpoint with nothing remaining, so that the next leader starts over. */
+  /** Proposes a checkpoint of zero, so that the next leader uses the full TTL. */
   readonly resetCheckpoint: (id: bigint, done: (error?: EtcdError) => void) => void;
   readonly requestTimeoutMs: number;
-  /**
-   * Waits until this member is known to lead, or to follow, as of now, and has applied what was
-   * committed by now.
-   */
+  /** Waits until this member's role is confirmed and it has applied the current commit index. */
   readonly readIndex: Proposer['readIndex'];
   readonly leadership: Leadership;
-  /** Asks the leader; notLeader when none is known or it was none any more. */
+  /** Forwards to the leader. Fails with notLeader if none is known or it has stepped down. */
   readonly leader: LeaderLeases;
 }
 
-/** What this member knows of its own leadership. */
+/** This member's view of its own leadership. */
 export interface Leadership {
   /** The term it leads in; 0 when it does not lead, or is handing leadership over. */
   readonly term: () => number;
   /** Whether everything it knows to be committed is applied. */
   readonly isCaughtUp: () => boolean;
   /**
-   * Once a quorum has confirmed its leadership, nobody else can lead for so many milliseconds,
-   * counted from the question: voters that heard of it do not vote for an election timeout (thesis
-   * 6.4.1, 4.2.3). Some less, because clocks drift. Voters that find nobody listening where the
-   * leader did do not wait: then it is no more, or behind a wall that refuses connections, and what
-   * it promises is late by this at most.
+   * How long after a confirmed read-index request no other member can be leader. Voters that
+   * confirmed it do not vote for an election timeout (thesis 6.4.1, 4.2.3); this is shorter to
+   * allow for clock drift. Voters do not wait if the leader refuses connections. It is then down or
+   * firewalled, and its responses are stale by at most this time.
    */
   readonly proofMs: number;
 }
 
-/** Leases as the leader tells them. */
+/** Lease calls to the leader. */
 export interface LeaderLeases {
   renew(id: bigint, done: (result: number | EtcdError) => void): void;
   timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseTimes | EtcdError) => void): void;
 }
 
-/** Answers that asking again would not change. */
+/** Errors that a retry would not fix. */
 const FINAL_ERRORS: ReadonlySet<EtcdErrorCode> = new Set(['leaseNotFound', 'stopped']);
 
 export class LeaseAccess {
   readonly #deps: LeaseAccessDeps;
-  /**
-   * The last time leadership was proven: when that was asked, on the monotonic clock, and in which
-   * term.
-   */
+  /** The request time (monotonic) and term of the last leadership confirmation. */
   #provenMs = 0;
   #provenTerm = 0;
 
@@ -100,7 +92,7 @@ export class LeaseAccess {
     );
   }
 
-  /** Only the leader's answer; notLeader from any other member. */
+  /** Renews locally. Fails with notLeader unless this member is the leader. */
   renewHere(id: bigint, done: (result: number | EtcdError) => void): void {
     const deadlineMs = this.#deps.clock.monotonicMs() + this.#deps.requestTimeoutMs;
     this.#asLeader(done, () => this.#renew(id, deadlineMs, done));
@@ -143,7 +135,7 @@ export class LeaseAccess {
     scheduler.soon(() => this.#inTurns(steps, done));
   }
 
-  /** The ids of all leases, the one that ends first in front. */
+  /** The ids of all leases, earliest expiry first. */
   list(done: (ids: readonly bigint[] | EtcdError) => void): void {
     this.#inTurns(this.#sortedIds(), done);
   }
@@ -157,11 +149,11 @@ export class LeaseAccess {
   }
 
   /**
-   * Acts only while this member leads for sure. One that was replaced and does not know it yet
-   * would keep a lease alive that its successor ends, or not know a lease that was granted since;
-   * neither may one that has yet to apply a grant that others have applied. etcd: v3_server.go
-   * LeaseRenew, ensureLeadership and waitAppliedIndex; there a leader whose own clock ticks need
-   * not ask the others, here one that has asked a moment ago.
+   * Acts only when leadership is confirmed and committed entries are applied. A deposed leader
+   * could renew a lease that its successor revokes, and a deposed or lagging one could miss a
+   * recent grant. etcd: v3_server.go LeaseRenew, ensureLeadership and waitAppliedIndex. etcd skips
+   * the confirmation while the leader's own clock ticks; here it is skipped after a recent
+   * confirmation.
    */
   #asLeader(done: (error: EtcdError) => void, act: () => void): void {
     const { lessor, readIndex, leadership, clock } = this.#deps;
@@ -193,8 +185,8 @@ export class LeaseAccess {
   }
 
   /**
-   * Asks here, then the leader, then again, because leadership may be moving. etcd: v3_server.go
-   * LeaseRenew.
+   * Tries locally, then on the leader, and retries because leadership may be changing. etcd:
+   * v3_server.go LeaseRenew.
    */
   #ask<T>(
     here: (done: (result: T | EtcdError) => void) => void,
@@ -206,7 +198,7 @@ export class LeaseAccess {
     const isFinal = (result: T | EtcdError): boolean =>
       !(result instanceof EtcdError) || FINAL_ERRORS.has(result.code);
     const attempt = (): void => {
-      // A follower need not ask itself first: there every keep-alive comes by here.
+      // Followers skip the local attempt, since every keep-alive takes this path.
       if (lessor.isPrimary) here(onLocal);
       else atLeader(onRemote);
     };
@@ -246,7 +238,7 @@ export class LeaseAccess {
         this.#deps.resetCheckpoint(id, (error) => (error === undefined ? again() : done(error)));
         return;
       case 'expired':
-        // Its revocation is on the way: the answer is whatever the log says in the end.
+        // A revocation is pending. Retry until the log decides the outcome.
         if (clock.monotonicMs() >= deadlineMs) done(new EtcdError('timeout'));
         else scheduler.after(LEASE_EXPIRED_RETRY_MS, again);
     }

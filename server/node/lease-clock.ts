@@ -1,5 +1,5 @@
-// The clock by which leases expire. It stands still while this member cannot take renewals, so that
-// a holder never loses a lease to the server's own outage.
+// The clock by which leases expire. It pauses while this member cannot accept renewals, so a holder
+// never loses a lease to the server's own outage.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { LEASE_PAUSE_AFTER_MS } from './limits.ts';

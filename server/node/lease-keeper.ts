@@ -1,6 +1,5 @@
-// Owns the leader's part of leases: who counts down, the revocation of what has run out, and
-// telling the others how much time long leases have left. Leases themselves live in server/lease.
-// etcd: server/lease/lessor.go runLoop.
+// The leader's lease duties: counting down, revoking expired leases and checkpointing the remaining
+// time of long ones. Lease state is in server/lease. etcd: server/lease/lessor.go runLoop.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
@@ -11,7 +10,7 @@ import {
   LEASES_REVOKED_PER_PASS,
 } from './limits.ts';
 
-/** What the leader proposes about leases. */
+/** The leader's lease proposals. */
 export interface LeaseProposals {
   revoke(id: bigint): void;
   /** `done` once all of them are applied, or lost. */
@@ -25,12 +24,14 @@ export class LeaseKeeper {
   readonly #extendMs: number;
   readonly #proposals: LeaseProposals;
   #cancel: Cancel | undefined = undefined;
-  /** On their way into the log: one entry at a time, so that many leases never make a queue. */
+  /**
+   * A checkpoint entry is in flight. Allowing only one keeps many leases from building a backlog.
+   */
   #isCheckpointing = false;
-  /** Their proposal was lost. */
+  /** Checkpoints to retry because their proposal was lost. */
   #lost: readonly LeaseCheckpoint[] = [];
 
-  /** `extendMs`: what a new leader adds to every lease, one election timeout. */
+  /** `extendMs` is the time that a new leader adds to every lease: one election timeout. */
   constructor(
     lessor: Lessor,
     time: { readonly clock: Clock; readonly scheduler: Scheduler },

@@ -1,5 +1,5 @@
-// Owns how a leader's decisions about leases reach the log: the end of those that have run out, and
-// checkpoints of the others. When they are due is decided in lease-keeper.ts.
+// Proposes the leader's lease revocations and checkpoints. lease-keeper.ts decides when they are
+// due.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { encodeLeaseCheckpointRequest, encodeLeaseRevokeRequest } from '../../lib/proto/gen/rpc.ts';
@@ -29,7 +29,7 @@ export class LeaseProposer implements LeaseProposals {
 
   revoke(id: bigint): void {
     this.#confirmLeadership((isLeader) => {
-      // Otherwise the lease comes again, if it is still this member's business.
+      // The expiry is retried if this member is still the leader.
       if (!isLeader) return;
       this.#deps.metrics.leasesExpired.inc();
       const request = encodeLeaseRevokeRequest({ id });
@@ -56,9 +56,8 @@ export class LeaseProposer implements LeaseProposals {
   }
 
   /**
-   * A leader that was replaced and does not know it yet must not end or shorten a lease that its
-   * successor keeps alive: what it proposes would be passed on. etcd: server.go
-   * revokeExpiredLeases, ensureLeadership.
+   * A deposed leader's proposals would be forwarded, and could revoke or shorten a lease that its
+   * successor keeps alive. etcd: server.go revokeExpiredLeases, ensureLeadership.
    */
   #confirmLeadership(done: (isLeader: boolean) => void): void {
     this.#node.readIndex({
@@ -67,8 +66,8 @@ export class LeaseProposer implements LeaseProposals {
   }
 
   /**
-   * In whose name leases end: root may write every key that hangs on them. There is always such a
-   * user while authentication is on, and no token is needed. etcd: store.go WithRoot.
+   * Expired leases are revoked as root, which may write every attached key. That user always exists
+   * while authentication is on, and needs no token. etcd: store.go WithRoot.
    */
   #rootIdentity(): Identity | undefined {
     const { isEnabled, revision } = this.#deps.auth;

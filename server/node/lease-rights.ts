@@ -1,5 +1,5 @@
-// Owns whether somebody may keep a lease alive, or hear which keys it has: that takes rights to all
-// of its keys, which may be very many. Ending a lease is judged when the log is applied. etcd:
+// Checks whether a user may renew a lease or list its keys. That requires permission on every
+// attached key, and there may be many. Revocations are checked at apply time. etcd:
 // server/etcdserver/v3_server.go checkLeaseRenew, checkLeaseTimeToLive, checkLeaseLeases.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -29,7 +29,7 @@ export class LeaseRights {
     this.#deps = deps;
   }
 
-  /** Calls back with why not, or with nothing: at once as long as there are few keys. */
+  /** Calls back with the error, or undefined if allowed. Synchronous when there are few keys. */
   check(
     identity: Identity | undefined,
     leases: readonly bigint[],

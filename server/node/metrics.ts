@@ -1,6 +1,6 @@
-// Owns etcd's metric names for what a member does: raft, storage, leases and the store. Counters
-// that sit on hot paths are plain numbers elsewhere and are only read here, when somebody asks.
-// etcd: server/etcdserver/metrics.go and others.
+// Registers the Raft, storage, lease and store metrics under etcd's names. Hot-path counters are
+// plain numbers elsewhere and are read only on a scrape. etcd: server/etcdserver/metrics.go and
+// others.
 
 import {
   type Counter,
@@ -11,13 +11,13 @@ import {
 } from '../../lib/base/metrics.ts';
 import { RequestDurations } from './request-durations.ts';
 
-/** Numbers read at the moment of printing. */
+/** Values read at scrape time. */
 export type MetricReaders = Readonly<Record<string, () => number>>;
 
 /** etcd's buckets for disk operations: 1 ms doubling 14 times. */
 const DISK_BOUNDS = exponentialBounds(0.001, 2, 14);
 
-/** What the node counts itself. */
+/** Metrics that the node updates directly. */
 export interface NodeMetrics {
   readonly walFsyncSeconds: Histogram;
   readonly walWriteSeconds: Histogram;
@@ -27,7 +27,7 @@ export interface NodeMetrics {
   readonly snapFsyncSeconds: Histogram;
   readonly snapEncodeSeconds: Histogram;
   readonly snapSaveSeconds: Histogram;
-  /** Of databases that a leader sent. */
+  /** For databases received from a leader. */
   readonly snapDbFsyncSeconds: Histogram;
   readonly snapDbSaveSeconds: Histogram;
   readonly learnersPromoted: Counter;
@@ -141,8 +141,8 @@ export function countFailedPromotion(registry: MetricRegistry, reason: string): 
 }
 
 /**
- * What the background work and the Maintenance service take. etcd: server/storage/mvcc/metrics.go
- * and others.
+ * Metrics of background work and the Maintenance service. etcd: server/storage/mvcc/metrics.go and
+ * others.
  */
 function createMaintenanceMetrics(
   registry: MetricRegistry,

@@ -1,6 +1,5 @@
-// Owns telling the cluster that this member's quota is used up, and those whose requests are
-// refused for it meanwhile: they hear of the refusal when the alarm is in force, so that whoever
-// was refused finds it in /health and in the list of alarms. etcd:
+// Raises the NOSPACE alarm when this member's quota is exhausted. Rejected requests get their error
+// only once the alarm is active, so their clients can see it in /health and the alarm list. etcd:
 // server/etcdserver/api/v3rpc/quota.go check.
 
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -12,9 +11,8 @@ import { PENDING_PROPOSALS_MAX } from './limits.ts';
 import type { ProposalListener } from './proposals.ts';
 
 export interface NoSpaceAlarmPort {
-  /** Whether the alarm is in force already. */
   isRaised(): boolean;
-  /** Proposes the alarm; `done` once it is in force, or given up. */
+  /** Proposes the alarm, and calls `done` when it is active or the proposal failed. */
   propose(done: () => void): void;
 }
 
@@ -39,7 +37,7 @@ export class NoSpaceAlarm {
     this.#port = port;
   }
 
-  /** Once, until it is known everywhere. */
+  /** Does nothing if the alarm is already proposed or active. */
   raise(): void {
     if (this.#isRaising || this.#port.isRaised()) return;
     this.#isRaising = true;

@@ -1,6 +1,5 @@
-// Owns a running member: raft, store, leases and alarms joined into one thing that takes requests.
-// Everything with an effect is done by the parts it puts together; this file is their wiring and
-// their life from start to stop.
+// A running member: combines Raft, the store, leases and alarms to serve requests. This file only
+// wires the components together and manages their lifecycle.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import type { Clock } from '../../lib/base/clock.ts';
@@ -55,15 +54,13 @@ export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly maxRequestBytes: number;
-  /** Of the proposals that wait, together (default: no limit). */
+  /** Total size of pending proposals (default: no limit). */
   readonly proposalBytesMax?: number;
   /** Negative: no quota. */
   readonly quotaBytes: number;
-  /** Whether the store keeps what checkpoints of leases say; asked for each. */
+  /** Whether lease checkpoints are persisted. Called for each checkpoint. */
   readonly persistLeaseCheckpoints: () => boolean;
-  /**
-   * Revocations of leases are still taken while other requests are refused because the apply lags.
-   */
+  /** Accept lease revocations even when apply lag causes other requests to be rejected. */
   readonly priorityRequests: boolean;
   /** An apply that takes longer is logged and counted. */
   readonly warningApplyMs: number;
@@ -79,21 +76,21 @@ export interface NodeDeps {
   readonly alarms: AlarmStore;
   readonly auth: AuthStore;
   readonly membership: Membership;
-  /** How far the store has come. */
+  /** The store's consistent index and term. */
   readonly position: { readonly index: number; readonly term: number };
   readonly snapshots: SnapshotKeeper;
   readonly installer: SnapshotInstaller;
   /** Sends messages to other members. */
   readonly send: (messages: readonly Message[]) => void;
-  /** Lets the answers of this turn leave. */
+  /** Flushes this turn's responses. */
   readonly flush: () => void;
   readonly onLeaderChanged: (state: SoftState) => void;
-  /** Told of committed entries, in their order, before any of them is applied. */
+  /** Receives committed entries in order, before they are applied. */
   readonly onCommitted?: ((entries: readonly Entry[]) => void) | undefined;
-  /** The member cannot go on; called at most once. */
+  /** Reports a fatal error; called at most once. */
   readonly onFatal: (error: unknown) => void;
   readonly clock: Clock;
-  /** By which leases expire, where that is not `clock`. */
+  /** The clock for lease expiry (default: `clock`). */
   readonly leaseClock?: Clock;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
@@ -170,7 +167,7 @@ export class Node implements Proposer {
     this.#loop = this.#createLoop();
   }
 
-  // ---- life
+  // ---- lifecycle
 
   /**
    * Begins to tick. A member that is the only voter leads at once instead of waiting for an
@@ -181,7 +178,7 @@ export class Node implements Proposer {
     this.#cancelTicks = scheduler.every(this.#options.heartbeatIntervalMs, () => this.#tick());
     this.background.compact();
     this.#loop.run();
-    // Nobody is elected who has not applied all changes of the membership that he knows of.
+    // A member cannot campaign until it has applied all committed membership changes.
     this.#queue.whenEmpty(() => {
       const { voters } = raft.confState();
       if (voters.length === 1 && voters[0] === memberId) raft.campaign();
@@ -189,14 +186,14 @@ export class Node implements Proposer {
     });
   }
 
-  /** Ends everything that waits and stops the loop; what is applied stays applied. */
+  /** Fails pending requests, stops the loop and commits the applied entries. */
   stop(): void {
     if (this.#isStopped) return;
     this.halt();
     this.#commits.stop();
   }
 
-  /** The same without a last commit: what is staged may be half an entry. */
+  /** Like `stop`, but without committing, because a partial entry may be staged. */
   halt(): void {
     this.#isStopped = true;
     this.#cancelTicks?.();
@@ -275,7 +272,7 @@ export class Node implements Proposer {
     return result;
   }
 
-  /** Moves raft's clock on, as if so many heartbeat intervals had passed. */
+  /** Advances Raft's clock by `count` heartbeat intervals. */
   advanceTicks(count: number): void {
     for (let i = 0; i < count; i++) this.#deps.raft.tick();
     this.#loop.wake();
@@ -286,12 +283,12 @@ export class Node implements Proposer {
     this.#leases.expire();
   }
 
-  /** Something outside changed raft: a report about a peer, a transfer. */
+  /** Schedules the loop after an external call to Raft, such as a peer report or a transfer. */
   wake(): void {
     this.#loop.wake();
   }
 
-  /** Proposes a command of the member itself; nobody waits for it but `done`. */
+  /** Proposes an internal command, which has no client. */
   proposeOwn(
     field: PayloadFieldNumber,
     raw: Uint8Array,
@@ -300,7 +297,7 @@ export class Node implements Proposer {
     this.submit(this.prepare(field, raw), { onOutcome: done });
   }
 
-  // ---- looks
+  // ---- accessors
 
   get term(): number {
     return this.#deps.raft.currentTerm;
@@ -338,7 +335,7 @@ export class Node implements Proposer {
     };
   }
 
-  // ---- inside
+  // ---- internals
 
   #refusal(proposal: Proposal): EtcdError | undefined {
     if (this.#isStopped) return new EtcdError('stopped');
@@ -402,8 +399,8 @@ export class Node implements Proposer {
   #onConfChange(entry: Entry): void {
     const change = decodeConfChange(entry.data);
     const error = this.#deps.membership.applyConfChange(change);
-    // A refused change reaches raft as one of nobody: it changes nothing, but it is not pending any
-    // more.
+    // A refused change is passed to Raft with nodeId 0n: it changes nothing but clears the pending
+    // change.
     const told = error === undefined ? change : { ...change, nodeId: 0n };
     this.#deps.membership.recordConfState(this.#deps.raft.applyConfChange(told));
     this.#confChanges.applied(change.id, error);
@@ -416,12 +413,13 @@ export class Node implements Proposer {
   #onTermStarted(term: number): void {
     if (term !== this.term || term === this.#startedTerm) return;
     this.#startedTerm = term;
-    // What a frozen leader has not replicated by now would wait for the whole request timeout.
+    // Proposals forwarded to a frozen leader and not replicated by now would otherwise wait for the
+    // full request timeout.
     if (this.#silentTerm > 0) {
       this.#proposals.failForwarded(this.#silentTerm, new EtcdError('timeoutDueToLeaderFail'));
     }
-    // A leader answers no reads before this entry is committed: those who asked before ask again,
-    // on every member.
+    // A leader serves no reads until this entry is committed, so every member retries its pending
+    // reads.
     this.#reads.retryUnanswered(this.#deps.clock.monotonicMs());
     if (this.isLeader) this.#leases.promote();
   }
@@ -431,7 +429,7 @@ export class Node implements Proposer {
     this.#deps.metrics.requests.answered(proposal.command.kind, true, startMs);
   }
 
-  /** The store is replaced while raft goes on: what it commits meanwhile waits. */
+  /** Replaces the store while Raft keeps running. Entries committed meanwhile are queued. */
   #install(snapshot: Snapshot): void {
     const { index, term } = snapshot.metadata;
     const { snapshotsInApply } = this.#deps.metrics;
@@ -449,7 +447,7 @@ export class Node implements Proposer {
     });
   }
 
-  /** Answers first, then the store: the log is durable already. */
+  /** Sends responses before committing the store, since the log is already durable. */
   #flush(): void {
     const { flush, clock, metrics } = this.#deps;
     if (metrics.requests.hasAnswers) metrics.requests.endTurn(clock.monotonicMs());
@@ -521,7 +519,7 @@ export class Node implements Proposer {
     });
   }
 
-  /** Nobody pays for a listener that is not there. */
+  /** Avoids the listener's overhead when there is none. */
   #applyEffect(): (entries: readonly Entry[]) => void {
     const { onCommitted } = this.#deps;
     if (onCommitted === undefined) return (entries) => this.#queue.add(entries);

@@ -1,4 +1,4 @@
-// Owns what the node asks of the member around it. Types only.
+// Interfaces that the node requires from the enclosing member. Types only.
 
 import type { EtcdError } from '../../lib/base/errors.ts';
 import type { MembershipPort as MembershipCommands } from '../apply/applier.ts';
@@ -7,16 +7,16 @@ import type { ConfChange, ConfState, Snapshot } from '../raft/types.ts';
 
 /** The membership, as the node needs it. */
 export interface Membership extends MembershipCommands {
-  /** Validates and records a change of the log; answers why it was refused, if it was. */
+  /** Validates and records a committed change. Returns the error if it is refused. */
   applyConfChange(change: ConfChange): EtcdError | undefined;
-  /** Why no member could apply a change or a command; undefined for one that can be read. */
+  /** Why no member could apply a change or command; undefined if it is well formed. */
   confChangeProblem(change: ConfChange): string | undefined;
   commandProblem(command: Command): string | undefined;
-  /** Stores what is in force after a change. */
+  /** Stores the configuration after a change. */
   recordConfState(confState: ConfState): void;
 }
 
-/** What a received snapshot needs done outside of raft. */
+/** Handles a received snapshot outside of Raft. */
 export interface SnapshotInstaller {
   /** Makes the snapshot's file and its record in the log durable. */
   save(snapshot: Snapshot, done: () => void): void;

@@ -53,7 +53,7 @@ export class ProposalScreen {
     });
   }
 
-  /** In the log, this write would make all others wait with it. */
+  /** Waits before proposing, because in the log this write would block all later ones. */
   #awaitUsage(proposal: Proposal, listener: ProposalListener): void {
     const { scheduler, isStopped } = this.#deps;
     scheduler.after(MEASURE_RETRY_MS, () => {

@@ -1,5 +1,5 @@
-// Owns the requests that wait for their apply: queued until the end of the turn, then handed to
-// raft as one batch, found again when their entry is applied, failed when their time is up.
+// Tracks pending proposals. They are queued until the end of the turn, passed to Raft as one batch,
+// and matched to their entries on apply or failed on timeout.
 
 import { assert } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -16,20 +16,22 @@ export interface Caller {
   readonly finished: boolean;
 }
 
-/** Whoever asked. Called exactly once; must not throw. */
+/** Receives a proposal's outcome exactly once; must not throw. */
 export interface ProposalListener {
-  /** A proposal that raft has not taken ends with this call. */
+  /** If this call ends before Raft accepts the proposal, the proposal is dropped. */
   readonly caller?: Caller | undefined;
   onOutcome(outcome: ApplyOutcome): void;
-  /** Counts the bytes read for a large answer; false when that is to wait with what it has. */
+  /** Accounts for the bytes read for a large response. Returns false if the read must pause. */
   mayGrow?(gatheredBytes: number): boolean;
 }
 
 /** One request on its way through the log. */
 export class Proposal {
-  /** The entry's data; its identity tells our entry from another one at the same index. */
+  /**
+   * The entry's data. Its object identity distinguishes our entry from another at the same index.
+   */
   readonly data: Uint8Array;
-  /** What `data` says, decoded once. Its byte fields are views of `data`. */
+  /** `data`, decoded once. Its byte fields are views of `data`. */
   readonly command: Command;
   /** Lower 48 bits of the request id. */
   readonly idSuffix: number;
@@ -52,7 +54,7 @@ export class Proposal {
     this.idSuffix = idSuffix;
   }
 
-  /** As a caller of reads: nobody waits for the answer any more. */
+  /** Implements ReadCaller: the response is no longer needed. */
   get finished(): boolean {
     return this.settled;
   }
@@ -70,12 +72,15 @@ export class Proposals {
   readonly #byId: NumberMap<Proposal> = new NumberMap();
   readonly #byIndex: NumberMap<Proposal> = new NumberMap();
 
-  /** Requests that wait, in either stage. */
+  /** Pending requests in either stage. */
   get pendingCount(): number {
     return this.#byId.size;
   }
 
-  /** Takes a request; false when too many wait already. Large ones leave room for small ones. */
+  /**
+   * Queues a request, or returns false if too many are pending. Large requests must leave room for
+   * small ones.
+   */
   add(proposal: Proposal, bytesMax: number = Infinity): boolean {
     if (this.#byId.size >= PENDING_PROPOSALS_MAX) return false;
     const { length } = proposal.data;
@@ -87,8 +92,8 @@ export class Proposals {
   }
 
   /**
-   * What was queued since the last call, oldest first. Proposals whose calls have ended are
-   * dropped: once a leader is back, they could overwrite what their client has written since.
+   * Drains the queue, oldest first. Proposals whose calls have ended are dropped, because once a
+   * leader is back they could overwrite their client's later writes.
    */
   takeQueue(): Proposal[] {
     const queue = this.#queue;
@@ -102,12 +107,12 @@ export class Proposals {
     return queue;
   }
 
-  /** Puts proposals back that raft could not take now; their deadlines go on running. */
+  /** Requeues proposals that Raft could not accept. Their deadlines are unchanged. */
   requeue(proposals: readonly Proposal[]): void {
     this.#queue = [...proposals.filter((p) => !p.settled), ...this.#queue];
   }
 
-  /** Raft gave these proposals consecutive places from `firstIndex`. */
+  /** Records that Raft assigned consecutive indexes from `firstIndex`. */
   placed(proposals: readonly Proposal[], firstIndex: number): void {
     for (let i = 0; i < proposals.length; i++) {
       const proposal = proposals[i] as Proposal;
@@ -139,23 +144,23 @@ export class Proposals {
   }
 
   /**
-   * Fails what has waited too long. An entry already in the log may still be applied later: that is
-   * what a time-out means to the client.
+   * Fails expired proposals. An entry already in the log may still be applied, as clients must
+   * expect after a timeout.
    */
   expire(nowMs: number, error: (proposal: Proposal) => EtcdError): void {
     let hasExpired = false;
     for (const proposal of this.#byId.values()) {
       if (proposal.deadlineMs > nowMs) break;
       hasExpired = true;
-      // Another proposal may have got the place since, after the log was overwritten.
+      // Another proposal may have this index if the log was overwritten.
       if (this.#byIndex.get(proposal.index) === proposal) this.#byIndex.delete(proposal.index);
       this.settle(proposal, error(proposal));
     }
-    // What never got into the log must not get there once its client was told that it failed.
+    // A queued proposal must not enter the log after its client received an error.
     if (hasExpired) this.#queue = this.#queue.filter((proposal) => !proposal.settled);
   }
 
-  /** Fails what was forwarded to the leader of a term. */
+  /** Fails the proposals forwarded to the leader of `term`. */
   failForwarded(term: number, error: EtcdError): void {
     for (const proposal of this.#byId.values()) {
       if (proposal.forwardedTerm === term) this.settle(proposal, error);

@@ -1,39 +1,36 @@
-// Owns linearizable reads: all reads that arrive in one turn share one read index, and are served
-// once the store has applied it. Raft thesis section 6.4. etcd: server/etcdserver/v3_server.go
-// linearizableReadLoop.
+// Linearizable reads: all reads of one turn share a read index and are served once it is applied.
+// Raft thesis section 6.4. etcd: server/etcdserver/v3_server.go linearizableReadLoop.
 
 import { assert, broken } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { ReadState } from '../raft/types.ts';
 import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
 
-/** Whoever waits for a linearizable read. Called exactly once; must not throw. */
+/** A pending linearizable read. Called exactly once; must not throw. */
 export interface ReadListener {
-  /**
-   * `askedMs`: since when it waits, on the monotonic clock; none when the node was not asked yet.
-   */
+  /** `askedMs` is when the read index was requested (monotonic); undefined if it never was. */
   onReadable(error: EtcdError | undefined, askedMs?: number): void;
 }
 
-/** Reads that asked together. */
+/** Reads that share a read index. */
 interface ReadBatch {
   readonly listeners: ReadListener[];
   readonly deadlineMs: number;
-  /** Contexts sent for this batch, oldest first; an answer to any of them counts. */
+  /** Contexts sent for this batch, oldest first. A response to any of them counts. */
   readonly contexts: string[];
   retryAtMs: number;
-  /** -1 until the answer is here. */
+  /** -1 until the response arrives. */
   index: number;
 }
 
-/** What the queue needs of the node. */
+/** The node interface that the queue uses. */
 export interface ReadIndexPort {
   /** A fresh context: 8 bytes, unique in the cluster. */
   nextContext(): Uint8Array;
   /** Asks raft; nothing happens when there is no leader. */
   readIndex(context: Uint8Array): void;
   appliedIndex(): number;
-  /** A question went unanswered for the retry time; it is asked again. */
+  /** A request got no response within the retry interval and is being resent. */
   onSlow(): void;
   /** A batch ended without being served. */
   onFailed(): void;
@@ -43,7 +40,7 @@ export class ReadIndexQueue {
   readonly #port: ReadIndexPort;
   readonly #timeoutMs: number;
   #arrived: ReadListener[] = [];
-  /** Asked or answered, oldest first. */
+  /** Batches awaiting their index or its apply, oldest first. */
   readonly #batches: ReadBatch[] = [];
   #pendingCount = 0;
 
@@ -56,7 +53,7 @@ export class ReadIndexQueue {
     return this.#pendingCount;
   }
 
-  /** Takes a read; false when too many wait already. */
+  /** Queues a read, or returns false if too many are pending. */
   add(listener: ReadListener): boolean {
     if (this.#pendingCount >= PENDING_READS_MAX) return false;
     this.#pendingCount++;
@@ -79,7 +76,7 @@ export class ReadIndexQueue {
     this.#send([batch], nowMs);
   }
 
-  /** Answers from raft. */
+  /** Records the read indexes returned by Raft. */
   answered(states: readonly ReadState[]): void {
     for (const state of states) {
       const context = contextText(state.context);
@@ -100,7 +97,7 @@ export class ReadIndexQueue {
     }
   }
 
-  /** Asks again for what is unanswered, fails what has waited too long. */
+  /** Retries unanswered batches and fails expired ones. */
   tick(nowMs: number): void {
     while (this.#batches.length > 0 && (this.#batches[0] as ReadBatch).deadlineMs <= nowMs) {
       const batch = this.#batches.shift();
@@ -111,7 +108,7 @@ export class ReadIndexQueue {
     this.#send(due, nowMs);
   }
 
-  /** The first commit of a term: what was asked of an earlier leader is asked again. */
+  /** Retries requests sent to an earlier leader. Called on a term's first commit. */
   retryUnanswered(nowMs: number): void {
     this.#send(
       this.#batches.filter((batch) => batch.index < 0),
@@ -121,7 +118,7 @@ export class ReadIndexQueue {
 
   /** Ends all waiting reads: the leader changed, or the member stops. */
   failAll(error: EtcdError): void {
-    // Taken before anybody is told: a listener may ask anew at once.
+    // Detach the lists first, because a listener may immediately add another read.
     const batches = this.#batches.splice(0);
     const arrived = this.#arrived;
     this.#arrived = [];
@@ -129,10 +126,7 @@ export class ReadIndexQueue {
     for (const listener of arrived) this.#end(listener, error);
   }
 
-  /**
-   * One question for all of them: while there is no leader batches gather, and each would be asked
-   * for again.
-   */
+  /** Sends one request for all batches, since they accumulate while there is no leader. */
   #send(batches: readonly ReadBatch[], nowMs: number): void {
     if (batches.length === 0) return;
     const context = this.#port.nextContext();

@@ -1,6 +1,5 @@
-// Owns the Ready loop: once per turn of the event loop, hand what arrived to raft, then carry out
-// everything raft wants done. The only place where raft's decisions become effects. etcd:
-// server/etcdserver/raft.go start.
+// The Ready loop: once per turn, passes new input to Raft and executes its Readys. This is the only
+// place where Raft's decisions become effects. etcd: server/etcdserver/raft.go start.
 //
 //   input of a turn -> [ propose + ask reads ] -> ready() -> WAL append (fdatasync runs elsewhere)
 //                                                         -> messages out: others wait for them
@@ -28,8 +27,9 @@ import type { ReadIndexQueue } from './read-index.ts';
 /** The write-ahead log, as the loop uses it. */
 export interface LogWriter {
   /**
-   * Appends in order; `done` runs once everything up to here is durable (at once when nothing needs
-   * a sync). `isLone`: nothing else waits for this turn, so it may be held up for a fast disk.
+   * Appends in order. `done` runs once everything so far is durable, or at once if no fsync is
+   * needed. `isLone` means no other work is pending, so a fast disk may be synced on the event
+   * loop.
    */
   append(
     entries: readonly Entry[],
@@ -40,23 +40,20 @@ export interface LogWriter {
   ): void;
 }
 
-/** What the loop hands its results to. */
+/** Callbacks for the loop's results. */
 export interface ReadyEffects {
   /** Leader or role changed. */
   onSoftState(state: SoftState): void;
   /** A snapshot from the leader: `saved` is called once its file and its WAL record are durable. */
   saveSnapshot(snapshot: Snapshot, saved: () => void): void;
-  /**
-   * Raft counts on the snapshot from now on; it is to be installed before anything later is
-   * applied.
-   */
+  /** Raft now relies on the snapshot, which must be installed before later entries are applied. */
   onSnapshotPersisted(snapshot: Snapshot): void;
-  /** The messages leave at once. */
+  /** Sends the messages immediately. */
   send(messages: readonly Message[]): void;
   apply(entries: readonly Entry[]): void;
-  /** How far that has come: big entries, and many, take several turns. */
+  /** May lag `apply`, because large or numerous entries take several turns. */
   appliedIndex(): number;
-  /** End of the turn's work: answers may leave. */
+  /** Flushes responses at the end of the turn. */
   flush(): void;
 }
 
@@ -69,24 +66,24 @@ export class ReadyLoop {
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #notices: CommitNotices;
-  /** Taken from raft, to leave before anything is applied. */
+  /** Messages to send before anything is applied. */
   #messages: Message[] = [];
   /** Taken from raft, to be applied. */
   #committed: Entry[] = [];
-  /** Turns with one entry since there was more to do in one. */
+  /** Consecutive turns with a single entry. */
   #loneTurns = 0;
   #scheduled = false;
   #running = false;
   #stopped = false;
-  /** True while a snapshot is being saved: what raft wants done after it has to wait. */
+  /** True while a snapshot is being saved, which blocks later Readys. */
   #isSavingSnapshot = false;
-  /** True while a test holds raft at a named place. */
+  /** True while a failpoint blocks the loop. */
   #isHeld = false;
-  /** True while it is held before it sends. */
+  /** True while a failpoint blocks sending. */
   #isSendHeld = false;
-  /** Saves that are durable and held after that, in order. */
+  /** Durable saves whose completion a failpoint delays, in order. */
   #heldSaves: (() => void)[] = [];
-  /** The last change of the membership that was handed on to be applied; 0 once it is. */
+  /** Index of the last membership change queued for apply; 0 once applied. */
   #confChangeIndex = 0;
 
   constructor(deps: {
@@ -129,7 +126,7 @@ export class ReadyLoop {
     this.run();
   };
 
-  /** Everything that can be done now. */
+  /** Does all work that is currently possible. */
   run(): void {
     if (this.#stopped || this.#running) return;
     this.#running = true;
@@ -160,9 +157,9 @@ export class ReadyLoop {
   }
 
   /**
-   * Whoever does not lead says nothing between a change of the membership and its apply: he might
-   * count the votes of those who were removed. etcd: etcdserver/raft.go, "wait for all pending
-   * configuration changes".
+   * A non-leader sends nothing until a committed membership change is applied, or it might count
+   * votes from removed members. etcd: etcdserver/raft.go, "wait for all pending configuration
+   * changes".
    */
   #isAwaitingConfChange(): boolean {
     if (this.#confChangeIndex === 0) return false;
@@ -206,7 +203,7 @@ export class ReadyLoop {
     if (ready.readStates.length > 0) this.#reads.answered(ready.readStates);
     if (ready.committed.length === 0) return;
     for (const entry of ready.committed) this.#committed.push(entry);
-    // etcd: etcdserver/raft.go: who votes must be known here before anything that follows is said.
+    // etcd: etcdserver/raft.go: the voter set must be updated before later messages are sent.
     const confChange = ready.committed.findLast(isConfChange);
     if (confChange !== undefined) {
       this.#confChangeIndex = confChange.index;
@@ -218,7 +215,7 @@ export class ReadyLoop {
   #sendAll(): void {
     const isLeader = this.#raft.role === 'leader';
     const point = isLeader ? FAILPOINTS.raftBeforeLeaderSend : FAILPOINTS.raftBeforeFollowerSend;
-    // etcd: passed also when there is nothing to send, as on a lone member.
+    // etcd: the failpoint fires even with nothing to send, as in a single-member cluster.
     if (point.isSet) this.#isSendHeld ||= this.#holdsAt(point, () => this.#sendHeld());
     if (!this.#isSendHeld) this.#sendNow();
   }
@@ -242,13 +239,10 @@ export class ReadyLoop {
     this.#effects.apply(entries);
   }
 
-  /**
-   * The order that survives a crash anywhere: snapshot file, its record, then entries and hard
-   * state.
-   */
+  /** The crash-safe order is: snapshot file, its WAL record, then entries and hard state. */
   #saveSnapshot(ready: Ready, snapshot: Snapshot): void {
     this.#isSavingSnapshot = true;
-    // It has the changes that still wait.
+    // The snapshot includes any pending membership changes.
     this.#confChangeIndex = 0;
     this.#effects.saveSnapshot(snapshot, () => {
       this.#isSavingSnapshot = false;
@@ -265,9 +259,9 @@ export class ReadyLoop {
     if (!isHeld) this.#save(ready, persisted);
   }
 
-  /** True when a test holds raft there; `goOn` runs once it may. */
+  /** Returns true if the failpoint blocks the loop. `goOn` runs when it is released. */
   #holdsAt(point: Failpoint, goOn: () => void): boolean {
-    // Held already, at the place before this one.
+    // Already blocked at an earlier failpoint.
     if (this.#isHeld) return false;
     this.#isHeld = point.holds(() => {
       this.#isHeld = false;
@@ -287,7 +281,7 @@ export class ReadyLoop {
         } else this.#finishSave(token, persisted);
       };
       const isLone = this.#isLone(ready);
-      // The sync may hold up this turn: followers work meanwhile.
+      // The fsync may block this turn, so let followers work in parallel.
       if (isLone) this.#sendAll();
       this.#log.append(entries, hardState, true, done, isLone);
     } else if (hardState !== undefined) {
@@ -299,11 +293,11 @@ export class ReadyLoop {
   #finishSave(token: number, persisted: () => void): void {
     this.#raft.persisted(token);
     persisted();
-    // A sync on the loop ends inside a run, which goes on by itself.
+    // A synchronous fsync completes inside `run`, which needs no wake-up.
     if (!this.#running) this.wake();
   }
 
-  /** Saves finish in their order, those that are held first. */
+  /** Completes saves in order, after any that a failpoint delays. */
   #finishLater(finish: () => void): void {
     this.#heldSaves.push(finish);
     if (this.#heldSaves.length > 1) return;
@@ -316,8 +310,8 @@ export class ReadyLoop {
   }
 
   /**
-   * One entry, and no read beside it, as in the turns before: where there are several clients, the
-   * next is on its way.
+   * True after a run of turns with one entry and no reads. With several clients, another request
+   * would be about to arrive.
    */
   #isLone(ready: Ready): boolean {
     if (ready.entries.length !== 1 || this.#reads.pendingCount > 0) {

@@ -1,12 +1,12 @@
-// Owns how long requests and reads take, as etcd's two histograms show it. Answers of one turn
-// leave together, so one look at the clock at its end serves all of them. etcd:
-// server/etcdserver/metrics.go, server/etcdserver/txn/metrics.go.
+// Records request and read durations in etcd's two histograms. A turn's responses are sent
+// together, so they share one clock reading. etcd: server/etcdserver/metrics.go,
+// server/etcdserver/txn/metrics.go.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { exponentialBounds, type Histogram, type MetricRegistry } from '../../lib/base/metrics.ts';
 import type { Command } from '../apply/command.ts';
 
-/** What a request is called; reads beside the log have names of their own. */
+/** The request's type label. Reads that bypass the log have their own. */
 export type RequestKind = Command['kind'] | 'readonlyTxn';
 
 /** etcd's buckets: 1 ms doubling 14 times for requests, 0.1 ms doubling 20 times for reads. */
@@ -21,7 +21,7 @@ export class RequestDurations {
   readonly #failed: Map<RequestKind, Histogram> = new Map();
   #rangesSucceeded: Histogram | undefined = undefined;
   #rangesFailed: Histogram | undefined = undefined;
-  /** Answers of this turn: where each belongs, and since when it was asked for. */
+  /** The histogram and start time of each response in this turn. */
   readonly #answers: Histogram[] = [];
   readonly #answersSinceMs: number[] = [];
   /** Small ranges of this turn, executed one after the other from `#rangesFromMs` on. */
@@ -33,21 +33,18 @@ export class RequestDurations {
     this.#registry = registry;
   }
 
-  /**
-   * A request was answered in this turn. etcd counts one that timed out among the successful ones;
-   * here it failed.
-   */
+  /** Records a response in this turn. Unlike in etcd, a timeout counts as a failure. */
   answered(kind: RequestKind, success: boolean, sinceMs: number): void {
     this.#answers.push(this.#requests(kind, success));
     this.#answersSinceMs.push(sinceMs);
   }
 
-  /** Before each small range of a turn: the first one looks at the clock. */
+  /** Called before each small range. Only the first of a turn reads the clock. */
   beginRange(clock: Clock): void {
     if (this.#rangeCount === 0) this.#rangesFromMs = clock.monotonicMs();
   }
 
-  /** After it: `sinceMs` is when its client asked. */
+  /** Called after each small range. `sinceMs` is the request's start time. */
   endRange(success: boolean, sinceMs: number): void {
     this.#rangeCount++;
     if (!success) this.#failedRangeCount++;
@@ -63,7 +60,7 @@ export class RequestDurations {
     return this.#answers.length > 0;
   }
 
-  /** The answers of this turn leave now. */
+  /** Called as this turn's responses are sent. */
   endTurn(nowMs: number): void {
     for (let i = 0; i < this.#answers.length; i++) {
       const sinceMs = this.#answersSinceMs[i] as number;
@@ -74,17 +71,17 @@ export class RequestDurations {
     if (this.#rangeCount > 0) this.#shareTurn(nowMs);
   }
 
-  /** A request that was timed by itself. */
+  /** Records an individually timed request. */
   request(kind: RequestKind, success: boolean, ms: number): void {
     this.#requests(kind, success).observe(ms / 1000);
   }
 
-  /** A read of the store that was timed by itself. */
+  /** Records an individually timed read. */
   range(success: boolean, ms: number): void {
     this.#ranges(success).observe(ms / 1000);
   }
 
-  /** Each of the turn's ranges took its share of them all. */
+  /** Divides the elapsed time evenly among the turn's ranges. */
   #shareTurn(nowMs: number): void {
     const eachMs = (nowMs - this.#rangesFromMs) / this.#rangeCount;
     for (let i = 0; i < this.#rangeCount; i++) this.range(i >= this.#failedRangeCount, eachMs);

@@ -1,4 +1,4 @@
-// Owns the ids of requests. etcd: pkg/idutil. 16 bits of the member's id, 40 bits of the time in
+// Generates request ids. etcd: pkg/idutil. 16 bits of the member's id, 40 bits of the time in
 // milliseconds and an 8-bit counter that overflows into the time, so that ids are unique across
 // members and restarts. Kept as two numbers, because arithmetic on bigint would cost more than the
 // rest of a proposal.

@@ -1,5 +1,5 @@
-// Owns reads that take several turns of the event loop: all of them together get one slice of a
-// turn, and users take turns. A read whose client is gone is dropped at its next slice.
+// Runs reads that span several turns. They share one slice per turn, and users are served in
+// rotation. A read whose client has disconnected is dropped at its next slice.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -10,28 +10,28 @@ import { USER_SLICE_MS } from '../apply/limits.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
 
-/** Who asked for a read; a call. */
+/** The call that requested a read. */
 export interface ReadCaller {
-  /** True when nobody waits for the answer any more. */
+  /** True once the response is no longer needed. */
   readonly finished: boolean;
   readonly account?: { readonly owner: Owner } | undefined;
-  /** Counts the bytes read for it so far; false when the read is to wait with what it has. */
+  /** Accounts for the bytes read so far. Returns false if the read must pause. */
   mayGrow?(gatheredBytes: number): boolean;
 }
 
 export type ReadDone<R> = (result: R | EtcdError) => void;
 
-/** A read that goes on step by step: what a step does is small beside a slice. */
+/** An incremental read whose steps are much shorter than a slice. */
 export interface ReadJob<R> {
-  /** Bytes in memory for it. */
+  /** Memory held by the read. */
   readonly heldBytes: number;
-  /** The answer once it is complete. Throws EtcdError. */
+  /** Returns the result once complete. Throws EtcdError. */
   step(): R | undefined;
-  /** Called once, whether there is an answer or not. */
+  /** Called once, on success or failure. */
   close(): void;
 }
 
-/** A job on its way. */
+/** A job in progress. */
 class SlicedRead<R> {
   readonly #job: ReadJob<R>;
   readonly #done: ReadDone<R>;
@@ -55,19 +55,20 @@ class SlicedRead<R> {
       : USER_SLICE_MS;
   }
 
-  /** Counts the rows so far, also of a read that has only begun. */
+  /** Accounts for the rows read so far, even if the read has just started. */
   count(): boolean {
     return this.#caller?.mayGrow?.(this.#job.heldBytes) ?? true;
   }
 
   /**
-   * False while there is no room for more rows; a read that nobody waits for goes on, to its end.
+   * False while there is no room for more rows. An abandoned read always proceeds, so that it can
+   * end.
    */
   get mayGoOn(): boolean {
     return this.#caller?.finished === true || this.count();
   }
 
-  /** Goes on for a slice; true when this read is over and its caller told. */
+  /** Runs one slice. Returns true once the read has ended and its callback has run. */
   slice(store: MvccStore, clock: Clock): boolean {
     const result = this.#advance(store, clock);
     if (result === undefined) return false;
@@ -78,7 +79,7 @@ class SlicedRead<R> {
 
   #advance(store: MvccStore, clock: Clock): R | EtcdError | undefined {
     if (this.#caller?.finished) return new EtcdError('canceled');
-    // Rows found in a store that was replaced since mean nothing in the new one.
+    // Rows found before the store was replaced are invalid.
     if (!store.isReady || store.epoch !== this.#epoch) return new EtcdError('timeout');
     const endMs = clock.monotonicMs() + this.sliceMs;
     try {
@@ -94,7 +95,7 @@ class SlicedRead<R> {
   }
 }
 
-/** What the queue needs to know of a read, whatever its answer is. */
+/** The queue's view of a read, independent of its result type. */
 type Waiting = Pick<SlicedRead<unknown>, 'count' | 'mayGoOn' | 'slice' | 'owner' | 'sliceMs'>;
 
 export class SlicedReads {
@@ -112,7 +113,7 @@ export class SlicedReads {
     this.#scheduler = time.scheduler;
   }
 
-  /** Begins a read of the store as it is now: at once, when no other had a slice of this turn. */
+  /** Starts a read of the current state, immediately if this turn's slice is unused. */
   begin<R>(job: ReadJob<R>, done: ReadDone<R>, caller: ReadCaller | undefined): void {
     const read = new SlicedRead(job, done, caller, this.#store.epoch);
     if (this.#isTurnTaken) {

@@ -1,6 +1,6 @@
-// Owns the warning of requests that took too long to apply or to read: which they were, and what
-// came of them. All of it is made up when the time has passed already; others cost one comparison.
-// etcd: server/etcdserver/txn/util.go, api/etcdserverpb/raft_internal_stringer.go.
+// Logs slow applies and reads with their requests and outcomes. The text is built only past the
+// threshold, so other requests cost one comparison. etcd: server/etcdserver/txn/util.go,
+// api/etcdserverpb/raft_internal_stringer.go.
 
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -27,7 +27,7 @@ import type { ApplyOutcome, OpResult, RangeResult, TxnResult } from '../apply/re
 import { type Entry, EntryType } from '../raft/types.ts';
 
 export class SlowRequests {
-  /** What takes longer is slow. */
+  /** The threshold for a slow request. */
   readonly warningMs: number;
   readonly #logger: Logger;
   readonly #count: Counter;
@@ -39,9 +39,8 @@ export class SlowRequests {
   }
 
   /**
-   * etcd warns of single requests. Entries of one turn are applied together here, and nobody looks
-   * at the clock between them: all are named, as far as a line goes, and an answer is told only of
-   * one that was alone.
+   * etcd warns per request. Here a turn's entries are timed together, so the warning lists as many
+   * as fit on a line, and includes the response only for a single entry.
    */
   applied(entries: readonly Entry[], lastOutcome: ApplyOutcome | undefined, tookMs: number): void {
     const outcome = entries.length === 1 ? lastOutcome : undefined;
@@ -102,7 +101,7 @@ function entryText(data: Uint8Array): string {
   return `header:<${text}> ${request}`;
 }
 
-/** Of what is not about keys and leases, only the name. */
+/** Commands unrelated to keys and leases are logged by name only. */
 function commandText(command: Command): string {
   switch (command.kind) {
     case 'put':
@@ -132,7 +131,7 @@ function hexId(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16).padStart(16, '0');
 }
 
-/** Answers to key-value requests by their size; others are of no size worth telling. */
+/** The size of a key-value response. Other responses are too small to report. */
 function answerText(outcome: Exclude<ApplyOutcome, EtcdError>): string {
   switch (outcome.kind) {
     case 'range':
@@ -154,7 +153,7 @@ function readTxnAnswerText(result: TxnResult): string {
   return `responses:<${counts}> size:${resultBytes(result)}`;
 }
 
-/** Bytes of an answer as it is when it was applied: its header has nothing but the revision yet. */
+/** The encoded size of a response at apply time, when its header has only the revision. */
 function resultBytes(result: Exclude<OpResult, { kind: 'empty' }>): number {
   const header = createResponseHeader({ revision: result.revision });
   switch (result.kind) {

@@ -1,6 +1,6 @@
-// Owns when the log is cut off: raft snapshots every --snapshot-count entries, the in-memory log
-// after the catch-up window, both sooner when the entries exceed their share of memory; old files
-// on a timer. The order keeps every point on disk one that can be replayed from:
+// Decides when to compact the log. It takes a Raft snapshot every --snapshot-count entries and
+// trims the in-memory log to the catch-up window, both sooner if entries exceed their memory
+// budget, and purges old files. This order keeps the disk recoverable at every point:
 //   store synced -> .snap file -> snapshot record in the WAL -> segments released.
 
 import { assert } from '../../lib/base/assert.ts';
@@ -17,7 +17,7 @@ import {
   STREAMED_LOG_BYTES_MAX,
 } from './limits.ts';
 
-/** Where snapshots go. Failures of the disk are fatal there, not here. */
+/** Snapshot storage. The implementation treats disk failures as fatal. */
 export interface SnapshotStore {
   /** Resolves once everything the store has committed is durable. */
   syncStore(): Promise<void>;
@@ -25,13 +25,13 @@ export interface SnapshotStore {
   saveFile(snapshot: Snapshot): Promise<void>;
   /** Writes the WAL's snapshot record; `done` once it is durable. */
   saveRecord(record: { index: number; term: number; confState: ConfState }, done: () => void): void;
-  /** Log entries up to `index` may go. */
+  /** Allows log entries up to `index` to be deleted. */
   release(index: number): void;
-  /** Deletes what was released, beyond the files to be kept. */
+  /** Deletes released files beyond the retention count. */
   purge(): void;
 }
 
-/** A snapshot of the membership at the moment it is asked for. */
+/** The membership at the time of the capture. */
 export interface SnapshotCapture {
   readonly confState: ConfState;
   /** The v2 store's JSON, which members of version 3.5 and 3.6 read. */
@@ -55,21 +55,20 @@ export class SnapshotKeeper {
   /** Entries that are dropped together. */
   readonly #compactStep: number;
   readonly #capture: (index: number) => SnapshotCapture;
-  /** The disk failed: the member cannot go on. */
+  /** Reports a fatal disk error. */
   readonly #onError: (error: unknown) => void;
   readonly #memory: LogBudget;
   #lastIndex: number;
-  /** Bytes of the entries since the last snapshot: a start reads them into memory. */
+  /** Bytes of entries since the last snapshot, which a restart loads into memory. */
   #replayBytes: number;
   #isSaving = false;
-  /** What is in the log must reach no member that joins; see `forgetHistory`. */
+  /** Existing entries must not be sent to new members; see `forgetHistory`. */
   #isForgetting = false;
   #isDueAtOnce = false;
   #isStopped = false;
   #holds = 0;
   /**
-   * Memory of the log when it was first not cut off for a member's sake; undefined when nobody
-   * would miss what goes.
+   * The log's size when compaction was first deferred for a lagging member; otherwise undefined.
    */
   #sparedFromBytes: number | undefined = undefined;
 
@@ -96,7 +95,7 @@ export class SnapshotKeeper {
     this.#entriesPerSnapshot = options.entriesPerSnapshot;
     this.#catchupEntries = options.catchupEntries;
     this.#loneCatchupEntries = Math.min(options.catchupEntries, LONE_CATCHUP_ENTRIES);
-    // Whoever asks for a small window wants no more than that kept.
+    // Cap the step so that a small configured window stays small.
     this.#compactStep = Math.max(1, Math.min(options.catchupEntries, LOG_COMPACT_STEP));
     this.#lastIndex = options.lastIndex;
     this.#memory = options.memory ?? UNLIMITED;
@@ -118,15 +117,15 @@ export class SnapshotKeeper {
         this.#isSaving = false;
       },
       (error: unknown) => {
-        // What fails after the end fails because of it.
+        // Errors after `stop` are caused by the shutdown.
         if (!this.#isStopped) this.#onError(error);
       },
     );
   }
 
   /**
-   * Begins nothing more: the disk is about to be closed. What is half done now is there for every
-   * start to deal with.
+   * Starts no further work, because storage is about to close. Startup handles a partly saved
+   * snapshot.
    */
   stop(): void {
     this.#isStopped = true;
@@ -136,16 +135,13 @@ export class SnapshotKeeper {
     return this.#isStopped;
   }
 
-  /**
-   * There is a snapshot of this index: one from the leader may be newer than the one being saved.
-   */
+  /** Records a snapshot at `index`. One from the leader may be newer than the one being saved. */
   restarted(index: number): void {
     this.#lastIndex = Math.max(this.#lastIndex, index);
   }
 
   /**
-   * While a snapshot is on its way to a member, entries after it must stay: the member asks for
-   * them next.
+   * Retains the log while a snapshot is being sent, since its receiver needs the following entries.
    */
   hold(): void {
     this.#holds++;
@@ -157,9 +153,9 @@ export class SnapshotKeeper {
   }
 
   /**
-   * The cluster's version fell: whoever joins with that version dies of the entries that speak of
-   * the higher one. They get a snapshot instead, also after a restart of this member. etcd:
-   * apply/backend.go ClusterVersionSet, ForceSnapshot.
+   * Called when the cluster version is lowered. A member joining with that version would crash on
+   * entries that mention the higher one, so it must get a snapshot, even after this member
+   * restarts. etcd: apply/backend.go ClusterVersionSet, ForceSnapshot.
    */
   forgetHistory(): void {
     this.#isForgetting = true;
@@ -201,10 +197,7 @@ export class SnapshotKeeper {
     if (isTooLarge) this.#compactLog(index);
   }
 
-  /**
-   * Not as far as to `target` while a member still takes over what is before it, unless that takes
-   * too long.
-   */
+  /** Lowers `target` to retain entries that a member is still replicating, up to a memory limit. */
   #sparing(target: number): number {
     const { streamedIndex, firstIndex, logBytes } = this.#raft;
     if (streamedIndex >= target || streamedIndex + 1 < firstIndex) {
@@ -229,7 +222,7 @@ export class SnapshotKeeper {
       'local-member-snapshot-index': this.#lastIndex,
       'local-member-snapshot-count': this.#entriesPerSnapshot,
     });
-    // Only the data of the v2 API takes longer: everything else begins at once.
+    // Only v2 API data is asynchronous. Without it the save starts immediately.
     const data = written instanceof Promise ? await written : written;
     await this.#store.syncStore();
     if (this.#isStopped) return;

@@ -1,5 +1,5 @@
-// Decides from raft's progress whether this member's log is stalled, and whether the others get on
-// without it. It counts ticks, so time in which the whole process was frozen does not count.
+// Detects whether this member's log is stalled and whether the others are committing without it. It
+// counts ticks, so time during which the whole process was frozen is ignored.
 
 import { LEFT_BEHIND_FACTOR } from './limits.ts';
 

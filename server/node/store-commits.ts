@@ -1,8 +1,7 @@
-// Owns when applied entries become a batch of the store. The log is durable already and a start
-// replays what the store lacks, so a batch may wait for company: one client that writes one key
-// after another pays a commit, 18 us on a leader and twice that on a follower whose caches are
-// cold, once per batch instead of once per put. etcd: server/storage/backend/backend.go, its batch
-// interval and limit.
+// Decides when to commit applied entries to the store. The log is already durable and is replayed
+// at startup, so commits can be batched. A sequential writer then pays for a commit (18 us on a
+// leader, twice that on a follower with cold caches) per batch instead of per put. etcd:
+// server/storage/backend/backend.go, its batch interval and limit.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
@@ -14,12 +13,10 @@ import type { NodeMetrics } from './metrics.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 
 export interface StoreCommitOptions {
-  /**
-   * A change is committed at the latest so long after its apply. etcd: --backend-batch-interval.
-   */
+  /** Maximum delay between applying a change and committing it. etcd: --backend-batch-interval. */
   readonly commitIntervalMs: number;
   /**
-   * Entries after which a commit does not wait; never more than COMMIT_ENTRIES_MAX. etcd:
+   * Entries that trigger an immediate commit, capped at COMMIT_ENTRIES_MAX. etcd:
    * --backend-batch-limit.
    */
   readonly commitEntriesMax: number;
@@ -57,7 +54,7 @@ export class StoreCommits {
     this.#entriesMax = Math.min(options.commitEntriesMax, COMMIT_ENTRIES_MAX);
   }
 
-  /** To be called after each turn, when its answers are on their way. */
+  /** Called after each turn's responses are sent. */
   afterTurn(): void {
     const { stagedCount, stagedBytes } = this.#entries;
     if (stagedCount === 0) return;
@@ -66,18 +63,15 @@ export class StoreCommits {
     else this.#cancelPlanned ??= this.#scheduler.after(this.#intervalMs, () => this.#planned());
   }
 
-  /**
-   * Commits what background work has staged, and with it what was applied: a batch says how far it
-   * goes.
-   */
+  /** Commits background work together with the applied entries and their consistent index. */
   commitAll(): void {
-    // Half an entry is no batch: what was staged waits for the rest of it.
+    // A partly applied entry must not be committed.
     if (this.#entries.isBusy) return;
     if (this.#entries.stagedCount > 0) this.commit();
     else this.#backend.commit();
   }
 
-  /** Makes the applied entries a batch now. */
+  /** Commits the applied entries now. */
   commit(): void {
     const startMs = this.#clock.monotonicMs();
     const { stagedBytes } = this.#entries;
@@ -87,7 +81,7 @@ export class StoreCommits {
     this.#snapshots.afterCommit(this.#entries.appliedIndex, this.#entries.appliedTerm, stagedBytes);
   }
 
-  /** Commits what there is, and nothing any more after that. */
+  /** Makes the final commit. */
   stop(): void {
     this.#cancelPlanned?.();
     this.#entries.commit();

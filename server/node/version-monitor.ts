@@ -1,6 +1,6 @@
-// Owns the cluster's version, which the leader decides: it rises with the lowest of its members and
-// falls to the version of a downgrade that was asked for. The downgrade ends by itself once all
-// members run that version. etcd: server/etcdserver/version/monitor.go.
+// Decides the cluster version on the leader. It rises to the lowest member version, or drops to the
+// target of a requested downgrade. The downgrade ends once all members run that version. etcd:
+// server/etcdserver/version/monitor.go.
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { compareMinorVersions, minorBelow } from '../../lib/base/version.ts';
@@ -11,14 +11,12 @@ import {
 import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { Node } from './node.ts';
 
-/**
- * etcd: a cluster whose members' versions are not all known yet speaks like the first of its kind.
- */
+/** etcd: the cluster uses the oldest version until all member versions are known. */
 const FIRST_CLUSTER_VERSION = '3.0.0';
 
 export interface VersionMonitorDeps {
   readonly node: Node;
-  /** major.minor.0: the highest cluster version that this server is for. */
+  /** major.minor.0: the highest cluster version this server supports. */
   readonly serverMinorVersion: string;
   readonly clusterVersion: () => string | undefined;
   /** major.minor.0 of the downgrade under way. */
@@ -41,7 +39,7 @@ export class VersionMonitor {
     this.#isStopped = true;
   }
 
-  /** Only the leader decides; also called when this member becomes it. */
+  /** Runs only on the leader; also called on becoming leader. */
   decideVersion(): void {
     this.#askOthers((others) => {
       const next = this.#nextVersion(others);
@@ -51,7 +49,7 @@ export class VersionMonitor {
     });
   }
 
-  /** Ends the downgrade when no member is left that runs another version than its target. */
+  /** Ends the downgrade once every member runs the target version. */
   endDowngrade(): void {
     const target = this.#deps.downgradeTarget();
     if (target === undefined) return;
@@ -78,7 +76,7 @@ export class VersionMonitor {
     });
   }
 
-  /** Undefined: it stays as it is. */
+  /** Returns undefined for no change. */
   #nextVersion(others: readonly string[] | undefined): string | undefined {
     const { clusterVersion, serverMinorVersion, downgradeTarget } = this.#deps;
     const current = clusterVersion();
@@ -90,7 +88,7 @@ export class VersionMonitor {
     return compareMinorVersions(lowest, current) > 0 ? lowest : undefined;
   }
 
-  /** One minor version down, for the cluster as for its members. */
+  /** The target must be one minor version below both the cluster and its lowest member. */
   #lowered(current: string, lowest: string, target: string): string | undefined {
     if (compareMinorVersions(target, current) === 0) return undefined;
     const wrong = [current, lowest].find((from) => minorBelow(from) !== target);

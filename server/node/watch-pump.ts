@@ -1,4 +1,4 @@
-// Owns the time slices in which watchers catch up: a slice per turn while there is work.
+// Runs watcher catch-up, one slice per turn while there is work.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
