@@ -27,7 +27,7 @@ export interface ConcernEntry {
   readonly run: Concern;
   /** For the manual, in Markdown. */
   readonly does: string;
-  /** It stops healthy members to follow the spec, so it waits while the spec is only a guess. */
+  /** The concern stops healthy members, so it is skipped while the spec is only a guess. */
   readonly restarts?: true;
 }
 

@@ -1,4 +1,4 @@
-// Keeps status.lastValidSpec, and heals from it: while spec breaks a rule (api/valid-spec.ts), and
+// Maintains status.lastValidSpec. Repairs use it while spec is invalid (api/valid-spec.ts), and
 // while the API server refuses the Pod that spec describes.
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { ANNOTATION_CONFIG_HASH } from '../api/labels.ts';
@@ -10,10 +10,10 @@ import { podOutcome } from './view/outcomes.ts';
 import type { Step } from './view/step.ts';
 import type { ClusterView } from './view/view.ts';
 
-/** In the message of Progressing, between the problems and what is done meanwhile. */
+/** Separates the problems from the current activity in the Progressing message. */
 export const MEANWHILE = '; until it is corrected';
 
-/** `pod` and `resources` count as valid once the API server has taken a Pod with them. */
+/** `pod` and `resources` count as valid once the API server has accepted a Pod with them. */
 export function lastValidIn(view: ClusterView): Pick<EtcdClusterStatus, 'lastValidSpec'> {
   const { cluster, observed, wantedConfig } = view;
   const before = lastValidSpec(cluster);
@@ -39,7 +39,7 @@ function withPodOf<T extends Pick<EtcdClusterSpec, 'pod' | 'resources'>>(
   };
 }
 
-/** What Pods were built from before spec changed them; undefined when it has not. */
+/** The context that Pods were built from before spec changed; undefined if they are unaffected. */
 export function formerContext(view: ClusterView): ClusterContext | undefined {
   const { cluster, context, spec, wantedConfig } = view;
   const last = lastValidSpec(cluster);
@@ -49,13 +49,15 @@ export function formerContext(view: ClusterView): ClusterContext | undefined {
   return validateCluster({ ...cluster, spec: last }).length === 0 ? former : undefined;
 }
 
-/** The same, only while the dry run of the new Pod is refused: missing Pods are built from it. */
+/** The former context, used for missing Pods while the dry run of the new Pod is refused. */
 export function fallbackContext(view: ClusterView): ClusterContext | undefined {
   const isRefused = podOutcome(view.observed.outcomes, view.podVersion)?.refusal?.isFinal === true;
   return isRefused ? formerContext(view) : undefined;
 }
 
-/** The step as it is reported: whatever is done meanwhile, the cluster does not follow its spec. */
+/**
+ * Reports the step as InvalidSpec: even if repairs continue, the cluster does not follow its spec.
+ */
 export function underInvalidSpec({ observed }: ClusterView, step: Step): Step {
   const { problems, fallback = 'none' } = observed.invalidSpec ?? {};
   if (fallback === 'none' || step.reason === 'Paused') return step;

@@ -1,10 +1,10 @@
 // The planner: takes the observed state and the time, and returns actions, the status and a requeue
-// delay. Nothing that decides lies outside of this folder.
+// delay. All decisions are made in this folder.
 //
-// concerns.ts has the order of work.
-// Beside it runs the upkeep that changes no membership and stops nobody: records, Services, missing
-// Pods, removed members. What the API server refuses holds up what it was for, and nothing else:
-// only records, which decisions rest on, end a round.
+// concerns.ts defines the order of work. Alongside it runs upkeep, which changes no membership and
+// stops no member: records, Services, missing Pods, cleanup of removed members. A refused write
+// blocks only the work that depends on it. Only a failed write of a record ends the round, because
+// decisions depend on records.
 
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdClusterStatus } from '../api/etcd-cluster.ts';
@@ -50,11 +50,11 @@ import { targetVersion, withAllowedImage } from './view/target-version.ts';
 import { buildView, type ClusterView, isLeaving } from './view/view.ts';
 
 export interface Plan {
-  /** To be done in this order; what a failure ends, `chain` of an action says. */
+  /** Executed in order. An action's `chain` determines which actions are skipped if it fails. */
   readonly actions: readonly Action[];
-  /** To be written after the actions, also when one failed. */
+  /** Written after the actions, even if one failed. */
   readonly status: EtcdClusterStatus;
-  /** False when it is what the cluster has: then nothing is written. */
+  /** False if the stored status is the same, in which case it is not written. */
   readonly isStatusChanged: boolean;
   readonly requeueAfterMs: number;
   readonly rollState: RollState;
@@ -103,7 +103,9 @@ export function plan(seen: Observed, nowMs: number): Plan {
 interface Decision {
   readonly upkeep: readonly Action[];
   readonly step: Step;
-  /** What the API server may refuse for long: volumes and Pods to be made, volumes to grow. */
+  /**
+   * Actions that the API server may keep refusing: creating volumes and Pods, expanding volumes.
+   */
   readonly last: readonly Action[];
 }
 
@@ -137,12 +139,12 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
     ...reconcileRestoreObjects(view),
   ];
   const wanted = firstStep(view) ?? idleStep(view, versionProblem);
-  // Decisions are made on records that are written: a round that writes some decides nothing else.
+  // Decisions must rest on stored records, so a round that writes records takes no other step.
   const step = records.length > 0 ? withoutActions(wanted) : wanted;
   const recorded = new Set(records.map(({ name }) => name));
   const starts = startMembers(view, { recorded, moved: membersMoved(view, step) });
-  // What ends the round would end it before volumes grow, and the status would say that they had
-  // been asked to.
+  // A failed action without a chain would end the round before the expansion, while the status
+  // would record it as requested.
   const mayGrow = upkeep.every(({ chain }) => chain !== undefined);
   const growth = mayGrow ? expandVolumes(view) : [];
   if (growth.length === 0) return { upkeep, step, last: starts };
@@ -150,7 +152,7 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
   return { upkeep, step: { ...step, latches }, last: [...starts, ...growth] };
 }
 
-/** Members that the step writes about, or takes out of the list. */
+/** Members that the step patches or removes from the member list. */
 function membersMoved({ members }: ClusterView, { actions }: Step): ReadonlySet<string> {
   const moved = new Set<string>();
   for (const action of actions) {
@@ -195,8 +197,8 @@ function addFinalizer(): Step {
 }
 
 function withoutActions({ latches, encryption: _, ...step }: Step): Step {
-  // The cluster ID is an observation, not an act: it is latched as soon as it is seen, and with it
-  // what the cluster started from.
+  // The cluster ID is an observation rather than an action, so it is latched immediately, together
+  // with the restore source.
   const { clusterID, restored } = latches ?? {};
   if (clusterID === undefined) return { ...step, actions: [] };
   const kept = { clusterID, ...(restored === undefined ? {} : { restored }) };
@@ -211,16 +213,16 @@ function idle(reason: Step['reason'], message: string): Step {
   return { actions: [], reason, message, isMoving: false };
 }
 
-/** Events for what happened to the cluster without an act of ours. */
+/** Events for state changes that the operator did not cause. */
 function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): readonly Action[] {
   const [was, is] = [cluster.status?.conditions, status.conditions];
   const before = findCondition(was, 'Available');
   const after = findCondition(is, 'Available');
   const notes: Action[] = [...noteMemoryLimit(cluster)];
   const progress = findCondition(is, 'Progressing');
-  // Comes and goes with the survivor's Pod, and has events of its own.
+  // During a recovery, availability changes with the survivor's Pod. Recovery has its own events.
   if (progress?.reason === 'RecoveringQuorum') return notes;
-  // Hibernating, resuming and being deleted are no accidents.
+  // Hibernation, resumption and deletion are not outages.
   const wasWell = before?.status === 'True' || before?.reason === 'Restarting';
   const wasServing = wasWell && cluster.metadata.deletionTimestamp === undefined;
   if (after?.reason === 'QuorumLost' && wasServing) {
@@ -237,7 +239,7 @@ function noteTransitions({ cluster }: ClusterView, status: EtcdClusterStatus): r
   return notes;
 }
 
-/** Two concerns may each have a reason to delete the same Pod, or to ask about the next. */
+/** Two concerns may both delete the same Pod, or both request a dry run. */
 function withoutDuplicates(actions: readonly Action[]): readonly Action[] {
   const seen = new Set<string>();
   return actions.filter((action) => {
@@ -249,7 +251,7 @@ function withoutDuplicates(actions: readonly Action[]): readonly Action[] {
   });
 }
 
-/** Until the first of the acts that were put off may be tried. */
+/** The time until the first deferred action may be retried. */
 function untilDueMs({ observed, nowMs }: ClusterView, held: readonly Action[]): number {
   const waits = held.flatMap((action) => {
     const outcome = outcomeOf(observed.outcomes, action);

@@ -1,5 +1,5 @@
-// Turns what was observed into what decisions may rest on: a valid spec, no times from the future,
-// and no members that came from another cluster.
+// Sanitizes the observed state for planning: a valid spec, no times in the future, and no members
+// from another cluster.
 import { withValidSpec } from '../api/valid-spec.ts';
 import type { Observed } from '../model/observed.ts';
 import { withoutRestoredMembers } from './lifecycle/earlier-cluster.ts';

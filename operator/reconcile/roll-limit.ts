@@ -18,7 +18,7 @@ export interface Slots {
   readonly limit: number;
   /** Clusters whose state is `rolling`. */
   readonly taken: number;
-  /** Of this cluster's last round. */
+  /** The record from this cluster's last round. */
   readonly record: RollRecord | undefined;
 }
 
@@ -45,7 +45,8 @@ export function planWithinLimit(
 function nextState(before: SlotState, { rollState, status }: Plan, slots: Slots): SlotState {
   if (before === 'exempt') return before;
   if (rollState === 'current') {
-    // The last Pod has to come back too: one that does not stops the rollout at this cluster.
+    // Hold the slot until the last Pod is back, so that a failure stops the rollout at this
+    // cluster.
     const isHealthy = (status.readyReplicas ?? 0) >= Math.max(status.replicas ?? 0, 1);
     return before === 'rolling' && !isHealthy ? before : 'exempt';
   }
@@ -53,7 +54,7 @@ function nextState(before: SlotState, { rollState, status }: Plan, slots: Slots)
   if (reason === 'PodRefused' || reason === 'Paused' || reason === 'InvalidSpec') return 'queued';
   if (reason === 'OutsideWindow') return 'queued';
   if (before === 'rolling') return before;
-  // The previous process had begun it.
+  // The previous operator process had started this roll.
   if (before === 'unseen' && rollState === 'mixed' && slots.limit > 0) return 'rolling';
   return reason === 'RollQueued' && slots.taken < slots.limit ? 'rolling' : 'queued';
 }

@@ -13,7 +13,7 @@ interface Reading {
   readonly nowMs: number;
 }
 
-/** A leader that has not listed the archive yet, or cannot, leaves them as they were. */
+/** Keeps the previous ranges if the leader has not listed the archive yet, or cannot list it. */
 export function rangesOf(before: Ranges | undefined, reading: Reading): Ranges | undefined {
   const { figures, isBehind, nowMs } = reading;
   if (figures?.ranges === undefined) {

@@ -1,5 +1,5 @@
-// Computes the status and the condition of the log archive (spec.archive). Members write it by
-// themselves; nothing waits for it, and no act depends on it.
+// Computes the status and the condition of the log archive (spec.archive). Members write the
+// archive themselves, and no action of the operator waits for it or depends on it.
 
 import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
@@ -31,7 +31,7 @@ export function evaluateArchive(view: ClusterView): ConditionDraft | undefined {
   const { spec, observed, list, cluster } = view;
   if (spec.archive === undefined) return undefined;
   if (observed.archive !== undefined) return draft(...evaluateMetrics(view, observed.archive));
-  // One answer that was late is no news.
+  // A single late response does not change the condition.
   const before = findCondition(cluster.status?.conditions, type);
   const reason = Object.keys(STATUSES).find((each): each is Reason => each === before?.reason);
   if (list === undefined || before === undefined || reason === undefined) {
@@ -101,7 +101,7 @@ function locationOf({ spec }: ClusterView): string {
   return fingerprint({ endpoint, bucket, prefix });
 }
 
-/** What is known to be archived when a restore in place stops the members. */
+/** The ranges known to be archived when a restore in place stops the members. */
 export function archivedSoFar(view: ClusterView): Pick<Restoring, 'archived'> {
   const endMs = view.observed.archive?.figures?.ranges?.at(-1)?.untilMs;
   const end = endMs === undefined ? view.cluster.status?.archive?.lastBaseTime : formatTime(endMs);
@@ -131,7 +131,7 @@ function ownRanges(view: ClusterView): Ranges | undefined {
     .map((range) => (range.from < start ? { ...range, from: start } : range));
 }
 
-/** A leader that is silent, or has not read the archive yet, changes nothing. */
+/** Keeps the previous status if the leader does not respond or has not read the archive yet. */
 export function archiveIn(view: ClusterView): Pick<EtcdClusterStatus, 'archive'> {
   const { spec, observed, cluster } = view;
   if (spec.archive === undefined) return {};
@@ -147,7 +147,7 @@ export function archiveIn(view: ClusterView): Pick<EtcdClusterStatus, 'archive'>
   return Object.keys(archive).length === 0 ? {} : { archive };
 }
 
-/** One event when the archive gets into trouble, one when it has caught up, one for each base. */
+/** Emits an event when archiving fails, when it catches up, and for each verified base. */
 export function noteArchive(
   { cluster }: ClusterView,
   status: EtcdClusterStatus,

@@ -4,9 +4,9 @@
 //       ^           |
 //       +-----------+--> Failed --> Deleting
 //
-// Each attempt is a Pod of its own, which is written down with the attempt's number, so that an
-// operator that dies in between finds what it began. Only a schedule moves a backup to Deleting.
-// The timeout counts from the creation of the backup, so that nothing blocks a schedule for long.
+// Each attempt runs in its own Pod, annotated with the attempt number, so that a restarted operator
+// can find it. Only a schedule moves a backup to Deleting. The timeout counts from the creation of
+// the backup, so that nothing blocks a schedule for long.
 
 import type { BackupReason } from '../../api/backup-reasons.ts';
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
@@ -31,7 +31,6 @@ export interface Situation {
   readonly runningName: string | undefined;
 }
 
-/** Nothing more is done about it by itself. */
 export function isOver({ status }: EtcdBackup): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
@@ -52,7 +51,7 @@ export function stepBackup(situation: Situation, backup: EtcdBackup): BackupStep
   return pod === undefined ? begin(situation, backup) : follow(situation, begun, pod);
 }
 
-/** For one that ended under a release without that condition. */
+/** Adds Ready to a backup that finished under a release without that condition. */
 function addReady(situation: Situation, backup: EtcdBackup): BackupStep | undefined {
   const { status = {} } = backup;
   const complete = findCondition(status.conditions, 'Complete');
@@ -69,14 +68,14 @@ export function refuseAttempt(started: EtcdBackup, refusal: string, nowMs: numbe
   return fail({ nowMs }, started, { why: refusal, reason: 'WriteRefused' });
 }
 
-/** By its status, or by a Pod that was created just before an operator died. */
+/** Also checks for a Pod, which an operator may have created just before it crashed. */
 export function isSaving(observed: ObservedBackups, backup: EtcdBackup): boolean {
   const { phase } = backup.status ?? {};
   if (phase === 'Running') return true;
   return (phase ?? 'Pending') === 'Pending' && podOf(observed, backup) !== undefined;
 }
 
-/** What an operator that died did not come to write. */
+/** Fills in the status that a crashed operator did not write after creating the Pod. */
 function asStarted(backup: EtcdBackup, pod: Pod): EtcdBackup {
   const attempts = attemptOf(pod);
   if (attempts <= (backup.status?.attempts ?? 0)) return backup;
@@ -84,7 +83,7 @@ function asStarted(backup: EtcdBackup, pod: Pod): EtcdBackup {
   return { ...backup, status: { ...backup.status, phase: 'Running', attempts, startTime } };
 }
 
-/** The one of the last attempt. */
+/** The Pod of the latest attempt. */
 function podOf(observed: ObservedBackups, { metadata }: EtcdBackup): Pod | undefined {
   return observed.pods
     .filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
@@ -100,7 +99,7 @@ function begin(situation: Situation, backup: EtcdBackup): BackupStep | undefined
   const { status, spec, metadata } = backup;
   const { cluster } = observed;
   const attempts = status?.attempts ?? 0;
-  // Its Pod was there and is gone: with its node, or by hand.
+  // The Pod was lost with its node, or deleted manually.
   if (status?.phase === 'Running') return fail(situation, backup, { why: 'its Pod is gone' });
   if (cluster === undefined) {
     return report(
@@ -197,7 +196,7 @@ function follow(situation: Situation, backup: EtcdBackup, pod: Pod): BackupStep 
 interface Failure {
   readonly why: string;
   readonly pod?: Pod;
-  /** While attempts are left. */
+  /** The reason to report while attempts remain. */
   readonly reason?: BackupReason;
 }
 
@@ -230,7 +229,7 @@ function removal(pod: Pod): BackupAct {
   return { kind: 'deleteAgent', ...namedOf(pod) };
 }
 
-/** The files of all attempts go, then the object, and with it the Pod. */
+/** Deletes the files of all attempts, then the EtcdBackup, which also deletes its Pod. */
 function stepDeletion(
   { observed, nowMs }: Situation,
   backup: EtcdBackup,
@@ -261,7 +260,7 @@ function stepDeletion(
   );
 }
 
-/** A condition alone; undefined when it says so already. */
+/** Updates only the conditions. Returns undefined if they are unchanged. */
 function report(
   situation: Situation,
   backup: EtcdBackup,

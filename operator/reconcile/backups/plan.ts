@@ -14,7 +14,7 @@ export interface BackupPlan {
 export function planBackups(observed: ObservedBackups, nowMs: number): BackupPlan {
   const steps: BackupStep[] = [];
   const oldestFirst = [...observed.backups].sort(byAge);
-  // One at a time: a second one would ask the same disks for the same bytes.
+  // Run one backup at a time: a second would read the same data from the same disks.
   let runningName = oldestFirst.find((backup) => isSaving(observed, backup))?.metadata.name;
   for (const backup of oldestFirst) {
     const step = stepBackup({ observed, nowMs, runningName }, backup);
@@ -35,7 +35,7 @@ export function planBackups(observed: ObservedBackups, nowMs: number): BackupPla
   return { steps, requeueAfterMs: Math.min(...waits) };
 }
 
-/** What follows when the API server has refused the Pod of an attempt for good. */
+/** The step to take when the API server has permanently refused the Pod of an attempt. */
 export function afterRefusedPod(
   { changed, acts }: BackupStep,
   message: string,
@@ -45,14 +45,14 @@ export function afterRefusedPod(
   return isAttempt ? refuseAttempt(changed, message, nowMs) : undefined;
 }
 
-/** The subject of a step whose act was refused, saying so; undefined when it does already. */
+/** Returns the subject with a WriteRefused condition, or undefined if it already has it. */
 export function withRefusal(
   subject: BackupStep['subject'],
   message: string,
   nowMs: number,
 ): BackupStep['changed'] {
   const { kind, metadata, status } = subject;
-  // What was refused is bookkeeping: the outcome of the backup stands.
+  // Only bookkeeping was refused, so the outcome of the backup remains valid.
   if (subject.kind === 'EtcdBackup' && isOver(subject)) return undefined;
   const type = kind === 'EtcdBackup' ? 'Complete' : 'Scheduled';
   const said = findCondition(status?.conditions, type);

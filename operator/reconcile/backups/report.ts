@@ -1,5 +1,5 @@
-// Parses the report that the agent writes when it has stored or restored a backup. A Pod can say
-// anything, so each field is checked.
+// Parses the report that the agent writes when it has stored or restored a backup. A Pod's output
+// is untrusted, so each field is validated.
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import type { EtcdBackupStatus } from '../../api/gen/etcd-backup.ts';
 import type { Pod } from '../../api/kube-objects.ts';
@@ -26,8 +26,8 @@ export interface AgentEnd {
 }
 
 /**
- * Undefined while the agent runs. Its container is judged, not its Pod: an injected sidecar may run
- * on, or fail when it is stopped.
+ * Undefined while the agent runs. Checks the container rather than the Pod, because an injected
+ * sidecar may keep running, or fail when it is stopped.
  */
 export function agentEnd({ status }: Pod): AgentEnd | undefined {
   const { phase, agentExitCode, report, problem } = status ?? {};
@@ -36,7 +36,7 @@ export function agentEnd({ status }: Pod): AgentEnd | undefined {
   return { isSuccess, report: report || (problem ?? 'it failed') };
 }
 
-/** Undefined for anything else. */
+/** Returns undefined unless the text is a complete, valid report. */
 export function readReport(text: string): Report | undefined {
   const said = parseRecord(text);
   const word = (key: string, pattern: RegExp): string => {
@@ -55,7 +55,7 @@ export function readReport(text: string): Report | undefined {
     raftIndex: count('raftIndex'),
     hash: count('hash'),
     clusterID: word('clusterID', /^[0-9a-f]{1,16}$/),
-    // Members are called by their own names.
+    // The endpoint's host name starts with the member name.
     member: /^https?:\/\/([-a-z0-9]{1,63})\./.exec(word('endpoint', /./))?.[1] ?? '',
     version: word('version', /^\d[-.\w+]{0,63}$/),
   };
@@ -63,7 +63,7 @@ export function readReport(text: string): Report | undefined {
   return isWhole ? report : undefined;
 }
 
-/** What can be read of a text that should be a JSON object. */
+/** Parses a JSON object. Invalid JSON yields an empty map. */
 export function parseRecord(text: string): ReadonlyMap<string, unknown> {
   try {
     const value: unknown = JSON.parse(text);
@@ -79,7 +79,7 @@ export interface Restored {
   readonly hash: number;
 }
 
-/** What the container in front of the member said; undefined until it has ended well. */
+/** The report of the restore container; undefined until it has succeeded. */
 export function restoredBy({ status }: Pod): Restored | undefined {
   const said = parseRecord(status?.report ?? '');
   const [file, revision, hash] = ['name', 'revision', 'hash'].map((key) => said.get(key));
@@ -93,7 +93,7 @@ export function whyUnproven(
   { file, toTime }: { readonly file?: string; readonly toTime?: string },
 ): string | undefined {
   if (restored === undefined) return 'the restore reported no source, revision and hash';
-  // As ctl/backup/commands.ts names a moment.
+  // Must match the wording in ctl/backup/commands.ts.
   const moment = toTime === 'latest' ? 'the end of the archive' : `the archive at ${toTime}`;
   const wanted = toTime === undefined ? file : moment;
   return restored.file === wanted ? undefined : `${USED_VOLUME}, not ${wanted}`;

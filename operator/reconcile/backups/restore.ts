@@ -1,7 +1,7 @@
-// Bootstraps a cluster from a backup (spec.bootstrap.restore). Its first member is made from the
-// backup by a container in its Pod, and started alone. Only when it has the keys that the backup
-// had, by their hash, is the cluster ID latched; what comes after, learners first, is as in any
-// cluster. Once the ID is latched the field is not read again.
+// Bootstraps a cluster from a backup (spec.bootstrap.restore). A container in the first member's
+// Pod restores the data, and the member starts alone. The cluster ID is latched only when the
+// member's key hash matches the backup's. Other members then join as learners, as in any cluster,
+// and the field is not read again.
 
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
@@ -55,7 +55,7 @@ export function sourceOf({ cluster, observed }: ClusterView): Source | undefined
   return { kind: 'found', source: { ...known, ...(sha256 === undefined ? {} : { sha256 }) } };
 }
 
-/** Before there is a first member: a backup that is not there yet is waited for. */
+/** Delays creating the first member until the backup exists. */
 export function awaitBackup(view: ClusterView): Step | undefined {
   const found = sourceOf(view);
   if (found?.kind !== 'missing' || view.members.length > 0) return undefined;
@@ -63,8 +63,8 @@ export function awaitBackup(view: ClusterView): Step | undefined {
 }
 
 /**
- * The only member of a cluster that has no ID, and never had clients. One whose status was lost has
- * no ID either, and must not be taken for one that is to be bootstrapped.
+ * The only member of a cluster that has no ID and never had clients. A cluster whose status was
+ * lost has no ID either, and must not be mistaken for a new one.
  */
 function notBootstrapped({ clusterId, members }: ClusterView): MemberView | undefined {
   const [seed, ...others] = members;
@@ -73,7 +73,7 @@ function notBootstrapped({ clusterId, members }: ClusterView): MemberView | unde
   return seed.pod?.metadata.labels?.[LABEL_ROLE] === 'voter' ? undefined : seed;
 }
 
-/** The Pod of a first member, until it has been seen to have what the backup has. */
+/** Adds the restore to the first member's Pod, until its data is verified against the backup. */
 export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod {
   const found = sourceOf(view);
   if (found?.kind !== 'found' || notBootstrapped(view) !== member) return pod;
@@ -82,7 +82,7 @@ export function fromBackup(view: ClusterView, member: MemberView, pod: Pod): Pod
   return withRestore(pod, request, view.context);
 }
 
-/** Before the cluster ID is latched: the member has what was restored, and nothing else. */
+/** Delays latching the cluster ID until the member has exactly the restored data. */
 export function awaitRestored(view: ClusterView): Step | undefined {
   const seed = notBootstrapped(view);
   const found = sourceOf(view);
@@ -104,7 +104,10 @@ export function awaitRestored(view: ClusterView): Step | undefined {
   return { actions: [], reason: 'RestoreFailed', message, isMoving: false };
 }
 
-/** Until the data is there. The last report stays while the container is too busy to answer. */
+/**
+ * Reported until the data is restored. Keeps the last report while the container is too busy to
+ * respond.
+ */
 export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'restoreProgress'> {
   const { cluster, observed, nowMs } = view;
   const pod = fetchPod(view) ?? notBootstrapped(view)?.pod;
@@ -118,7 +121,7 @@ export function restoreProgressIn(view: ClusterView): Pick<EtcdClusterStatus, 'r
   return { restoreProgress: { ...progress, time: formatTime(nowMs) } };
 }
 
-/** What is told, and kept in the status, when the cluster is bootstrapped. */
+/** The event and the status fields that record the restore when the cluster is bootstrapped. */
 export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches'> {
   const { pod } = notBootstrapped(view) ?? {};
   const restored = pod && restoredBy(pod);

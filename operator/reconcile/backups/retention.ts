@@ -1,8 +1,7 @@
 // Selects the backups that a schedule keeps: the latest, and the last one of each hour, day, week
 // and month up to a count, as restic and Borg do. Periods without a backup do not count, so that a
-// cluster that was away for a year does not lose what there is of it. Hours begin and days end by
-// UTC: a rule that moves with the clocks of a country would keep two of a day, and delete one too
-// many of the next.
+// cluster that was down for a year keeps its backups. Periods are in UTC: with local time, a clock
+// change would keep two backups of one day and delete one too many of the next.
 import type { EtcdBackupScheduleSpec } from '../../api/gen/etcd-backup.ts';
 import { formatTime } from '../../api/time.ts';
 
@@ -20,7 +19,7 @@ const PERIODS: Readonly<Record<Exclude<keyof Retention, 'latest'>, (timeMs: numb
   monthly: (timeMs) => formatTime(timeMs).slice(0, 'YYYY-MM'.length),
 };
 
-/** The times that are kept. The latest always is; all are when the rule asks for nothing. */
+/** The times to keep. Always includes the latest; an empty rule keeps all. */
 export function keptTimes(timesMs: readonly number[], rule: Retention): ReadonlySet<number> {
   const newestFirst = [...new Set(timesMs)].sort((a, b) => b - a);
   if (Object.values(rule).every((count) => count === 0)) return new Set(newestFirst);

@@ -1,6 +1,6 @@
 // Reconciles an EtcdBackupSchedule: creates an EtcdBackup when one is due and none of its own is
-// running, and deletes those that retention does not keep. A backup is its own by the schedule's
-// UID: what a schedule of the same name has left is nobody's to delete.
+// running, and deletes those that retention does not keep. Backups are matched by the schedule's
+// UID, so those of an earlier schedule with the same name are never deleted.
 import type { BackupReason } from '../../api/backup-reasons.ts';
 import { mergeConditions } from '../../api/conditions.ts';
 import {
@@ -29,7 +29,7 @@ export interface ScheduleSituation {
   readonly timetable: Timetable;
 }
 
-/** What is due first, then what is no longer wanted. */
+/** Creates the backup that is due, then expires old ones. */
 export function stepSchedule(situation: ScheduleSituation): readonly BackupStep[] {
   const { schedule, observed } = situation;
   if (schedule.metadata.deletionTimestamp !== undefined) return [];
@@ -82,7 +82,7 @@ function stepTimes(
   return report(situation, own, condition);
 }
 
-/** Named after its minute, as Jobs of a CronJob are: the same one is never made twice. */
+/** Named after its scheduled minute, like the Jobs of a CronJob, so it is never created twice. */
 function buildBackup({ metadata, spec }: EtcdBackupSchedule, dueMs: number): EtcdBackup {
   const { name, namespace = 'default', uid = '' } = metadata;
   return {
@@ -128,7 +128,7 @@ interface Done {
   readonly event: EventText;
 }
 
-/** Undefined when the schedule says all that already. */
+/** Returns undefined if there is no action and the status is unchanged. */
 function report(
   { schedule, timetable, nowMs }: ScheduleSituation,
   own: readonly EtcdBackup[],

@@ -1,6 +1,6 @@
-// Takes a backup before a change of version or image. A cluster with an EtcdBackupSchedule is saved
-// as that schedule would save it, and no healthy member is replaced until the backup is stored.
-// Repairs do not wait for it, but a lost Pod returns with the image it had; so it does while the
+// Takes a backup before a change of version or image. If the cluster has an EtcdBackupSchedule, the
+// backup uses its settings, and no healthy member is replaced until the backup is stored. Repairs
+// do not wait, but a lost Pod is recreated with its previous image. The same applies while the
 // upgrade waits for its maintenance window.
 import { findCondition } from '../../api/conditions.ts';
 import type { EtcdBackup, EtcdBackupSchedule } from '../../api/etcd-backup.ts';
@@ -13,7 +13,7 @@ import type { Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { whyWindowClosed } from '../view/window.ts';
 
-/** Undefined when the upgrade may go on. */
+/** Undefined when the upgrade may proceed. */
 export function awaitUpgradeBackup(view: ClusterView): Step | undefined {
   const { backups } = view.observed;
   const schedule = scheduleOf(view);
@@ -34,15 +34,15 @@ export function awaitUpgradeBackup(view: ClusterView): Step | undefined {
   return { actions: [], reason: 'UpgradeBackupFailed', message, isMoving: false };
 }
 
-/** The old image, while no other may touch the member's data; undefined when the new one may. */
+/** The old image, while the new one may not yet run on the member's data; otherwise undefined. */
 export function heldImage(view: ClusterView, member: MemberView): string | undefined {
   const image = imageToRecord(view, member);
   return image === view.wantedImage ? undefined : image;
 }
 
 /**
- * The image that the member was last healthy with. It is forgotten as soon as another may have run,
- * since there may be no way back; and when it fails, since the new one may be the repair.
+ * The image that the member was last healthy with. Cleared as soon as another image may have run,
+ * since rolling back may be impossible, and when the member fails, since the new image may fix it.
  */
 export function imageToRecord(view: ClusterView, member: MemberView): string | undefined {
   const hasWindow = view.cluster.spec.maintenance?.window !== undefined;
@@ -64,9 +64,9 @@ function scheduleOf({ observed: { schedules } }: ClusterView): EtcdBackupSchedul
 }
 
 /**
- * Named after what is wanted, so that an operator that starts again finds it; with the generation,
- * so that a second upgrade to the same version does not rely on the backup of the first. It is not
- * the schedule's, whose retention could delete it in the middle of the upgrade.
+ * The name is derived from the desired version, so that a restarted operator finds the backup, and
+ * from metadata.generation, so that a second upgrade to the same version takes a new one. The
+ * backup does not belong to the schedule, whose retention could delete it during the upgrade.
  */
 function buildBackup(
   { cluster, context, spec }: ClusterView,

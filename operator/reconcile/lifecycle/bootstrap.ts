@@ -37,11 +37,11 @@ export function bootstrapCluster(view: ClusterView): Step | undefined {
 function latchClusterId(view: ClusterView): Step | undefined {
   const { list = [], listClusterId } = view;
   if (listClusterId === undefined || list.length === 0) return undefined;
-  // The record comes first: a member that is known to have booted is never started as new again,
-  // whatever becomes of the status.
+  // Wait until the member is recorded as booted, so that it never starts a new cluster again, even
+  // if the cluster's status is lost.
   if (!view.members.some((member) => member.listed !== undefined && member.isBooted))
     return undefined;
-  // Anything but members of this cluster in the list means that somebody else's cluster answered.
+  // Unknown members in the list mean that a different cluster responded.
   if (view.strangers.length > 0) return undefined;
   const unproven = awaitRestored(view);
   if (unproven !== undefined) return unproven;
@@ -60,8 +60,8 @@ function createSeed(view: ClusterView): Step | undefined {
   if (spec.replicas === 0) {
     return { actions: [], reason: 'Converged', message: 'spec.replicas is 0', isMoving: false };
   }
-  // Volumes of this cluster without a cluster ID: the status was lost. adopt.ts records their
-  // members again, and those that a member list shows.
+  // If the cluster has volumes but no ID, its status was lost. adopt.ts recreates the EtcdMembers
+  // from the volumes or the member list.
   if (membersOfClaims(view).length > 0 || view.list !== undefined) {
     return { actions: [], reason: 'Creating', message: 'discovering existing members' };
   }
@@ -91,7 +91,7 @@ function dropLostSeed(view: ClusterView): Step | undefined {
       ? 'lost its volume'
       : 'was deleted';
   const event = warning('PhaseChanged', `${lost.name} ${why} during bootstrap`);
-  // A volume that may hold data is kept: its member may have booted out of our sight.
+  // Keep a volume that may hold data: its member may have booted unobserved.
   const isBlank = lost.isVolumeLost || (isCorrected && lost.claim?.status?.phase !== 'Bound');
   const leaveReason = isBlank ? 'JoinFailed' : 'Removed';
   const change = { phase: 'Leaving', leaveReason, removed: true } as const;
@@ -104,9 +104,9 @@ function dropLostSeed(view: ClusterView): Step | undefined {
 }
 
 /**
- * Somebody deleted its EtcdMember. One that has booted, or that a member list shows, is a cluster
- * already: its ID is latched, and then it is a member like others. One that has not is given up;
- * its Pod is gone before there is another seed.
+ * True if the seed's EtcdMember was deleted before it booted. The seed is then dropped, and its Pod
+ * is gone before another is created. A seed that has booted or appears in a member list is already
+ * a cluster: its ID is latched, and it is treated like any other member.
  */
 function isAbandoned(member: MemberView): boolean {
   return isLeaving(member) && !member.isBooted && member.listed === undefined;
@@ -126,8 +126,8 @@ function waitForSeed(view: ClusterView): Step {
 }
 
 /**
- * Its volume was created from storage settings that have been corrected since. One that is bound
- * and is to be larger only grows.
+ * True if the volume was created from storage settings that have since changed. A bound volume that
+ * only needs to be larger is expanded instead.
  */
 function hasOldStorage(view: ClusterView, { claim, name, isBooted }: MemberView): boolean {
   const built = claim?.metadata.annotations?.[ANNOTATION_APPLIED_HASH];

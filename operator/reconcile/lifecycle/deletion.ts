@@ -1,5 +1,5 @@
-// Deletes a cluster. It asks nothing of etcd, so that a cluster without a quorum can be deleted
-// too: Pods, then volumes if retention says so, then the objects of members, then the finalizer.
+// Deletes a cluster: Pods, then volumes if the retention policy says so, then EtcdMembers, then the
+// finalizer. Makes no calls to etcd, so that a cluster without a quorum can be deleted too.
 import { LABEL_CLUSTER_UID } from '../../api/labels.ts';
 import { CLUSTER_FINALIZER, MEMBER_FINALIZER, memberOfClaim } from '../../api/names.ts';
 import { type Action, normal } from '../../model/action.ts';
@@ -19,7 +19,9 @@ export function deleteCluster(view: ClusterView): Step | undefined {
   return step([{ kind: 'removeFinalizer', event }], 'letting go');
 }
 
-/** A Pod on a dead node stays Terminating for long: only deleting its volume has to wait for it. */
+/**
+ * A Pod on a dead node can stay Terminating for a long time, so only volume deletion waits for it.
+ */
 function stopPods({ observed, spec }: ClusterView): Step | undefined {
   const running = observed.pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
   const actions = running.map((pod) => deletePod(pod, 'the cluster is deleted', normal));

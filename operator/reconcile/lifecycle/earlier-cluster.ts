@@ -28,8 +28,9 @@ interface Found {
 }
 
 /**
- * An EtcdMember without an owner is this cluster's only if its record fits: someone removed the
- * reference. A restored one has lost its record, and a seed would be started as a new cluster.
+ * An EtcdMember without an owner belongs to this cluster only if its status matches, which means
+ * that just the owner reference was removed. A restored EtcdMember has lost its status, and a
+ * restored seed would start a new cluster.
  */
 export function withoutRestoredMembers(observed: Observed): Observed {
   const { cluster, claims, members, strayMembers = [] } = observed;
@@ -63,7 +64,7 @@ export function settleEarlier(view: ClusterView): Step | undefined {
   return obstacle === undefined ? adopt(view, found, volumes) : stop(found, obstacle);
 }
 
-/** Last of all: a cluster that runs is healed as usual, and is not Ready beside another. */
+/** Runs last: a running cluster is repaired as usual, but is not Ready while another one exists. */
 export function reportEarlier(view: ClusterView): Step | undefined {
   const { strayPods = [], strayMembers = [] } = view.observed;
   const isOther = (each: Pod | EtcdMember): boolean => isStaying(each) && !isKnown(view, each);
@@ -75,7 +76,7 @@ const CHOOSE =
   'this cluster was started without them, and its Services do not select them. Delete them; ' +
   'or, to keep their data instead, delete this EtcdCluster and create it again';
 
-/** It has a history of its own, which nothing is mixed into. */
+/** True if the cluster has its own history, which must not be mixed with another's. */
 function hasStarted({ members, clusterId, list }: ClusterView): boolean {
   if (list !== undefined || members.some(({ object }) => object.spec.adopted !== true)) return true;
   return clusterId !== undefined && members.length > 0;
@@ -131,8 +132,8 @@ function obstacleTo(
 }
 
 /**
- * Each action can be repeated, and the EtcdMembers go last: an operator that dies in between finds
- * the rest.
+ * Every action is idempotent and the EtcdMembers are deleted last, so that a restarted operator can
+ * finish the adoption.
  */
 function adopt(view: ClusterView, found: Found, volumes: readonly PersistentVolumeClaim[]): Step {
   const [token] = found.pods.map(tokenOf);
@@ -149,7 +150,7 @@ function adopt(view: ClusterView, found: Found, volumes: readonly PersistentVolu
   ]);
 }
 
-/** Objects of members that this cluster knows, which the restore brought later than the others. */
+/** Adopts objects of known members that the backup tool restored later than the others. */
 export function adoptLate(view: ClusterView): readonly Action[] {
   const { strayPods = [], strayMembers = [] } = view.observed;
   const pods = strayPods.filter((pod) => isStaying(pod) && isMemberPod(view, pod));
@@ -172,7 +173,7 @@ function isKnown({ listedNames, members }: ClusterView, { metadata }: Pod | Etcd
   return isMember && !hasOwner(metadata);
 }
 
-/** Adopted Pods without volumes, by which adopt.ts would find them. */
+/** Creates EtcdMembers for adopted Pods without volumes, which adopt.ts cannot find. */
 function recordPods({ members, observed, context, spec }: ClusterView): Step | undefined {
   const isAdopted = observed.cluster.status?.clusterToken !== undefined;
   if (!isAdopted || spec.storage.medium === 'Disk' || members.length > 0) return undefined;
@@ -183,7 +184,10 @@ function recordPods({ members, observed, context, spec }: ClusterView): Step | u
   return actions.length === 0 ? undefined : adopting(actions);
 }
 
-/** Running members trust these certificates and passwords. The edge takes only what we wrote. */
+/**
+ * Running members trust these certificates and passwords. operator/kube adopts only objects that an
+ * operator wrote.
+ */
 function adoptSecrets({ observed }: ClusterView): readonly Action[] {
   const { secrets, logins, requests = [], cluster } = observed;
   const brought = cluster.spec.auth?.rootSecretRef?.name;

@@ -1,6 +1,6 @@
-// Hibernates a cluster (spec.replicas: 0) and resumes it. All Pods stop, all volumes and the
-// membership stay, so that the cluster wakes as the one it was, without a single membership change,
-// and survives the loss of a volume while it hibernates.
+// Hibernates a cluster (spec.replicas: 0) and resumes it. All Pods stop, while volumes and
+// membership are kept. The cluster therefore resumes without any membership change, and survives
+// the loss of a volume while it hibernates.
 import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import { type Action, normal } from '../../model/action.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
@@ -13,7 +13,7 @@ export function hibernate(view: ClusterView): Step | undefined {
 }
 
 function startHibernation(view: ClusterView): Step | undefined {
-  // A learner is given up first (learner.ts), while there are voters to remove it.
+  // Remove any learner first (learner.ts), while voters still run to commit the change.
   if (view.list !== undefined && view.members.some(isJoining)) return undefined;
   const awake = view.members.filter(isVotingStill);
   const going = awake.filter(isVolumeGoing);
@@ -45,8 +45,8 @@ function resume(view: ClusterView): Step | undefined {
 }
 
 /**
- * A member on its way out that is not out yet hibernates too; whether it leaves is decided again
- * when it wakes.
+ * A leaving member that has not been removed yet hibernates too. Its removal is reconsidered when
+ * the cluster resumes.
  */
 function isVotingStill(member: MemberView): boolean {
   const { phase, object } = member;
@@ -63,7 +63,7 @@ function moveTo(view: ClusterView, member: MemberView, phase: 'Dormant' | 'Voter
   return changePhase(view, withoutMarks(member), { phase }, event);
 }
 
-/** The member without what was held against it: how long it was unhealthy, why it was to leave. */
+/** Clears the member's unhealthy timer and its reason for leaving. */
 export function withoutMarks(member: MemberView): MemberView {
   const {
     leaveReason: _,

@@ -1,6 +1,6 @@
-// Finds the volumes that an earlier cluster of the same name has left. A new cluster starts empty
-// beside them, and says so; with bootstrap.adoptVolumes it takes them over before its first member,
-// and adopt.ts finds the members by them.
+// Finds the volumes left by an earlier cluster of the same name. By default a new cluster starts
+// empty and reports them. With bootstrap.adoptVolumes it adopts them before creating its first
+// member, and adopt.ts derives the members from them.
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_CLUSTER_UID, LABEL_RELEASED } from '../../api/labels.ts';
 import { memberOfClaim } from '../../api/names.ts';
@@ -8,7 +8,7 @@ import { type Action, normal, warning } from '../../model/action.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 
-/** Not those of members that had left that cluster: their data is old. */
+/** Excludes volumes of members that had left that cluster, whose data is stale. */
 export function keptVolumes({ observed, context }: ClusterView): readonly PersistentVolumeClaim[] {
   return observed.claims.filter(({ metadata }) => {
     const { labels, deletionTimestamp } = metadata;
@@ -19,14 +19,14 @@ export function keptVolumes({ observed, context }: ClusterView): readonly Persis
   });
 }
 
-/** Put behind what Ready says; empty when there are none. */
+/** Appended to the Ready message; empty if no volumes were kept. */
 export function keptText(view: ClusterView): string {
   const names = keptVolumes(view).map(({ metadata }) => metadata.name);
   if (names.length === 0) return '';
   return `; volumes of an earlier cluster of this name are kept and not used: ${names.join(', ')}`;
 }
 
-/** To be told when a cluster starts empty although there is data of its name. */
+/** Warns when a cluster starts empty although an earlier cluster of its name left data. */
 export function noteKept(view: ClusterView): readonly Action[] {
   const names = keptVolumes(view).map(({ metadata }) => metadata.name);
   if (names.length === 0) return [];

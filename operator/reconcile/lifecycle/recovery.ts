@@ -1,16 +1,16 @@
-// Recovers from a lost quorum. A person asks for it; the operator never begins it by itself, since
-// what only the lost members knew is gone from then on.
+// Recovers from a lost quorum, on request only. The operator never starts a recovery itself,
+// because writes that only the lost members had are lost permanently.
 //
-//    asked for             -> the member to go on with is chosen (survivor.ts)          Fencing
-//    others are recorded   -> removed: their Pods go, their volumes are kept
-//    Pods are there        -> waited for, whatever it takes; the survivor's goes last   Forcing
+//    requested             -> the member to recover is selected  (survivor.ts)          Fencing
+//    others are recorded   -> removed: Pods are deleted, volumes are kept
+//    Pods remain           -> wait indefinitely; the survivor's Pod is deleted last     Forcing
 //    it was not forced yet -> its revision is raised, and it is started once as a cluster of its own
-//    it answers, or ended  -> that Pod goes, and the usual one comes                    Restarting
+//    it answers, or ended  -> that Pod is replaced by the normal one                    Restarting
 //    it serves             -> the others join anew, as learners (scale.ts)              Done
-//    it does not           -> said, to be asked for again                               Failed
+//    it does not           -> report; needs a new request                               Failed
 //
-// A Pod that is Terminating may still run on a node that is out of reach, and two of those are a
-// quorum of the old cluster: only when all are gone is there one truth left.
+// A Terminating Pod may still run on an unreachable node, and two such Pods can form a quorum of
+// the old cluster. Split brain is ruled out only when all of them are gone.
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_RECOVER_QUORUM } from '../../api/labels.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
@@ -31,7 +31,7 @@ import { answerTo, keepsRevision } from './survivor.ts';
 
 type Recovery = NonNullable<EtcdClusterStatus['recovery']>;
 
-/** The request goes as soon as it is answered, so that it is not answered twice. */
+/** Removes the annotation as soon as the request is handled, so that it is not handled twice. */
 export function answerRecoveryRequest(view: ClusterView): readonly Action[] {
   const { cluster } = view;
   if (cluster.metadata.annotations?.[ANNOTATION_RECOVER_QUORUM] === undefined) return [];
@@ -107,7 +107,7 @@ function fence(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   return refused ?? wait(`stopping ${survivor.name}`, stop(survivor));
 }
 
-/** Out for good: its volume is kept, and never started again. */
+/** Removes the member permanently. Its volume is kept, but never used again. */
 function abandon(view: ClusterView, member: MemberView, survivor: string): Action {
   const id = member.object.status?.memberID ?? 'not listed';
   const event = warning(
@@ -122,8 +122,8 @@ function force(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   const { pod, name, object } = survivor;
   const { started } = recovery;
   if (pod === undefined && object.status?.forcedFor !== started) {
-    // The record comes first, over what was seen: an operator that dies here, or knows less than
-    // there is, never makes a second such Pod.
+    // Record the attempt first, conditional on the resource version, so that an operator that
+    // crashes here or has a stale cache never creates a second forced Pod.
     const event = normal('PhaseChanged', `${name} becomes a single-member cluster`);
     const record = changePhase(view, survivor, { phase: 'Voter', forcedFor: started }, event);
     return wait(`starting ${name} as a single-member cluster`, [
@@ -146,7 +146,7 @@ function force(view: ClusterView, recovery: Recovery, survivor: MemberView): Ste
   const [entry, ...rest] = memberList.entries;
   const isAlone = entry !== undefined && memberOfUrls(view.context, entry) === name;
   if (!isAlone || rest.length > 0) return wait(`${name} still has other members`);
-  // One that had lost its log as well has made itself another ID.
+  // A member that had also lost its log has generated a new ID.
   const { clusterId: clusterID } = memberList;
   const step = enter(view, recovery, 'Restarting');
   return { ...step, latches: { ...step.latches, clusterID } };
@@ -165,7 +165,7 @@ function startForced(view: ClusterView, recovery: Recovery, { place, name }: Mem
   };
 }
 
-/** startMembers makes the usual Pod. */
+/** startMembers creates the normal Pod. */
 function restart(view: ClusterView, recovery: Recovery, survivor: MemberView): Step {
   const { pod, name, listed, isHealthy, answer } = survivor;
   if (pod !== undefined && isForcedPod(pod)) return wait(`restarting ${name}`, stop(survivor));
@@ -184,7 +184,7 @@ function stop({ pod, name }: MemberView): readonly Action[] {
   return isThere ? [deletePod(pod, `the quorum is recovered from ${name}`)] : [];
 }
 
-/** Written over what was seen: what the next phase does is done only when this is known. */
+/** The status write is conditional, and the next phase acts only after it has been observed. */
 function enter(view: ClusterView, recovery: Recovery, phase: Recovery['phase']): Step {
   const phaseSince = formatTime(view.nowMs);
   return {

@@ -1,5 +1,5 @@
-// The first phase of a restore in place: while the members serve, a Pod fetches the backup into
-// the volume of the future first member and verifies it. Whatever fails here has stopped nobody.
+// The first phase of a restore in place: while the members serve, a Pod fetches the backup into the
+// volume of the future first member and verifies it. A failure in this phase stops no member.
 
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
@@ -22,7 +22,7 @@ export type FetchState = { readonly message: string } & (
   | { readonly kind: 'failed' }
 );
 
-/** Upkeep, beside whatever else the cluster needs. */
+/** Runs as upkeep, alongside the cluster's other work. */
 export function reconcileRestoreObjects(view: ClusterView): readonly Action[] {
   const restoring = view.cluster.status?.restoring;
   const state = restoring?.phase === 'Fetching' ? fetchState(view, restoring) : undefined;
@@ -43,7 +43,7 @@ export function removeFetchPods({ observed }: ClusterView, kept?: Pod): readonly
     });
 }
 
-/** By the UID of its volume: what a Pod says of a volume that was deleted since does not count. */
+/** Matched by volume UID, so that a report on a since deleted volume is ignored. */
 export function fetchPod(view: ClusterView): Pod | undefined {
   const restoring = view.cluster.status?.restoring;
   if (restoring?.phase !== 'Fetching') return undefined;

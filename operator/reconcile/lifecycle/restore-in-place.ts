@@ -2,12 +2,12 @@
 //
 //    Fetching   the members serve; a Pod fills and verifies the new volume (restore-fetch.ts)
 //    Stopping   the cluster hibernates, as with spec.replicas 0 (hibernation.ts)
-//    Clearing   all members are removed and their volumes released; then the cluster ID goes
+//    Clearing   all members are removed and their volumes released; the cluster ID is cleared
 //    Starting   the cluster is bootstrapped from the new volume (restore.ts)
 //    Returning  in place of Starting, after an abort: the old volumes are members again (adopt.ts)
 //
-// Before Clearing a restore ends by being forgotten, and the members wake. Requests are answered in
-// restore-request.ts.
+// Before Clearing, a restore is canceled by dropping it from the status, and the members resume.
+// restore-request.ts handles requests.
 
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { peerUrl } from '../../api/names.ts';
@@ -31,13 +31,13 @@ import {
 } from './restore-state.ts';
 import { previousClaims, reclaimPrevious, stagedClaim } from './restore-volumes.ts';
 
-/** While the old members are being stopped and removed, none is wanted. */
+/** Overrides replicas with 0 while the old members are being stopped and removed. */
 export function hibernatedForRestore({ status }: EtcdCluster, spec: ResolvedSpec): ResolvedSpec {
   const phase = status?.restoring?.phase;
   return phase === 'Stopping' || phase === 'Clearing' ? { ...spec, replicas: 0 } : spec;
 }
 
-/** Undefined while the restore needs nothing of the members: they are repaired as ever. */
+/** Undefined while the restore does not affect the members, which are then repaired as usual. */
 export function advanceRestore(view: ClusterView): Step | undefined {
   const restoring = view.cluster.status?.restoring;
   if (restoring !== undefined && restoring.phase === undefined) {
@@ -60,8 +60,8 @@ export function advanceRestore(view: ClusterView): Step | undefined {
 }
 
 /**
- * After all repairs, which include adding the member that replaces a lost one: a cluster that is
- * about to be replaced is not rolled or upgraded.
+ * Runs after all repairs, including the replacement of a lost member. It keeps a cluster that is
+ * about to be replaced from being rolled or upgraded.
  */
 export function awaitRestore(view: ClusterView): Step | undefined {
   const restoring = view.cluster.status?.restoring;
@@ -70,7 +70,7 @@ export function awaitRestore(view: ClusterView): Step | undefined {
   return scale(view) ?? restoreStep(fetchState(view, restoring).message);
 }
 
-/** spec.tls has changed, and the data in the new volume names the member by another URL. */
+/** Starts over if spec.tls has changed, since the restored data contains the member's peer URL. */
 function refetch(view: ClusterView, restoring: Restoring): Step | undefined {
   if (restoring.peerURL === peerUrl(firstPlace(view, restoring.member ?? ''))) return undefined;
   return newRestore(view, restoring);
@@ -80,7 +80,8 @@ function finishFetch(view: ClusterView, restoring: Restoring): Step | undefined 
   const state = fetchState(view, restoring);
   if (state.kind === 'failed') return endRestore(view, 'Failed', state.message);
   if (state.kind !== 'verified') return undefined;
-  // A request that stayed would restore again if the status were lost.
+  // Wait for the annotation to be removed: it would trigger another restore if the status were
+  // lost.
   if (view.cluster.status?.restoreRequest?.pending === true) return undefined;
   const member = view.members.find(({ pod }) => pod !== undefined);
   const unchecked = member && awaitDryRun(view, member, 'Restoring');
@@ -103,7 +104,7 @@ function stopMembers(view: ClusterView, restoring: Restoring): Step | undefined 
   if (sleep?.isMoving === false) return endRestore(view, 'Failed', sleep.message);
   if (sleep !== undefined && sleep.actions.length > 0) return { ...sleep, reason: 'Restoring' };
   if (view.observed.pods.length > 0) {
-    // Without a step of hibernation a learner has to be removed first (learner.ts).
+    // If hibernation has no step, a learner has to be removed first (learner.ts).
     return sleep === undefined && view.list !== undefined ? undefined : awaitPods(view);
   }
   const voters = view.members.filter(
@@ -125,7 +126,7 @@ function awaitPods({ observed }: ClusterView): Step {
   );
 }
 
-/** The old members, or the first member of a restore that was aborted or replaced. */
+/** Removes the old members, or the first member of an aborted or superseded restore. */
 function clearMembers(view: ClusterView, restoring: Restoring): Step {
   const { members, observed, clusterId } = view;
   const known = members.filter(({ object }) => object.status?.removed !== true);
@@ -168,7 +169,7 @@ function returnMembers(view: ClusterView, restoring: Restoring): Step {
   return endRestore(view, 'Aborted', 'the old members start again on their volumes');
 }
 
-/** Nothing of the old cluster could start again: its ID goes. */
+/** True once no member of the old cluster could start again, so that its ID can be cleared. */
 export function isGivenUp(view: ClusterView): boolean {
   if (view.cluster.status?.restoring?.phase !== 'Clearing') return false;
   const isNobodyLeft = view.members.length === 0 && view.observed.pods.length === 0;

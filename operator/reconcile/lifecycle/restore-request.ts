@@ -1,6 +1,6 @@
-// Answers the annotation that requests or aborts a restore in place. The answer is written to the
-// status first and the annotation removed after, so a request acts exactly once, and whoever sees
-// the annotation gone finds the answer.
+// Handles the annotation that requests or aborts a restore in place. The response is written to the
+// status before the annotation is removed, so a request takes effect exactly once, and a client
+// that sees the annotation gone can read the response.
 import { ANNOTATION_RESTORE } from '../../api/labels.ts';
 import { claimName, memberName, memberOfPeerUrl, peerUrl } from '../../api/names.ts';
 import {
@@ -104,8 +104,9 @@ function abort(view: ClusterView, running: Restoring | undefined): Answer {
 }
 
 /**
- * With a first member whose name was never used; bootstrap.ts derives the same one from seedsLost.
- * Where the old members are gone already, nothing serves that a fetch in advance would protect.
+ * Starts a restore whose first member has an unused name; bootstrap.ts derives the same name from
+ * seedsLost. Skips Fetching if the old members are already gone, since there is no service to
+ * protect.
  */
 export function newRestore(view: ClusterView, wanted: Restoring): Step {
   const { context, cluster, observed } = view;

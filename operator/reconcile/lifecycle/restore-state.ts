@@ -12,12 +12,12 @@ import type { ClusterView } from '../view/view.ts';
 export type Restoring = NonNullable<EtcdClusterStatus['restoring']>;
 type Outcome = NonNullable<EtcdClusterStatus['lastRestore']>;
 
-/** The old members are being removed, or are gone: they do not come back by merely waking. */
+/** True once the old members are being removed or are gone, so that they cannot simply resume. */
 export function isCommitted(restoring: Restoring | undefined): boolean {
   return restoring?.previous !== undefined;
 }
 
-/** A new cluster starts with the TLS of the specification, whatever the old one speaks. */
+/** The new cluster uses the TLS settings of the spec, regardless of the old cluster's. */
 export function firstPlace({ context, cluster }: ClusterView, member: string): MemberPlace {
   return { ...placeOf(context, member), encrypted: wantedEncryption(cluster.spec) };
 }
@@ -54,7 +54,7 @@ export function outcomeOfRestore(
   return { request: request ?? backupName, result, message: clipped(message), time };
 }
 
-/** A status with a text above its schema's limit could not be written at all. */
+/** A text longer than the schema allows would make the whole status write fail. */
 export function clipped(text: string): string {
   return text.slice(0, RESTORE_TEXT_MAX);
 }

@@ -1,4 +1,4 @@
-// What the status keeps of restores in place from one round to the next.
+// Carries the status fields of restores in place from one round to the next.
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_RESTORE } from '../../api/labels.ts';
 import { EARLIER_CLUSTERS_MAX } from '../../api/limits.ts';

@@ -31,7 +31,10 @@ function stagedClaims({ observed, context }: ClusterView): readonly PersistentVo
   );
 }
 
-/** One whose member has booted is an ordinary volume; one that no restore needs is deleted. */
+/**
+ * A staged volume becomes an ordinary one when its member boots, and is deleted if no restore needs
+ * it.
+ */
 export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
   const { cluster, members, observed, listedNames } = view;
   const { member: wanted, aborted } = cluster.status?.restoring ?? {};
@@ -44,7 +47,7 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
     const isUsed =
       listedNames.has(owner) || observed.pods.some(({ metadata }) => metadata.name === owner);
     if (isUsed || (owner === wanted && aborted !== true)) return [];
-    // Deleting the claim could delete the data of others.
+    // Deleting the claim could delete data that is not this cluster's.
     if (cluster.status?.lastRestore?.message.startsWith(`${name}: ${USED_VOLUME}`) === true) {
       const event = normal('VolumeReleased', `kept ${name}: ${USED_VOLUME}`);
       const labels = { [LABEL_RELEASED]: 'true' };
@@ -55,7 +58,7 @@ export function reconcileStagedClaims(view: ClusterView): readonly Action[] {
   });
 }
 
-/** Those of the cluster that the restore replaces, as far as they still exist. */
+/** The remaining volumes of the cluster that the restore replaces. */
 export function previousClaims(
   { observed, context }: ClusterView,
   { previous }: Restoring,
@@ -76,9 +79,9 @@ export function reclaimPrevious(view: ClusterView): readonly Action[] {
 }
 
 /**
- * Before a deleted cluster forgets its members, its volumes are labelled so that a later
- * bootstrap.adoptVolumes takes those with its data: none that is blank, and the old ones of a
- * restore that did not finish.
+ * Labels the volumes of a deleted cluster before its EtcdMembers are removed, so that a later
+ * bootstrap.adoptVolumes adopts those that hold its data. This excludes blank volumes, and includes
+ * the old volumes of an unfinished restore.
  */
 export function markForAdoption(view: ClusterView): readonly Action[] {
   const isUnborn = view.clusterId === undefined && view.cluster.status?.restoring !== undefined;

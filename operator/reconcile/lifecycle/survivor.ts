@@ -1,6 +1,6 @@
-// Validates a request for recovery, and chooses the member to recover from. While a quorum answers
-// there is nothing to recover; while it cannot be told whether one does (Kubernetes finds enough
-// Pods ready, the operator cannot reach them) the request waits.
+// Validates a recovery request, and chooses the member to recover from. The request is refused
+// while a quorum responds. It waits while the quorum is uncertain: enough Pods are ready, but the
+// operator cannot reach them.
 import { ANNOTATION_RECOVER_QUORUM, RECOVER_KEEP_REVISION } from '../../api/labels.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
 import { type ClusterView, isJoining, type MemberView } from '../view/view.ts';
@@ -11,7 +11,7 @@ export type Answer =
   | { readonly kind: 'survivor'; readonly name: string }
   | { readonly kind: 'refused'; readonly why: string };
 
-/** Undefined when nobody asked, or when the answer is not known yet. */
+/** Undefined if there is no request, or if it cannot be decided yet. */
 export function answerTo(view: ClusterView): Answer | undefined {
   const value = view.cluster.metadata.annotations?.[ANNOTATION_RECOVER_QUORUM];
   if (value === undefined) return undefined;
@@ -28,7 +28,7 @@ export function answerTo(view: ClusterView): Answer | undefined {
       ? { kind: 'survivor', name: asked }
       : refused(`${asked} is not a voter with its volume`);
   }
-  // What is committed is one sequence: who has applied more has all that the others have.
+  // Committed entries form one sequence, so the highest applied index includes all the others.
   const [best] = possible
     .filter(({ answer }) => answer !== undefined)
     .sort((a, b) => position(b).index - position(a).index || position(b).term - position(a).term);

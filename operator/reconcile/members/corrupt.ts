@@ -1,7 +1,7 @@
-// Handles the CORRUPT alarm: replaces the member that it names by one with an empty volume, ahead
-// of all other work. More of them than the rest can bear, or one that is not named, and nothing is
-// touched: a person has to find out who is right. Alarms of members that are gone are disarmed: a
-// CORRUPT alarm refuses all writes, whoever it is of.
+// Handles the CORRUPT alarm: replaces the named member with an empty one, ahead of other work. If
+// too many members are corrupt, or the alarm names none, nothing is changed: an administrator must
+// determine which data is correct. Alarms of removed members are disarmed, because any CORRUPT
+// alarm blocks all writes.
 import type { Action } from '../../model/action.ts';
 import { normal, warning } from '../../model/action.ts';
 import { changePhase, type Step } from '../view/step.ts';
@@ -9,7 +9,7 @@ import { type ClusterView, isLeaving } from '../view/view.ts';
 import { canRemove } from './removal.ts';
 import { mayReplace } from './replacement-budget.ts';
 
-/** The ID in alarms that name nobody. */
+/** The member ID in alarms that name no member. */
 const NOBODY = '0';
 
 export function disarmLeftovers({ observed, list }: ClusterView): readonly Action[] {

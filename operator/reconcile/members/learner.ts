@@ -1,13 +1,13 @@
-// Adds a member: Pending -> Joining -> Syncing -> Voter. Each stage is written before its act, and
-// found again from the live member list, so that an operator that dies at any point adds nobody
-// twice:
+// Adds a member: Pending -> Joining -> Syncing -> Voter. Each stage is recorded before its action
+// and can be derived from the live member list, so that an operator that crashes at any point never
+// adds a member twice:
 //
-//    recorded, over what is wanted     -> given up
+//    recorded, but no longer needed    -> removed
 //    recorded                          -> phase Joining
 //    Joining, not in the list          -> member add, as a learner
 //    in the list, Pod to be started    -> pods.ts
 //    booted and sealed                 -> member promote, which the server grants when it has caught up
-//    over its deadline                 -> given up, and tried again by scale.ts, later each time
+//    over its deadline                 -> removed; scale.ts retries with backoff
 
 import { ANNOTATION_INITIAL_CLUSTER, ANNOTATION_INITIAL_CLUSTER_STATE } from '../../api/labels.ts';
 import { peerUrl } from '../../api/names.ts';
@@ -31,8 +31,8 @@ export function addLearner(view: ClusterView): Step | undefined {
   if (view.clusterId === undefined || view.list === undefined) return undefined;
   const orphan = removeOrphanLearner(view);
   if (orphan !== undefined) return orphan;
-  // Whoever is in the list already comes first: etcd allows one learner. Who votes by it is in,
-  // though the record says so a round later.
+  // A listed learner has priority, since etcd allows only one. A listed voter has finished joining,
+  // although its EtcdMember is updated a round later.
   const joiners = view.members
     .filter((member) => isJoining(member) && member.listed?.isLearner !== false)
     .sort((a, b) => Number(b.listed !== undefined) - Number(a.listed !== undefined));
@@ -104,7 +104,7 @@ function abandonJoin(
   level: typeof warning = warning,
 ): Step {
   const event = level('PhaseChanged', `removing ${member.name}: ${why}`);
-  // Deleting the claim could delete the data of others.
+  // Deleting the claim could delete data that is not this cluster's.
   const leaveReason = hasUsedVolume(member) ? 'Removed' : 'JoinFailed';
   const change = { phase: 'Leaving', leaveReason } as const;
   return {
@@ -114,7 +114,7 @@ function abandonJoin(
   };
 }
 
-/** A learner of ours that nobody has a record of can never be started again. */
+/** A learner of this cluster without an EtcdMember can never be started again. */
 function removeOrphanLearner({ orphans, counts }: ClusterView): Step | undefined {
   const orphan = orphans.find((entry) => entry.isLearner);
   if (orphan === undefined || counts.healthy < quorumOf(counts.voters)) return undefined;

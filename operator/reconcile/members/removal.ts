@@ -1,13 +1,13 @@
 // Removes a member. Each stage is derived from the observed state, so it can be interrupted
 // anywhere:
 //
-//    in the list and leading -> hand leadership over
-//    in the list             -> remove from the list, if the others can bear it; then delete the Pod
+//    in the list and leading -> transfer leadership
+//    in the list             -> remove from the list, if the quorum allows it; then delete the Pod
 //    out, Pod there          -> delete the Pod, wait until it is gone
 //    out, claim there        -> delete the claim, if retention says so
-//    nothing left            -> let the object go
+//    nothing left            -> release the EtcdMember
 //
-// What comes after the removal holds nobody up: a Pod on a dead node may take hours to go.
+// Cleanup after the removal blocks no other work: a Pod on a dead node may take hours to terminate.
 import type { LeaveReason } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { LABEL_RELEASED } from '../../api/labels.ts';
@@ -26,7 +26,7 @@ import {
   stayingVoters,
 } from '../view/view.ts';
 
-/** Stages after the removal, of all members at once. */
+/** Cleans up after all removed members at once. */
 export function cleanUpRemoved(view: ClusterView): readonly Action[] {
   const leaving = view.members.filter((member) => isLeaving(member) && isOut(view, member));
   return [
@@ -37,11 +37,11 @@ export function cleanUpRemoved(view: ClusterView): readonly Action[] {
 }
 
 /**
- * Somebody deleted the EtcdMember of a member that cannot be replaced: it is the only voter, or it
- * hibernates. The object goes as they asked, and adopt.ts records the member again.
+ * Handles a deleted EtcdMember whose member cannot be replaced, because it is the only voter or is
+ * hibernating. The deletion completes, and adopt.ts recreates the object.
  */
 function releaseRecords({ members, counts, clusterId }: ClusterView): readonly Action[] {
-  // Before the ID is latched the record alone tells that there is a cluster.
+  // Until the ID is latched, the EtcdMember is the only evidence that a cluster exists.
   if (clusterId === undefined) return [];
   return members
     .filter(
@@ -59,9 +59,8 @@ function releaseRecords({ members, counts, clusterId }: ClusterView): readonly A
 }
 
 /**
- * Pods and volumes that nobody has a record of, and whose member is not in the list: their
- * EtcdMember was deleted by force. Pods are only ever made for members that are in the list, so
- * this takes none that is about to be.
+ * Cleans up Pods and volumes whose member is not listed and whose EtcdMember was force-deleted.
+ * Pods are created only for listed members, so this never affects a member that is about to join.
  */
 function cleanUpUnrecorded({
   observed,
@@ -91,8 +90,8 @@ function cleanUpUnrecorded({
 }
 
 /**
- * The stage that touches membership, of one member. Undefined when the others could not bear it:
- * repairs go first.
+ * Performs the membership change for one member. Returns undefined if that would endanger the
+ * quorum, so that repairs run first.
  */
 export function continueRemoval(view: ClusterView): Step | undefined {
   for (const member of view.members) {
@@ -103,16 +102,15 @@ export function continueRemoval(view: ClusterView): Step | undefined {
   return undefined;
 }
 
-/** Out of the list for certain: recorded to be, after it had been seen, or never in it. */
+/**
+ * True if the member is certainly not in the list: it is recorded as removed, or was never added.
+ */
 function isOut(view: ClusterView, { object, listed }: MemberView): boolean {
   if (object.status?.removed === true) return true;
   return view.list !== undefined && listed === undefined && object.status?.memberID === undefined;
 }
 
-/**
- * A scale-in that is no longer wanted, or an unhealthy member that recovered: nothing has happened
- * to it yet.
- */
+/** Cancels a pending removal if the scale-in was reverted or the unhealthy member has recovered. */
 function cancelLeaving(view: ClusterView, member: MemberView): Step | undefined {
   const { object, listed, isHealthy, name } = member;
   if (listed?.isLearner !== false || object.metadata.deletionTimestamp !== undefined) {
@@ -142,8 +140,8 @@ function removeMember(view: ClusterView, member: MemberView): Step | undefined {
   const event = normal('MemberRemoved', `removed ${name} (${listed.id}): ${why}`);
   const remove: Action = { kind: 'memberRemove', memberId: listed.id, event };
   return {
-    // Its process ends by itself, and would be started again until the Pod goes. The first act that
-    // fails ends the step.
+    // A removed member exits, and would be restarted until its Pod is deleted. If the removal
+    // fails, the deletion is skipped.
     actions: [remove, ...deletePodOf(member)],
     reason,
     message: `removing ${name}`,
@@ -157,8 +155,8 @@ export function canRemove(view: ClusterView, member: MemberView): boolean {
 }
 
 /**
- * Hands leadership to the voter that is furthest on. Undefined when there is none to take it, or
- * the leader is out of reach.
+ * Transfers leadership to the most up-to-date voter. Returns undefined if there is no candidate or
+ * the leader is unreachable.
  */
 export function moveLeader(
   view: ClusterView,
@@ -170,7 +168,7 @@ export function moveLeader(
     .sort((a, b) => a.raftIndexLag - b.raftIndexLag);
   const [heir] = heirs;
   if (heir?.listed === undefined || leader.listed === undefined) return undefined;
-  // It is asked of the leader, and of nobody else.
+  // Only the leader can serve this request.
   if (leader.answer === undefined) return undefined;
   const event = normal(
     'LeaderMoved',
@@ -207,8 +205,8 @@ function deletePodOf({ pod, name, object }: MemberView): readonly Action[] {
 }
 
 /**
- * Old data must not come back: three removed members of five would elect each other, knowing
- * nothing of their end.
+ * Marks a volume so that it is never used again. Three removed members out of five, unaware of
+ * their removal, could elect a leader.
  */
 function releaseClaim(
   { metadata }: PersistentVolumeClaim,
@@ -220,8 +218,8 @@ function releaseClaim(
 }
 
 /**
- * A member that somebody else removed or deleted keeps its volume; one that never voted has nothing
- * worth keeping.
+ * A member that was removed or deleted externally keeps its volume. A member that never voted has
+ * no data worth keeping.
  */
 function isVolumeKept({ spec }: ClusterView, reason: LeaveReason | undefined): boolean {
   if (reason === 'JoinFailed') return false;

@@ -22,8 +22,8 @@ export function keptReplacements(view: ClusterView): Latches {
 }
 
 /**
- * A replacement counts once its member is seen in the phase Replacing: a decision whose write was
- * refused has replaced nobody.
+ * A replacement counts only once its member is observed in the Replacing phase, because the write
+ * that starts it may be refused.
  */
 function recentReplacements({ cluster, members, nowMs }: ClusterView): readonly string[] {
   const begun = members.flatMap(({ object: { status } }) => {

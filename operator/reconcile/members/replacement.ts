@@ -1,6 +1,6 @@
 // Repairs an unhealthy voter, before any scaling: recreates its Pod if that is built from an older
-// spec, and replaces the member after replacement.unhealthyAfter. At three members removal comes
-// before addition: four with one dead bear no more than three with one dead.
+// spec, and replaces the member after replacement.unhealthyAfter. With three members, removal comes
+// before addition: four with one down tolerate no more failures than three with one down.
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal, warning } from '../../model/action.ts';
 import { heldImage } from '../backups/upgrade-backup.ts';
@@ -22,7 +22,7 @@ import { type ClusterView, isLeaving, type MemberView, stayingVoters } from '../
 import { canRemove } from './removal.ts';
 import { mayReplace } from './replacement-budget.ts';
 
-/** A Pod that serves nobody and could be built better is built again, with or without a quorum. */
+/** Recreates an outdated Pod that is not serving, with or without a quorum. */
 export function recreateBrokenPod(view: ClusterView): Step | undefined {
   const broken = view.members.find(
     (member) =>
@@ -43,14 +43,14 @@ export function recreateBrokenPod(view: ClusterView): Step | undefined {
   );
   if (broken?.pod === undefined) return undefined;
   const refused = awaitDryRun(view, broken, 'Repairing');
-  // What is broken stays so; applied.ts says why, and all else goes on.
+  // Leave the Pod broken and continue with other work. applied.ts reports the refusal.
   if (refused?.actions.length === 0) return undefined;
   if (refused !== undefined) return refused;
   const fresh = withoutMarks(broken);
   const event = normal('PhaseChanged', `reset the unhealthy timer of ${broken.name}`);
   return {
     actions: [
-      // What it suffered from may be fixed: the clock of its replacement starts over.
+      // The new spec may fix the member, so reset its unhealthy timer.
       ...(broken.object.status?.unhealthySince === undefined || isLeaving(broken)
         ? []
         : [changePhase(view, fresh, { phase: broken.phase }, event)]),
@@ -98,8 +98,7 @@ function isReplaceable(view: ClusterView, member: MemberView): boolean {
 }
 
 /**
- * The one without a volume first, which cannot come back; then the one that has been unhealthy the
- * longest.
+ * Members that lost their volume come first, since they cannot recover; then the longest unhealthy.
  */
 function rank({ isVolumeLost, object }: MemberView): number {
   return isVolumeLost ? 0 : (parseTime(object.status?.unhealthySince) ?? 0);
@@ -116,8 +115,8 @@ function waitForUnhealthy(view: ClusterView): Step | undefined {
   const sick = stayingVoters(view).filter((member) => !member.isHealthy);
   const [first] = sick;
   if (first === undefined) return undefined;
-  // A learner that is nearly there may be promoted meanwhile, and an unhealthy member may be the
-  // one that is to go.
+  // Do not block the promotion of an existing learner, or a scale-in, which may remove the
+  // unhealthy member.
   if (view.members.some(({ listed }) => listed?.isLearner === true)) return undefined;
   if (stayingVoters(view).length > view.spec.replicas) return undefined;
   const names = sick.map((member) => withSymptom(view, member)).join(', ');

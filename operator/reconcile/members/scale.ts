@@ -1,5 +1,5 @@
-// Scales the cluster to spec.replicas. One more or one fewer at a time, never both, and only when
-// all voters are healthy: what is unhealthy was dealt with before.
+// Scales the cluster to spec.replicas, adding or removing one member at a time. Members are added
+// only when all voters are healthy; earlier concerns handle unhealthy ones.
 import { memberName } from '../../api/names.ts';
 import { formatDuration, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
@@ -27,7 +27,7 @@ export function scale(view: ClusterView): Step | undefined {
   return undefined;
 }
 
-/** A roll goes before scaling, but not one that the API server refuses: it may never end. */
+/** A roll normally precedes scaling, but a roll that the API server refuses may never finish. */
 export function scaleBesideRefusal(view: ClusterView): Step | undefined {
   if (stayingVoters(view).length === view.spec.replicas) return undefined;
   return fallbackContext(view) === undefined ? undefined : scale(view);
@@ -56,7 +56,7 @@ function scaleOut(view: ClusterView): Step | undefined {
   const place = placeOf(context, name);
   const saving = isUpgradeBySurge(view) ? awaitUpgradeBackup(view) : undefined;
   if (saving !== undefined) return saving;
-  // A missing member is added with the Pod of before, while the new one is refused.
+  // While the new Pod spec is refused, a missing member is added with the previous one.
   const isMissing = stayingVoters(view).length < view.spec.replicas;
   const isSure = isMissing && fallbackContext(view) !== undefined;
   const refused = isSure ? undefined : awaitDryRun(view, { place }, 'ScalingOut');
@@ -70,7 +70,7 @@ function scaleOut(view: ClusterView): Step | undefined {
   };
 }
 
-/** No member is missing: the new one comes to replace one of another image. */
+/** True if no member is missing, and the new member replaces one that has an old image. */
 function isUpgradeBySurge(view: ClusterView): boolean {
   const voters = stayingVoters(view);
   return voters.length >= view.spec.replicas && voters.some((voter) => hasOldImage(view, voter));
@@ -81,7 +81,9 @@ function joinBackoffMs(failures: number): number {
   return Math.min(JOIN_BACKOFF_MS_MIN * 2 ** (failures - 1), JOIN_BACKOFF_MS_MAX);
 }
 
-/** Names come from the time, so that one is not made twice even when all that had it is gone. */
+/**
+ * Names are derived from the time, so they are not reused even after all their objects are deleted.
+ */
 function unusedName({ observed, context, nowMs, list = [] }: ClusterView): string | undefined {
   const used = new Set([
     ...observed.members.map(({ metadata }) => metadata.name),

@@ -13,10 +13,7 @@ import { hasOldConfig, hasOldImage, isVolumeGoing } from '../view/pod-problems.t
 import type { Latches } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 
-/**
- * Members there should be for the moment: one more than asked for while old ones are being
- * replaced.
- */
+/** The current target size: one more than spec.replicas while old members are being replaced. */
 export function membersWanted(view: ClusterView): number {
   const isSurging = stayingVoters(view).some((member) => needsNewMember(view, member));
   return view.spec.replicas + (isSurging ? 1 : 0);
@@ -41,8 +38,8 @@ export function isTooFullToShrink(view: ClusterView, member: MemberView): boolea
 }
 
 /**
- * What the operator has asked for once is known from this, as long as it matters. A volume that
- * somebody enlarged by hand beyond it is left alone.
+ * Retains the size that the operator last requested, while volumes remain to be shrunk. A volume
+ * that was manually expanded beyond that size is left alone.
  */
 export function keptVolumeSize(view: ClusterView): Latches {
   const { cluster, spec, members } = view;

@@ -11,8 +11,8 @@ export function adoptMembers(view: ClusterView): readonly Action[] {
   const names = new Set(
     view.orphans.filter((entry) => !entry.isLearner).map(({ member }) => member),
   );
-  // Without objects there may be no list either, since no Pod is looked after: the volumes tell who
-  // there was.
+  // Without EtcdMembers no Pod is managed, so there may be no member list either. Derive the
+  // members from the volumes.
   if (view.list === undefined) for (const name of membersOfClaims(view)) names.add(name);
   for (const { name } of view.members) names.delete(name);
   return [...names].sort().map((name) => ({
@@ -23,8 +23,8 @@ export function adoptMembers(view: ClusterView): readonly Action[] {
 }
 
 /**
- * Members by the volumes of this very cluster; volumes of an earlier one with its name have another
- * UID.
+ * Derives member names from this cluster's volumes. Volumes of an earlier cluster of the same name
+ * carry another UID.
  */
 export function membersOfClaims(view: ClusterView): readonly string[] {
   const { observed, context, list, listedNames } = view;
@@ -34,8 +34,7 @@ export function membersOfClaims(view: ClusterView): readonly string[] {
     if (metadata.deletionTimestamp !== undefined) continue;
     if (metadata.labels[LABEL_RELEASED] !== undefined) continue;
     const name = memberOfClaim(metadata);
-    // Where the list is known, a volume whose member is not in it is a kept one of a removed
-    // member.
+    // A volume whose member is missing from a known list was retained from a removed member.
     if (name !== undefined && (list === undefined || listedNames.has(name))) names.push(name);
   }
   return names;

@@ -1,6 +1,5 @@
 // Computes the Applied condition: which objects are missing or differ from what the operator wrote,
-// and why. Judged by the writes that a plan still asks for: what is wanted no more is nobody's
-// trouble.
+// and why. Only writes that the current plan still needs are considered.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import type { Action, ActionKind } from '../../model/action.ts';
@@ -10,8 +9,7 @@ import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /**
- * Writes without which the cluster is not what was asked for. Removing what is left of others may
- * take its time.
+ * Writes that the cluster needs to match its spec. Cleanup is not included and may finish later.
  */
 const NEEDED: ReadonlySet<ActionKind> = new Set([
   'createMember',
@@ -30,7 +28,7 @@ interface Obstacle {
   readonly text: string;
 }
 
-/** `wanted`: all acts of the plan, also those that are put off. */
+/** `wanted` holds all actions of the plan, including deferred ones. */
 export function evaluateApplied(view: ClusterView, wanted: readonly Action[]): ConditionDraft {
   const obstacles = wanted.flatMap((action) => obstacleTo(view, action) ?? []);
   const refused = refusedPod(view);
@@ -44,7 +42,7 @@ export function evaluateApplied(view: ClusterView, wanted: readonly Action[]): C
 }
 
 function obstacleTo({ observed }: ClusterView, action: Action): Obstacle | undefined {
-  // volume-expansion.ts reports volumes that do not grow, roll.ts of upgrades that are halted.
+  // volume-expansion.ts reports failed expansions, and roll.ts reports halted upgrades.
   if (['growClaim', 'checkPod', 'maintain'].includes(action.kind)) return undefined;
   const outcome = outcomeOf(observed.outcomes, action);
   if (outcome === undefined) return undefined;
@@ -53,13 +51,13 @@ function obstacleTo({ observed }: ClusterView, action: Action): Obstacle | undef
   if (refusal !== undefined) {
     return { reason: 'WriteRefused', text: `${object}: ${refusal.message}` };
   }
-  // A Pod that is needed again has failed: that is told of its member.
+  // A Pod that must be created repeatedly is failing, which is reported for its member instead.
   if (action.kind === 'createPod' || !isContested(outcome)) return undefined;
   const text = action.event.message.replace(/^restored /, '');
   return { reason: 'Contested', text: `changed repeatedly: ${text}` };
 }
 
-/** A cluster with nothing left to decide is not done while an object that it needs is not there. */
+/** Keeps the cluster from being reported as Converged while a required object is not applied. */
 export function untilApplied(step: Step, wanted: readonly Action[], applied: ConditionDraft): Step {
   if (step.reason !== 'Converged') return step;
   if (applied.status === 'False') {

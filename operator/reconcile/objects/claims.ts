@@ -1,6 +1,6 @@
-// Reconciles the labels and annotations of volume claims, also of those that are older than
-// spec.storage's or were edited by hand. They are added and changed, never taken away: others may
-// have put the same ones there.
+// Reconciles the labels and annotations of volume claims, including claims that predate the current
+// spec.storage or were edited manually. Entries are added and updated but never removed, because
+// other tools may have set the same ones.
 import type { StringMap } from '../../api/meta.ts';
 import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildClaim } from '../../specs/pvc.ts';

@@ -1,7 +1,7 @@
-// Detects whether an object still has the fields that the operator applied. The API server keeps,
-// for each writer, the fields it has set (managedFields). Whoever changes or removes a field takes
-// it from the others; whoever adds one takes nothing. So additions of others are left alone without
-// comparing any values, and changes are found together with their author.
+// Detects whether an object still has the fields that the operator applied. The API server tracks
+// the fields that each manager has set (managedFields). Changing or removing a field takes it from
+// its previous manager, while adding one does not. Additions are therefore ignored without
+// comparing values, and changes are found together with their author.
 //
 // The form (FieldsV1) is a tree: "f:name" is a field, 'k:{"port":2379}' an item of a list by its
 // key, "." the node itself. A node without children is owned as a whole: {"f:spec": {"f:type": {},
@@ -20,14 +20,11 @@ interface Applied {
 export interface LostField {
   /** "spec.type" */
   readonly field: string;
-  /** Who has it now; undefined when it was removed. */
+  /** The field's current manager; undefined if the field was removed. */
   readonly manager?: string;
 }
 
-/**
- * Fields of `wanted` that somebody else has changed or removed in `seen`, which was applied from
- * it.
- */
+/** Fields of `wanted` that another manager has changed or removed in the live object `seen`. */
 export function lostFields(wanted: Applied, seen: Applied): LostField[] {
   const managers = seen.metadata.managedFields ?? [];
   const ours = managers.find(
@@ -89,7 +86,7 @@ function parseFields(text: string): Fields | undefined {
     const parsed: unknown = JSON.parse(text);
     return isFields(parsed) ? parsed : undefined;
   } catch {
-    // Not a key as we know them: it is the key of nothing that was applied.
+    // A key in an unknown format cannot match anything that the operator applied.
     return undefined;
   }
 }

@@ -1,8 +1,8 @@
 // Records what was observed of each member in its EtcdMember, without deciding anything.
 //
-// Two of the records guard data. volumeUID is written before the Pod that will fill the volume is
-// made, so that another volume in its place is recognised. booted is written at the first answer,
-// and from then on the Pod is sealed.
+// Two fields protect data. volumeUID is written before the member's Pod is created, so that a
+// replaced volume is detected. booted is written on the member's first response, and from then on
+// the Pod is sealed.
 import { type EtcdMemberStatus, isLeavingPhase } from '../../api/etcd-member.ts';
 import { canonicalJson } from '../../api/hash.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
@@ -50,8 +50,7 @@ function recordedStatus(view: ClusterView, member: MemberView): EtcdMemberStatus
 }
 
 /**
- * Phases that follow from what is seen; the ones that follow from a decision are written by the
- * concerns.
+ * Phase changes that follow from observations. The concerns write those that follow from decisions.
  */
 function nextPhase(view: ClusterView, member: MemberView): EtcdMemberStatus {
   const { phase, listed, object } = member;
@@ -71,8 +70,8 @@ function nextPhase(view: ClusterView, member: MemberView): EtcdMemberStatus {
   }
   if (view.list === undefined || phase === 'Dormant') return {};
   if (listed === undefined) {
-    // Somebody removed it, or it was removed before it could vote. A voter's volume is kept: nobody
-    // asked for its end.
+    // The member was removed externally, or before its promotion. A voter's volume is kept, since
+    // its deletion was never requested.
     const wasListed =
       object.spec.adopted === true ||
       (object.status?.memberID !== undefined && phase !== 'Pending');
@@ -80,7 +79,7 @@ function nextPhase(view: ClusterView, member: MemberView): EtcdMemberStatus {
     const leaveReason = phase === 'Voter' ? 'Removed' : 'JoinFailed';
     return { phase: 'Leaving', phaseSince, leaveReason, removed: true };
   }
-  // Recorded again by its volume alone, and no voter after all.
+  // The member was adopted from its volume as a voter, but turns out to be a learner.
   if (listed.isLearner && phase === 'Voter') return { phase: 'Syncing', phaseSince };
   if (!listed.isLearner && isJoining(member) && member.answer !== undefined) {
     return { phase: 'Voter', phaseSince };
@@ -97,7 +96,7 @@ function volumeRecord(view: ClusterView, member: MemberView): EtcdMemberStatus {
   const isReturned = isVouched(status, member.claim);
   if (status?.volumeUID !== undefined && !isReturned) return {};
   if (view.spec.storage.medium !== 'Disk') {
-    // Whatever a Pod in memory held before its first answer was never a vote.
+    // An in-memory member holds no vote before its first response.
     const uid = member.answer === undefined ? undefined : member.pod?.metadata.uid;
     return uid === undefined ? {} : { volumeUID: uid };
   }
@@ -110,7 +109,9 @@ function hasBooted(view: ClusterView, { answer, listed, isForeign }: MemberView)
   return answer.memberId === listed?.id;
 }
 
-/** The end of a start that the node has yet to report, and never will if it is lost just then. */
+/**
+ * Records that a container has started before the node reports it, in case the node is lost first.
+ */
 function startRecord(member: MemberView): EtcdMemberStatus {
   const { pod, answer } = member;
   if (pod === undefined || answer === undefined) return {};
@@ -121,10 +122,10 @@ function startRecord(member: MemberView): EtcdMemberStatus {
 type Sickness = Pick<EtcdMemberStatus, 'unhealthySince' | 'appliedIndex'>;
 
 /**
- * Since when a member that has booted neither answers nor is ready. A member that Kubernetes finds
- * ready is not unhealthy for being out of the operator's reach, nor one that answers for another
- * cluster: it is left alone, and keeps its full time when it is started again. The clock runs only
- * while the others have a quorum: after an outage of all, each gets its full time.
+ * Tracks since when a booted member has been neither responding nor ready. The timer does not run
+ * for a ready member that the operator cannot reach, or for a member that responds with another
+ * cluster ID. It also runs only while the others have a quorum, so that after a full outage each
+ * member gets the whole timeout.
  */
 function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   const { listed, isHealthy, isPodReady, isForeign, object } = member;
@@ -136,7 +137,7 @@ function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   if (isLeaving(member) || member.phase === 'Dormant') return before;
   const isSick = !(isHealthy || isPodReady || isForeign);
   if (!isSick || view.isQuorumLost || view.clusterId === undefined) return {};
-  // One look without a list must not stop the clock.
+  // A single failure to read the member list must not reset the timer.
   if (view.list === undefined) return before;
   if (listed === undefined || member.phase === 'Joining') return {};
   const sinceMs = parseTime(unhealthySince);
@@ -145,7 +146,7 @@ function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
     : before;
 }
 
-/** Replaying a long log takes as long as it takes: what counts is that it goes on. */
+/** Replaying a long log may take any amount of time, as long as it makes progress. */
 function hasProgressed(view: ClusterView, { name, object }: MemberView, sinceMs: number): boolean {
   if (view.nowMs - sinceMs < REPLAY_LOOK_MS) return false;
   const index = replayedIndex(view, name);
@@ -166,7 +167,7 @@ function replayedIndex({ observed }: ClusterView, name: string): number | undefi
 function recordEvent(member: MemberView, status: EtcdMemberStatus): EventText {
   const { name, object, phase } = member;
   if (phase === 'Syncing' && status.phase === 'Voter') {
-    // Said when it is seen: the answer to what was asked for may have been lost.
+    // Reported when observed, because the response to the promotion may have been lost.
     return normal('MemberPromoted', `promoted ${name} (${status.memberID}) to voter`);
   }
   if (status.phase !== undefined && status.phase !== phase) {

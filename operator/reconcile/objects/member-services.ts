@@ -4,7 +4,7 @@ import { type Action, inChain, normal } from '../../model/action.ts';
 import { buildMemberService } from '../../specs/member-service.ts';
 import type { ClusterView } from '../view/view.ts';
 
-/** What there is to do for a Service to be as it is wanted. */
+/** Returns the actions that bring a Service to its desired state. */
 type Keep = (wanted: Service, seen: Service | undefined) => readonly Action[];
 
 export function reconcileMemberServices(view: ClusterView, keep: Keep): readonly Action[] {

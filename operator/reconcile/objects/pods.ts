@@ -33,7 +33,7 @@ import { checkPod, evaluateDryRun } from '../view/pod-dry-run.ts';
 import { changePhase } from '../view/step.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
 
-/** What is done about Pods that are there. */
+/** Reconciles existing Pods. */
 export function reconcilePods(view: ClusterView): readonly Action[] {
   return view.members.flatMap((member) => inChain(member.name, reconcilePod(view, member)));
 }
@@ -45,17 +45,17 @@ function lostLabels(wanted: ObjectMeta, seen: ObjectMeta): StringMap {
   return Object.fromEntries(lost);
 }
 
-/** Members about which something is written in this round. */
+/** Members that this round writes to. */
 export interface Written {
-  /** What is known of them: those that have not booted are first started in the next. */
+  /** Observations are being recorded. Members that have not booted start in the next round. */
   readonly recorded: ReadonlySet<string>;
-  /** Where they stand: all that is decided about them waits for the next. */
+  /** The phase or membership is changing. Further decisions wait for the next round. */
   readonly moved: ReadonlySet<string>;
 }
 
 /**
- * What is missing is made, after all that was decided: the API server may refuse it, for as long as
- * a quota is used up.
+ * Creates missing claims and Pods. Runs after all other actions, because the API server may refuse
+ * them for as long as a quota is exhausted.
  */
 export function startMembers(view: ClusterView, { recorded, moved }: Written): readonly Action[] {
   return view.members
@@ -82,8 +82,7 @@ function reconcilePod(view: ClusterView, member: MemberView): readonly Action[] 
 }
 
 /**
- * One that ends at once, again and again, is left as it is for longer each time: it shows what it
- * suffers from.
+ * A Pod that keeps exiting immediately is recreated with backoff, which leaves its error visible.
  */
 function recreateEndedPod(view: ClusterView, member: MemberView, pod: Pod): readonly Action[] {
   const version =
@@ -102,9 +101,8 @@ export function isAwake(view: ClusterView, { phase }: MemberView): boolean {
 }
 
 /**
- * A member runs from the time it is in the list until it is out of it. Without a list: if it was in
- * it when last seen, and not known to be out. A member that is to leave runs too, as long as its
- * vote is counted.
+ * A member runs while it is in the member list. If the list is unavailable, its last known
+ * membership decides. A leaving member also runs, as long as its vote counts.
  */
 export function shallRun(view: ClusterView, member: MemberView): boolean {
   if (member.isVolumeLost || isFenced(view, member)) return false;
@@ -115,10 +113,7 @@ export function shallRun(view: ClusterView, member: MemberView): boolean {
   return status?.memberID !== undefined || spec.adopted === true;
 }
 
-/**
- * All voters hibernate: whoever else there was (a learner that could not be removed in time) has
- * nobody to talk to.
- */
+/** True if all voters hibernate. A learner that was not removed in time then has no peers. */
 function isHibernating({ spec, members }: ClusterView): boolean {
   const phases = new Set(members.map(({ phase }) => phase));
   return spec.replicas === 0 && phases.has('Dormant') && !phases.has('Voter');
@@ -138,7 +133,7 @@ function startMember(
   if (isDisk && member.claim === undefined) {
     const create = createClaim(view, member);
     if (create.length === 0 || !isFirst(view, member)) return create;
-    // Without a member list, the volume of a seed that is gone would pass for one with data.
+    // Without a member list, the volume of a dropped seed would be mistaken for one with data.
     return isBeingRecorded ? [] : [fence(view, member), ...create];
   }
   // Recorded first: see member-records.ts.
@@ -181,7 +176,7 @@ function withPreparedVolume(view: ClusterView, member: MemberView, pod: Pod): Po
   return isChecked ? withVolumeCheck(pod) : pod;
 }
 
-/** Its Pod was refused since spec changed: a dry run tells whether the former one is needed. */
+/** True if the Pod was refused after a spec change. A dry run then decides whether to fall back. */
 function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean {
   const refusal = podOutcome(view.observed.outcomes, view.podVersion, name)?.refusal;
   if (refusal?.isFinal !== true || evaluateDryRun(view, pod).kind !== 'unknown') return false;
@@ -189,26 +184,23 @@ function isWorthChecking(view: ClusterView, { name, pod }: MemberView): boolean 
 }
 
 /**
- * A write that fails when what was seen of the member is old. Without it, an operator whose cache
- * has not heard yet that a member has booted could start it as one that has not, open to joining,
- * or to a new cluster, on a blank volume.
+ * A write that fails if the cached EtcdMember is stale. Without it, an operator that has not yet
+ * seen a member boot could start it unsealed, allowing it to join or to form a new cluster on a
+ * blank volume.
  */
 function fence(view: ClusterView, member: MemberView): Action {
   const event = normal('PhaseChanged', `${member.name} is about to be started`);
   return { ...changePhase(view, member, { phase: member.phase }, event), isFence: true };
 }
 
-/**
- * Only for a member that never had one: a volume made for a member that has booted would be an
- * empty one.
- */
+/** Only for a member that never had a volume. A booted member must not get an empty one. */
 function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   if (member.isBooted || member.phase === 'Voter') return [];
   const built = buildClaim(view.context, member.name);
-  // A restore makes a check of its own.
+  // A restore checks the volume itself.
   const isRestored = isFirst(view, member) && sourceOf(view) !== undefined;
   const isChecked = !isRestored && canCheckVolume(heldImage(view, member) ?? view.wantedImage);
-  // Before the bootstrap the settings may be corrected: bootstrap.ts compares.
+  // bootstrap.ts uses the hash to detect settings that were corrected during the bootstrap.
   const annotations = {
     ...built.metadata.annotations,
     [ANNOTATION_APPLIED_HASH]: fingerprint(built.spec),
@@ -220,19 +212,19 @@ function createClaim(view: ClusterView, member: MemberView): readonly Action[] {
   return [{ kind: 'createClaim', claim, event, refusal }];
 }
 
-/** What initial-cluster.ts explains. Undefined while a joining member's list cannot be told. */
+/** See initial-cluster.ts. Undefined while the member list for a joining member is unknown. */
 function initialClusterOf(view: ClusterView, member: MemberView): StringMap | undefined {
   if (member.isBooted) return sealedCluster(member.place);
   if (isFirst(view, member)) return seedCluster(member.place);
   if (member.listed?.isLearner === true && view.list !== undefined) {
     return joiningCluster(member.place, view.list);
   }
-  // A voter that was never seen to boot: promoted by somebody else, or its record was lost. It
-  // starts if it has data.
+  // A voter that was never seen to boot was promoted externally, or lost its record. It starts only
+  // if it has data.
   return member.listed === undefined ? undefined : sealedCluster(member.place);
 }
 
-/** Undefined when it cannot be told now; a label is left as it is then. */
+/** Undefined if the role is currently unknown, in which case the label is left unchanged. */
 function roleOf(view: ClusterView, { listed, isForeign }: MemberView): MemberRole | undefined {
   if (isForeign) return 'none';
   if (view.list === undefined || view.clusterId === undefined) return undefined;
@@ -248,7 +240,7 @@ function updatePod(view: ClusterView, member: MemberView, pod: Pod): readonly Ac
     (key) => wanted[key] !== undefined && wanted[key] !== annotations[key],
   );
   const newRole = role !== undefined && role !== pod.metadata.labels?.[LABEL_ROLE];
-  // Services select by some of these. What the specification adds is part of what rolls Pods.
+  // Services select on some of these labels. Labels from the spec are applied by a roll instead.
   const marks = {
     ...clusterLabels(view.context.name, 'member'),
     [LABEL_MEMBER]: member.name,
@@ -277,7 +269,7 @@ function updatePod(view: ClusterView, member: MemberView, pod: Pod): readonly Ac
   ];
 }
 
-/** `level` is `normal` where the user has asked for it. */
+/** Pass `normal` as `level` if the user requested the change. */
 export function deletePod(
   { metadata }: Pod,
   why: string,

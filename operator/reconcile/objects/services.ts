@@ -1,6 +1,6 @@
-// Reconciles the Services and the disruption budget. Who has set which field tells what others have
-// changed (field-ownership.ts); what they add is left alone. What was wanted before and is not any
-// more is told by the hash of what was applied (specs/applied-hash.ts).
+// Reconciles the Services and the disruption budget. Field ownership reveals changes by other
+// writers (field-ownership.ts), whose additions are left alone. The applied hash reveals changes to
+// the desired state, including removed fields (specs/applied-hash.ts).
 import { canonicalJson } from '../../api/hash.ts';
 import type { PodDisruptionBudget, Service } from '../../api/kube-objects.ts';
 import { ANNOTATION_APPLIED_HASH, LABEL_CLUSTER_UID } from '../../api/labels.ts';
@@ -60,7 +60,7 @@ function reconcileBudget(view: ClusterView): readonly Action[] {
   const { observed, spec, context, list } = view;
   const seen = observed.budget;
   if (!spec.budgetEnabled) return seen === undefined ? [] : [dropBudget(seen)];
-  // The floor comes from the live list; without one the last floor stands.
+  // minAvailable comes from the live member list. Without a list, keep the last value.
   if (!observed.hasPolicyApi || list === undefined || view.clusterId === undefined) return [];
   const built = buildBudget(context, view.counts.voters);
   const matchLabels = narrowed(
@@ -72,7 +72,7 @@ function reconcileBudget(view: ClusterView): readonly Action[] {
     matchLabels === undefined
       ? built
       : withAppliedHash({ ...built, spec: { ...built.spec, selector: { matchLabels } } });
-  // An API server before 1.27 drops unhealthyPodEvictionPolicy, and would be asked for ever.
+  // An API server before 1.27 drops unhealthyPodEvictionPolicy, which would be reapplied forever.
   const { unhealthyPodEvictionPolicy: _, ...known } = wanted.spec;
   const event = eventOf(
     `PodDisruptionBudget ${wanted.metadata.name}`,
@@ -93,14 +93,14 @@ interface Applied {
   readonly spec: { readonly selector: object };
 }
 
-/** What there is to tell when `wanted` is applied; undefined when `seen` is as it should be. */
+/** The event for applying `wanted`, or undefined if `seen` is up to date. */
 function eventOf(what: string, wanted: Applied, seen: Applied | undefined): EventText | undefined {
   const hashOf = ({ metadata }: Applied): string | undefined =>
     metadata.annotations?.[ANNOTATION_APPLIED_HASH];
   if (seen === undefined) return normal('ServiceApplied', `created ${what}`);
   if (hashOf(wanted) !== hashOf(seen)) return normal('ServiceApplied', `changed ${what}`);
   const lost = lostFields(wanted, seen);
-  // A key that is added to a selector takes nothing from the others, and changes what it selects.
+  // Adding a key to a selector changes its meaning without changing field ownership.
   const isSelecting = canonicalJson(wanted.spec.selector) === canonicalJson(seen.spec.selector);
   if (lost.length === 0 && !isSelecting) lost.push({ field: 'spec.selector' });
   if (lost.length === 0) return undefined;

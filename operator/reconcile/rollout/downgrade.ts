@@ -1,7 +1,7 @@
-// Downgrades by one minor version. etcd's members refuse to start below the version of their
-// cluster, so the cluster is told first; it lowers its version and that of its data, and from then
-// on members are started with the older one (target-version.ts), by the usual roll. When
-// spec.version is raised again meanwhile, the cluster is told that too.
+// Downgrades by one minor version. etcd members refuse to start below the cluster version, so the
+// downgrade is enabled first, which lowers the cluster and storage versions. The usual roll then
+// starts members with the older version (target-version.ts). If spec.version is raised again
+// meanwhile, the downgrade is canceled.
 import { compareVersions, parseVersion } from '../../api/versions.ts';
 import { normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';

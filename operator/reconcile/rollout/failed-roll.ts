@@ -29,7 +29,7 @@ export function isOnUnprovenVersion(view: ClusterView, member: MemberView): bool
   return running.length > 0 && !running.some((version) => failed.includes(version));
 }
 
-/** The same, and it crashes or has had its time to start. */
+/** True if the member is on an unproven version, and crashes or has exceeded its time to start. */
 export function hasFailedRoll(view: ClusterView, member: MemberView): boolean {
   if (member.isHealthy || !isOnUnprovenVersion(view, member)) return false;
   const sinceMs = parseTime(member.object.status?.unhealthySince) ?? view.nowMs;

@@ -1,7 +1,7 @@
 // Replaces running Pods that are built from an older spec, one at a time: first for configuration,
 // then, after scaling, for a new image. A Pod is stopped only when every voter is healthy, caught
-// up and ready, so the first one that does not come back ends the roll. The leader is last, and
-// hands over before.
+// up and ready, so the first Pod that fails halts the roll. The leader is last, and transfers
+// leadership first.
 import type { ConditionReason } from '../../api/reasons.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { awaitUpgradeBackup } from '../backups/upgrade-backup.ts';
@@ -33,7 +33,7 @@ export function roll(
 ): Step | undefined {
   if (view.clusterId === undefined || view.spec.storage.medium !== 'Disk') return undefined;
   const voters = stayingVoters(view);
-  // Who is to be replaced gets the new specification with its successor (surge.ts).
+  // Skip members that will be replaced: their successors get the new spec (surge.ts).
   const old = voters.filter((member) => isOld(view, member) && !needsNewMember(view, member));
   if (old.length === 0 || growsFirst(view, voters)) return undefined;
   const held = whyHeld(view, voters);
@@ -58,7 +58,7 @@ export function roll(
   const stop = deletePod(victim.pod, `spec has changed, ${left}`, normal);
   const message = `replacing the Pod of ${victim.name}, ${left}`;
   if (reason !== 'Upgrading' || voters.length === 1) return { actions: [stop], reason, message };
-  // In one chain: the Pod stays when the comparison fails.
+  // The actions share a chain, so the Pod is not deleted if the comparison fails.
   const actions = [COMPARISON, stop];
   const difference = outcomeOf(view.observed.outcomes, COMPARISON)?.refusal?.message;
   return difference === undefined
@@ -66,7 +66,7 @@ export function roll(
     : { actions, reason: 'UpgradeHalted', message: difference, isMoving: false };
 }
 
-/** Another version that writes other data is found at the first member, not at the last. */
+/** Detects a version that writes different data after the first member rather than the last. */
 const COMPARISON: Action = {
   kind: 'maintain',
   work: { kind: 'compare' },
@@ -75,14 +75,14 @@ const COMPARISON: Action = {
 };
 
 /**
- * One or two voters cannot hide a stop, the third that is wanted will: scaling, later in the order
- * of work, goes first. Not so where no third is wanted.
+ * One or two voters lose the quorum during a restart. If the spec asks for three or more, scale out
+ * before rolling.
  */
 function growsFirst({ spec }: ClusterView, voters: readonly MemberView[]): boolean {
   return voters.length < VOTERS_TO_HIDE_A_STOP && spec.replicas >= VOTERS_TO_HIDE_A_STOP;
 }
 
-/** A roll that would take the quorum, or add a second member to one that is away already, waits. */
+/** A roll waits if it would lose the quorum, or if a member is already unavailable. */
 function whyHeld({ counts, list }: ClusterView, voters: readonly MemberView[]): string | undefined {
   if (list === undefined) return 'the member list cannot be read';
   const away = voters.filter(

@@ -1,4 +1,4 @@
-// What a cluster does while a change waits for its maintenance window: everything except restarting
+// Plans for a cluster while a change waits for its maintenance window: everything except restarting
 // or replacing healthy members. Repairs come earlier in the order of work and never get here.
 import { etcdArgs } from '../../specs/etcd-flags.ts';
 import { scale } from '../members/scale.ts';
@@ -34,7 +34,7 @@ export function awaitWindow(view: ClusterView): Step | undefined {
   return other ?? { actions: [], reason: 'OutsideWindow', message, isMoving: false };
 }
 
-/** The roll of this member is part of a repair: of a database that fills up, or of an old CA. */
+/** True if rolling this member is a repair: it raises a nearly full quota or replaces an old CA. */
 function isRemedy(view: ClusterView, member: MemberView): boolean {
   if (!hasOldConfig(view, member)) return false;
   if (hasOldAuthorities(view, member)) return true;

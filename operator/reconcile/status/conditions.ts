@@ -65,7 +65,7 @@ function availableCondition(view: ClusterView, clusterId: string | undefined): C
   ): ConditionDraft => ({ type: 'Available', status, reason, message });
   const { members, counts, spec } = view;
   if (view.list !== undefined && clusterId !== undefined) {
-    // A list read from the leader proves a quorum, whatever single members say.
+    // A list read from the leader proves a quorum, regardless of individual members' status.
     return draft(
       'True',
       'QuorumHealthy',
@@ -94,7 +94,7 @@ function readyCondition(
   progressing: ConditionDraft,
 ): ConditionDraft {
   const { counts, spec, members, list = [] } = view;
-  // Deployment tools wait for Ready, and a cluster that is to run nothing is as it should be.
+  // Deployment tools wait for Ready, and a cluster scaled to zero matches its spec.
   const isAsleep = available.reason === 'ScaledToZero' && view.cluster.spec.replicas === 0;
   const isDone = progressing.reason === 'Converged' || progressing.reason === 'Paused';
   if (isAsleep && isDone && view.observed.pods.length === 0) {
@@ -118,7 +118,7 @@ function readyCondition(
     return { type: 'Ready', status: 'False', reason, message };
   }
   if (isWhole && isDone) {
-    // Members answer the operator before the client Service leads to them.
+    // Members respond to the operator before the client Service routes to them.
     const unready = members.filter(({ listed, isPodReady }) => listed !== undefined && !isPodReady);
     if (unready.length > 0) {
       const message = `Pods are not ready: ${unready.map((each) => withSymptom(view, each)).join(', ')}`;
@@ -132,7 +132,7 @@ function readyCondition(
   return { type: 'Ready', status: 'False', reason: 'MembersNotReady', message };
 }
 
-/** The worst trouble first; one condition has room for one. */
+/** A condition has only one reason, so it reports the most severe problem. */
 function degradedCondition(view: ClusterView): ConditionDraft {
   const { members, observed } = view;
   const inUse = members.filter((member) => member.phase !== 'Dormant' && !isLeaving(member));

@@ -17,7 +17,7 @@ export function noteMemoryLimit({ metadata, spec, status }: EtcdCluster): readon
   const volumeBytes = medium === 'Memory' ? parseAmount(String(size)) : 0;
   const neededBytes = MEMORY_LIMIT_BYTES_MIN + volumeBytes;
   const volume = volumeBytes > 0 ? ' with its volume in memory' : '';
-  // Kubernetes takes 0 for no limit.
+  // Kubernetes treats 0 as no limit.
   if (!(limitBytes > 0 && limitBytes < neededBytes)) return [];
   const message =
     `resources.limits.memory is ${limit}, and a member under load needs ` +

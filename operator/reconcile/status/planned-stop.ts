@@ -1,5 +1,6 @@
-// Tells a planned interruption from a lost quorum. One or two voters cannot hide a restart, and a
-// hibernated cluster needs time to wake: that is no emergency unless it fails or takes too long.
+// Distinguishes a planned interruption from a lost quorum. One or two voters lose the quorum during
+// a restart, and a hibernated cluster needs time to resume. Neither is an emergency unless it fails
+// or takes too long.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { formatTime, parseTime } from '../../api/time.ts';

@@ -1,6 +1,6 @@
-// Builds the status of the cluster. It is recreated from the picture each time; only what cannot be
-// seen (latches, and lists while the member list cannot be read) is carried over. Figures that
-// always move are published in steps.
+// Builds the status of the cluster from the view in every round. Only state that cannot be observed
+// is carried over: latches, and lists while the member list is unavailable. Constantly changing
+// values are published in steps.
 import { RELEASE } from '../../../lib/base/release.ts';
 import { type ConditionDraft, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdClusterStatus, MemberStatusEntry } from '../../api/etcd-cluster.ts';
@@ -81,7 +81,7 @@ function keptLatches(view: ClusterView, step: Step): Latches {
     ...(joinFailures === undefined ? {} : { joinFailures }),
     ...(lastJoinFailure === undefined || isEdited ? {} : { lastJoinFailure }),
   };
-  // All wanted members vote: what failed before is over.
+  // Once all desired members are voters, earlier join failures are cleared.
   const isOver = counts.voters === spec.replicas && members.every(({ phase }) => phase === 'Voter');
   return {
     ...(clusterID === undefined || isGivenUp(view) ? {} : { clusterID }),
@@ -100,15 +100,14 @@ function keptLatches(view: ClusterView, step: Step): Latches {
   };
 }
 
-/** Healthy voters, as far as the operator can see; none that it cannot reach. */
+/** Counts the healthy voters that the operator can reach. */
 function readyReplicas({ members, list }: ClusterView): number {
   if (list === undefined) return 0;
   return members.filter(({ isHealthy, listed }) => isHealthy && listed?.isLearner === false).length;
 }
 
 /**
- * One URL for each voter. Clients do better with these than with the Service: they notice a dead
- * member by themselves.
+ * One URL for each voter. Unlike the Service, these let clients detect a dead member themselves.
  */
 function endpointsOf({ members, list, cluster, clusterId }: ClusterView): readonly string[] {
   if (list === undefined || clusterId === undefined) return cluster.status?.endpoints ?? [];
@@ -155,8 +154,8 @@ function roleOf({ listed, isLeader }: MemberView): MemberStatusEntry['role'] {
 }
 
 /**
- * The value published before, unless the real one has moved away from it by a quarter and a step;
- * then the real one in whole steps. A figure that hovers does not move what is published.
+ * Keeps the published value unless the real one differs by more than a quarter and more than one
+ * step; then rounds the real value down to whole steps. Small fluctuations cause no status write.
  */
 export function steady(published: number | undefined, real: number, step: number): number {
   const near = Math.max(step, (published ?? 0) * STEADY_RATIO);

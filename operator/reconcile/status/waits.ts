@@ -1,6 +1,6 @@
-// No silent wait: whatever the operator has retried or waited for is, within a minute, in the
-// condition Progressing with the last error, and in an Event. Waits are read off the finished
-// status, so no concern can forget to report its own.
+// Reports every retry or wait within a minute, in the Progressing condition with the last error,
+// and in an Event. Waits are derived from the finished status, so no concern can forget to report
+// its own.
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { fingerprint } from '../../api/hash.ts';
@@ -13,7 +13,7 @@ import { WAIT_REMINDER_MS, WAIT_REPORT_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { ClusterView } from '../view/view.ts';
 
-/** The status of each condition that means that something is not as it should be. */
+/** For each condition, the status that indicates a problem. */
 const TROUBLED: Readonly<Record<string, Condition['status']>> = {
   Applied: 'False',
   Degraded: 'True',
@@ -27,7 +27,7 @@ export interface Reported {
   readonly actions: readonly Action[];
 }
 
-/** `wanted`: all actions of the plan, also those that are put off. */
+/** `wanted` holds all actions of the plan, including deferred ones. */
 export function reportWait(
   view: ClusterView,
   status: EtcdClusterStatus,
@@ -37,7 +37,7 @@ export function reportWait(
   const { conditions = [] } = status;
   const progress = findCondition(conditions, 'Progressing');
   if (progress === undefined || progress.reason === 'Paused') return { status, actions: [] };
-  // A cluster that is to run nothing archives nothing.
+  // A cluster scaled to zero is not expected to archive.
   const isAsleep = findCondition(conditions, 'Available')?.reason === 'ScaledToZero';
   const troubles = conditions.filter(
     ({ type, status: is }) => TROUBLED[type] === is && !(isAsleep && type === 'Archived'),
@@ -85,7 +85,7 @@ function silences({ members, observed }: ClusterView): readonly string[] {
   });
 }
 
-/** What removed members have left. It holds up nothing, so no step mentions it. */
+/** Terminating Pods and volumes of removed members. They block nothing, so no step reports them. */
 function leftoversOf(view: ClusterView): readonly string[] {
   return view.members.flatMap((member) => {
     const { object, pod, claim } = member;
@@ -98,7 +98,7 @@ function leftoversOf(view: ClusterView): readonly string[] {
   });
 }
 
-/** The status of a cluster whose objects cannot be read: as it was, but for Progressing. */
+/** The status of a cluster whose objects cannot be read: unchanged except for Progressing. */
 export function unobservedStatus(
   { metadata, status = {} }: EtcdCluster,
   message: string,

@@ -1,7 +1,7 @@
-// Raises the quota of the database, and the volumes with it (storage.autoGrow). Each growth is
-// noted in the status, and is then part of what the cluster is to be like (grown.ts):
-// volume-expansion.ts asks for the volumes, roll.ts brings the quota to one member after the other.
-// There is none while a member is away, or has not got the last one yet.
+// Raises the database quota, and the volume size with it (storage.autoGrow). Each increase is
+// recorded in the status and becomes part of the desired state (grown.ts): volume-expansion.ts
+// expands the volumes, and roll.ts applies the quota one member at a time. There is no increase
+// while a member is unavailable or lacks the previous one.
 
 import { findCondition } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
@@ -39,13 +39,13 @@ export function growStorage(view: ClusterView): Step | undefined {
   };
 }
 
-/** What the status says from now on, unless a step says more. */
+/** Carries status.grown forward, unless a step overrides it. */
 export function keptGrown({ cluster }: ClusterView): Latches {
   const grown = grownAbove(cluster);
   return grown === undefined ? {} : { grown };
 }
 
-/** Larger volumes or a larger quota are on their way, and likely to come. */
+/** True while an expansion or a quota increase is in progress and likely to succeed. */
 export function isGrowing(view: ClusterView): boolean {
   const { cluster, members, nowMs, spec } = view;
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? 0;
@@ -60,7 +60,7 @@ export function atLimit(view: ClusterView): readonly MemberView[] {
   return growthDue(view)?.kind === 'limit' ? nearlyFull(view) : [];
 }
 
-/** Told once, when it is reached. */
+/** Emits one event when the limit is reached. */
 export function noteLimit({ cluster }: ClusterView, status: EtcdClusterStatus): readonly Action[] {
   const [was, is] = [cluster.status, status].map((of) => findCondition(of?.conditions, 'Degraded'));
   if (is?.reason !== 'GrowthLimitReached' || was?.reason === is.reason) return [];
@@ -81,8 +81,8 @@ function growthDue(view: ClusterView): GrowthStep | undefined {
 }
 
 /**
- * By what is in use: free space in the database is used again before it grows. An alarm that nobody
- * is to remedy is raised by its size.
+ * Compares the bytes in use, since the database reuses free space before it grows. Under a NOSPACE
+ * alarm without noSpaceRemedy, compares the total size, which raised the alarm.
  */
 function nearlyFull(view: ClusterView): readonly MemberView[] {
   const enough = quotaWanted(view.spec) * FREE_ENOUGH_RATIO;
@@ -106,7 +106,7 @@ function isSteady(view: ClusterView): boolean {
   );
 }
 
-/** Behind what was asked for until the volume and its file system have grown. */
+/** Less than the requested size until the volume and its file system have been expanded. */
 function capacityOf({ claim }: MemberView): number {
   return parseQuantity(claim?.status?.capacity?.storage ?? '0') ?? 0;
 }

@@ -1,5 +1,5 @@
-// Defragments the members of a healthy, idle cluster (maintenance.defrag). Only where it frees
-// enough, and only at the time of day that was asked for.
+// Defragments the members of a healthy, idle cluster (maintenance.defrag), if that frees enough
+// space, and only at the configured time of day.
 import { DEFAULTS } from '../../api/defaults.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { Step } from '../view/step.ts';
@@ -24,7 +24,7 @@ export function defragment(view: ClusterView): Step | undefined {
   );
 }
 
-/** From 22:00 until 04:00 is a night. */
+/** The range may span midnight, as in 22:00 to 04:00. */
 function isWithin(nowMs: number, from: string | undefined, until: string | undefined): boolean {
   if (from === undefined || until === undefined) return true;
   const now = Math.floor(nowMs / MINUTE_MS) % DAY_MINUTES;

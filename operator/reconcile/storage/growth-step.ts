@@ -1,20 +1,20 @@
 // Computes how far a nearly full database grows: to twice its quota, on volumes of twice that size,
-// and never beyond the limit. Volumes grow first, for a quota larger than its volume protects
-// nobody from a full disk.
+// and never beyond the limit. Volumes grow first, because a quota larger than its volume does not
+// prevent a full disk.
 import { GROWTH_FACTOR, SHRINK_ROOM_RATIO } from '../view/limits.ts';
 
 export interface Room {
   readonly quotaBytes: number;
-  /** What volumes are to have. */
+  /** The desired volume size. */
   readonly sizeBytes: number;
-  /** What the smallest one has. */
+  /** The capacity of the smallest volume. */
   readonly volumeBytes: number;
   readonly limitBytes: number;
 }
 
 export type GrowthStep =
   | { readonly kind: 'quota' | 'volumes'; readonly bytes: number }
-  /** Larger volumes were asked for, and are not there yet. */
+  /** A requested volume expansion has not finished. */
   | { readonly kind: 'waiting' }
   | { readonly kind: 'limit' };
 

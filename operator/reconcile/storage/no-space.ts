@@ -1,6 +1,7 @@
 // Handles the NOSPACE alarm: etcd refuses all writes while any member has it, and never disarms it
-// by itself. What fills the database is told always, and the alarm disarmed when storage.autoGrow
-// has made space; the rest costs history, and is asked for with maintenance.noSpaceRemedy:
+// by itself. The operator always reports the largest prefixes, and disarms the alarm when
+// storage.autoGrow has made space. The other steps discard history, so they require
+// maintenance.noSpaceRemedy:
 //
 //    just raised                 -> an event with the largest prefixes
 //    over 80 % of a quota        -> compact, and wait for it
@@ -36,7 +37,7 @@ export function remedyNoSpace(view: ClusterView): Step | undefined {
   if (list === undefined || alarms.length === 0) return undefined;
   const space = spaceOf(view);
   if (space.fullSince === undefined) return report(view, space);
-  // How full a member without a record is, is known when it has one again.
+  // The usage of a member is unknown until its EtcdMember is recreated.
   if (view.orphans.length > 0 || isGrowing(view)) return undefined;
   if (!spec.noSpaceRemedy && spec.storage.autoGrow === undefined) return undefined;
   const full = members.filter((member) => {

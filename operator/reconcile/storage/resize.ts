@@ -19,7 +19,7 @@ export function completeResize(view: ClusterView): Step | undefined {
   );
 }
 
-/** Undefined unless a new Pod could help: one that was created since has not. */
+/** Undefined unless a new Pod could help, which is not the case if it was already recreated. */
 function pendingSinceMs({ claim, pod }: MemberView): number | undefined {
   const pending = claim?.status?.conditions?.find(
     ({ type, status }) => type === 'FileSystemResizePending' && status === 'True',

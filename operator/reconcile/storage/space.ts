@@ -1,6 +1,6 @@
 // Measures how full members are, and defragments them in turn: followers first, the leader after a
-// leadership transfer. etcd answers nobody while it defragments; a member of ours goes on, and is
-// done at once.
+// leadership transfer. etcd serves no requests while it defragments, whereas an etcd-ts member
+// keeps serving.
 
 import type { EtcdClusterStatus, ResolvedSpec } from '../../api/etcd-cluster.ts';
 import { formatBytes, parseQuantity } from '../../api/quantity.ts';
@@ -28,13 +28,13 @@ export function usageOf({ spec }: ClusterView, { answer }: MemberView): Usage | 
   return { sizeBytes: answer.dbSizeBytes, inUseBytes: answer.dbInUseBytes, quotaBytes };
 }
 
-/** What members are started with; those of before a roll have another one. */
+/** The quota for new Pods. Members that have not been rolled yet may have another. */
 export function quotaWanted({ options }: ResolvedSpec): number {
   const asked = parseQuantity(options.quotaBackendBytes ?? '0') ?? 0;
   return asked > 0 ? asked : QUOTA_BYTES_DEFAULT;
 }
 
-/** What the status says from now on, unless a step says more. */
+/** Carries status.space forward, unless a step overrides it. */
 export function keptSpace(view: ClusterView): Latches {
   const space = spaceOf(view);
   return Object.keys(space).length === 0 ? {} : { space };
@@ -57,7 +57,9 @@ export function withoutCompaction(space: SpaceStatus): SpaceStatus {
   return rest;
 }
 
-/** Until it is back with a smaller database, or its process has ended. */
+/**
+ * The member being defragmented, until it is ready with a smaller database or its process exits.
+ */
 function defragmentingMember({ cluster, members, nowMs }: ClusterView): MemberView | undefined {
   const { defragmenting, defragmentingBytes = 0, defragmentedAt } = cluster.status?.space ?? {};
   const member = members.find(({ name }) => name === defragmenting);

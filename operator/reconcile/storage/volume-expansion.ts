@@ -1,7 +1,7 @@
-// Expands volumes when storage.size has been raised. Kubernetes refuses it where the storage class
-// does not allow it, for good, and as long as a claim is not bound. So it comes after all else,
-// nothing waits for it, and it is asked for again only after a while: that it was asked for is
-// latched in the status, and a claim that is still too small then is said to be.
+// Expands volumes when storage.size has been raised. Kubernetes refuses this permanently if the
+// storage class does not allow it, and temporarily while a claim is unbound. Expansion therefore
+// runs last, blocks nothing, and is retried only after a delay. The request is latched in the
+// status, and claims that remain too small are reported.
 import { parseQuantity } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, inChain, normal, warning } from '../../model/action.ts';
@@ -20,12 +20,12 @@ export function expandVolumes(view: ClusterView): readonly Action[] {
   );
 }
 
-/** What the status says from now on, when volumes are asked to grow. */
+/** Records in the status that an expansion was requested. */
 export function noteGrowth({ spec, nowMs }: ClusterView): Latches {
   return { growthSize: spec.storage.size, lastGrowth: formatTime(nowMs) };
 }
 
-/** What it said before, as long as it matters. */
+/** Keeps that record until the expansion is complete. */
 export function keptGrowth(view: ClusterView): Latches {
   const { growthSize, lastGrowth } = view.cluster.status ?? {};
   const isOver = tooSmall(view).length === 0 && !view.members.some(isLagging);
@@ -33,7 +33,7 @@ export function keptGrowth(view: ClusterView): Latches {
   return { growthSize, lastGrowth };
 }
 
-/** Members whose volumes were asked to grow to what is wanted now, and did not. */
+/** Members whose volumes failed to expand to the current desired size. */
 export function notGrown(view: ClusterView): readonly MemberView[] {
   const { lastGrowth } = view.cluster.status ?? {};
   const refused = refusedGrowth(view);
@@ -47,7 +47,7 @@ export function refusedGrowth(view: ClusterView): readonly MemberView[] {
   return view.cluster.status?.growthSize === view.spec.storage.size ? tooSmall(view) : [];
 }
 
-/** With what Kubernetes says of the expansion: "m2 (1Gi of 2Gi, FileSystemResizePending)". */
+/** Includes the claim's conditions: "m2 (1Gi of 2Gi, FileSystemResizePending)". */
 export function whyNotGrown(member: MemberView): string {
   const { name, claim } = member;
   if (claim === undefined || !isLagging(member)) return name;
@@ -73,7 +73,7 @@ function tooSmall(view: ClusterView): readonly MemberView[] {
   if (medium !== 'Disk') return [];
   return view.members.filter((member) => {
     const { claim } = member;
-    // One that is not bound takes no other size, and gets the one it was made with.
+    // An unbound claim cannot be resized, and is provisioned with its original size.
     if (claim?.status?.phase !== 'Bound' || claim.metadata.deletionTimestamp !== undefined)
       return false;
     const has = parseQuantity(claim.spec.resources.requests.storage) ?? Number.MAX_SAFE_INTEGER;

@@ -1,16 +1,16 @@
-// Rotates the CAs of a running cluster without failing a request. At each moment whoever is shown a
-// certificate trusts the authority that has signed it:
+// Rotates the CAs of a running cluster without failing a request. At all times, every party trusts
+// the CA of each certificate that is presented to it:
 //
 //    Overlap   the new authority is trusted beside the old one, by members, operator and clients
 //    Reissue   the new one signs all certificates
-//    Retire    the old one is trusted no more
+//    Retire    the old one is no longer trusted
 //
-// A step begins when every member is ready and tells that it has loaded what the step before wrote;
-// programs that cannot be asked have spec.tls.client.reloadWithin. etcd's own image reads
-// authorities at its start alone: its Pods are rolled, once in Overlap and once in Retire.
+// A step begins when every member is ready and reports that it has loaded the files of the previous
+// step. Clients cannot be queried, and are given spec.tls.client.reloadWithin. etcd's own image
+// reads CAs only at startup, so its Pods are rolled, once in Overlap and once in Retire.
 //
-// What is to be is read from the Secrets each time, so that it does not matter why there is a new
-// authority: somebody asked for it, the old one is old or lost, or a user has brought another.
+// The desired state is read from the Secrets in every round, so the cause of a new CA does not
+// matter: a request, an aging or lost CA, or a CA that the user supplied.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import { fingerprint } from '../../api/hash.ts';
 import {
@@ -39,7 +39,7 @@ export interface Rotation {
   readonly since: string;
   /** What the next step waits for. */
   readonly waitsFor: string;
-  /** Somebody has asked to go back: both authorities are trusted, and that is all. */
+  /** The user aborted the rotation: both CAs remain trusted, and it does not advance. */
   readonly isAborted: boolean;
 }
 
@@ -51,12 +51,12 @@ type Leaf = PresentSecret & { readonly certificate: CertificateFacts };
 /** The certificates of one port. */
 interface Side {
   readonly surface: Surface;
-  /** Whom all shall trust in the end. */
+  /** Fingerprints of the CAs to trust after the rotation. */
   readonly wanted: readonly string[];
   readonly leaves: readonly Leaf[];
 }
 
-/** Whom everybody shall trust at a port in the end; undefined while that cannot be told. */
+/** The CAs to trust on a port after the rotation; undefined while they are unknown. */
 export function wantedAuthorities(
   { observed, context, nowMs }: ClusterView,
   surface: Surface,
@@ -73,7 +73,7 @@ export function wantedAuthorities(
   for (const source of sources) {
     const seen = observed.secrets.get(source);
     if (seen?.kind !== 'present') return undefined;
-    // What has expired is nobody's wish.
+    // An expired certificate cannot be the desired state.
     if ((seen.certificate?.notAfterMs ?? 0) <= nowMs) return undefined;
     for (const print of seen.trusted) wanted.add(print);
   }
@@ -104,7 +104,7 @@ export function rotationOf(view: ClusterView): Rotation | undefined {
     return at(isGoingBack ? 'Retire' : 'Overlap', whyNotTrusted(view, sides) ?? '');
   }
   if (isLacking || (before === undefined && isOld)) return at('Overlap');
-  // All that is left of an earlier one is that somebody is trusted for nothing.
+  // The only remnant of an earlier rotation is an unused CA that is still trusted.
   if (before === undefined) return at('Reissue');
   if (before.phase === 'Overlap') {
     const held = whyNotTrusted(view, sides) ?? whyNotReloaded(view, before.since);
@@ -119,14 +119,14 @@ export function rotationOf(view: ClusterView): Rotation | undefined {
   return held === undefined ? undefined : at('Retire', held);
 }
 
-/** The last step took away what an abort has to bring back. */
+/** True if Retire dropped a CA that an abort must restore. */
 export function hasLost({ former, trusted }: PresentSecret): boolean {
   return former.some((print) => !trusted.includes(print));
 }
 
 /**
- * Kubelet looks at a Pod's Secrets once a minute, and at once when the Pod changes. Pods have a
- * mark of what their files should be.
+ * The kubelet refreshes a Pod's Secrets once a minute, but immediately when the Pod changes.
+ * Annotating Pods with a hash of their expected files triggers that refresh.
  */
 export function refreshSecrets(
   view: ClusterView,
@@ -149,7 +149,7 @@ export function refreshSecrets(
   });
 }
 
-/** What is told of it, while it goes on. */
+/** The RotatingAuthorities condition, present only during a rotation. */
 export function evaluateRotation(view: ClusterView): ConditionDraft | undefined {
   const rotation = rotationOf(view);
   if (rotation === undefined) return undefined;
@@ -174,14 +174,14 @@ export function noteRotation(view: ClusterView): readonly Action[] {
   return [{ kind: 'recordEvent', event: normal('AuthorityRotation', message) }];
 }
 
-/** What a Pod that is made now finds in its files, for images that do not tell. */
+/** A hash of the CAs that a new Pod would load, for images that do not report them. */
 export function authoritiesMark(view: ClusterView): string | undefined {
   const sides = sidesOf(view);
   if (sides.length === 0) return undefined;
   return fingerprint(sides.map((side) => [side.surface, memberLeaf(view, side)?.trusted]));
 }
 
-/** It trusts whom it trusted at its start, and has to be started again. */
+/** True if the member loads CAs only at startup, and needs a restart to get the current ones. */
 export function hasOldAuthorities(view: ClusterView, { name, pod }: MemberView): boolean {
   if (view.cluster.status?.caRotation === undefined || pod === undefined) return false;
   if (view.observed.loaded?.get(name)?.isTold !== false) return false;
@@ -206,7 +206,7 @@ function leafOf({ observed }: ClusterView, name: string): Leaf | undefined {
   return { ...seen, certificate: seen.certificate };
 }
 
-/** The Secret that members have in their files for this port. */
+/** The Secret that members mount for this port. */
 function memberLeaf(view: ClusterView, { surface }: Side): Leaf | undefined {
   const { server, peer } = tlsSecretNames(view.context.name);
   return leafOf(view, surface === 'client' ? server : peer);
@@ -216,7 +216,7 @@ function some(sides: readonly Side[], holds: (side: Side, leaf: Leaf) => boolean
   return sides.some((side) => side.leaves.some((leaf) => holds(side, leaf)));
 }
 
-/** Why members may not trust all authorities of their Secrets, and no other, yet. */
+/** The reason to wait until members trust exactly the CAs in their Secrets. */
 function whyNotTrusted(view: ClusterView, sides: readonly Side[]): string | undefined {
   const mark = authoritiesMark(view);
   return whyHeld(view, ({ pod }, loaded) => {
@@ -231,7 +231,7 @@ function whyNotTrusted(view: ClusterView, sides: readonly Side[]): string | unde
   });
 }
 
-/** Why members may not show the certificates of their Secrets yet. */
+/** The reason to wait until members present the certificates in their Secrets. */
 function whyNotShown(
   view: ClusterView,
   sides: readonly Side[],
@@ -250,13 +250,13 @@ function whyNotShown(
   });
 }
 
-/** A step that one member does not go along with would cut it off from the others. */
+/** Every member must complete a step, or the next one would cut it off from the others. */
 function whyHeld(
   view: ClusterView,
   isDone: (member: MemberView, loaded: LoadedCertificates) => boolean,
 ): string | undefined {
   const { members, list, observed, clusterId } = view;
-  // Those that start later find everything new, the first one and those that hibernate.
+  // The seed and hibernating members load the current files when they start.
   const isRunning = members.some(({ pod }) => pod !== undefined);
   if (clusterId === undefined || !isRunning) return undefined;
   if (list === undefined) return 'the member list cannot be read';
@@ -271,7 +271,7 @@ function whyHeld(
   return late.length === 0 ? undefined : `${namesOf(late)} to load new files`;
 }
 
-/** Programs that call members are not known, and each reads its files again when it likes. */
+/** The operator does not know the clients, and each reloads its files on its own schedule. */
 function whyNotReloaded(
   { nowMs, spec }: ClusterView,
   since: string | undefined,
@@ -281,7 +281,7 @@ function whyNotReloaded(
   return `clients to read their files again, for ${formatDuration(waitMs)}`;
 }
 
-/** Why the old authorities may still be needed by programs that call members. */
+/** Why clients may still need the old CAs. */
 function whyInUse(
   view: ClusterView,
   sides: readonly Side[],
@@ -304,7 +304,7 @@ function whyInUse(
   return `clients of ${namesOf(late)}, which still present certificates from the old CA`;
 }
 
-/** Without a file of authorities etcd asks no client for a certificate. */
+/** Without a CA file, etcd does not request client certificates. */
 function verifiesClients({ spec }: ClusterView, surface: Surface): boolean {
   return surface === 'peer' || spec.tls.client?.clientCertAuth === true;
 }

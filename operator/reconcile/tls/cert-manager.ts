@@ -12,7 +12,7 @@ export function reconcileRequests(view: ClusterView): readonly Action[] {
     const seen = view.observed.requests?.get(name);
     if (seen === undefined || seen.kind === 'unknown' || seen.kind === 'notInstalled') return [];
     const isThere = seen.kind === 'present';
-    // What is somebody else's is never written to.
+    // Never write to an object of another owner.
     if (isForeignRequest(view, name)) return [];
     if (!isThere && view.observed.secrets.get(name)?.kind === 'unknown') return [];
     if (isThere && seen.template === annotations?.[ANNOTATION_APPLIED_HASH]) return [];
@@ -30,7 +30,7 @@ export function isForeignRequest({ observed, context }: ClusterView, name: strin
   return seen?.kind === 'missing' && secret?.kind === 'present' && secret.cluster !== context.name;
 }
 
-/** Why a Secret that cert-manager is to write is not there; undefined for one of a user. */
+/** Why cert-manager has not written a Secret; undefined for a user-supplied Secret. */
 export function problemWithRequest(
   view: ClusterView,
   name: string,

@@ -1,7 +1,7 @@
 // Issues and renews the certificates of a cluster, decides whether members can start with them, and
 // computes their condition.
 //
-// A new authority takes the place of an old one in steps: see ca-rotation.ts.
+// ca-rotation.ts describes how a CA is replaced.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA } from '../../api/labels.ts';
@@ -34,12 +34,12 @@ interface Trouble {
   readonly message: string;
 }
 
-/** Certificates to be made, or recreated; authorities first. */
+/** Issues or reissues certificates, CAs first. */
 export function reconcileCertificates(view: ClusterView): readonly Action[] {
   const rotation = rotationOf(view);
   const actions = templatesOf(view).flatMap((template) => {
     const seen = view.observed.secrets.get(template.metadata.name);
-    // What cannot be read may be fine.
+    // An unreadable Secret may still be valid.
     if (seen === undefined || seen.kind === 'unknown') return [];
     const change = changeOf(view, rotation, { template, seen });
     if (change === undefined) return [];
@@ -86,14 +86,14 @@ function changeOf(
   if ('source' in template && problemWith(view, template.source) !== undefined) return undefined;
   if (hasForeignOrigin(view, template)) return undefined;
   if (seen.kind === 'missing') return { why: 'created' };
-  // What is somebody else's is never written to.
+  // Never write to a Secret of another owner.
   if (!seen.isOwn) return undefined;
   const { certificate, problem } = seen;
   if (certificate === undefined) return { why: `recreated: ${problem}` };
   const isAuthority = !('source' in template) && template.authority === undefined;
   const hasExpired = certificate.notAfterMs <= view.nowMs;
   if (!('source' in template) && isPremature(seen, view.nowMs)) {
-    // An authority that clients have worked with is right, whatever this clock says.
+    // Keep a CA that clients have used successfully, regardless of this clock.
     const isUnused = view.clusterId === undefined || rotation !== undefined;
     if (!isAuthority || isUnused) return { why: 'renewed: it is not valid yet' };
   }
@@ -102,7 +102,7 @@ function changeOf(
     ? [certificate.fingerprint]
     : wantedAuthorities(view, surfaceOf(view, template));
   if (wanted === undefined) return undefined;
-  // Nobody is served by it any more: there is no step to wait for.
+  // An expired certificate is useless, so do not wait for a rotation step.
   if (hasExpired) return { why: 'renewed: it has expired' };
   if (wanted.some((print) => !seen.trusted.includes(print))) {
     return { why: 'trusts a new CA', isTrustOnly: true };
@@ -117,14 +117,16 @@ function changeOf(
   return { why: 'trusts only the new CA', isTrustOnly: true, others: 'dropped' };
 }
 
-/** Nothing is copied from somebody else's Secret, nor signed with their key. */
+/** A Secret of another owner is never copied or used for signing. */
 function hasForeignOrigin(view: ClusterView, template: Template): boolean {
   if ('source' in template) return isForeignRequest(view, template.source);
   const authority = view.observed.secrets.get(template.authority ?? '');
   return authority?.kind === 'present' && !authority.isOwn;
 }
 
-/** One at a time: another begins when the last has taken the place of the one before. */
+/**
+ * Decides whether to replace a CA. A new rotation starts only after the previous one has finished.
+ */
 function newAuthority({ cluster, nowMs }: ClusterView, seen: PresentSecret): Change | undefined {
   const request = cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA];
   if (request !== undefined && request !== ROTATION_ABORTED && request !== seen.request) {
@@ -135,7 +137,7 @@ function newAuthority({ cluster, nowMs }: ClusterView, seen: PresentSecret): Cha
     : undefined;
 }
 
-/** Why there should be another certificate, if all who are shown it trust the one who signs it. */
+/** The reason to reissue a certificate, provided that all parties trust its new signer. */
 function reissueReason(
   view: ClusterView,
   rotation: Rotation | undefined,
@@ -143,7 +145,7 @@ function reissueReason(
 ): string | undefined {
   if (rotation?.phase === 'Overlap' && !rotation.isAborted) return undefined;
   const isOld = isDue(seen, view.nowMs);
-  // Only what cannot wait.
+  // After an abort, reissue only certificates that are due for renewal.
   if (rotation?.isAborted === true && !isOld) return undefined;
   if ('source' in template) {
     const source = view.observed.secrets.get(template.source);
@@ -164,7 +166,9 @@ function surfaceOf({ context }: ClusterView, { metadata }: Template): Surface {
   return [server, client, clientCa].includes(metadata.name) ? 'client' : 'peer';
 }
 
-/** An authority keeps in mind what it was asked for with: the same is not asked for again. */
+/**
+ * Records the rotation request on the CA's Secret, so that it does not trigger a second rotation.
+ */
 function withRequest({ cluster }: ClusterView, template: Template): Template {
   const request = cluster.metadata.annotations?.[ANNOTATION_ROTATE_CA];
   const isAuthority = !('source' in template) && template.authority === undefined;
@@ -174,8 +178,8 @@ function withRequest({ cluster }: ClusterView, template: Template): Template {
 }
 
 /**
- * Issued by a clock that was ahead. It may be this clock that is behind, so only where a
- * certificate issued now would be good at that other time, too.
+ * True if the certificate was issued by a clock that was ahead. This clock may be behind instead,
+ * so it counts only if a certificate issued now would also be valid at that other time.
  */
 export function isPremature({ certificate }: PresentSecret, nowMs: number): boolean {
   const { notBeforeMs = 0, notAfterMs = 0 } = certificate ?? {};
@@ -190,13 +194,13 @@ function isDue({ certificate }: PresentSecret, nowMs: number): boolean {
 }
 
 /**
- * Members that would not start, or would not be reached, are not started: everything that stops or
- * adds one waits.
+ * Blocks all work that stops or adds a member while new Pods would fail to start or be unreachable
+ * for lack of certificates.
  */
 export function awaitCertificates(view: ClusterView): Step | undefined {
   const templates = templatesOf(view);
   const isHeld = templates.some(({ metadata }) => problemWithIssued(view, metadata.name));
-  // What is wrong with a source explains why there is no copy of it.
+  // A problem with a source Secret explains why its copy is missing.
   const trouble = isHeld ? problemOf(view) : undefined;
   if (trouble === undefined) return undefined;
   const isMoving = trouble.reason === 'CertificatesPending';
@@ -222,7 +226,7 @@ export function securedCondition(view: ClusterView): ConditionDraft | undefined 
 
 const UNREAD: ObservedSecret = { kind: 'unknown', message: 'not read yet' };
 
-/** The first thing that is wrong with what members and the operator need. */
+/** The first problem with the Secrets that members and the operator need. */
 function problemOf(view: ClusterView): Trouble | undefined {
   const made = new Set(templatesOf(view).map(({ metadata }) => metadata.name));
   for (const name of secretsOf(view.cluster)) {
@@ -245,7 +249,7 @@ function problemWithIssued({ nowMs, observed }: ClusterView, name: string): Trou
   return isGood ? undefined : { reason: 'CertificatesPending', message: `${name} is being issued` };
 }
 
-/** A Secret that somebody else fills. */
+/** Checks a Secret that the user or cert-manager provides. */
 function problemWith({ nowMs, context, observed }: ClusterView, name: string): Trouble | undefined {
   const seen = observed.secrets.get(name) ?? UNREAD;
   if (seen.kind === 'unknown') return unreadable(name, seen.message);
@@ -272,7 +276,7 @@ function unreadable(name: string, message: string): Trouble {
   return { reason: 'SecretUnreadable', message: `Secret ${name}: ${message}` };
 }
 
-/** In the order of names; what does not change is not written. */
+/** The order is stable, so that unchanged certificates cause no status write. */
 export function certificatesIn(view: ClusterView): Pick<EtcdClusterStatus, 'certificates'> {
   const found = secretsOf(view.cluster).flatMap((secret) => {
     const seen = view.observed.secrets.get(secret);

@@ -1,11 +1,11 @@
 // Turns TLS on and off under a running cluster, so that no call fails:
 //
-//    open    members take both, plain text and TLS, at the same port          Pods are rolled
-//    move    the others, the operator and clients call members in the new way, one after the other
-//    close   members take nothing but the new way                             Pods are rolled
+//    open    members accept both plain text and TLS on the same port          Pods are rolled
+//    move    peers, the operator and clients switch to the new scheme, one at a time
+//    close   members accept only the new scheme                               Pods are rolled
 //
-// The old way is closed when no client has used it for spec.tls.client.reloadWithin. A
-// specification that is changed back meanwhile is followed from where the change stands.
+// The old scheme is disabled when no client has used it for spec.tls.client.reloadWithin. If the
+// spec is reverted meanwhile, the change is reversed from its current step.
 import { peerUrl } from '../../api/names.ts';
 import { formatDuration, formatTime, parseTime } from '../../api/time.ts';
 import { isChangingEncryption, SURFACES, wantedEncryption } from '../../api/tls.ts';
@@ -29,11 +29,11 @@ export function changeEncryption(view: ClusterView): Step | undefined {
     const message = `members will accept TLS and plain text for ${ports.join(' and ')} traffic`;
     return { ...wait(message), encryption: { encrypted, opened: { ports, since } } };
   }
-  // Whoever was not rolled yet does not take both, or takes both still.
+  // Wait for the roll: outdated members still accept the previous set of schemes.
   if (members.some((member) => hasOldConfig(view, member))) return undefined;
   const away = members.filter((member) => !member.isHealthy || !member.isPodReady);
   if (away.length > 0) return wait(`waiting for ${away.map(({ name }) => name).join(', ')}`);
-  // Also where nothing is to change any more: some may have been moved before that was decided.
+  // Needed even if the change was reverted, since some peer URLs may already have been updated.
   const moved = opened.includes('peer') ? movePeer(view, wanted) : undefined;
   if (moved !== undefined) return moved;
   if (changing.length > 0) {
@@ -43,12 +43,12 @@ export function changeEncryption(view: ClusterView): Step | undefined {
       encryption: { encrypted: wanted, opened: { ports: opened, since } },
     };
   }
-  // The rest of the work does not wait for programs.
+  // Other work does not wait for clients to switch.
   if (whyStillOpen(view) !== undefined) return undefined;
   return { ...wait('members will accept only the new URL scheme'), encryption: { encrypted } };
 }
 
-/** Why a port takes both still, though nothing more is to be done; undefined when it need not. */
+/** Why the client port must still accept both schemes; undefined if it need not. */
 export function whyStillOpen({
   cluster,
   context,
@@ -75,7 +75,7 @@ export function whyStillOpen({
   return `clients may use ${old} until it has been unused for ${formatDuration(waitMs)}`;
 }
 
-/** The leader last: each change breaks the connections of one member, for the moment of a dial. */
+/** Updates the leader last, since each update briefly breaks one member's connections. */
 function movePeer(
   view: ClusterView,
   wanted: ReturnType<typeof wantedEncryption>,
@@ -92,7 +92,7 @@ function movePeer(
   return { ...wait(`${late.length} members still use the old URL scheme`), actions: [action] };
 }
 
-/** etcd's own image opens a port for members once, in one way or the other. */
+/** etcd's own image serves either TLS or plain text on a peer port, never both. */
 function whyNotBoth({ members, observed }: ClusterView): string | undefined {
   const others = members.filter(({ name }) => observed.loaded?.get(name)?.lastCalls.length === 0);
   const [first] = others;

@@ -1,9 +1,9 @@
-// Computes the calls of etcd's Auth service, in order, that bring a user to its desired state. Each
-// is done or does no harm when it is made again.
+// Computes the calls to etcd's Auth service, in order, that bring a user to its desired state. Each
+// call is safe to repeat.
 import type { Account, AuthCall, Permission, SeenAccount } from '../../model/auth.ts';
 import { idOf } from './permissions.ts';
 
-/** A user with one role that is there for it. */
+/** A user and its dedicated role. */
 export type WantedAccount = Account & { readonly role: string };
 
 export function callsFor(
@@ -12,7 +12,8 @@ export function callsFor(
 ): readonly AuthCall[] {
   const password = secret === undefined ? {} : { secret };
   const isNew = seen.roles === undefined;
-  // One that cannot be tried is set: before authentication is on, whatever was there before.
+  // Set a password that cannot be verified, which is always the case before authentication is
+  // enabled.
   const isUnsure = secret !== undefined && seen.isLetIn !== true;
   return [
     ...(isNew ? [{ call: 'userAdd', user, ...password } as const] : []),
@@ -24,7 +25,7 @@ export function callsFor(
   ];
 }
 
-/** A user that may do what is wanted and nothing else, by a role of its own. */
+/** Gives a user exactly the desired permissions, through a dedicated role. */
 export function callsForTenant(
   account: WantedAccount,
   wanted: readonly Permission[],
@@ -36,7 +37,7 @@ export function callsForTenant(
   const surplus = [...there.values()].filter((each) => !ids.has(idOf(each)));
   const missing = wanted.filter((each) => there.get(idOf(each))?.access !== each.access);
   const others = (seen.roles ?? []).filter((each) => each !== role);
-  // What it may do is settled before it gets the role.
+  // Set the role's permissions before granting it to the user.
   const [rights, rest] = split(callsFor(account, seen), (each) => each.call === 'roleAdd');
   return [
     ...rights,

@@ -1,10 +1,10 @@
 // Enables and disables authentication, maintains the administrators, and computes their condition.
-// It runs beside everything else and holds up nothing but the birth: a cluster that is to have
-// users serves nobody before root has a password.
+// Runs alongside other work and blocks only the bootstrap: a cluster with authentication does not
+// start until a root password is available.
 //
 //    off -> recorded in the status; users root and of the operator -> on -> (kept so) -> off again
 //
-// Whether it is on is what members say to a question, never what a failed call suggests.
+// Whether authentication is enabled is queried from members, never inferred from a failed call.
 
 import { adminsOf, hasAuth, operatorSecretName, ROOT, wantsAuth } from '../../api/auth.ts';
 import type { ConditionDraft } from '../../api/conditions.ts';
@@ -22,7 +22,7 @@ import { callsFor, textOf } from './accounts.ts';
 interface Trouble {
   readonly reason: ConditionReason;
   readonly message: string;
-  /** The operator is at it. */
+  /** The operator is working on it. */
   readonly isMoving: boolean;
 }
 
@@ -50,7 +50,7 @@ function isRestored({ cluster }: ClusterView): boolean {
   return cluster.spec.bootstrap?.restore !== undefined;
 }
 
-/** Made anew when it is lost: the user gets its new password while the old token is good. */
+/** Recreates a lost Secret. The user's password is then changed while the old token is valid. */
 function keepOperatorSecret({ cluster, context, observed }: ClusterView): readonly Action[] {
   const name = operatorSecretName(context.name);
   const admin = adminsOf(cluster).find(({ secret }) => secret === name);
@@ -75,17 +75,18 @@ function callsToKeep(
     const isForeign = secret === operatorSecretName(context.name) && !isOwn(login);
     const isUsable = login?.kind === 'present' && login.problem === undefined && !isForeign;
     if (secret !== undefined && !isUsable) {
-      // Without its password a user that is there is left as it is, and a new one is not made.
+      // Without a password, an existing user is left unchanged and a new one is not created.
       if (!isEnabled) return [];
       continue;
     }
     const from = secret === undefined ? {} : { secret: `${context.namespace}/${secret}` };
-    // The role root is asked for once, with the user of that name.
+    // The root role is read only once, together with the root user.
     const { permissions } = accounts.get(ROOT) ?? {};
     const seen = { ...accounts.get(user), ...(permissions === undefined ? {} : { permissions }) };
     calls.push(...callsFor({ user, role: ROOT, ...from }, seen));
   }
-  // Recorded first: whoever takes the wish back finds out that there is something to undo.
+  // Record it in the status first, so that the operator knows to disable it if the spec is
+  // reverted.
   const isRecorded = cluster.status?.authEnabled === true;
   return isEnabled || !isRecorded ? calls : [...calls, { call: 'enable' }];
 }
@@ -108,7 +109,9 @@ function actionOf(change: AuthCall): Action {
   return { kind: 'changeAuth', change, event: normal(reason, textOf(change)) };
 }
 
-/** Before the first member is made: nobody writes to it while everybody may. */
+/**
+ * Delays the first member until the passwords exist, so that the cluster is not left unprotected.
+ */
 export function awaitRoot(view: ClusterView): Step | undefined {
   const trouble = wantsAuth(view.cluster) ? problemWithSecret(view) : undefined;
   if (trouble !== undefined) return { actions: [], ...trouble };
@@ -118,14 +121,14 @@ export function awaitRoot(view: ClusterView): Step | undefined {
   return { actions: [], reason: 'AuthPending', message: `creating the Secret ${name}` };
 }
 
-/** While the cluster starts: restored or adopted data has users, and they shut the operator out. */
+/** Reports during the bootstrap that users in restored or adopted data lock the operator out. */
 export function awaitLogin(view: ClusterView): Step | undefined {
   const { reason, message = '' } = evaluateAuth(view) ?? {};
   const isShutOut = reason === 'AuthRequiredNotConfigured' || reason === 'LoginRefused';
   return isShutOut ? { actions: [], reason, message, isMoving: false } : undefined;
 }
 
-/** Last of all: a cluster is not as asked while it lets in everybody. */
+/** Runs last: the cluster does not match its spec until authentication is set up. */
 export function awaitAuth(view: ClusterView): Step | undefined {
   const isAsked = hasAuth(view.cluster) && view.list !== undefined;
   const trouble = isAsked ? problemOf(view) : undefined;
@@ -189,7 +192,7 @@ function problemWithSecret(view: ClusterView): Trouble | undefined {
   return problemWithRootSecret(view) ?? problemWithOperatorSecret(view);
 }
 
-/** Its password gets every right: one that the operator did not choose is not used. */
+/** This password grants root access, so it is used only if the operator generated it. */
 function problemWithOperatorSecret({ context, observed }: ClusterView): Trouble | undefined {
   const name = operatorSecretName(context.name);
   const seen = observed.logins.get(name);
@@ -203,7 +206,7 @@ function problemWithOperatorSecret({ context, observed }: ClusterView): Trouble 
   return { reason: 'SecretInvalid', message, isMoving: false };
 }
 
-/** With the Secret that the user brings. */
+/** Checks the user-supplied root Secret. */
 function problemWithRootSecret({ cluster, observed }: ClusterView): Trouble | undefined {
   const name = cluster.spec.auth?.rootSecretRef?.name;
   if (name === undefined) return undefined;
@@ -218,7 +221,7 @@ function problemWithRootSecret({ cluster, observed }: ClusterView): Trouble | un
   return seen.problem === undefined ? undefined : trouble('RootSecretInvalid', seen.problem);
 }
 
-/** Written before authentication is switched on, and until members say that it is off again. */
+/** Set before authentication is enabled, and kept until members report that it is disabled. */
 export function authIn({
   cluster,
   observed,

@@ -17,7 +17,7 @@ import { RENEWED_AT_RATIO } from '../view/limits.ts';
 export type Credentials =
   /** The operator signs it. */
   | 'certificate'
-  /** Members want one that the operator cannot sign: the user brings it. */
+  /** Members require a certificate that the operator cannot sign, so the user supplies it. */
   | 'brought'
   | 'password';
 
@@ -28,7 +28,7 @@ export function credentialsOf(cluster: EtcdCluster): Credentials {
   return client?.auto === true ? 'certificate' : 'brought';
 }
 
-/** What makes its Secret, or renews it; none where all is well. */
+/** The actions that create or renew the user's Secret, if needed. */
 export function keepSecret(seen: ObservedUser, nowMs: number): readonly UserAct[] {
   const { user, cluster } = seen;
   if (cluster === undefined) return [];
@@ -50,8 +50,8 @@ type Change = { readonly why: string } & Pick<IssueAct, 'isTrustOnly' | 'others'
 type IssueAct = UserAct & { readonly kind: 'issueCertificate' };
 
 /**
- * It follows the certificate that the operator calls with, also while one authority takes the place
- * of another: whoever is shown that one trusts who has signed it.
+ * Follows the signer and CAs of the operator's client certificate, because members trust that
+ * signer even during a CA rotation.
  */
 function changeOf({ certificate, example }: ObservedUser, nowMs: number): Change | undefined {
   if (certificate === undefined || certificate.kind === 'unknown') return undefined;

@@ -3,10 +3,10 @@
 import type { PermissionSpec } from '../../api/etcd-user.ts';
 import type { Access, Permission } from '../../model/auth.ts';
 
-/** As a key it is the first there can be, as an end it is none. */
+/** As a key, the lowest possible key. As a range end, no upper bound. */
 const ZERO = '00';
 
-/** One for each range: what is said of a range twice adds up. */
+/** Returns one permission per range, merging the access of duplicates. */
 export function permissionsOf(specs: readonly PermissionSpec[]): readonly Permission[] {
   const found = new Map<string, Permission>();
   for (const spec of specs) {
@@ -32,7 +32,7 @@ function rangeOf({ prefix, key = '', rangeEnd }: PermissionSpec): Omit<Permissio
   return { key: hex(key), end: rangeEnd === undefined ? '' : hex(rangeEnd) };
 }
 
-/** The first key after all that begin so. UTF-8 never has the byte that cannot be counted up. */
+/** The first key after the prefix. UTF-8 never contains 0xff, so the increment cannot overflow. */
 function endOfPrefix(prefix: Buffer): string {
   const end = Buffer.from(prefix);
   const last = end.length - 1;

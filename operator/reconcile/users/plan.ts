@@ -2,7 +2,7 @@
 //
 //    finalizer -> name recorded -> Secret -> role with its permissions -> user with the role
 //
-// What the caches tell is judged first (judgeUser): only a user that can be is asked about.
+// judgeUser checks the cached objects first, so that etcd is queried only for valid users.
 
 import { wantsAuth } from '../../api/auth.ts';
 import { findCondition, mergeConditions } from '../../api/conditions.ts';
@@ -32,7 +32,7 @@ interface Verdict {
 
 const PENDING: Verdict = { reason: 'UserPending', message: 'about to be created' };
 
-/** What can be said and done without asking anybody; undefined when that is not enough. */
+/** Plans from cached objects alone. Returns undefined if etcd has to be queried. */
 export function judgeUser(known: KnownUser, nowMs: number): UserStep | undefined {
   const { user } = known;
   const { metadata } = user;
@@ -49,7 +49,8 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   const trouble = problemWithSecret(seen);
   if (trouble !== undefined) return { acts: [], status: statusOf(user, trouble, nowMs) };
   const username = usernameOf(user);
-  // Recorded right before the first change: a user is deleted only by whom it was made for.
+  // Recorded just before the first change, so that an EtcdUser deletes only the user created for
+  // it.
   if (user.status?.username !== username) {
     const recorded = { username, secretName: userSecretName(user) };
     return { acts: [], status: { ...statusOf(user, PENDING, nowMs), ...recorded } };
@@ -69,12 +70,12 @@ export function planUser(seen: ObservedUser, nowMs: number): UserStep {
   return { acts, status: { ...status, ...(expires && { expires: formatTime(expires) }) } };
 }
 
-/** What is said when somebody did not answer. */
+/** The status to report when a request failed. */
 export function unavailable(user: EtcdUser, message: string, nowMs: number): EtcdUserStatus {
   return statusOf(user, { reason: 'ClusterUnavailable', message }, nowMs);
 }
 
-/** The user as etcd is asked about it. */
+/** The etcd account of an EtcdUser. */
 export function accountOf({ user, cluster }: KnownUser): WantedAccount {
   const { namespace = 'default' } = user.metadata;
   const username = usernameOf(user);
@@ -104,7 +105,7 @@ function problemWith({ user, cluster, all }: KnownUser): Verdict | undefined {
   return { reason: 'ClusterUnavailable', message: `EtcdCluster ${name}: ${message}` };
 }
 
-/** Who has the username keeps it; before anybody has it, the oldest gets it. */
+/** The EtcdUser that holds the username keeps it. If none does, the oldest gets it. */
 function holderOf(user: EtcdUser, all: readonly EtcdUser[]): string {
   const username = usernameOf(user);
   const rank = ({ metadata, status }: EtcdUser): string =>
@@ -143,7 +144,7 @@ function readyText({ user, cluster }: ObservedUser): string {
     : `credentials are in the Secret ${userSecretName(user)}`;
 }
 
-/** As Kamaji does it: the user, its role, and its keys when nobody can write them any more. */
+/** Like Kamaji, deletes the user and its role first, then its keys, once they cannot be written. */
 function leave({ user, cluster, all }: KnownUser): UserStep {
   const { metadata, spec, status = {} } = user;
   if (metadata.finalizers?.includes(USER_FINALIZER) !== true) return { acts: [], status };

@@ -1,9 +1,9 @@
-// Remembers actions that fail again and again, whatever their kind and whoever refused them, so
-// that waits.ts can name the last error. Unlike outcomes.ts this delays nothing.
+// Tracks repeatedly failing actions of any kind, so that waits.ts can report the last error. Unlike
+// outcomes.ts, this delays nothing.
 import type { Action } from '../../model/action.ts';
 import type { Outcomes } from '../../model/outcome.ts';
 
-/** `error` is undefined when the action was done. */
+/** `error` is undefined if the action succeeded. */
 export function withAttempt(
   outcomes: Outcomes,
   action: Action,
@@ -20,11 +20,11 @@ export function withAttempt(
   return next.set(key, { object: action.kind, wanted: '', attempts, atMs: nowMs, refusal });
 }
 
-/** Of the actions that are still wanted and have failed more than once in a row. */
+/** The errors of actions that are still planned and have failed more than once in a row. */
 export function lastErrors(outcomes: Outcomes, wanted: readonly Action[]): readonly string[] {
   return wanted.flatMap((action) => {
-    // These are wanted only when their next try is due, and would come and go. A dry run has its
-    // error in PodRefused.
+    // These are planned only when a retry is due, so their errors would flap. PodRefused reports
+    // the error of a dry run.
     if (action.kind === 'checkPod' || action.kind === 'growClaim') return [];
     const { attempts = 0, refusal } = outcomes.get(keyOf(action)) ?? {};
     return attempts > 1 && refusal !== undefined ? `${action.kind}: ${refusal.message}` : [];

@@ -1,6 +1,6 @@
-// Keeps the upkeep from starting or changing members during a quorum recovery: old data that came
-// back beside the survivor would be a second cluster. Nor while a restore removes the members: one
-// that started then would take writes that are discarded.
+// Keeps upkeep from starting or changing members during a quorum recovery, when old members could
+// form a second cluster beside the survivor. Also applies while a restore removes the members, when
+// a restarted member would accept writes that are then discarded.
 import { isForcedPod } from '../../specs/forced-pod.ts';
 import type { ClusterView, MemberView } from './view.ts';
 

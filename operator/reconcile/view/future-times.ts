@@ -1,10 +1,10 @@
-// Stored times that lie in the future were written by a clock that was ahead. Each would hold back
-// a remedy until that day, so it becomes now and is stored again: a wait starts over at worst.
+// Resets stored times in the future, written by a clock that was ahead, to the current time. They
+// would otherwise delay repairs until that date. At worst, a wait starts over.
 import { formatTime, parseTime } from '../../api/time.ts';
 import type { Outcomes } from '../../model/outcome.ts';
 import { CLOCK_SKEW_MS_MAX } from './limits.ts';
 
-/** Fields of statuses from which a wait is measured. Not expiries, nor times that identify. */
+/** Status fields from which a wait is measured. Excludes expiry times and times used as IDs. */
 const STARTS: ReadonlySet<string> = new Set([
   'since',
   'phaseSince',

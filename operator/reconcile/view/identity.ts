@@ -1,7 +1,7 @@
-// Matches the entries of the member list to members and volumes. People change peer URLs with
-// etcdctl and take labels off objects, and both stay what they are. So the member ID that was
-// recorded counts before the URL, the URL before the name that etcd has for the member, and the UID
-// of a volume before its labels.
+// Matches entries of the member list to members and volumes. Users may change peer URLs with
+// etcdctl or remove labels, neither of which changes identity. The recorded member ID therefore
+// takes precedence over the URL, the URL over the member's name in etcd, and a volume's UID over
+// its labels.
 import type { EtcdMember } from '../../api/etcd-member.ts';
 import type { PersistentVolumeClaim } from '../../api/kube-objects.ts';
 import { ANNOTATION_VOUCHED, LABEL_CLUSTER_UID } from '../../api/labels.ts';
@@ -9,7 +9,7 @@ import { claimName, memberOfClaim, memberOfPeerUrl } from '../../api/names.ts';
 import type { ListedMember, Observed, ObservedObjects } from '../../model/observed.ts';
 import type { ClusterContext } from '../../specs/context.ts';
 
-/** Lines of the list by the name of the member, and those that are nobody's of this cluster. */
+/** List entries by member name, and the entries that match no member of this cluster. */
 export interface Identified {
   readonly entries: ReadonlyMap<string, ListedMember>;
   readonly strangers: readonly ListedMember[];
@@ -35,7 +35,7 @@ export function identify(
     const unknown: ListedMember[] = [];
     for (const entry of rest) {
       const member = sign(entry);
-      // Two lines cannot be one member: the stronger sign has it.
+      // If two entries match one member, the stronger match wins.
       if (member === undefined || entries.has(member)) unknown.push(entry);
       else entries.set(member, entry);
     }
@@ -44,7 +44,7 @@ export function identify(
   return { entries, strangers: rest };
 }
 
-/** Names of members that have left something: a record, a Pod, a volume. */
+/** Names of members that have an EtcdMember, a Pod or a volume. */
 function knownNames(
   { members, pods, claims }: ObservedObjects,
   context: ClusterContext,
@@ -95,7 +95,7 @@ export function claimOf(
   return isOwn ? claim : undefined;
 }
 
-/** Somebody has said that this volume holds what the one that was recorded held. */
+/** True if an annotation declares that this volume holds the data of the recorded one. */
 export function isVouched(
   status: EtcdMember['status'],
   claim: PersistentVolumeClaim | undefined,
@@ -104,7 +104,7 @@ export function isVouched(
   return vouched !== undefined && vouched === status?.volumeUID;
 }
 
-/** By its label: volumes of an earlier cluster with this name have another UID there. */
+/** Compares the UID label, which differs on volumes of an earlier cluster of the same name. */
 export function isOfCluster({ metadata }: PersistentVolumeClaim, context: ClusterContext): boolean {
   return metadata.labels?.[LABEL_CLUSTER_UID] === context.uid;
 }

@@ -1,5 +1,5 @@
-// Backs off writes that the API server keeps refusing, or that someone else keeps reverting. Each
-// waits longer than the one before, for itself alone, and the status says why (applied.ts).
+// Backs off writes that the API server keeps refusing, or that another writer keeps reverting. Each
+// write has its own backoff, and the status reports the cause (applied.ts).
 //
 //    refused             tried again after 1 s, 2 s, 4 s ... 1 min
 //    done, needed again  twice at once, then after 10 s, 20 s ... 5 min
@@ -22,10 +22,10 @@ import {
   REPEATS_AT_ONCE,
 } from './limits.ts';
 
-/** One for all members: their Pods differ in names alone. */
+/** One dry run covers all members, since their Pods differ only in names. */
 const POD_TEMPLATE = 'Pod template';
 
-/** Writes that state how an object should be: one that is needed again was undone. */
+/** Writes that set desired state. If one is needed again, it was reverted. */
 const STATEMENTS: ReadonlySet<ActionKind> = new Set([
   'createClaim',
   'createPod',
@@ -38,7 +38,7 @@ const STATEMENTS: ReadonlySet<ActionKind> = new Set([
   'applyCertificate',
 ]);
 
-/** What is known after `action` was done, or refused. */
+/** Records that `action` succeeded or was refused. */
 export function withOutcome(
   outcomes: Outcomes,
   action: Action,
@@ -62,7 +62,7 @@ export function withOutcome(
   return next.set(key, refusal === undefined ? outcome : { ...outcome, refusal });
 }
 
-/** The last write of the same to the same object, if it matters still. */
+/** The outcome of the last identical write to the same object, if it is still retained. */
 export function outcomeOf(outcomes: Outcomes, action: Action): Outcome | undefined {
   const subject = subjectOf(action);
   if (subject === undefined) return undefined;
@@ -86,14 +86,14 @@ export function podOutcome(
   return outcome?.wanted === fingerprint(version) ? outcome : undefined;
 }
 
-/** "Service main-client"; undefined for acts on members. */
+/** For example "Service main-client"; undefined for calls to etcd members. */
 export function objectOf(action: Action): string | undefined {
   return subjectOf(action)?.object;
 }
 
 /** When a write that had this outcome may be tried again. */
 export function dueAtMs({ attempts, atMs, refusal }: Outcome): number {
-  // The controller's own waits are enough for a server that is away.
+  // The controller's own backoff handles an unavailable server.
   if (refusal?.isFinal === false) return atMs;
   if (refusal !== undefined) {
     return atMs + Math.min(REFUSED_WAIT_MS_MIN * 2 ** (attempts - 1), REFUSED_WAIT_MS_MAX);
@@ -103,25 +103,25 @@ export function dueAtMs({ attempts, atMs, refusal }: Outcome): number {
   return atMs + Math.min(REPEATED_WAIT_MS_MIN * 2 ** (late - 1), REPEATED_WAIT_MS_MAX);
 }
 
-/** Somebody undoes it each time. */
+/** True if another writer keeps reverting the write. */
 export function isContested({ attempts, refusal }: Outcome): boolean {
   return refusal === undefined && attempts > REPEATS_AT_ONCE;
 }
 
 export interface Paced {
   readonly due: readonly Action[];
-  /** To be done later: these, and what is in a chain with them. */
+  /** Deferred actions, including the rest of their chains. */
   readonly held: readonly Action[];
 }
 
-/** Acts without a chain are never held: what others rest on is tried each time. */
+/** Actions without a chain are never deferred, because the others depend on them. */
 export function pace(actions: readonly Action[], outcomes: Outcomes, nowMs: number): Paced {
   const held = new Set<string>();
   for (const action of actions) {
-    // volume-expansion.ts has a pace of its own.
+    // volume-expansion.ts has its own retry interval.
     if (action.chain === undefined || action.kind === 'growClaim') continue;
     const outcome = outcomeOf(outcomes, action);
-    // Labels keep clients from the wrong members: as soon as they may be changed, they are.
+    // Labels keep clients away from the wrong members, so retry them without backoff.
     const isUrgent = action.kind === 'patchPod' && outcome?.refusal !== undefined;
     if (!isUrgent && outcome !== undefined && dueAtMs(outcome) > nowMs) held.add(action.chain);
   }
@@ -141,7 +141,7 @@ function keyOf(kind: ActionKind, object: string): string {
   return `${kind} ${object}`;
 }
 
-/** The object that is written and what is to be so; undefined for acts on members. */
+/** The object that is written and its desired state; undefined for calls to etcd members. */
 function subjectOf(action: Action): Subject | undefined {
   switch (action.kind) {
     case 'createMember':
@@ -213,7 +213,7 @@ function appliedHash({ annotations }: ObjectMeta): string | undefined {
   return annotations?.[ANNOTATION_APPLIED_HASH];
 }
 
-/** What a Pod is built from, whichever member it is of. */
+/** Identifies a Pod's configuration and image, independently of its member. */
 export function podVersion({ annotations }: ObjectMeta): string {
   return `${annotations?.[ANNOTATION_CONFIG_HASH]} ${annotations?.[ANNOTATION_IMAGE]}`;
 }

@@ -1,5 +1,5 @@
-// Knows how the voters are spread over nodes and zones: whether the loss of one would take the
-// quorum, and which member should leave so that the rest is spread evenly.
+// Evaluates how voters are spread over nodes and zones: whether losing one would lose the quorum,
+// and which member to remove so that the rest is spread evenly.
 import type { ConditionDraft } from '../../api/conditions.ts';
 import { quorumOf } from './quorum.ts';
 import { type ClusterView, isLeaving, type MemberView } from './view.ts';
@@ -13,10 +13,10 @@ const nodeOf: DomainOf = (_, { pod }) => pod?.spec.nodeName;
 const zoneOf: DomainOf = ({ observed }, { pod }) =>
   observed.nodes?.get(pod?.spec.nodeName ?? '')?.zone ?? pod?.metadata.labels?.[LABEL_ZONE];
 
-/** Undefined when no single node or zone is known to hold the quorum up. */
+/** Undefined unless the quorum is known to depend on a single node or zone. */
 export function evaluatePlacement(view: ClusterView): ConditionDraft | undefined {
   const voters = votersOf(view);
-  // Two voters survive no loss wherever they are: only sharing a place is worse.
+  // Two voters tolerate no failure in any placement, so report them only if they are colocated.
   const fatal = Math.max(2, voters.length - quorumOf(voters.length) + 1);
   const domains = [
     ['QuorumOnOneNode', 'on node', nodeOf],
@@ -46,7 +46,7 @@ function sharing(view: ClusterView, member: MemberView, domainOf: DomainOf): num
   return votersOf(view).filter((other) => domainOf(view, other) === domain).length;
 }
 
-/** By their records, so that the answer stands while the member list cannot be read. */
+/** Uses the EtcdMembers, so that the result is stable while the member list is unavailable. */
 function votersOf({ members }: ClusterView): readonly MemberView[] {
   return members.filter((member) => member.phase === 'Voter' && !isLeaving(member));
 }

@@ -1,7 +1,6 @@
 // Ensures that no Pod is deleted, and no member added, before the API server has accepted the new
-// Pod in a dry run. The Pod that the specification describes now is created in a dry run, once for
-// all members, and its answer is remembered: a typo, a policy or a webhook stops the change before
-// the first Pod, in the API server's own words.
+// Pod in a dry run. One dry run covers all members, and its result is cached. A typo, a policy or a
+// webhook thus stops the change before the first Pod, with the API server's own message.
 
 import type { Pod } from '../../api/kube-objects.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
@@ -15,16 +14,16 @@ import { fitsInstead } from './pod-quota.ts';
 import type { Step } from './step.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
-/** A webhook that says so cannot be asked: the answer is known when the Pod is created. */
+/** With such a webhook, the result is known only when the Pod is really created. */
 const UNSUPPORTED = /does not support dry run/;
 
 export type Verdict =
   | { readonly kind: 'accepted' }
-  /** To be asked now; with the last refusal, if there was one. */
+  /** A dry run is due. Includes the last refusal, if any. */
   | { readonly kind: 'unknown'; readonly refusal?: string }
   | { readonly kind: 'refused'; readonly refusal: string };
 
-/** Of the Pod that would follow `pod`, or be one more when that is undefined. */
+/** The verdict on the replacement of `pod`, or on an additional Pod if `pod` is undefined. */
 export function evaluateDryRun(view: ClusterView, pod: Pod | undefined): Verdict {
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
   if (outcome === undefined) return { kind: 'unknown' };
@@ -36,7 +35,10 @@ export function evaluateDryRun(view: ClusterView, pod: Pod | undefined): Verdict
   return { kind: isOld ? 'unknown' : 'accepted' };
 }
 
-/** Undefined when the Pod may come; else the step that asks, or says why not. */
+/**
+ * Undefined if the Pod is accepted; otherwise a step that starts the dry run or reports its
+ * refusal.
+ */
 export function awaitDryRun(
   view: ClusterView,
   member: Pick<MemberView, 'place' | 'pod'>,
@@ -61,7 +63,7 @@ export function checkPod(view: ClusterView, { place }: Pick<MemberView, 'place'>
   };
 }
 
-/** Why the Pod that the specification describes cannot come, as far as that was asked. */
+/** Why the dry run of the desired Pod was refused, if it was. */
 export function refusedPod(view: ClusterView): string | undefined {
   const outcome = podOutcome(view.observed.outcomes, view.podVersion);
   if (outcome === undefined) return undefined;

@@ -20,8 +20,8 @@ const IMAGE_TROUBLES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The image or the configuration is at fault: any other member would fail in the same way. Not when
- * another one runs just that: then it is the node, and a member elsewhere is the cure.
+ * True if the image or configuration is at fault, so that a new member would fail too. If another
+ * member runs with both, the node is at fault and a replacement can help.
  */
 export function hasImageProblem({ members }: ClusterView, { name, pod }: MemberView): boolean {
   if (!IMAGE_TROUBLES.has(pod?.status?.container?.waitingReason ?? '')) return false;
@@ -37,32 +37,32 @@ function isBuiltAs(one: Pod | undefined, other: Pod | undefined): boolean {
 }
 
 /**
- * Reading a long log or a big database at a start takes longer than a member may be unhealthy, and
- * costs nobody a good volume. A container that ends soon after each start is not starting.
+ * Loading a long log or a large database can exceed the unhealthy timeout, and must not cost a
+ * member its volume. A container that exits soon after each start does not count as starting.
  *
- * A lost node is not always known to be (lost-node.ts). So a container is not starting either when
- * it has answered, when it should have ended, or when it outlasts what its startup probe allows.
+ * A lost node is not always detected (lost-node.ts). A container therefore also stops counting once
+ * it has responded, should have terminated, or has exceeded its startup probe's limit.
  */
 export function isStarting({ nowMs }: ClusterView, { pod, object }: MemberView): boolean {
   const { startingSince, restartCount = 0 } = pod?.status?.container ?? {};
   const startMs = parseTime(startingSince);
-  // The node's clock may be ahead: a start is not later than the moment it was first missed.
+  // If the node's clock is ahead, count from when the member was first seen unhealthy.
   const isAhead = startMs !== undefined && startMs > nowMs + CLOCK_SKEW_MS_MAX;
   const since = isAhead ? (parseTime(object.status?.unhealthySince) ?? nowMs) : startMs;
   if (pod === undefined || since === undefined || nowMs - since >= START_MS_MAX) return false;
   if (object.status?.answeredContainer === containerKey(pod)) return false;
-  // The time of a deletion is the end of its grace period.
+  // deletionTimestamp is the end of the grace period.
   const endMs = parseTime(pod.metadata.deletionTimestamp);
   if (endMs !== undefined && nowMs > endMs) return false;
   return restartCount === 0 || nowMs - since >= STEADY_START_MS;
 }
 
-/** Tells one start of a member from every other, without comparing the clocks of two machines. */
+/** Identifies one start of a member without comparing the clocks of two machines. */
 export function containerKey({ metadata, status }: Pod): string {
   return `${metadata.uid}/${status?.container?.restartCount ?? 0}`;
 }
 
-/** What keeps a member from running, as Kubernetes tells it; empty when nothing is known. */
+/** Why a member is not running, as Kubernetes reports it; empty if unknown. */
 export function symptomOf(view: ClusterView, member: MemberView): string {
   const { observed, podVersion } = view;
   const { pod, claim, name } = member;
@@ -90,9 +90,7 @@ export function withSymptom(view: ClusterView, member: MemberView): string {
   return symptom === '' ? member.name : `${member.name} (${symptom})`;
 }
 
-/**
- * Many volumes are bound only when their Pod has a node: until that fails there is nothing to tell.
- */
+/** Many volumes bind only once their Pod is scheduled, so report only unschedulable Pods. */
 function isUnbound({ claim, pod }: MemberView): boolean {
   const isWaited = pod?.status?.unschedulable === true;
   return isWaited && claim !== undefined && claim.status?.phase !== 'Bound';
@@ -113,13 +111,13 @@ function claimText(claim: PersistentVolumeClaim | undefined): string {
 export function isOutOfMemory({ pod, isPodReady, object }: MemberView): boolean {
   const { lastTerminationReason, ready, endedAt, waitingReason } = pod?.status?.container ?? {};
   if (isPodReady || lastTerminationReason !== 'OOMKilled' || ready === true) return false;
-  // One that runs and is not ready may be on its way to the next kill.
+  // A running container that is not ready may be about to be killed again.
   const failingMs = parseTime(object.status?.unhealthySince) ?? 0;
   const endedMs = parseTime(endedAt) ?? failingMs;
   return waitingReason !== undefined || failingMs - endedMs < RESTART_MS_MAX;
 }
 
-/** The container does not run at all, so that deleting the Pod takes nothing from anybody. */
+/** True if the container is not running, so that deleting the Pod is harmless. */
 export function isWaiting({ pod }: MemberView): boolean {
   return pod?.status?.phase === 'Pending' || pod?.status?.container?.waitingReason !== undefined;
 }
@@ -130,17 +128,19 @@ export function isFailing({ pod }: MemberView): boolean {
   return reason === 'CrashLoopBackOff' || IMAGE_TROUBLES.has(reason);
 }
 
-/** A new member got a volume with data: its init container said so, or it answers from it. */
+/**
+ * True if a new member's volume already has data, according to its init container or its response.
+ */
 export function hasUsedVolume({ pod, isBooted, isForeign }: MemberView): boolean {
   return !isBooted && (isForeign || pod?.status?.problem?.includes(USED_VOLUME) === true);
 }
 
-/** Somebody deleted the volume: Kubernetes keeps it for as long as its Pod is there. */
+/** True if the claim was deleted. Kubernetes retains it for as long as its Pod exists. */
 export function isVolumeGoing({ claim }: MemberView): boolean {
   return claim?.metadata.deletionTimestamp !== undefined;
 }
 
-/** Built from an older specification than there is now. */
+/** True if the Pod was built from an outdated spec. */
 export function hasOldPod(view: ClusterView, member: MemberView): boolean {
   return hasOldConfig(view, member) || hasOldImage(view, member);
 }
@@ -153,8 +153,8 @@ export function hasOldConfig(view: ClusterView, member: MemberView): boolean {
 }
 
 /**
- * By what the Pod was asked for, not by what it has: webhooks rewrite images, and would be fought
- * for ever.
+ * Compares the requested image rather than the actual one. Webhooks rewrite images, which would
+ * cause endless rolls.
  */
 export function hasOldImage({ wantedImage }: ClusterView, { pod }: MemberView): boolean {
   if (pod === undefined) return false;

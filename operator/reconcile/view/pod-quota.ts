@@ -1,6 +1,6 @@
-// Detects the one refusal of a new Pod that deleting the old one fixes: a quota without room for
-// both. The API server tells what it counted, "exceeded quota: all, requested: pods=1, used:
-// pods=3, limited: pods=3"; what the old Pod uses will be free.
+// Detects the one refusal of a new Pod that deleting the old one fixes: a quota too small for both.
+// The API server reports its counts, as in "exceeded quota: all, requested: pods=1, used: pods=3,
+// limited: pods=3", and the old Pod's usage is subtracted from them.
 import type { Pod } from '../../api/kube-objects.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 
@@ -28,7 +28,7 @@ function amountsOf(text: string): ReadonlyMap<string, number> {
   );
 }
 
-/** Processors are counted in thousandths: "500m". */
+/** CPU amounts may be in millicores: "500m". */
 function amountOf(text: string): number {
   if (text.endsWith('m')) return Number(text.slice(0, -1)) / 1000;
   return parseQuantity(text) ?? (Number(text) || 0);

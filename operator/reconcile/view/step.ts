@@ -1,5 +1,5 @@
-// What a concern returns: undefined (nothing to do, ask the next), or a step, which ends the
-// search. A step without actions waits, and says for what.
+// A concern returns undefined, so that the next concern runs, or a step, which ends the search. A
+// step without actions is a wait, and reports its reason.
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import type { EtcdMemberStatus } from '../../api/etcd-member.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
@@ -7,7 +7,7 @@ import { formatTime } from '../../api/time.ts';
 import { type Action, type EventText, normal } from '../../model/action.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
-/** Parts of the status that only the planner's own acts change. */
+/** Status fields that only the planner's own actions change. */
 export type Latches = Pick<
   EtcdClusterStatus,
   | 'clusterID'
@@ -33,11 +33,11 @@ export interface Step {
   readonly reason: ConditionReason;
   readonly message: string;
   /**
-   * False when the step cannot go on by itself: Progressing is False then, with the same reason.
+   * False if the step cannot progress by itself. Progressing is then False, with the same reason.
    */
   readonly isMoving?: boolean;
   readonly latches?: Latches;
-  /** How members are called from now on; see encryption.ts. */
+  /** The URL schemes that members use from now on; see encryption.ts. */
   readonly encryption?: Pick<EtcdClusterStatus, 'encrypted' | 'opened'>;
 }
 

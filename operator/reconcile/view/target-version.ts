@@ -1,6 +1,6 @@
 // Chooses the version that members start with: spec.version if etcd allows the step from the
-// running one, else the previous version. Checked against what the members say they run, not
-// against the last specification: three quick edits of one minor each are three minors.
+// running one, else the previous version. The check uses the versions that members report rather
+// than the last spec, because three quick edits of one minor version each add up to three.
 
 import { DEFAULTS } from '../../api/defaults.ts';
 import type { EtcdCluster, ResolvedSpec } from '../../api/etcd-cluster.ts';
@@ -12,9 +12,9 @@ import { upgradeProblem } from './upgrade-notes.ts';
 
 export interface TargetVersion {
   readonly version: string;
-  /** Why spec.version is not it. */
+  /** Why spec.version was refused. */
   readonly problem?: string;
-  /** The cluster has to be made ready for it first (downgrade.ts). */
+  /** A downgrade target that the cluster must be prepared for first (downgrade.ts). */
   readonly lowerTo?: string;
 }
 
@@ -40,8 +40,8 @@ export function targetVersion(cluster: EtcdCluster, observed: Observed): TargetV
 }
 
 /**
- * A tag, a digest or another repository would bring the refused version whatever the target says:
- * Pods keep the image of the newest member then.
+ * A tag, a digest or another repository would deploy the refused version regardless of the target,
+ * so Pods then keep the image of the newest member.
  */
 export function withAllowedImage(
   spec: ResolvedSpec,

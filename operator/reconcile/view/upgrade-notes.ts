@@ -12,7 +12,7 @@ interface Note {
   readonly removedFlags: readonly string[];
 }
 
-/** By the minor that is upgraded to. */
+/** Keyed by the target minor version. */
 const NOTES: ReadonlyMap<string, Note> = new Map([
   // Before 3.5.20 promotions are not stored; before 3.5.26 removed members may return.
   ['3.6', { from: '3.5.32', removedFlags: ['--enable-v2'] }],
@@ -22,13 +22,13 @@ const NOTES: ReadonlyMap<string, Note> = new Map([
 export interface Running {
   /** The lowest version. */
   readonly from: string;
-  /** Of all members that answer. */
+  /** The versions of all responding members. */
   readonly running: readonly string[];
   /** spec.version is not the version that is being rolled out. */
   readonly isChanged: boolean;
 }
 
-/** Undefined when the notes have nothing against it. */
+/** Undefined if the upgrade notes allow the upgrade. */
 export function upgradeProblem(
   { spec, metadata }: EtcdCluster,
   { from, running, isChanged }: Running,
@@ -37,7 +37,8 @@ export function upgradeProblem(
   if (repository.endsWith('etcd-ts')) return undefined;
   const tagged = /^v?(3\.\d+\.\d+)/.exec(tag)?.[1];
   const to = tagged ?? (isChanged ? spec.version : undefined);
-  // Members of that minor run already: an upgrade is under way, or a downgrade is taken back.
+  // Members already run that minor version: an upgrade is in progress, or a downgrade is being
+  // reverted.
   if (to === undefined || [from, ...running].some((each) => minorOf(each) === minorOf(to))) {
     return undefined;
   }

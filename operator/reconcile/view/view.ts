@@ -29,7 +29,7 @@ export interface MemberView {
   readonly isVolumeLost: boolean;
   /** Answers with a cluster ID other than the latched one, or as a seed on other data. */
   readonly isForeign: boolean;
-  /** Answers, is of this cluster, knows a leader, is not corrupt, and has a working disk. */
+  /** Responds, belongs to this cluster, has a leader, is not corrupt, and has a working disk. */
   readonly isHealthy: boolean;
   readonly isPodReady: boolean;
   readonly isLeader: boolean;
@@ -43,28 +43,28 @@ export interface ClusterView {
   readonly context: ClusterContext;
   readonly observed: Observed;
   readonly nowMs: number;
-  /** In the order of names. */
+  /** Sorted by name. */
   readonly members: readonly MemberView[];
   /** The live member list; undefined when it could not be read or is another cluster's. */
   readonly list?: readonly ListedMember[];
   readonly listClusterId?: string;
   /** Why there is no list. */
   readonly listProblem: string;
-  /** Names of the members of this cluster that are in the list, with an object or without. */
+  /** Names of this cluster's listed members, with or without an EtcdMember. */
   readonly listedNames: ReadonlySet<string>;
-  /** Of this cluster, but without an object. */
+  /** Listed members of this cluster that have no EtcdMember. */
   readonly orphans: readonly (ListedMember & { readonly member: string })[];
-  /** Not of this cluster. */
+  /** Listed members that do not belong to this cluster. */
   readonly strangers: readonly ListedMember[];
   readonly clusterId?: string;
   readonly leader?: MemberView;
   readonly counts: VoterCounts;
   /** Fewer Pods are ready than a quorum, and no member list can be read. */
   readonly isQuorumLost: boolean;
-  /** What Pods are to be built from; made once, since it costs more than all comparisons. */
+  /** The hash of the desired Pod configuration. Computed once, because it is expensive. */
   readonly wantedConfig: string;
   readonly wantedImage: string;
-  /** Both of them, as outcomes.ts knows Pods. */
+  /** wantedConfig and wantedImage combined, as outcomes.ts identifies Pods. */
   readonly podVersion: string;
 }
 
@@ -120,7 +120,7 @@ interface Sources {
   readonly nowMs: number;
 }
 
-/** The function that makes the view of one member, with everything found by name in advance. */
+/** Returns a function that builds the view of one member from precomputed lookups. */
 function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
   const { observed, context, clusterId, entries, leaderId, nowMs } = sources;
   const pods = new Map(observed.pods.map((pod) => [pod.metadata.name, pod]));
@@ -172,14 +172,14 @@ function memberJoiner(sources: Sources): (object: EtcdMember) => MemberView {
   };
 }
 
-/** By what others say: a leader that the operator cannot reach leads all the same. */
+/** Relies on other members' reports, since the leader may be unreachable for the operator. */
 function isLeader(id: string | undefined, leaderId: string | undefined): boolean {
   return id !== undefined && id === leaderId;
 }
 
 /**
- * A volume is lost when it is not the one recorded: a claim recreated is an empty one. A member
- * that has booted and has no claim has lost it even if none was recorded.
+ * A volume is lost if its UID differs from the recorded one, since a recreated claim is empty. A
+ * booted member without a claim has lost its volume even if none was recorded.
  */
 function isVolumeLost(
   { spec, status }: EtcdMember,
@@ -202,7 +202,7 @@ function answers(observed: Observed): readonly MemberAnswer[] {
   return found;
 }
 
-/** Whom the answer of the highest term names; a deposed leader may still name itself. */
+/** The leader in the response with the highest term. A deposed leader may still report itself. */
 function findLeader(observed: Observed, clusterId: string | undefined): string | undefined {
   let best: MemberAnswer | undefined;
   for (const answer of answers(observed)) {
@@ -218,9 +218,7 @@ function leaderOf(members: readonly MemberView[]): { readonly leader?: MemberVie
   return leader === undefined ? {} : { leader };
 }
 
-/**
- * Voters of the list, strangers and orphans included: etcd counts them whether we know them or not.
- */
+/** Counts all listed voters, including strangers and orphans, because etcd counts them too. */
 function countVoters(
   members: readonly MemberView[],
   list: readonly ListedMember[] | undefined,
@@ -250,7 +248,7 @@ function isQuorumLost(
   return voters.length > 0 && ready.length < quorumOf(voters.length);
 }
 
-/** Members that are to be voters: in the list as such, and not on their way out. */
+/** Listed voters that are not leaving. */
 export function stayingVoters(view: ClusterView): readonly MemberView[] {
   return view.members.filter((member) => member.listed?.isLearner === false && !isLeaving(member));
 }
