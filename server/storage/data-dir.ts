@@ -1,6 +1,6 @@
-// Owns the layout of `--data-dir`: where each part lies, what a directory holds, and the checks of
-// it before anything is opened. Looking changes nothing; making is a step of its own, for when all
-// that is there was judged. Locking is the database's (see README.md).
+// Defines the layout of `--data-dir` and checks it before anything is opened. Inspection is
+// read-only; directories are created in a separate step, after validation. The database provides
+// the lock (see README.md).
 
 import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
@@ -36,7 +36,7 @@ const FILE_MODE = 0o600;
 /** Names a file system may bring into an otherwise empty directory. */
 const LOST_AND_FOUND = 'lost+found';
 
-/** What belongs into a directory: files by one pattern, directories by the other. */
+/** The expected file and subdirectory names of a directory. */
 interface Contents {
   readonly files: RegExp;
   readonly directories: RegExp;
@@ -59,9 +59,9 @@ const ROCKS: Contents = {
   files: /^(?:CURRENT|FORMAT|REPAIR|SCRUB)(?:\.tmp)?$/,
   directories: /^(?:[0-9a-f]{16}|aside|repair\.tmp)$/,
 };
-/** Files that are no segments are warned of where segments are listed. */
+/** listSegments warns about files that are not segments. */
 const WAL: Contents = { files: /./, directories: NOTHING };
-/** What a start may open in any of these directories, or in a generation of the store. */
+/** Files that startup may open in these directories or in a generation. */
 const OPENED =
   /^(?:db|CURRENT|FORMAT|REPAIR|SCRUB|LOCK|IDENTITY|SYNCED|(?:MANIFEST|OPTIONS)-.*|.*\.(?:wal|snap|db|log|sst|image|tmp))$/;
 
@@ -79,8 +79,8 @@ export function dataPaths(dataDir: string, walDir: string = ''): DataPaths {
 }
 
 /**
- * Checks that everything which is there can be used, and warns of what others may read and of what
- * is not a member's. Changes nothing. Throws DataDirError and StoreFormatError.
+ * Checks, without writing, that the existing contents are usable, and warns about loose permissions
+ * and unexpected files. Throws DataDirError and StoreFormatError.
  */
 export function inspectDataDir(paths: DataPaths, logger: Logger): void {
   const { dataDir, member, wal, snap, rocks } = paths;
@@ -93,7 +93,7 @@ export function inspectDataDir(paths: DataPaths, logger: Logger): void {
     for (const entry of entries) {
       const { name } = entry;
       const known = entry.isDirectory() ? contents.directories : contents.files;
-      // The log may have been told to lie inside.
+      // --wal-dir may be inside the data directory.
       if (known.test(name) || name === LOST_AND_FOUND || wal === `${directory}/${name}`) continue;
       const filename = relative(dataDir, `${directory}/${name}`);
       logger.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
@@ -124,8 +124,8 @@ function refuseSpecialFiles(directory: string): void {
 }
 
 /**
- * Makes the directories that are missing, and proves that files can be made in them. The log's own
- * directory is made with the log. Throws DataDirError.
+ * Creates missing directories and checks that they are writable. The WAL directory is created with
+ * the log. Throws DataDirError.
  */
 export function makeDataDir({ dataDir, member, snap, wal }: DataPaths): void {
   if (!wal.startsWith(`${dataDir}/`)) checkWalPlace(wal);
@@ -153,7 +153,7 @@ function checkWalPlace(wal: string): void {
   }
 }
 
-/** What is in a directory; nothing when it is not there. */
+/** Lists a directory; empty if it does not exist. */
 function inspect(path: string, what: string): readonly fs.Dirent[] {
   try {
     return fs.readdirSync(path, { withFileTypes: true });
@@ -175,7 +175,7 @@ function codeOf(error: unknown): unknown {
 
 function reasonOf(error: unknown, path: string): string {
   const code = codeOf(error);
-  // What the system says of a file where a directory is to be made.
+  // mkdir returns this when a file has the name.
   if (code === 'EEXIST') return `${path}: not a directory`;
   const reason = systemReason(code);
   return reason === undefined ? messageOf(error) : `${path}: ${reason}`;

@@ -90,7 +90,7 @@ function read<T extends object>(file: string, absent: T): T {
 /** Blocks: the process may be about to end. */
 function write(file: string, record: object): void {
   writeFileSync(`${file}.tmp`, JSON.stringify(record), { flush: true });
-  // Root may write what the member's user reads.
+  // Root may write this file, and the member's user must be able to read it.
   chmodSync(`${file}.tmp`, 0o644);
   renameSync(`${file}.tmp`, file);
   syncDirectory(NODE_FILE_SYSTEM, dirname(file));

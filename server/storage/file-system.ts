@@ -1,9 +1,9 @@
-// Owns the file-system port: the few operations the WAL, the snapshot files and the data directory
-// need. One implementation is Node's (node-file-system.ts); tests and the simulator bring one in
-// memory that loses what was not synced, tears writes and runs out of space. Paths are plain
-// strings with '/' between names.
+// The file-system interface used by the WAL, snapshot files and the data directory.
+// node-file-system.ts implements it for real disks. Tests and the simulator use an in-memory
+// version that loses unsynced data, tears writes and runs out of space. Paths use '/' as the
+// separator.
 
-/** Called once, never inside the call that asked. */
+/** Called once, always asynchronously. */
 export type DiskDone = (error: Error | undefined) => void;
 
 /** One open file. Every method throws (or hands to `done`) the system's error, with its `code`. */
@@ -12,9 +12,7 @@ export interface DiskFile {
   sizeBytes(): number;
   /** Reads up to `into.length` bytes at `position`; fewer only at the end of the file. */
   read(into: Uint8Array, position: number): number;
-  /**
-   * Hands the first `length` of `bytes` to the system at `position`, all of them; not durable yet.
-   */
+  /** Writes all of the first `length` bytes at `position`, without fsync. */
   write(bytes: Uint8Array, length: number, position: number): void;
   /**
    * The same off the main thread, for bulk writes that the system may slow down; `bytes` must stay
@@ -40,7 +38,7 @@ export interface FileSystem {
   /** New files get mode 0600: only their owner may read what clients stored. */
   open(path: string, access: DiskAccess): DiskFile;
   exists(path: string): boolean;
-  /** Names of the files in a directory, ascending. Directories in it are nobody's here. */
+  /** The file names in a directory, sorted. Subdirectories are omitted. */
   list(directory: string): string[];
   /** Makes a directory of mode 0700 and the missing ones above it. */
   makeDirectory(path: string): void;

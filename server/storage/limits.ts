@@ -1,39 +1,35 @@
-// Owns the numbers of exports of the database, and the reason for each. The parts of this folder
-// have their own.
+// Limits of database exports, each with its reason. Subfolders have their own.
 
 /**
- * Exports for clients that exist at once, from the first byte written to the last one sent: each is
- * a file of the size of the database. A backup, an operator's look and a copy for a test are three;
- * more only share the same disk.
+ * Concurrent client exports, from first byte written to last byte sent. Each may be a file as large
+ * as the database. This allows a backup, an inspection and a test copy; more would only compete for
+ * the disk.
  */
 export const CLIENT_EXPORTS_MAX = 4;
 
-/**
- * Clients that wait for their turn; the next one is refused. Whoever runs that many backups has a
- * loop in a script.
- */
+/** Queued client exports; further ones are rejected. This many suggests a runaway script. */
 export const CLIENT_EXPORTS_WAITING_MAX = 64;
 
 /**
- * Exports for peers, apart from those for clients: a member that cannot follow without one must not
- * wait for backups. A new leader of five members may find four that are behind.
+ * Concurrent peer exports, counted separately so that a lagging member never waits for backups. A
+ * new leader of five members may have four lagging followers.
  */
 export const PEER_EXPORTS_MAX = 4;
 
-/** Peers that wait; the transport has no more than 16 under way. */
+/** Queued peer exports. The transport has at most 16 in flight. */
 export const PEER_EXPORTS_WAITING_MAX = 16;
 
 /**
- * An export leaves so much of the disk free: two segments of the log, which are what it fills
- * before anybody has looked. A log without room is fatal. More would refuse backups on volumes of a
- * gigabyte.
+ * Disk space that an export leaves free: two WAL segments, as much as the log may fill between
+ * checks. A full disk is fatal for the log. A larger reserve would prevent backups on one-gigabyte
+ * volumes.
  */
 export const EXPORT_FREE_BYTES_MIN: number = 128 * 1024 * 1024;
 
 /**
- * How often it is looked, while an export is made, whether the disk still has that: records of 1 KB
- * take 1.3 times their size in a file of pages, those of just over half a page twice, and others
- * write too. A thread writes 20 MB in this time.
+ * Interval between free-space checks during an export. In pages, 1 KB records take 1.3 times their
+ * size and records just over half a page twice, and there are other writers too. A thread writes 20
+ * MB in this time.
  */
 export const EXPORT_LOOK_MS = 100;
 
@@ -44,13 +40,13 @@ export const EXPORT_LOOK_MS = 100;
 export const EXPORT_PIECE_BYTES: number = 512 * 1024;
 
 /**
- * Bytes of a received database that are synced at once: a sync of the log beside it waits for so
- * much at most, not for the whole database.
+ * A received database is fsynced in pieces of this size, so a concurrent WAL fsync waits for one
+ * piece at most.
  */
 export const RECEIVED_SYNC_BYTES: number = 4 * 1024 * 1024;
 
-/** Longest rest after such a piece: on a slow line the pieces keep nobody busy. */
+/** The longest pause after a piece. On a slow link, pieces take long but cause little load. */
 export const RECEIVE_REST_MS_MAX = 50;
 
-/** All rests together: a database is there at most this much later. */
+/** Total pause time per received database. */
 export const RECEIVE_RESTS_MS_MAX = 60_000;

@@ -1,5 +1,5 @@
-// Owns the real disk behind the file-system port. Reads and writes are synchronous (they meet the
-// page cache); syncs and removals that may take long run on libuv's thread pool.
+// Implements the file-system interface on the real disk. Reads and writes are synchronous because
+// they hit the page cache; fsyncs and slow removals run on libuv's thread pool.
 import * as fs from 'node:fs';
 import { makeDirectoriesSync } from '../../lib/process/files.ts';
 import type { DiskAccess, DiskDone, DiskFile, FileSystem } from './file-system.ts';
@@ -18,10 +18,7 @@ class NodeFile implements DiskFile {
   readonly path: string;
   readonly #fd: number;
   readonly #isDirectory: boolean;
-  /**
-   * Jobs on the thread pool. The number of a closed file may be given out again: it is closed after
-   * them.
-   */
+  /** Pending thread pool jobs. Closing waits for them, because the descriptor could be reused. */
   #jobCount = 0;
   #isClosing = false;
 

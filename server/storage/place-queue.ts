@@ -1,15 +1,14 @@
-// Owns who may have one of a few places: the others wait in the order in which they came, and some
-// are sent away.
+// A semaphore with a bounded FIFO queue.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 
-/** Gives the place back; once is enough. */
+/** Releases the slot. Safe to call twice. */
 export type ReleasePlace = () => void;
 
 export class PlaceQueue {
   #freeCount: number;
   readonly #waitingMax: number;
-  /** What each is told when there is a place, the first one first. */
+  /** Waiters' callbacks, oldest first. */
   readonly #waiting: Set<() => void> = new Set();
 
   constructor(placesMax: number, waitingMax: number) {
@@ -18,8 +17,8 @@ export class PlaceQueue {
   }
 
   /**
-   * Resolves once there is a place. Rejects with the signal's reason, and with tooManyRequests when
-   * too many wait.
+   * Resolves once a slot is free. Rejects with the signal's reason, or with tooManyRequests if the
+   * queue is full.
    */
   take(signal: AbortSignal): Promise<ReleasePlace> {
     return new Promise((resolve, reject) => {

@@ -61,8 +61,8 @@ export class ReceivedDatabases<Sink extends RecordSink> {
   }
 
   /**
-   * Replaces the content of the store, also with what an earlier process has received. Returns the
-   * sink that was given exactly these records, if there is one.
+   * Replaces the store's contents with a database received by this or an earlier process. Returns
+   * the sink that was fed exactly these records, if any.
    */
   async install(index: number): Promise<Sink | undefined> {
     const path = this.#pathOf(index);

@@ -1,6 +1,6 @@
-// Exports the database to be sent. A large one is streamed from a thread. Otherwise it is written
-// to a file beside the store, which is removed once it is read or nobody wants it, and is not made
-// where there is no room. Only a few exports exist at once, and all end before the server does.
+// Exports the database for sending. A large one is streamed from a thread. Otherwise, if there is
+// disk space, it is written to a temporary file, which is deleted once read or abandoned.
+// Concurrency is limited, and all exports end before the server stops.
 
 import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -33,11 +33,11 @@ export interface SnapshotBytes {
    * The next bytes, up to `sizeBytes` of them, none at the end. They are valid until the next read.
    */
   read(sizeBytes: number): Promise<Uint8Array>;
-  /** Everything, in pieces, as fast as it is taken. Each is valid until the next is asked for. */
+  /** All bytes in chunks, with backpressure. Each is valid until the next is requested. */
   chunks(): AsyncIterable<Uint8Array>;
   /** The SHA-256 of all that was read, where a thread computes it. */
   readonly digest?: (() => Promise<Uint8Array>) | undefined;
-  /** Removes the file and gives its place to the next. Safe to call twice. */
+  /** Deletes the file and releases the export's slot. Safe to call twice. */
   close(): Promise<void>;
 }
 
@@ -49,33 +49,27 @@ export interface ExportedSnapshot extends SnapshotBytes {
 /** A stream, or a file that `close` removes. */
 type ExportSource = Pick<SnapshotBytes, 'totalBytes' | 'read' | 'digest' | 'close'>;
 
-/** An export that was asked for. */
+/** A requested export. */
 export interface OpeningExport<T = ExportedSnapshot> {
-  /**
-   * Rejects with EtcdError where it was not made for a reason of ours, otherwise with what the disk
-   * threw.
-   */
+  /** Rejects with EtcdError if the export was refused or canceled, otherwise with the I/O error. */
   readonly opened: Promise<T>;
-  /** Nobody wants it any more: whatever it has come to, it ends, and its file goes. */
+  /** Cancels the export at any stage and deletes its file. */
   abandon(): void;
 }
 
-/** Whom an export is for. Neither waits for the other. */
+/** Clients and peers have separate queues. */
 export type ExportLane = 'client' | 'peer';
 
 export interface SnapshotExportsDeps {
   readonly store: RocksBackend;
-  /**
-   * Where the files go. Leftovers of a killed process begin with "tmp" and are removed when the
-   * member starts.
-   */
+  /** Holds the temporary files. Their names start with "tmp", so startup deletes any leftovers. */
   readonly directory: string;
   readonly logger: Logger;
   /** Bytes that the disk of a directory has left. */
   readonly freeBytes?: (directory: string) => Promise<number>;
 }
 
-/** An export that is not over: it waits, is made or is sent. */
+/** An export that is queued, being written or being sent. */
 interface LiveExport {
   readonly abort: AbortController;
   readonly whenOver: Promise<void>;
@@ -115,8 +109,8 @@ export class SnapshotExports {
   }
 
   /**
-   * Writes the store as it is when its turn has come into a temporary file and opens it. `onView`
-   * is called at the moment whose state is exported.
+   * Waits for a slot, writes the store to a temporary file and opens it. `onView` is called when
+   * the exported state is captured.
    */
   open(lane: ExportLane, onView: () => void = nothing): OpeningExport {
     return this.#begin(lane, (path, abort) => this.#openFile(path, abort, onView));
@@ -144,10 +138,7 @@ export class SnapshotExports {
     return { opened, abandon: () => abort.abort(new EtcdError('canceled')) };
   }
 
-  /**
-   * Ends all exports at once, whatever they have come to, and refuses new ones. Resolves when
-   * nothing is left of them.
-   */
+  /** Cancels all exports and rejects new ones. Resolves once they are cleaned up. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     const live = [...this.#live];
@@ -182,7 +173,7 @@ export class SnapshotExports {
   async #openFile(path: string, abort: AbortController, onView: () => void): Promise<ExportSource> {
     const totalBytes = await this.#make(path, abort, onView);
     const file = await open(path, 'r');
-    // Reused: V8 answers megabytes of new buffers with collections of its whole heap.
+    // Reused, because allocating megabytes of buffers triggers full collections in V8.
     let piece = EMPTY_BYTES;
     return {
       totalBytes,
@@ -227,10 +218,7 @@ export class SnapshotExports {
     throw new EtcdError('noSpaceForSnapshot');
   }
 
-  /**
-   * Gives up an export that is about to fill the disk: the newest, after which those before it may
-   * have room.
-   */
+  /** Cancels the newest export if the disk is about to fill, which may let older ones finish. */
   async #look(making: MakingExport, abort: AbortController): Promise<void> {
     const { directory, logger } = this.#deps;
     if ([...this.#making].at(-1) !== making) return;
@@ -245,7 +233,7 @@ export class SnapshotExports {
   }
 }
 
-/** What is still to be written of a file. */
+/** The file's expected remaining bytes. */
 async function bytesToCome({ path, expectedBytes }: MakingExport): Promise<number> {
   const found = await stat(path).catch(nothing);
   return Math.max(0, expectedBytes - (found?.size ?? 0));
@@ -255,7 +243,7 @@ class OpenExport implements ExportedSnapshot {
   readonly path: string;
   readonly totalBytes: number;
   readonly madeMs: number;
-  /** Nothing is left of it. */
+  /** Resolves after cleanup. */
   readonly whenClosed: Promise<void>;
   readonly digest: ExportSource['digest'];
   readonly #source: ExportSource;
@@ -263,7 +251,7 @@ class OpenExport implements ExportedSnapshot {
   #resolveClosed: () => void = nothing;
   #closing: Promise<void> | undefined = undefined;
 
-  /** An abort closes it, and what is read after that throws the reason. */
+  /** An abort closes the export, and later reads throw its reason. */
   constructor(path: string, source: ExportSource, madeMs: number, signal: AbortSignal) {
     this.totalBytes = source.totalBytes;
     this.digest = source.digest?.bind(source);
@@ -274,7 +262,7 @@ class OpenExport implements ExportedSnapshot {
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
-    // Whoever closes it is told what went wrong.
+    // Explicit callers of `close` still get the error.
     signal.addEventListener('abort', () => void this.close().catch(nothing), { once: true });
   }
 

@@ -1,5 +1,4 @@
-// Owns taking a database from the network to the disk: into a temporary file, synced, then under
-// its name.
+// Saves a database received from the network: writes a temporary file, fsyncs it and renames it.
 
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -11,9 +10,9 @@ import { NODE_FILE_SYSTEM } from './node-file-system.ts';
 let receiveCount = 0;
 
 /**
- * Writes `body` to `path`; answers its size. On any failure nothing is left. While nobody waits for
- * this member, as `mayRest` says, it rests after each piece for as long as that took: sender and
- * disk have others to serve. `onSynced` is told how long the last sync took.
+ * Writes `body` to `path` and returns its size, cleaning up on failure. While `mayRest` is true, it
+ * pauses after each piece for as long as the piece took, to reduce load on the sender and the disk.
+ * `onSynced` receives the final fsync's duration.
  */
 export async function receiveDatabase(
   body: AsyncIterable<Uint8Array>,
@@ -30,7 +29,7 @@ export async function receiveDatabase(
       let restedMs = 0;
       let pieceStartMs = performance.now();
       for await (const piece of body) {
-        // Not write: that may write a part only.
+        // Unlike `write`, this never writes partially.
         await file.writeFile(piece);
         sizeBytes += piece.length;
         unsyncedBytes += piece.length;

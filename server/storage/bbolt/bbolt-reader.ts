@@ -1,9 +1,8 @@
-// Owns reading a bbolt database: choosing the valid meta page, walking one bucket's tree in key
-// order. Memory is a path of pages, whatever the size of the file. Free pages and the freelist are
-// not looked at.
+// Reads a bbolt database: picks the valid meta page and walks a bucket's tree in key order. Only
+// one path of pages is in memory, regardless of file size. Free pages and the freelist are ignored.
 //
-// The file comes from outside: every offset, count and page id is checked. Keys must ascend over
-// the whole walk, which also ends a walk through pages that point at each other.
+// The file is untrusted, so every offset, count and page id is checked. Keys must ascend throughout
+// a walk, which also detects page cycles.
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import type { DiskFile } from '../file-system.ts';
 import { DEPTH_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN, READ_AHEAD_BYTES } from './limits.ts';
@@ -170,9 +169,9 @@ export class BboltReader {
   }
 
   /**
-   * At least `count` pages from `id`. Pages that follow the last block are read with a good many
-   * more: a file made in one go, like a snapshot, is then read from front to end. A file with pages
-   * in any order is read page by page.
+   * Loads at least `count` pages from `id`. Sequential access triggers read-ahead, so a file
+   * written in one pass, such as a snapshot, is read front to back. Other files are read page by
+   * page.
    */
   #load(id: number, count: number): Uint8Array {
     const pageSize = this.meta.pageSize;
@@ -201,7 +200,7 @@ function readMeta(file: ReadableFile): Meta {
     const second = maybeReadMetaAt(file, first.pageSize);
     return second !== undefined && second.txid > first.txid ? second : first;
   }
-  // Page 0 is damaged: the second meta is at the page size, which it tells itself.
+  // Page 0 is corrupt, so try each page size for a second meta page that declares that size.
   for (let pageSize = PAGE_BYTES_MIN; pageSize <= PAGE_BYTES_MAX; pageSize *= 2) {
     const second = maybeReadMetaAt(file, pageSize);
     if (second !== undefined && second.pageSize === pageSize) return second;

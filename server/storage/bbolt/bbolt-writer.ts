@@ -1,7 +1,6 @@
-// Owns writing a bbolt database in one pass from sorted pairs: the form in which the data leaves
-// the member, as a snapshot or to a peer. Pages follow each other from page 2 on; the metas, which
-// need the root and the number of pages, are written last, so a file cut short is not taken for a
-// database.
+// Writes a bbolt database in one pass from sorted pairs; this is the snapshot format for clients
+// and peers. Pages are sequential from page 2. The meta pages need the root and page count and are
+// written last, so a truncated file is never mistaken for a database.
 import type { DiskFile, FileSystem } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import type { Pair } from './bbolt-reader.ts';
@@ -27,13 +26,13 @@ export interface BboltFile {
 
 export interface BboltWriterOptions {
   readonly fileSystem?: Pick<FileSystem, 'open'>;
-  /** False leaves the file to the page cache: for one that is read once and deleted. */
+  /** False skips the fsync, for a file that is read once and deleted. */
   readonly durable?: boolean;
 }
 
 /**
- * Writes a file holding `buckets`, which come ascending by name. Yields to the event loop after
- * every MiB. When it throws, the file is there in part and is no database.
+ * Writes `buckets`, which must ascend by name, yielding to the event loop after every MiB. On
+ * failure a partial, invalid file remains.
  */
 export async function writeBboltFile(
   path: string,
@@ -70,8 +69,8 @@ export async function writeBboltFile(
 }
 
 /**
- * What the bucket of buckets holds for one: root page and sequence, and for a small one its only
- * page.
+ * A bucket's value in the root bucket: root page and sequence, plus the inline page of a small
+ * bucket.
  */
 export function bucketValue(tree: BuiltTree): Uint8Array {
   const inline = tree.kind === 'inline' ? tree.page : new Uint8Array(0);

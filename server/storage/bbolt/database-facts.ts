@@ -1,4 +1,4 @@
-// Reads from an etcd database where it stands: its position in the log, its members, its version.
+// Reads an etcd database's consistent index, members and cluster version.
 import { equalBytes, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { BboltReader } from './bbolt-reader.ts';
@@ -14,7 +14,7 @@ export interface DatabaseFacts {
   readonly sizeBytes: number;
 }
 
-/** Undefined for a file that is no database. Propagates I/O errors. */
+/** Returns undefined if the file is not a database. Propagates I/O errors. */
 export function readDatabaseFacts(path: string): DatabaseFacts | undefined {
   const file = NODE_FILE_SYSTEM.open(path, 'read');
   try {

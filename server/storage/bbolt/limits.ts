@@ -1,4 +1,4 @@
-// Owns the numbers of bbolt files.
+// Limits and sizes of bbolt files.
 
 /**
  * Page size of files we write: the one nearly every machine has, so that bbolt maps them the same
@@ -19,7 +19,7 @@ export const KEY_BYTES_MAX: number = 32768;
 /** A value beyond this is refused; bbolt allows 2^31 - 2, no etcd request comes near this. */
 export const VALUE_BYTES_MAX: number = 1 << 30;
 
-/** Levels of a tree: 2^64 keys need fewer; deeper means pages that point in a circle. */
+/** Maximum tree depth. 2^64 keys need fewer levels, so a deeper tree has a cycle. */
 export const DEPTH_MAX: number = 32;
 
 /** Bytes gathered before a write, and read ahead when pages follow each other. */
@@ -29,10 +29,13 @@ export const READ_AHEAD_BYTES: number = 256 << 10;
 /** Blocks share a leaf up to this size, so that about 6 % of a streamed database is padding. */
 export const STREAM_LEAF_BYTES: number = 32 << 10;
 
-/** Bytes of a streamed database that go from thread to thread at once. */
+/** Bytes of a streamed database transferred between threads at once. */
 export const STREAM_CHUNK_BYTES: number = 512 << 10;
 
-/** One leaf, or the small buckets and branches, of a streamed database: ten million leases fit. */
+/**
+ * Maximum buffered bytes of a stream: one leaf, or the small buckets and branches. Ten million
+ * leases fit.
+ */
 export const STREAM_KEPT_BYTES_MAX: number = 1 << 30;
 
 /** Leaves for each branch page over all levels, at least: a page holds 120 revisions as keys. */

@@ -1,5 +1,5 @@
-// Owns the pages of a file being written: hands out page ids in order and keeps the bytes until
-// they are taken to the file. Page 0 and 1, the metas, are not among them.
+// Allocates sequential page ids and buffers the pages until they are written to the file. Excludes
+// the meta pages 0 and 1.
 import { assert } from '../../../lib/base/assert.ts';
 import type { Block } from '../blocks/block.ts';
 import {
@@ -15,7 +15,7 @@ import {
 export interface LeafElements {
   readonly keys: readonly Uint8Array[];
   readonly values: readonly Uint8Array[];
-  /** One for all elements of a leaf: pairs, or buckets. */
+  /** Shared by all elements of a leaf, which are either pairs or buckets. */
   readonly flags: number;
 }
 
@@ -43,7 +43,7 @@ export class PageBuffer {
     this.#view = viewOf(this.bytes);
   }
 
-  /** The caller has written what is in the buffer. */
+  /** Called after the buffer has been written out. */
   clear(): void {
     this.offset += this.length;
     this.length = 0;
@@ -140,7 +140,7 @@ export class PageBuffer {
   }
 }
 
-/** A whole leaf page image of just its size: what a small bucket keeps inside its own value. */
+/** An unpadded leaf page, which a small bucket stores inline in its value. */
 export function inlineLeaf(elements: LeafElements, sizeBytes: number): Uint8Array {
   const bytes = new Uint8Array(sizeBytes);
   const view = viewOf(bytes);

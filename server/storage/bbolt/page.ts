@@ -1,4 +1,4 @@
-// Owns the layout of bbolt's pages: header, meta, element fields. Everything is little-endian.
+// The layout of bbolt pages: header, meta and element fields, all little-endian.
 //
 //   page   id u64 | flags u16 | count u16 | overflow u32          then, at 16:
 //   leaf   count x { flags u32, pos u32, keySize u32, valueSize u32 }, keys and values
@@ -27,10 +27,10 @@ const VERSION = 2;
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 const META_CHECKSUM_AT = PAGE_HEADER_BYTES + 56;
 
-/** What a meta page says. */
+/** The fields of a meta page. */
 export interface Meta {
   readonly pageSize: number;
-  /** Page of the bucket of buckets. */
+  /** The root bucket's page. */
   readonly rootPage: number;
   /** Number of pages in use: all page ids are below it. */
   readonly pageCount: number;

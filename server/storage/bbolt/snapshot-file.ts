@@ -1,5 +1,5 @@
-// Owns the file that `etcdctl snapshot save` leaves: a database followed by the SHA-256 of it.
-// Databases are whole pages, so 32 bytes beyond a multiple of 512 tell that the hash is there.
+// The file written by `etcdctl snapshot save`: a database followed by its SHA-256. A database
+// consists of whole pages, so a size of 32 modulo 512 indicates the hash.
 import { createHash } from 'node:crypto';
 import { equalBytes } from '../../../lib/base/bytes.ts';
 import type { DiskFile } from '../file-system.ts';
@@ -10,7 +10,7 @@ export const SHA256_BYTES = 32;
 
 const SECTOR_BYTES = 512;
 
-/** True for the size of a database with its hash behind it. */
+/** True if the size indicates a trailing hash. */
 export function hasHash(sizeBytes: number): boolean {
   return sizeBytes % SECTOR_BYTES === SHA256_BYTES;
 }
@@ -30,7 +30,7 @@ export function hashFile(file: DiskFile, sizeBytes: number = file.sizeBytes()): 
   return new Uint8Array(hash.digest());
 }
 
-/** Puts the hash behind a database, durably. */
+/** Appends the hash and fsyncs the file. */
 export function appendHash(file: DiskFile): void {
   const sizeBytes = file.sizeBytes();
   file.write(hashFile(file, sizeBytes), SHA256_BYTES, sizeBytes);

@@ -20,7 +20,9 @@ export function writeStreamMark(head: Uint8Array, leafPages: number): void {
   writeU64(viewOf(head), META_BYTES + MARK.length, leafPages);
 }
 
-/** The pages of leaves of a database that begins with `head`; undefined if it is not streamed. */
+/**
+ * The number of leaf pages recorded in `head`; undefined if the database is not in stream layout.
+ */
 export function readStreamMark(head: Uint8Array): number | undefined {
   const end = META_BYTES + MARK.length;
   if (head.length < META_PAGES * PAGE_BYTES) return undefined;

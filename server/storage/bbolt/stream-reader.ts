@@ -24,7 +24,7 @@ export class BboltStreamReader {
     this.#onPair = onPair;
   }
 
-  /** All pairs have been handed on. */
+  /** All pairs have been emitted. */
   get isPastLeaves(): boolean {
     return this.#page >= this.#leavesEnd;
   }
@@ -65,7 +65,7 @@ export class BboltStreamReader {
     });
   }
 
-  /** False when they are only the first page of a longer leaf. */
+  /** Returns false if `bytes` is only the first page of a longer leaf. */
   #readPages(bytes: Uint8Array): boolean {
     const id = this.#page;
     if (id === 0) {

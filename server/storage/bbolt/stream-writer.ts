@@ -11,7 +11,7 @@ import { PageBuffer } from './page-buffer.ts';
 import { LeafCounter, META_PAGES, writeStreamMark } from './stream-layout.ts';
 import { TreeBuilder } from './tree-builder.ts';
 
-/** What a LeafCounter has found for the blocks that will be written. */
+/** The LeafCounter's totals for the blocks to be written. */
 export interface StreamPlan {
   readonly leafCount: number;
   readonly leafPages: number;
@@ -82,7 +82,9 @@ export class BboltStreamWriter {
     return new BboltStreamWriter(plan, blocks, rest, root);
   }
 
-  /** The next bytes, none at the end. The caller owns their buffer, and may give it back. */
+  /**
+   * The next bytes, empty at the end. The caller owns the buffer and may pass it back as `spare`.
+   */
   next(spare: Uint8Array | undefined): Uint8Array {
     const chunk = this.#next(spare);
     this.#hash?.update(chunk);

@@ -1,9 +1,8 @@
-// Owns building one B+ tree from ascending pairs, bottom up: full leaves go to pages at once, and
-// what is above them is built while they go. Memory is two nodes per level, whatever the number of
-// pairs.
+// Builds a B+ tree bottom up from ascending pairs. Full leaves are written immediately and branches
+// are built along the way, so only two nodes per level are in memory.
 //
-// bbolt wants at least two children in a branch. So a full branch is held back until the one after
-// it is full too; at the end the last two share their children if the last got only one.
+// bbolt requires two children per branch. A full branch is therefore held until the next is full
+// too, and the last two are rebalanced if the last has only one child.
 
 import { must } from '../../../lib/base/assert.ts';
 import { compareBytes } from '../../../lib/base/bytes.ts';
@@ -11,7 +10,7 @@ import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { BboltError, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './page.ts';
 import { inlineLeaf, type PageBuffer } from './page-buffer.ts';
 
-/** Where a finished tree is: at a page, or small enough to be kept by whoever refers to it. */
+/** A finished tree: a root page, or a leaf small enough to store inline. */
 export type BuiltTree =
   | { readonly kind: 'page'; readonly rootPage: number }
   | { readonly kind: 'inline'; readonly page: Uint8Array };
@@ -27,14 +26,14 @@ class Branch {
     this.sizeBytes += ELEMENT_BYTES + key.length;
   }
 
-  /** Takes over all children of `next`, which follow its own. */
+  /** Appends all children of `next`. */
   merge(next: Branch): void {
     next.keys.forEach((key, i) => {
       this.push(key, must(next.children[i], 'child of a key'));
     });
   }
 
-  /** Gives its last child to `next`, in front of that one's own. */
+  /** Moves the last child to the front of `next`. */
   giveLastTo(next: Branch): void {
     const key = must(this.keys.pop(), 'last key');
     const child = must(this.children.pop(), 'last child');
@@ -87,10 +86,7 @@ export class TreeBuilder {
     this.#addChild(0, firstKey, page);
   }
 
-  /**
-   * Writes what is left. A single leaf of at most `inlineBytesMax` is handed back instead of
-   * written.
-   */
+  /** Writes the remaining pages. A single leaf of at most `inlineBytesMax` is returned instead. */
   finish(inlineBytesMax: number): BuiltTree {
     if (this.#levels.length === 0) {
       const elements = { keys: this.#keys, values: this.#values, flags: this.#flags };

@@ -70,7 +70,7 @@ export class BlockDirectory {
     if (entries.length >= PAGE_ENTRIES || this.#tailBytes >= UNSAVED_BLOCK_BYTES_MAX) this.#seal();
   }
 
-  /** Replaces adjacent blocks with the blocks that hold what is left of their records. */
+  /** Replaces adjacent blocks with blocks that hold their surviving records. */
   replace(removed: readonly BlockEntry[], added: readonly BlockEntry[]): void {
     const { lastMain, lastSub } = at(removed, 0);
     const first = this.#pageOf(lastMain, lastSub);

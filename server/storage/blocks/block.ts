@@ -19,7 +19,7 @@ import {
 export const END_BYTES = 4;
 export const TRAILER_BYTES = 8;
 
-/** What the directory knows of a block. */
+/** A block's entry in the directory. */
 export interface BlockEntry {
   readonly firstMain: number;
   readonly firstSub: number;

@@ -22,7 +22,7 @@ export class KeepSet {
   #marks: Float64Array = new Float64Array(0);
   #at = 0;
 
-  /** `revisions`: main and sub in turn. */
+  /** `revisions` alternates main and sub. */
   add(revisions: Float64Array): void {
     assert(this.#rest === undefined, 'a keep set is complete before it is read');
     let group: Group | undefined;
@@ -39,7 +39,9 @@ export class KeepSet {
     }
   }
 
-  /** Removes and returns the revisions before one, ascending: main and sub in turn. */
+  /**
+   * Removes and returns the revisions before the given one, ascending, as alternating main and sub.
+   */
   takeBefore(endMain: number, endSub: number): number[] {
     const taken: number[] = [];
     for (; this.#at < this.#marks.length || this.#nextGroup(); this.#at++) {

@@ -1,12 +1,12 @@
-// The numbers of this folder and the reason for each.
+// Limits of the block layout, each with its reason.
 
 /**
- * A block of several records has at most so many bytes. A read of one record reads its whole block,
- * and up to this size the call into RocksDB costs more than the bytes.
+ * Maximum size of a multi-record block. Reading one record reads its whole block, and up to this
+ * size the RocksDB call costs more than the bytes.
  */
 export const BLOCK_BYTES_MAX: number = 16 * 1024;
 
-/** With this many records, which repay the call, a block ends at half that size. */
+/** This many records amortize the call, so such a block ends at half that size. */
 export const BLOCK_RECORDS_ENOUGH = 16;
 
 /** Compaction and defragmentation merge blocks below this size with their neighbours. */

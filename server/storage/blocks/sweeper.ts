@@ -1,5 +1,5 @@
-// Hashes and compacts blocks, batch by batch. A block is read only when some of its records count
-// and others do not: otherwise its entry in the directory says enough.
+// Hashes and compacts blocks in batches. A block is read only if its records are treated
+// differently; otherwise its directory entry suffices.
 
 import { at } from '../../../lib/base/assert.ts';
 import type { SweepRule } from '../../../lib/base/backend.ts';
@@ -18,14 +18,14 @@ export interface BlockEdit {
 }
 
 export interface SweptBatch {
-  /** Of all batches so far. */
+  /** The running checksum of all batches. */
   readonly crc: number;
   readonly edits: readonly BlockEdit[];
 }
 
 interface BlockPlan {
   readonly entry: BlockEntry;
-  /** Main and sub in turn. */
+  /** Alternating main and sub. */
   readonly kept: readonly number[];
   readonly hashed: 'all' | 'none' | 'some';
   fate: 'stay' | 'drop' | 'rewrite';

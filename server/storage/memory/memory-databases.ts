@@ -1,5 +1,5 @@
-// Owns the way between a store in memory and bbolt databases: snapshots for clients and peers, and
-// those that a leader sends. The bytes are those of a member with a disk.
+// Converts between an in-memory store and bbolt snapshots, both sent and received. The bytes match
+// those of a disk-backed member.
 import { must } from '../../../lib/base/assert.ts';
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { BboltReader } from '../bbolt/bbolt-reader.ts';
@@ -19,7 +19,7 @@ export class MemoryDatabases {
     this.#store = store;
   }
 
-  /** An export that nobody wants any more is left to the garbage collector. */
+  /** Abandoned exports are left to the garbage collector. */
   openExports(): Pick<SnapshotExports, 'open' | 'stream' | 'stop'> {
     const open: SnapshotExports['open'] = (_lane, onView) => ({
       opened: this.#export(onView),

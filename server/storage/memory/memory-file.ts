@@ -1,4 +1,4 @@
-// Owns a file that is only bytes in memory, for the reader and the writer of bbolt databases.
+// An in-memory file for the bbolt reader and writer.
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { DiskDone, DiskFile } from '../file-system.ts';
 

@@ -1,5 +1,5 @@
-// Owns the Backend port over memory. Writes take effect at once and leave a note of how to undo
-// them; a commit drops the notes, and closing follows them.
+// An in-memory Backend. Writes take effect at once and are recorded in an undo log, which a commit
+// discards and closing executes.
 import {
   type Backend,
   META_BUCKETS,

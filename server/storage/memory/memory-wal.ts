@@ -1,12 +1,12 @@
-// Owns the write-ahead log of a member without a disk: the newest snapshot, the entries after it
-// and the hard state. What is appended is durable at once.
+// The write-ahead log of an in-memory member: the newest snapshot, the entries after it and the
+// hard state. Appends count as durable immediately.
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { Entry, HardState, Snapshot } from '../../raft/types.ts';
 import type { LogStart } from '../wal/read-log.ts';
 
 export class MemoryWal {
   start: LogStart = { index: 0, term: 0 };
-  /** What the snapshot at `start` carries beside the database. */
+  /** The `data` of the Raft snapshot at `start`. */
   snapshotData: Uint8Array = EMPTY_BYTES;
   entries: Entry[] = [];
   hardState: HardState | undefined = undefined;
@@ -21,7 +21,10 @@ export class MemoryWal {
     this.hardState = hardState ?? this.hardState;
   }
 
-  /** Entries after the snapshot stay if they continue it: a leader's may be of another history. */
+  /**
+   * Keeps later entries only if they continue the snapshot, since a leader's may have a different
+   * history.
+   */
   startFrom({ metadata: { index, term }, data }: Snapshot): void {
     const count = index - this.start.index;
     if (count < 0) return;

@@ -1,5 +1,5 @@
-// Owns the "key" bucket in memory: records in the order of their revisions. A deleted record keeps
-// its place until half of all are deleted, so that a compaction does not move the list each time.
+// The "key" bucket in memory, in revision order. Deleted records stay in the list until they exceed
+// half of it, so a compaction does not shift the list on every delete.
 
 import { at } from '../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../lib/base/backend.ts';
@@ -56,7 +56,7 @@ export class RevisionList {
     return found;
   }
 
-  /** Of the first record at or after a revision. */
+  /** The position of the first record at or after a revision. */
   #placeOf(main: number, sub: number): number {
     let low = 0;
     let high = this.#records.length;

@@ -1,12 +1,11 @@
-// Owns the two ways this folder fails: the data directory cannot be opened, or a write of it failed
-// later.
+// The store's errors, from opening the data directory or from later I/O.
 
 import { messageOf } from '../../../lib/base/message-of.ts';
 
 export type StoreOpenFailure =
   | 'locked'
   | 'unreadable'
-  /** It is whole, but not the one that its owner looks for. */
+  /** The store is intact, but not the one that the caller expects. */
   | 'unfitting';
 
 /** The store cannot be opened. The message is for the operator, in one line. */
@@ -28,18 +27,14 @@ export function lockedError(directory: string, cause?: unknown): StoreOpenError 
 }
 
 /**
- * A read or write of the live store failed: disk full, I/O error, corruption found late. Nobody may
- * go on after it, because memory is now ahead of the disk: the process reports it and exits, as
- * etcd does.
+ * A read or write of the live store failed: a full disk, an I/O error or corruption. Memory may now
+ * be ahead of the disk, so the process must report it and exit, as etcd does.
  */
 export class StoreFatalError extends Error {
   override readonly name: string = 'StoreFatalError';
 }
 
-/**
- * Building a new generation failed; the live one is untouched and the caller may go on and try
- * again.
- */
+/** Building a new generation failed. The live one is untouched and the caller may retry. */
 export class GenerationBuildError extends Error {
   override readonly name: string = 'GenerationBuildError';
 }
@@ -62,8 +57,8 @@ const NOT_DAMAGE =
   /no space left|quota exceeded|permission denied|not permitted|read-only file|too many open|cannot allocate|format_version|not implemented/i;
 
 /**
- * The message of an error that shows damage to the store's files; otherwise undefined. It goes by
- * the text, which is all that arrives from another thread.
+ * The error's message if it indicates corrupt store files; otherwise undefined. It matches on text
+ * because only the text arrives from another thread.
  */
 export function damageOf(error: unknown): string | undefined {
   let root = error;

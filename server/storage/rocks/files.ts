@@ -1,5 +1,4 @@
-// Owns the few file operations of the store: syncing, replacing a small file in one step, finding
-// the newest of RocksDB.
+// The store's file helpers: fsync, atomic replacement, and finding RocksDB's newest files.
 
 import { open, readdir, rename } from 'node:fs/promises';
 import path from 'node:path';
@@ -7,8 +6,8 @@ import { syncDirectory } from '../../../lib/process/files.ts';
 import { codeOf } from './errors.ts';
 
 /**
- * Syncs a file's content and returns how much that was; undefined for a file that may be missing,
- * and is. Syncing through any descriptor syncs all writes to the file, whoever made them.
+ * Fsyncs a file and returns its size, or undefined if it is missing and `mayBeMissing`. An fsync
+ * covers writes made through any descriptor.
  */
 export async function syncFile(
   file: string,
@@ -43,8 +42,8 @@ export async function replaceFile(file: string, content: string): Promise<void> 
 }
 
 /**
- * The files whose names have the highest numbers, the newest first. Not read on the loop: RocksDB
- * may hold the directory while it makes files.
+ * The highest-numbered files, newest first. Asynchronous because RocksDB may lock the directory
+ * while creating files.
  */
 export async function newestFiles(
   directory: string,

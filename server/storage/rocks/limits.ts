@@ -1,4 +1,4 @@
-// Owns the numbers of this folder and the reason for each.
+// Limits of the RocksDB store, each with its reason.
 
 /**
  * Memory of the meta column's memtables together. It is small on purpose: RocksDB keeps a log file
@@ -8,7 +8,7 @@
  */
 export const META_MEMTABLE_BYTES: number = 1024 * 1024;
 
-/** The binding's preset for small memtables flushes so many together. */
+/** The binding's preset for small memtables flushes this many together. */
 export const MEMTABLES_PER_FLUSH = 2;
 
 /**
@@ -22,7 +22,7 @@ export const FLUSHES_PER_SMALL_DISK = 64;
 export const FLUSH_BYTES_MIN: number = 4 * 1024 * 1024;
 
 /**
- * What makes the meta column flush: RocksDB gives a memtable a quarter of META_MEMTABLE_BYTES and
+ * Forces the meta column to flush: RocksDB gives a memtable a quarter of META_MEMTABLE_BYTES and
  * flushes two.
  */
 export const BALLAST_BYTES: number = META_MEMTABLE_BYTES / 4 + 4096;
@@ -38,8 +38,8 @@ export const META_CACHE_BYTES: number = 256 * 1024;
 export const BACKGROUND_THREADS = 1;
 
 /**
- * Accounting: what a record costs beside key and value. bbolt: 16 bytes of leaf element, and pages
- * filled to about 90 %, which for records of a few hundred bytes is another 16 or more.
+ * Accounting: a record's overhead. bbolt has a 16-byte leaf element and fills pages to about 90 %,
+ * which adds 16 or more for records of a few hundred bytes.
  */
 export const RECORD_OVERHEAD_BYTES = 32;
 
@@ -60,7 +60,7 @@ export const SLICE_ROWS = 256;
  */
 export const SLICE_BYTES: number = 256 * 1024;
 
-/** A long job gives the event loop back after this much time of its own. */
+/** A long job yields to the event loop after running this long. */
 export const SLICE_MS = 2;
 
 /**
@@ -73,49 +73,46 @@ export const VIEW_ROWS = 512;
 export const VIEW_BYTES: number = 512 * 1024;
 
 /**
- * Longest key of a small bucket, bucket byte included. etcd's longest are user and role names,
- * which requests limit to 1.5 MiB; longer keys take a buffer of their own, this is only the reused
- * one.
+ * Size of the reused buffer for small-bucket keys, including the bucket byte. Longer keys, such as
+ * user and role names of up to 1.5 MiB, get their own buffer.
  */
 export const META_KEY_SCRATCH_BYTES = 512;
 
-/** How often a bulk writer looks whether RocksDB has caught up. */
+/** How often a bulk writer checks whether RocksDB has caught up. */
 export const FLUSH_POLL_MS = 5;
 
 /**
- * Longest the event loop waits for the snapshot thread to fix its view, 0.1 ms as a rule. After so
- * many tries the snapshot is written on the event loop, in slices.
+ * The longest the event loop waits for the snapshot thread to open its view (usually 0.1 ms). After
+ * VIEW_GATE_TRIES attempts the snapshot is written on the event loop, in slices.
  */
 export const VIEW_GATE_MS = 4;
 export const VIEW_GATE_TRIES = 20;
 
 /**
- * Added to the "nice" of a thread that does bulk work: about a third of the event loop's
- * share of a processor that both want.
+ * Added to a bulk thread's nice value, giving it about a third of the event loop's CPU share under
+ * contention.
  */
 export const THREAD_PRIORITY = 5;
 
-/**
- * The file of a generation that holds what the next start need not compute; index-checkpoint.ts.
- */
+/** A generation's index checkpoint; see index-checkpoint.ts. */
 export const IMAGE_FILE = 'index.image';
 
 /**
- * No image is begun where less is free: one of ten million keys may take half of it, and a log
- * without room is fatal.
+ * Free space required to start a checkpoint. Ten million keys may use half of it, and a full disk
+ * is fatal for the log.
  */
 export const IMAGE_FREE_BYTES_MIN: number = 512 * 1024 * 1024;
 
 /**
- * Longest that an image waits for staged writes to be committed, and how often it looks: a member
- * commits ten times a second, sooner when somebody waits for it.
+ * How long a checkpoint waits for staged writes to commit, and its polling interval. A member
+ * commits ten times a second, or sooner on demand.
  */
 export const IMAGE_COMMIT_WAIT_MS = 1000;
 export const COMMIT_POLL_MS = 1;
 
 /**
- * A table being written is synced whenever this much was added: a log's sync on the same disk then
- * waits for about so much, 1 ms on a fast disk. The same holds for RocksDB's log.
+ * Growing tables and RocksDB's log are fsynced after this many bytes. That bounds the delay of a
+ * WAL fsync on the same disk: 1 ms on a fast one.
  */
 export const WRITEBACK_PIECE_BYTES: number = 512 * 1024;
 
@@ -129,29 +126,28 @@ export const GROWING_TABLES_MAX = 4;
 export const RELEASE_PIECE_BYTES: number = 4 * 1024 * 1024;
 export const RELEASE_PAUSE_MS = 1;
 
-/** Deleted files that wait for their turn. More would keep too much of the disk. */
+/** Deleted files queued for release. More would hold too much disk space. */
 export const WAITING_FILES_MAX = 8;
 
-/** Files that are kept open for that: those worth it, of a store of up to 8 GiB. */
+/** Only large files are held open for gradual release; the count covers a store of 8 GiB. */
 export const HELD_FILE_BYTES_MIN: number = 2 * RELEASE_PIECE_BYTES;
 export const HELD_FILES_MAX = 128;
 
-/** New and deleted files are looked for after so much time, or so many bytes of writes. */
+/** Scan for new and deleted files after this much time or this many written bytes. */
 export const RELEASE_LOOK_MS = 1000;
 export const RELEASE_LOOK_BYTES: number = 16 * 1024 * 1024;
 
-/** How often it is looked whether a table has grown. */
+/** Interval between checks of a growing table's size. */
 export const WRITEBACK_POLL_MS = 3;
 
 /**
- * What is read at a time of RocksDB's logs and manifest when a start checks them: whole blocks of
- * 32 KiB.
+ * Read size for validating RocksDB's logs and manifest at startup; a multiple of the 32 KiB block.
  */
 export const BOOK_READ_BYTES: number = 1024 * 1024;
 
 /**
- * So many of the last records of a log are searched for the last commit: behind it are at most the
- * ballast, and the first parts of a transaction that a crash ended.
+ * Trailing log records searched for the last commit. Only ballast and the first parts of an
+ * interrupted transaction can follow it.
  */
 export const TAIL_RECORDS = 8;
 
@@ -162,8 +158,8 @@ export const TAIL_RECORDS = 8;
 export const MANIFEST_EDIT_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * Folders of things put aside that a store keeps. Each may be as large as the database; whoever has
- * not looked after three odd starts will not look.
+ * Set-aside folders to retain. Each may be as large as the database, and older ones are unlikely to
+ * be inspected.
  */
 export const ASIDE_COUNT_MAX = 3;
 
@@ -182,10 +178,10 @@ export const FREED_BLOCKS_MIN = 16;
 /** Work on less data is over before a thread has started, which takes 40 ms and 10 MB. */
 export const THREAD_WORK_BYTES_MIN: number = 8 * 1024 * 1024;
 
-/** Chunks on their way between the event loop and a thread, so that neither waits for the other. */
+/** Chunks in flight between the event loop and a thread, so that neither waits for the other. */
 export const CHUNKS_IN_FLIGHT = 4;
 
-/** A batch of a sweep. The event loop writes what is left of it in a millisecond at most. */
+/** The size of a sweep batch. The event loop writes its surviving records within a millisecond. */
 export const SWEEP_BLOCKS = 512;
 export const SWEEP_BYTES: number = 512 * 1024;
 
@@ -208,7 +204,10 @@ export const COLD_BLOCK_MS = 0.05;
 export const READ_AHEAD_BYTES: number = 4 * 1024 * 1024;
 export const READ_AHEAD_BLOCKS_MAX = 1024;
 
-/** So much is preloaded after one slow read, since the reads that it speeds up tell nothing. */
+/**
+ * Bytes preloaded after one slow read, since preloaded reads do not reveal whether the cache is
+ * cold.
+ */
 export const COLD_RUN_BYTES: number = 64 * 1024 * 1024;
 
 /** Preloads at once: they share libuv's threads, four or more, with the syncs of the log. */

@@ -56,7 +56,7 @@ declare module '@nxtedition/rocksdb/binding.js' {
   }
 
   export interface Rows {
-    /** Keys at even places, values at odd places. */
+    /** Keys at even positions, values at odd positions. */
     readonly rows: Buffer[];
     readonly finished: boolean;
   }

@@ -1,9 +1,9 @@
-// Owns the Backend port over RocksDB: staged writes that reads see, one native batch per commit,
-// sizes and durability. ADR 3 says why commits are not synced: the raft log is,
-// and the consistent index in each batch says from where to replay it.
+// Implements Backend on RocksDB: readable staged writes, one native batch per commit, sizes and
+// durability. Commits are not fsynced (ADR 3) because the Raft log is, and each batch's consistent
+// index marks where replay starts.
 //
-// Replacing the whole database is replacer.ts's work; while it defragments there is a `successor`,
-// which is told of every write.
+// replacer.ts replaces the whole database. During a defragmentation every write is also passed to a
+// `successor`.
 
 import { assert, broken } from '../../../lib/base/assert.ts';
 import type {
@@ -46,18 +46,15 @@ import { RevisionReader } from './records/revision-reader.ts';
 import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
 
-/**
- * An image of the index on its way to the disk; one call at a time. Everything throws what the disk
- * throws.
- */
+/** An index checkpoint being written, one call at a time. All methods propagate I/O errors. */
 export interface PendingImage {
   readonly sizeBytes: number;
   /** The bytes must not change before the promise resolves. */
   write(piece: Uint8Array): Promise<void>;
   /**
-   * Makes everything committed so far durable, then this the image for the next start. False, and
-   * nothing is kept, when it is of a generation that has been replaced, or writes stay staged.
-   * Throws StoreFatalError when the store cannot be synced.
+   * Syncs the store, then makes this the checkpoint for the next startup. Discards it and returns
+   * false if its generation was replaced or writes remain staged. Throws StoreFatalError if the
+   * store cannot be synced.
    */
   publish(): Promise<boolean>;
   abandon(): Promise<void>;
@@ -67,11 +64,11 @@ export interface RocksBackendOptions {
   /** The directory of generations: `<data-dir>/member/rocks`. */
   readonly directory: string;
   readonly logger: Logger;
-  /** Writes that may be collected in memory before a flush; fewer are on a small disk. */
+  /** Bytes buffered in memory before a flush; lowered on a small disk. */
   readonly flushBytes?: number | undefined;
-  /** Asked before anything is changed. */
+  /** Runs before anything is modified. */
   readonly check?: StoreCheck;
-  /** Given the image of the index, if one is kept, while RocksDB opens in a thread. */
+  /** Receives the index checkpoint, if any, while RocksDB opens in a thread. */
   readonly onImage?: (image: KeptImage) => void;
 }
 
@@ -82,7 +79,7 @@ export class RocksBackend implements Backend {
   #successor: Successor | undefined;
   readonly #staged: StagedRevisions;
   readonly #reader: RevisionReader;
-  /** Whether the live generation has an image of the index. */
+  /** Whether the live generation has an index checkpoint. */
   #hasImage: boolean;
   readonly #logger: Logger;
   readonly #sweepsInThread: boolean;
@@ -94,7 +91,7 @@ export class RocksBackend implements Backend {
   #isStaged: boolean;
   /** True when a transaction was written in part. */
   #isUnfinished: boolean;
-  /** How many wait for a moment without staged writes. */
+  /** The number of callers waiting for a commit. */
   #awaiting: number;
   readonly replacer: Replacer;
   #closing: Promise<void> | undefined;
@@ -156,8 +153,7 @@ export class RocksBackend implements Backend {
   }
 
   /**
-   * Removes what a crash left beside the store. For who has seen that this store is the one the
-   * raft log is of.
+   * Deletes crash leftovers. The caller must have verified that this store matches the Raft log.
    */
   removeLeftovers(): Promise<void> {
     return this.#generations.removeLeftovers();
@@ -265,8 +261,8 @@ export class RocksBackend implements Backend {
   }
 
   /**
-   * Throws StoreFatalError when the disk refuses: memory is ahead of the disk then, and the process
-   * must end.
+   * Throws StoreFatalError on a write failure. Memory is then ahead of the disk, and the process
+   * must exit.
    */
   commit(): void {
     if (!this.#isStaged) return;
@@ -322,10 +318,7 @@ export class RocksBackend implements Backend {
     return this.#awaiting > 0;
   }
 
-  /**
-   * Resolves in a moment without staged writes, which lasts for this turn of the event loop, or
-   * soon after an abort.
-   */
+  /** Resolves in a turn in which no writes are staged, or soon after an abort. */
   async whenCommitted(signal?: AbortSignal): Promise<void> {
     this.#awaiting++;
     try {
@@ -356,19 +349,16 @@ export class RocksBackend implements Backend {
     return this.blockDirectory === undefined;
   }
 
-  /**
-   * Everything as it is now, to be read while writes go on. There must be no staged writes. Must be
-   * closed.
-   */
+  /** Opens a point-in-time view, which must be closed. There must be no staged writes. */
   openView(): BackendView {
     assert(!this.#isStaged, 'a view cannot hold staged writes');
     return new BackendView(this.#live, this.firstRevision());
   }
 
   /**
-   * Gives back the space of deleted records: afterwards `sizeBytes` is what is in use. Writes and
-   * reads go on. A call during a defragmentation joins it. Failing leaves everything as it was
-   * (GenerationBuildError).
+   * Reclaims the space of deleted records, so `sizeBytes` drops to the size in use. Reads and
+   * writes continue, and concurrent calls share one run. A GenerationBuildError leaves the store
+   * unchanged.
    */
   async defragment(): Promise<void> {
     // Otherwise defragmentations that follow each other would starve a compaction.
@@ -379,21 +369,20 @@ export class RocksBackend implements Backend {
     return this.replacer.defragment();
   }
 
-  /** Whether the next start will find an image. */
+  /** Whether the next startup will find an index checkpoint. */
   get hasImage(): boolean {
     return this.#hasImage;
   }
 
-  /** Removes an image that is no good, and what a crash left of one being written. */
+  /** Deletes an unusable checkpoint and any partial one left by a crash. */
   dropImage(): void {
     this.#hasImage = false;
     removeImage(this.#live.path);
   }
 
   /**
-   * Starts an image for the next start; the one before stays until the new one is published.
-   * Undefined while the database is being replaced, and on a disk that is nearly full. One at a
-   * time. Throws what the disk throws.
+   * Starts an index checkpoint, one at a time. The previous one remains until this is published.
+   * Returns undefined during a replacement or on a nearly full disk. Propagates I/O errors.
    */
   async beginImage(): Promise<PendingImage | undefined> {
     const generation = this.#live;
@@ -410,15 +399,15 @@ export class RocksBackend implements Backend {
     };
   }
 
-  /** Syncs and closes. Work under way is given up; staged writes are lost. */
+  /** Syncs and closes. Work in progress is aborted and staged writes are lost. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
   /**
-   * What the image knows must not be lost before the image is: hence the sync between its end and
-   * its name.
+   * Syncs the store before the rename, so a checkpoint never refers to records that a crash could
+   * lose.
    */
   async #publishImage(file: ImageFile, generation: Generation): Promise<boolean> {
     await this.#awaitCommit();
@@ -435,8 +424,7 @@ export class RocksBackend implements Backend {
   }
 
   /**
-   * Waits for a moment without staged writes, but not for ever: a store that is about to be closed
-   * may have some.
+   * Waits for a commit, with a timeout because a closing store may never commit its staged writes.
    */
   async #awaitCommit(): Promise<void> {
     this.#awaiting++;

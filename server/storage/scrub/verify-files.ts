@@ -1,5 +1,5 @@
-// Verifies the files that only a start reads: segments of the raft log, and RocksDB's logs,
-// manifest and pointers. Each check returns what is wrong, or undefined.
+// Verifies the files that are read only at startup: WAL segments, and RocksDB's logs, manifest and
+// pointers. Each check returns the problem, or undefined.
 
 import { existsSync } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { RecordReader, type RecordReaderOptions } from '../wal/record-reader.ts'
 import { WalError } from '../wal/wal-error.ts';
 import { SCRUB_AHEAD_BYTES, SCRUB_SLICE_BYTES } from './limits.ts';
 
-/** Yields how far it has read, and returns what is wrong. */
+/** Yields the offset reached, and returns the problem, if any. */
 type FileSteps = Generator<number, string | undefined>;
 
 /** Runs the steps in slices. The thread pool reads ahead, so they find the page cache filled. */

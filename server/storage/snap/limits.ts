@@ -1,4 +1,4 @@
-// Owns the numbers of the snapshot directory.
+// Limits of the snapshot directory.
 
 /** `.snap` files kept; etcd: --max-snapshots, DefaultMaxSnapshots. */
 export const SNAP_FILE_COUNT_MAX: number = 5;

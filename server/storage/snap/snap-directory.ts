@@ -1,6 +1,6 @@
-// Owns the directory of raft snapshots: saving one, finding the newest that the log knows, setting
-// unreadable ones aside, deleting old ones. A snapshot counts only once the WAL has a record of it:
-// a file may be saved and the member stop before that.
+// Manages the Raft snapshot directory: saves snapshots, finds the newest usable one, sets
+// unreadable ones aside and purges old ones. A snapshot is valid only once the WAL records it,
+// because the member may stop right after saving the file.
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import type { Snapshot } from '../../raft/types.ts';
 import { type DiskDone, type DiskFile, type FileSystem, syncDirectory } from '../file-system.ts';
@@ -17,17 +17,17 @@ import {
   snapName,
 } from './snap-file.ts';
 
-/** What the log says about a snapshot. */
+/** A snapshot as recorded in the WAL. */
 export interface KnownSnapshot {
   readonly index: number;
   readonly term: number;
 }
 
-/** Told after each saved snapshot, in seconds. */
+/** Durations reported after each saved snapshot, in seconds. */
 export interface SnapMetrics {
   encodeSeconds(seconds: number): void;
   fsyncSeconds(seconds: number): void;
-  /** All of it: encoding, writing, syncing. */
+  /** The total of encoding, writing and syncing. */
   saveSeconds(seconds: number): void;
 }
 
@@ -141,8 +141,8 @@ export class SnapDirectory {
   }
 
   /**
-   * Deletes what an interrupted receive or defragmentation left, and renames what could not be read
-   * to `.broken`. Only at start, before anything is received.
+   * Deletes temporary files of an interrupted receive or defragmentation, and renames unreadable
+   * files to `.broken`. Call only at startup, before receiving anything.
    */
   removeLeftovers(): void {
     for (const path of this.#unreadable) this.#fileSystem.rename(path, `${path}.broken`);

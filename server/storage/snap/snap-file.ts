@@ -1,5 +1,5 @@
-// Owns one `.snap` file: its name and its bytes, snappb.Snapshot{crc, data} around a
-// raftpb.Snapshot. etcd: server/etcdserver/api/snap/snapshotter.go.
+// The name and encoding of a `.snap` file: a raftpb.Snapshot wrapped in snappb.Snapshot{crc, data}.
+// etcd: server/etcdserver/api/snap/snapshotter.go.
 
 import { hex16 } from '../../../lib/base/bytes.ts';
 import { crc32c } from '../../../lib/base/crc32c.ts';

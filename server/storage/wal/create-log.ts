@@ -1,5 +1,5 @@
-// Owns making a new log: its first segment appears complete under its name, or not at all. The
-// directory may be there already, with things of others in it: a mount point has `lost+found`.
+// Creates a log, whose first segment appears atomically. The directory may already exist and hold
+// other entries, such as a mount point's `lost+found`.
 import { type FileSystem, parentOf, syncDirectory } from '../file-system.ts';
 import { RecordEncoder, RecordType } from './record-encoder.ts';
 import { freeReserveNames } from './reserve-names.ts';
@@ -11,7 +11,7 @@ export interface NewLog {
   readonly fileSystem: FileSystem;
   readonly directory: string;
   readonly metadataBytes: Uint8Array;
-  /** What the first segment is extended to. */
+  /** The preallocated size of the first segment. */
   readonly sizeBytes: number;
 }
 

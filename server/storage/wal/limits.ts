@@ -1,4 +1,4 @@
-// Owns the numbers of the write-ahead log.
+// Limits of the write-ahead log.
 
 /**
  * Size a segment is preallocated to and cut at; etcd: server/storage/wal/wal.go SegmentSizeBytes.
@@ -60,15 +60,13 @@ export const SECTOR_BYTES: number = 512;
 export const SLOW_SYNC_MS: number = 1000;
 
 /**
- * A disk whose syncs typically take longer than this is waited for on the thread pool only: the
- * loop stands still meanwhile, and a longer sync makes the two thread switches of the pool (0.05 ms
- * on an idle machine) not worth avoiding. Three members that sync one disk of 0.13 ms at the same
- * time take 0.3 to 0.5 ms each.
+ * A disk with slower typical fsyncs is synced only on the thread pool. Blocking the loop for longer
+ * is not worth saving two thread switches (0.05 ms on an idle machine). Three members sharing a
+ * 0.13 ms disk take 0.3 to 0.5 ms each.
  */
 export const LOOP_SYNC_MS_MAX: number = 0.6;
 
 /**
- * On a slower disk, one in so many lone syncs runs on the loop all the same, to see whether the
- * disk still is slow.
+ * On a slower disk, one in this many lone fsyncs still runs on the loop, to measure the disk again.
  */
 export const LOOP_SYNC_PROBE_EVERY: number = 256;

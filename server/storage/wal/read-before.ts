@@ -1,5 +1,4 @@
-// Owns reading the entries that a snapshot has made needless for raft, as far as the log still has
-// them. Changes nothing on disk.
+// Reads the entries before a snapshot, as far as the log still has them. Read-only.
 
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
@@ -14,10 +13,9 @@ import { WalError } from './wal-error.ts';
 import { decodeWalSnapshot } from './wal-messages.ts';
 
 /**
- * Committed entries without a gap, the last of them that of a snapshot's `index`; none if that
- * snapshot came from a leader. They are from the snapshot's segment and the one before it. The
- * oldest are left out when their data come to twice `keptBytes`, never so many that less than
- * `keptBytes` remain. Throws WalError when these segments are damaged.
+ * Returns consecutive committed entries ending at a snapshot's `index`, or none if it came from a
+ * leader. Reads the snapshot's segment and the previous one. At twice `keptBytes` the oldest are
+ * dropped, leaving at least `keptBytes`. Throws WalError on corruption.
  */
 export function readBefore(
   fileSystem: FileSystem,
@@ -44,7 +42,7 @@ export function readBefore(
   throw new WalError('snapshotNotFound', `index ${index}, in ${directory}`);
 }
 
-/** The last entries up to an index that follow each other, as the log stands record by record. */
+/** The latest run of consecutive entries up to an index, updated record by record. */
 class EntryRun {
   readonly entries: Entry[] = [];
   readonly #lastIndex: number;
@@ -56,7 +54,7 @@ class EntryRun {
     this.#keptBytes = keptBytes;
   }
 
-  /** Takes the records of a segment; true when it ended at the snapshot of the last index. */
+  /** Reads a segment's records. Returns true on reaching the target snapshot. */
   readToSnapshot(reader: RecordReader): boolean {
     while (reader.next() === 'record') {
       const { type, bytes, dataStart, dataEnd } = reader;
@@ -73,16 +71,16 @@ class EntryRun {
 
   #takeEntry({ type, term, index, data }: Entry): void {
     if (index > this.#lastIndex) return;
-    // An entry takes the place of everything from its index on; after a gap nothing is of use.
+    // An entry overwrites all entries from its index on. A gap discards the run.
     const position = this.#positionOf(index);
     this.#keepFirst(position > this.entries.length ? 0 : position);
-    // The reader's block is used again.
+    // Copy the data, because the reader reuses its buffer.
     this.entries.push({ type, term, index, data: copyToSlab(data) });
     this.#sizeBytes += data.length;
     if (this.#sizeBytes >= 2 * this.#keptBytes) this.#dropOldest();
   }
 
-  /** A leader's snapshot that the entries do not lead to: they may never have been committed. */
+  /** Entries that do not match a leader's snapshot may never have been committed. */
   #takeSnapshot({ index, term }: LogStart): void {
     const position = this.#positionOf(index);
     if (position >= 0 && this.entries[position]?.term !== term) this.#keepFirst(0);

@@ -1,6 +1,5 @@
-// Owns reading a whole log: from the segment a snapshot lies in to the end, with the rules by which
-// later records override earlier ones. Changes nothing on disk. etcd: server/storage/wal/wal.go
-// ReadAll.
+// Reads the log from a snapshot's segment to the end, letting later records override earlier ones.
+// Read-only. etcd: server/storage/wal/wal.go ReadAll.
 
 import { equalBytes } from '../../../lib/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
@@ -20,16 +19,16 @@ import {
   type WalSnapshot,
 } from './wal-messages.ts';
 
-/** Where to read from; the record {0, 0} stands at the beginning of every log. */
+/** The snapshot to read from. Every log starts with the record {0, 0}. */
 export interface LogStart {
   readonly index: number;
   readonly term: number;
 }
 
-/** What a log says from some snapshot on. */
+/** The log's contents from a snapshot on. */
 export interface LogContents {
   readonly metadata: WalMetadata;
-  /** The record's own bytes: the ones to repeat in later segments. */
+  /** The raw metadata, to be repeated in later segments. */
   readonly metadataBytes: Uint8Array;
   /** The last one saved; all zero in a new log. */
   readonly hardState: HardState;
@@ -38,9 +37,9 @@ export interface LogContents {
    * same index.
    */
   readonly entries: Entry[];
-  /** The one recorded with the snapshot, if it was. */
+  /** The configuration recorded with the snapshot, if any. */
   readonly confState: ConfState | undefined;
-  /** Highest index the log speaks of: an entry's or a snapshot's. */
+  /** The highest entry or snapshot index in the log. */
   readonly lastIndex: number;
   /** Where the log ends. */
   readonly end: LogEnd;
@@ -97,7 +96,7 @@ export function readLog(
 
 /** Whether a log that was read still ends there: another process may have written to it since. */
 export function isLogEnd(fileSystem: FileSystem, directory: string, end: LogEnd): boolean {
-  // What follows a torn write cannot be told from a record.
+  // After a torn write, leftover bytes are indistinguishable from a new record.
   if (end.torn) return false;
   const last = listSegments(fileSystem, directory, SILENT_LOGGER).at(-1);
   if (last?.name !== end.segment.name) return false;
@@ -142,14 +141,14 @@ class LogReplay {
   #confState: ConfState | undefined;
   #found = false;
   #lastIndex = 0;
-  /** Term of the entry at the start, as the log stands; undefined when it has none. */
+  /** The term of the entry currently at the start index, if any. */
   #termAtStart: number | undefined;
 
   constructor(start: LogStart) {
     this.#start = start;
   }
 
-  /** Takes every record of one segment. */
+  /** Replays all records of one segment. */
   replay(reader: RecordReader, path: string): 'end' | 'torn' {
     for (;;) {
       const outcome = reader.next();
@@ -204,7 +203,7 @@ class LogReplay {
   #takeEntry(entry: Entry, path: string): void {
     this.#lastIndex = entry.index;
     if (entry.index <= this.#start.index) {
-      // An entry takes the place of everything that was after it, also of what is beyond the start.
+      // An entry overwrites all later entries, including those after the start index.
       this.#termAtStart = entry.index === this.#start.index ? entry.term : undefined;
       if (this.#entries.length > 0) this.#entries.length = 0;
       return;
@@ -218,7 +217,7 @@ class LogReplay {
     }
     if (position < this.#entries.length) this.#entries.length = position;
     const { type, term, index, data } = entry;
-    // The reader's block is used again.
+    // Copy the data, because the reader reuses its buffer.
     this.#entries.push({ type, term, index, data: copyToSlab(data) });
   }
 
@@ -241,7 +240,7 @@ class LogReplay {
     this.#found = true;
     this.#confState = snapshot.confState;
     if (this.#termAtStart === snapshot.term) return;
-    // It came from a leader, and the log was another one up to there: nothing of it was kept.
+    // The snapshot came from a leader and conflicts with the log, so all entries were discarded.
     this.#termAtStart = snapshot.term;
     this.#entries.length = 0;
     this.#lastIndex = snapshot.index;
@@ -249,9 +248,9 @@ class LogReplay {
 }
 
 /**
- * Snapshot records a member may start from: those not beyond the last saved commit index, ascending
- * as written. Segments are looked at from the newest back until `countMax` are found. In all but
- * the last one only frames are checked here, `readLog` checks everything it uses.
+ * The snapshot records at or below the last saved commit index, in log order. Scans segments newest
+ * first until `countMax` are found. Except in the last segment only framing is checked; `readLog`
+ * verifies everything it uses.
  */
 export function validSnapshots(
   fileSystem: FileSystem,
@@ -288,8 +287,8 @@ function readMarks(
   let commit: number | undefined;
   const file = fileSystem.open(path, 'read');
   try {
-    // The last segment may end in a torn write; only its CRC tells that from records, and nothing
-    // behind it counts.
+    // The last segment may end in a torn write, which only the CRC reveals. Anything after it is
+    // ignored.
     const reader = new RecordReader(file, { crc: 0, isLast, checked: isLast });
     while (reader.next() === 'record') {
       if (reader.type === RecordType.state) {

@@ -1,6 +1,5 @@
-// Owns the bytes of WAL records on their way out: frame, walpb.Record, padding and the running CRC,
-// one pass into one reused buffer. Records start at multiples of 8 and are never split here; the
-// caller writes `bytes[0, length)`.
+// Encodes WAL records (frame, walpb.Record, padding and running CRC) in one pass into a reused
+// buffer. Records are 8-byte aligned and never split; the caller writes `bytes[0, length)`.
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { sizeId, sizeUint64, writeId, writeUint64 } from '../../../lib/proto/writer.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
@@ -28,7 +27,7 @@ export class RecordEncoder {
     this.crc = crc;
   }
 
-  /** Forgets what was encoded; the CRC goes on. */
+  /** Empties the buffer but keeps the running CRC. */
   clear(): void {
     this.length = 0;
     if (this.bytes.length > ENCODE_BUFFER_KEEP_BYTES)
@@ -59,8 +58,8 @@ export class RecordEncoder {
   }
 
   addHardState(state: HardState): void {
-    // The vote rarely changes while the commit index does with every batch: its bigint is taken
-    // apart once.
+    // Cache the encoded vote, a bigint that rarely changes, since the hard state is written with
+    // every batch.
     if (state.vote !== this.#vote) {
       this.#vote = state.vote;
       this.#voteVarint = new Uint8Array(sizeId(state.vote));
@@ -101,7 +100,7 @@ export class RecordEncoder {
     this.#frame(frame, at);
   }
 
-  /** Makes room for a record with `size` bytes of data; returns where the data goes. */
+  /** Reserves space for a record with `size` bytes of data and returns the data's offset. */
   #begin(size: number): number {
     const head = HEAD_BYTES + sizeUint64(size);
     this.#ensure(head + size + 8);
@@ -109,9 +108,8 @@ export class RecordEncoder {
   }
 
   /**
-   * Writes what stands around the data. The CRC is known only after the data is in place but its
-   * varint stands before it; nearly always it takes 5 bytes, and that is where the data was put.
-   * Else the data moves back.
+   * Writes the header and padding. The CRC precedes the data but depends on it, so 5 bytes were
+   * reserved for its varint. In the rare case that it is shorter, the data is shifted.
    */
   #end(type: number, start: number, size: number): void {
     const bytes = this.bytes;

@@ -1,5 +1,5 @@
-// Owns taking one segment apart into records: frames, padding, the running CRC, and telling a write
-// that was torn by a crash from bytes that went bad. etcd: server/storage/wal/decoder.go.
+// Decodes a segment into records, checks the running CRC, and distinguishes torn writes from
+// corruption. etcd: server/storage/wal/decoder.go.
 import { crc32c } from '../../../lib/base/crc32c.ts';
 import { DecodeError, Reader } from '../../../lib/proto/reader.ts';
 import type { DiskFile } from '../file-system.ts';
@@ -7,16 +7,14 @@ import { READ_BLOCK_BYTES, RECORD_BYTES_MAX, SECTOR_BYTES } from './limits.ts';
 import { RecordType } from './record-encoder.ts';
 import { WalError } from './wal-error.ts';
 
-// walpb.Record, read by hand so that the data stays where it is: gen/wal.ts would make a view of
-// every record's.
+// walpb.Record is parsed by hand because gen/wal.ts would allocate a view for each record's data.
 const TYPE_TAG = 8;
 const CRC_TAG = 16;
 const DATA_TAG = 26;
 
-/** 'end': clean end of the segment. 'torn': what follows `offset` was not written completely. */
+/** 'end' is a clean end of the segment. 'torn' means an incomplete write after `offset`. */
 export type ReadOutcome = 'record' | 'end' | 'torn';
 
-/** Where the bytes are. */
 export type RecordSource = Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>;
 
 export interface RecordReaderOptions {
@@ -26,7 +24,7 @@ export interface RecordReaderOptions {
    * Only the last segment may end in a torn write: all others were synced before the next was made.
    */
   readonly isLast: boolean;
-  /** False only looks at frames: for a scan that a checked read follows. */
+  /** False skips CRC checks, for a scan that is followed by a checked read. */
   readonly checked: boolean;
 }
 
@@ -96,7 +94,7 @@ export class RecordReader {
     }
     if (!this.#checked) return undefined;
     if (this.type === RecordType.crc) {
-      // A running CRC of 0 means that reading begins here: the segment says what came before it.
+      // A running CRC of 0 means that reading starts here, so adopt the segment's value.
       if (this.crc !== 0 && this.crc !== this.#recordCrc) return 'crcMismatch';
       this.crc = this.#recordCrc;
       return undefined;

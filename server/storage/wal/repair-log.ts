@@ -1,14 +1,11 @@
-// Owns cutting off a write that a crash tore: the only damage a log is repaired from, because
-// nothing after its last good record was ever acknowledged.
+// Truncates a torn write. No other damage is repaired; this is safe because nothing after the last
+// valid record was acknowledged.
 import type { Logger } from '../../../lib/base/logger.ts';
 import { type FileSystem, syncDirectory } from '../file-system.ts';
 import { READ_BLOCK_BYTES } from './limits.ts';
 import type { LogEnd } from './read-log.ts';
 
-/**
- * Keeps a copy of the last segment as it was found and cuts the original after its last good
- * record.
- */
+/** Backs up the last segment, then truncates it after its last valid record. */
 export function repairLog(
   fileSystem: FileSystem,
   directory: string,

@@ -1,12 +1,11 @@
-// Owns the space that the log holds in reserve, and the names of the files in which segments are
-// prepared. They are the log's own, and go with every start; where something else has such a name,
-// which only a directory can, it is passed over.
+// Manages the log's preallocated space and the temporary names of prepared segments. These files
+// are deleted at every startup. A name occupied by a directory is skipped.
 import type { FileSystem } from '../file-system.ts';
 import type { LogEnd } from './read-log.ts';
 
 const RESERVE_NAME = /^[0-9]+\.tmp$/;
 
-/** Two names that are free; what lies under names like them was prepared by an earlier process. */
+/** Returns two unused names. Existing files with such names were left by an earlier process. */
 export function freeReserveNames(fileSystem: FileSystem, directory: string): [string, string] {
   const free: string[] = [];
   for (let i = 0; free.length < 2; i++) {
@@ -15,13 +14,10 @@ export function freeReserveNames(fileSystem: FileSystem, directory: string): [st
   return [free[0] ?? '', free[1] ?? ''];
 }
 
-/**
- * Gives back all space that holds no record: prepared segments, and what lies ahead of the log's
- * end in its last one.
- */
+/** Frees preallocated space: prepared segments and the unused end of the last segment. */
 export function releaseReserve(fileSystem: FileSystem, directory: string, end: LogEnd): void {
   removeReserve(fileSystem, directory);
-  // What follows a torn write may still be looked into.
+  // Keep a torn write for inspection.
   if (end.torn) return;
   const file = fileSystem.open(`${directory}/${end.segment.name}`, 'write');
   try {
@@ -31,7 +27,7 @@ export function releaseReserve(fileSystem: FileSystem, directory: string, end: L
   }
 }
 
-/** Removes segments that were prepared and not begun. */
+/** Deletes prepared but unused segments. */
 export function removeReserve(fileSystem: FileSystem, directory: string): void {
   if (!fileSystem.exists(directory)) return;
   for (const name of fileSystem.list(directory)) {

@@ -1,5 +1,5 @@
-// Owns the names of segment files: `%016x-%016x.wal`, sequence number and index of the first entry
-// the segment may hold, and the choice of segments to read from.
+// Names segment files and selects those to read. `%016x-%016x.wal` holds the sequence number and
+// the first index that the segment may contain.
 
 import { hex16 } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';

@@ -1,5 +1,4 @@
-// Owns one segment file being written: where the log ends in it and how far it was filled with
-// zeros ahead.
+// A segment file being written, with its write offset and the extent of its zero fill.
 import type { DiskFile } from '../file-system.ts';
 
 /**
@@ -15,7 +14,7 @@ import type { DiskFile } from '../file-system.ts';
 export class Segment {
   readonly file: DiskFile;
   readonly sizeBytes: number;
-  /** Where the next record goes. */
+  /** The offset of the next record. */
   offset: number;
   /** Invariant: >= offset. */
   filledBytes: number;
@@ -25,7 +24,7 @@ export class Segment {
     this.sizeBytes = sizeBytes;
     this.offset = offset;
     this.filledBytes = offset;
-    // Cutting first drops whatever a torn write left behind the last record.
+    // Truncate first, to drop any remains of a torn write.
     if (file.sizeBytes() !== offset) file.truncate(offset);
     if (sizeBytes > offset) file.truncate(sizeBytes);
   }

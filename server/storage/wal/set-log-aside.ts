@@ -1,5 +1,4 @@
-// Owns making room for a new log where a damaged one is: its segments get names that no log has,
-// and stay for whoever wants to look into them.
+// Renames a corrupt log's segments so that a new log can be created. They are kept for inspection.
 import { type FileSystem, syncDirectory } from '../file-system.ts';
 import { NODE_FILE_SYSTEM } from '../node-file-system.ts';
 import { parseSegmentName } from './segment-name.ts';
@@ -10,9 +9,9 @@ export function setLogAside(directory: string, fileSystem: FileSystem = NODE_FIL
   const names = fileSystem.list(directory);
   const segments = names.filter((name) => parseSegmentName(name) !== undefined);
   const endings = [...numberedEndings(names.length + 1)];
-  // One that no earlier log has.
+  // Pick a suffix that no earlier log has used.
   const ending = endings.find((one) => !names.some((name) => name.endsWith(one)));
-  // The newest first: what a crash leaves has a gap or no end, and is no log either.
+  // Newest first, so that a crash leaves an incomplete log, which is also unusable.
   for (const name of segments.toReversed()) {
     fileSystem.rename(`${directory}/${name}`, `${directory}/${name}${ending}`);
   }

@@ -1,10 +1,9 @@
-// Owns the choice of where one sync runs: on the thread pool, or at once on the event loop. The
-// pool costs two thread switches, which on a disk that syncs in 0.1 ms is half of what a lone
-// client waits for, and on a busy machine each may wait for a time slice; the loop is free of them
-// but does nothing else meanwhile. So it is for disks known to be fast.
+// Chooses whether an fsync runs on the thread pool or blocks the event loop. The pool costs two
+// thread switches: half of a lone client's latency on a 0.1 ms disk, and possibly a scheduler time
+// slice each on a busy machine. Blocking avoids them but stops all other work, so it is used only
+// on fast disks.
 //
-// Only syncs on the loop are measured: one on the pool says as much about the scheduler as about
-// the disk.
+// Only fsyncs on the loop are measured, since pool timings include scheduling delays.
 import { LOOP_SYNC_MS_MAX, LOOP_SYNC_PROBE_EVERY } from './limits.ts';
 
 /** Weight of the newest sync: two slow ones in a row, or one in a few, end syncing on the loop. */
@@ -20,8 +19,8 @@ export class SyncPace {
   #refusedCount = 0;
 
   /**
-   * True when the next lone sync should run on the loop: the disk is fast, or it is time to look
-   * again whether it is.
+   * True if the next lone fsync should run on the loop, because the disk is fast or is due to be
+   * measured again.
    */
   shouldBlock(): boolean {
     if (this.#typicalMs <= LOOP_SYNC_MS_MAX) return true;

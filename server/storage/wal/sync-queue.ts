@@ -1,5 +1,5 @@
-// Owns group commit: who waits for which sync, in order. One sync is in flight at a time; everybody
-// who comes meanwhile is covered by the next. Knows nothing of files: `startSync` is given.
+// Implements group commit. One fsync is in flight at a time, and appends made meanwhile share the
+// next. Callbacks run in order. The caller does the I/O in `startSync`.
 //
 //   append A -> sync 1 starts                      A waits for sync 1
 //   append B, append C (while 1 is in flight)      B, C wait for sync 2
@@ -7,7 +7,7 @@
 //   sync 2 done -> B, C called
 import { assert } from '../../../lib/base/assert.ts';
 
-/** Called when what was appended with it is durable. */
+/** Called when the appended records are durable. */
 export type DurableDone = () => void;
 
 export class SyncQueue {
@@ -16,7 +16,7 @@ export class SyncQueue {
   #covered: DurableDone[] = [];
   /** Waiters of the next one. */
   #next: DurableDone[] = [];
-  /** How many at the head of #next only wait for their turn: no sync was asked for before them. */
+  /** The number of waiters at the head of #next that need only ordering, not an fsync. */
   #freeCount = 0;
   #isNeeded = false;
   #isInFlight = false;
@@ -27,7 +27,7 @@ export class SyncQueue {
     this.#startSync = startSync;
   }
 
-  /** True when nobody waits and no sync is in flight or asked for. */
+  /** True if there are no waiters and no fsync is in flight or requested. */
   get isIdle(): boolean {
     return !this.#isInFlight && !this.#isDelivering && !this.#isNeeded && this.#next.length === 0;
   }
@@ -40,7 +40,7 @@ export class SyncQueue {
     this.#maybeStart();
   }
 
-  /** Calls `done` after everybody who came before; at once when nobody waits. */
+  /** Calls `done` after all earlier waiters, or at once if there are none. */
   waitTurn(done: DurableDone | undefined): void {
     if (done === undefined || this.#isStopped) return;
     if (this.isIdle) {
@@ -69,7 +69,7 @@ export class SyncQueue {
     this.#maybeStart();
   }
 
-  /** Calls nobody any more: what is not durable by now never will be. */
+  /** Drops all waiters, whose writes will never become durable. */
   stop(): void {
     this.#isStopped = true;
     this.#covered.length = 0;

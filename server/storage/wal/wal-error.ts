@@ -1,5 +1,4 @@
-// Owns what can be wrong with a write-ahead log on disk. Texts are etcd's where it has one: people
-// search for them.
+// The WAL's errors. They use etcd's texts where possible, because users search for them.
 
 export const WAL_ERRORS = {
   fileNotFound: 'wal: file not found',

@@ -1,5 +1,5 @@
-// Owns the two messages that only the WAL holds: etcdserverpb.Metadata (whose log this is) and
-// walpb.Snapshot (from where the log can be replayed).
+// The two WAL-only messages: etcdserverpb.Metadata (the log's member and cluster) and
+// walpb.Snapshot (a starting point for replay).
 import {
   decodeMetadata as decodeMetadataMessage,
   encodeMetadata as encodeMetadataMessage,
@@ -7,7 +7,7 @@ import {
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/proto/gen/wal.ts';
 import type { ConfState } from '../../raft/types.ts';
 
-/** Whose log this is. */
+/** Identifies the log's member and cluster. */
 export interface WalMetadata {
   readonly nodeId: bigint;
   readonly clusterId: bigint;

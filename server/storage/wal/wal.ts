@@ -1,6 +1,5 @@
-// Owns the write-ahead log while it is written: appending records, group commit, cutting segments,
-// releasing and purging old ones. Reading is read-log.ts. The log is the only thing synced for
-// every write of the member.
+// Writes the WAL: appends, group commit, and cutting, releasing and purging segments. Reading is in
+// read-log.ts. Only the WAL is fsynced on every write.
 //
 // A failed write or sync ends the log: after a failed fsync the system may have dropped the data,
 // and a later one would report success for it. Nothing is acknowledged after that, `onFatal` is
@@ -37,7 +36,6 @@ import {
 } from './wal-messages.ts';
 import { type FillTarget, ZeroFiller } from './zero-filler.ts';
 
-/** What the log tells about its work. */
 export interface WalMetrics {
   /** One sync, cuts included. */
   fsyncSeconds(seconds: number): void;
@@ -47,7 +45,7 @@ export interface WalMetrics {
 }
 
 export interface WalOptions {
-  /** The log cannot go on: stop the process. Called once. */
+  /** Called once on a fatal error. The process must stop. */
   readonly onFatal: (error: Error) => void;
   readonly logger?: Logger;
   readonly fileSystem?: FileSystem;
@@ -83,7 +81,7 @@ interface WalPosition {
   readonly crc: number;
 }
 
-/** A segment that is full, until its successor has a name. */
+/** A full segment whose successor has not been renamed yet. */
 interface Cut {
   readonly full: Segment;
   readonly name: SegmentName;
@@ -104,13 +102,13 @@ export class Wal {
   readonly #filler: ZeroFiller | undefined;
   readonly #directoryFile: DiskFile;
   /**
-   * Segments that have their name, ascending; the last one is the current one except during a cut.
+   * Segments with their final names, ascending. The last is the current one, except during a cut.
    */
   readonly #segments: SegmentName[];
   #current: Segment;
-  /** The prepared next one, once work on it began. */
+  /** The preallocated next segment, if started. */
   #prepared: Segment | undefined = undefined;
-  /** Next segments are prepared in two files, in turn. */
+  /** Two temporary names, used alternately for the next segment. */
   readonly #reserveNames: readonly [string, string];
   #reserveCount = 0;
   #cut: Cut | undefined = undefined;
@@ -119,7 +117,7 @@ export class Wal {
   /** A commit index that waits to be written with the next record; see append. */
   #deferredState: HardState | undefined = undefined;
   #lastIndex: number;
-  /** A moving average over the last writes: zeros are worth it only under small ones. */
+  /** Moving average of the write size. Zero filling pays off only for small writes. */
   #typicalWriteBytes = 0;
   #syncStartMs = 0;
   #isPurging = false;
@@ -156,7 +154,7 @@ export class Wal {
     return listSegments(fileSystem, directory, SILENT_LOGGER).length > 0;
   }
 
-  /** Makes a new, empty log. It appears under its name complete or not at all. */
+  /** Atomically creates an empty log. */
   static create(directory: string, metadata: WalMetadata, options: WalOptions): Wal {
     const fileSystem = options.fileSystem ?? NODE_FILE_SYSTEM;
     const metadataBytes = encodeMetadata(metadata);
@@ -175,9 +173,9 @@ export class Wal {
   }
 
   /**
-   * Reads the log from `start` on and continues it. A write torn by a crash is cut off after a copy
-   * of the segment was put beside it; any other damage throws WalError. What was read before, from
-   * the same start on, is not read again unless the log has grown since.
+   * Reads the log from `start` and opens it for appending. A torn write is truncated after backing
+   * up the segment; other damage throws WalError. `before`, an earlier read from the same start, is
+   * reused unless the log has grown.
    */
   static open(
     directory: string,
@@ -214,15 +212,14 @@ export class Wal {
   }
 
   /**
-   * Writes `entries`, then `hardState`, and calls `done` in order: once they are durable, or, with
-   * `mustSync` false (only the commit index moved), as soon as nobody before it waits.
+   * Writes `entries`, then `hardState`. Callbacks run in order: once the records are durable or,
+   * without `mustSync` (only the commit index moved), after earlier waiters.
    *
-   * A commit index alone is not written at once but with what comes next: a crash of the machine
-   * may lose it anyway, so nobody counts on it, and with one client every put has one, which cost
-   * it a write before its answer.
+   * A bare commit index is deferred to the next write. It need not be durable, and would otherwise
+   * add a write to the latency of each put from a lone client.
    *
-   * `isLone` says that nothing else waits for this turn of the event loop: the sync may then run on
-   * it, and `done` be called before this returns.
+   * `isLone` means no other work is pending in this turn, so the fsync may block the event loop and
+   * call `done` before this returns.
    */
   append(
     entries: readonly Entry[],
@@ -269,8 +266,8 @@ export class Wal {
   }
 
   /**
-   * Entries up to `index` are not needed any more: `purge` may delete segments before the newest
-   * one whose name lies below it. Make everything applied from them durable elsewhere first.
+   * Releases entries up to `index`: `purge` may delete segments before the last one that starts
+   * below it. Their applied effects must already be durable.
    */
   releaseTo(index: number): void {
     const keep = this.#segments.findLast((segment) => segment.firstIndex < index);
@@ -285,8 +282,9 @@ export class Wal {
   }
 
   /**
-   * Renames a damaged segment and those before it to `.broken`. Returns false while it is still
-   * needed; the log then leaves it with the next append, so that a later snapshot releases it.
+   * Renames a corrupt segment and all earlier ones to `.broken`. Returns false while it is still
+   * needed. If it is the current segment, the next append cuts it so that a later snapshot can
+   * release it.
    */
   retire(name: string): boolean {
     const count = this.segmentNames.indexOf(name) + 1;
@@ -347,9 +345,8 @@ export class Wal {
   }
 
   /**
-   * Makes what was read durable. A killed process may leave records that only the page cache holds;
-   * raft takes whatever the log returns for persisted and says so to others, and then the machine
-   * may fail.
+   * Fsyncs the records just read. A killed process may have left them only in the page cache, but
+   * Raft will acknowledge them as persisted.
    */
   #settle(): void {
     if (this.#options.unsafeNoFsync === true) return;
@@ -387,7 +384,7 @@ export class Wal {
     this.#filler?.wake();
   }
 
-  /** Writes what was encoded. False when the log has failed. */
+  /** Writes the encoded records. Returns false on failure. */
   #write(): boolean {
     assert(this.#failure === undefined, 'write to a WAL that has failed');
     const encoder = this.#encoder;
@@ -411,9 +408,8 @@ export class Wal {
   }
 
   /**
-   * Goes on in a new file. It keeps its temporary name until the full segment and its own head are
-   * durable; only then may a reader find it, because it takes any segment but the last for
-   * complete.
+   * Switches to a new file. It keeps its temporary name until the full segment and its own header
+   * are durable, because readers assume that all but the last segment are complete.
    */
   #startCut(): boolean {
     assert(this.#cut === undefined, 'a WAL cut begins before the last one has ended');
@@ -433,7 +429,7 @@ export class Wal {
     return this.#write();
   }
 
-  /** The result of `action`, or undefined when it failed and with it the log. */
+  /** Runs `action`. If it throws, fails the log and returns undefined. */
   #attempt<T>(action: () => T): T | undefined {
     try {
       return action();
@@ -461,7 +457,7 @@ export class Wal {
     else this.#sync(cut.full.file, () => this.#syncCut(cut));
   }
 
-  /** The sync of somebody who waits alone; see SyncPace. */
+  /** A blocking fsync for a lone writer; see SyncPace. */
   #syncOnLoop(done: DurableDone | undefined): void {
     this.#assertSyncable();
     assert(this.#cut === undefined, 'acknowledging records in a WAL segment without a name');
@@ -554,8 +550,8 @@ export class Wal {
     const lead = Math.min(FILL_LEAD_BYTES, sizeBytes);
     const untilBytes = Math.min(current.offset + lead, sizeBytes);
     const missingBytes = untilBytes - current.filledBytes;
-    // The rest of a segment is worth it however short: filling goes on with the next one only
-    // behind it.
+    // Fill the end of a segment however short it is, because the next segment is filled only
+    // afterwards.
     if (missingBytes > 0 && (missingBytes >= leastBytes || untilBytes === sizeBytes)) {
       return { segment: current, untilBytes };
     }

@@ -1,6 +1,5 @@
-// Owns filling segments with zeros ahead of the log, in the background. Node has no fallocate, and
-// a file that merely is long still makes every sync wait for the file system's journal (see
-// segment.ts).
+// Fills segments with zeros ahead of the log, in the background. Node has no fallocate, and in a
+// sparse file every fsync waits for the file system's journal (see segment.ts).
 //
 // The zeros are written by small synchronous writes between turns of the event loop, not on the
 // thread pool: a write in flight on another thread could land on records appended meanwhile.
@@ -17,14 +16,14 @@ export interface FillTarget {
 }
 
 export interface ZeroFillerOptions {
-  /** What to fill next; undefined when less than `leastBytes` are missing. */
+  /** The next range to fill; undefined if less than `leastBytes` is unfilled. */
   readonly target: (leastBytes: number) => FillTarget | undefined;
   /** Runs a task in a later turn of the event loop. */
   readonly defer: (task: () => void) => void;
   readonly logger: Logger;
   /**
-   * A failed sync of zeros: the system reports a lost write once per open file, so it counts as the
-   * log's.
+   * The system reports a lost write only once per open file, so a failed fsync of zeros must fail
+   * the log.
    */
   readonly onSyncError: (error: Error) => void;
 }
@@ -54,7 +53,7 @@ export class ZeroFiller {
     this.#stopped = true;
   }
 
-  /** Making the next segment's file may fail like writing to it. */
+  /** Creating the next segment's file can also fail. */
   #nextTarget(leastBytes: number): FillTarget | undefined {
     if (this.#stopped) return undefined;
     try {
@@ -66,8 +65,8 @@ export class ZeroFiller {
   }
 
   /**
-   * A full disk is for the append that needs the space to report; without zeros the log is only
-   * slower.
+   * Not fatal: without zeros the log is only slower. The append that needs the space will report a
+   * full disk.
    */
   #giveUp(error: unknown): void {
     this.#stopped = true;

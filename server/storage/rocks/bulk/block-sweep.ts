@@ -22,7 +22,7 @@ import { StoreThread } from './store-thread.ts';
 export interface SweepHost {
   /** True when the layout is the live one and nothing is staged. */
   canWrite(): boolean;
-  /** Commits the changes of the layout, which have removed so much. */
+  /** Commits the layout's changes, which removed the given records and bytes. */
   commit(recordCount: number, payloadBytes: number): void;
   onFailure(error: unknown): void;
 }

@@ -1,4 +1,4 @@
-// Copies the live records into a successor while writes go on:
+// Copies the live records into a successor while writes continue:
 //
 // 1. A thread copies the revisions. They are only appended, so it can catch up.
 // 2. The event loop copies the last few, and repeats the deletions made since the start.
@@ -19,7 +19,7 @@ export interface CopyJob {
   readonly live: Generation;
   readonly state: StoredState;
   readonly successor: Successor;
-  /** Resolves in a moment without staged writes. Rejects when the copy must not go on. */
+  /** Resolves when no writes are staged. Rejects if the copy must stop. */
   whenCommitted(): Promise<void>;
 }
 
@@ -38,7 +38,7 @@ export async function copyLiveRecords(job: CopyJob): Promise<Layout> {
 }
 
 async function catchUp(job: CopyJob, layout: Layout, pacer: Pacer): Promise<void> {
-  // Slices grow, so that no rate of writes stays ahead.
+  // Slices grow so that the copy eventually outpaces any write rate.
   for (let batches = 1, isDone = false; !isDone; batches++) {
     await pacer.pauseFor(job.successor.generation);
     await job.whenCommitted();

@@ -110,7 +110,7 @@ export class GenerationFiller {
     this.#signal.throwIfAborted();
   }
 
-  /** Copies the revisions of a live generation, and then those written meanwhile, until few are. */
+  /** Copies a live generation's revisions, then those written meanwhile, until few remain. */
   async copyRevisions(source: Generation, first: Revision): Promise<void> {
     const checkRoom = roomCheck(this.#generation.path);
     for (let round = 0, slices = 0; round < COPY_ROUNDS_MAX && slices !== 1; round++) {
@@ -153,8 +153,8 @@ function bucketsOf(reader: BboltReader, names: readonly Uint8Array[]): BucketSou
 }
 
 /**
- * A check that throws before the copy fills the disk, on which the member goes on writing its log.
- * On a disk that is nearly full already, the copy may take half of the rest.
+ * Returns a check that throws before the copy fills the disk, which the WAL still needs. On a
+ * nearly full disk the copy may use half of the free space.
  */
 function roomCheck(directory: string): () => void {
   const freeBytes = (): number => diskSpaceSync(directory).freeBytes;

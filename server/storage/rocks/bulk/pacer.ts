@@ -1,5 +1,4 @@
-// Owns giving the event loop back during a long job: the job works in slices and calls `pause`
-// between them.
+// Yields to the event loop during a long job, which calls `pause` between steps.
 
 import { nextTurn, sleep } from '../../../../lib/process/real-timers.ts';
 import type { Generation } from '../generations/generation.ts';
@@ -12,10 +11,7 @@ export class Pacer {
     this.#startedAt = performance.now();
   }
 
-  /**
-   * Returns at once while the slice has time left, otherwise after everything else that waits has
-   * had its turn.
-   */
+  /** Yields to the event loop if the slice's time is used up. */
   async pause(): Promise<void> {
     if (performance.now() - this.#startedAt < SLICE_MS) return;
     await this.turn();
@@ -34,7 +30,7 @@ export class Pacer {
     await this.pause();
   }
 
-  /** Always lets everything else have its turn. */
+  /** Yields unconditionally. */
   async turn(): Promise<void> {
     await nextTurn();
     this.#startedAt = performance.now();

@@ -1,6 +1,5 @@
-// Owns the way between the store and bbolt files: a snapshot out of it, a snapshot or the data of
-// another etcd into it. Both work with bounded memory and never hold the event loop while the store
-// is in use.
+// Exports the store to a bbolt file, and imports a snapshot or another etcd's data. Both use
+// bounded memory and do not block the event loop while the store is in use.
 
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
 import { isTombstoneKey, mainOf, subOf } from '../../../../lib/base/revision-key.ts';
@@ -17,22 +16,22 @@ import { exportInThread } from './snapshot-thread.ts';
 import { isThreadFree, StoreThread } from './store-thread.ts';
 
 export interface SnapshotOptions {
-  /** False leaves the file to the page cache: for one that is read once and removed. */
+  /** False skips the fsync, for a file that is read once and deleted. */
   readonly durable?: boolean;
   /**
-   * Called in the turn in which the content is fixed, soon after the call: what the caller reads
-   * there (the applied index, the members) belongs to the snapshot.
+   * Called in the turn that fixes the snapshot's contents, so state read there (applied index,
+   * members) is consistent with it.
    */
   readonly onView?: () => void;
   /** False writes the file on the event loop, in slices. */
   readonly inThread?: boolean;
-  /** Its abort ends the work soon, wherever it is done; the reason is thrown then. */
+  /** Aborts the export on any thread. The abort reason is then thrown. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Writes the store as a bbolt database. When it throws, the caller removes what is there of the
- * file. A moment without staged writes is waited for.
+ * Waits until no writes are staged, then writes the store as a bbolt database. On failure the
+ * caller deletes the partial file.
  */
 export async function exportSnapshot(
   store: RocksBackend,
@@ -45,7 +44,7 @@ export async function exportSnapshot(
     if (options.inThread !== false && isThreadFree()) {
       const written = await exportInThread({ store, file, durable, onView, signal });
       if (written !== undefined) return written;
-      // Without a thread because of the abort, perhaps.
+      // An abort may be the reason that no thread was used.
       signal?.throwIfAborted();
     }
     return await exportHere(store, file, { durable, onView, signal });
@@ -61,7 +60,7 @@ interface HereOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Writes it on the event loop. */
+/** Exports on the event loop. */
 async function exportHere(
   store: RocksBackend,
   file: string,
@@ -70,7 +69,7 @@ async function exportHere(
   await store.whenCommitted(signal);
   signal?.throwIfAborted();
   const view = store.openView();
-  // The writer's next look into a closed view throws.
+  // Closing the view makes the writer's next read throw.
   const letGo = (): void => void view.close();
   signal?.addEventListener('abort', letGo);
   try {
@@ -95,7 +94,7 @@ export async function importSnapshot(store: RocksBackend, file: string): Promise
   await store.replacer.replaceWith(() => store.replacer.build(fill));
 }
 
-/** Throws BboltError for a file that is no database. */
+/** Throws BboltError if the file is not a database. */
 function databaseBytes(file: string): number {
   const opened = NODE_FILE_SYSTEM.open(file, 'read');
   try {
@@ -106,7 +105,7 @@ function databaseBytes(file: string): number {
   }
 }
 
-/** Is given each record of a streamed database, which is valid only during that call. */
+/** Receives each record of a streamed database. A record is valid only during the call. */
 export interface RecordSink {
   add(record: RevisionRecord): void;
 }

@@ -14,13 +14,13 @@ import { ViewGate } from './view-gate.ts';
 
 export interface ViewOptions {
   readonly store: RocksBackend;
-  /** Its abort ends the thread: the work is not done then, or fails. */
+  /** Aborting terminates the thread, so the export is skipped or fails. */
   readonly signal?: AbortSignal | undefined;
   /** Called in the turn in which the snapshot's content is fixed. */
   onView(): void;
 }
 
-/** Undefined, with nothing done and `onView` not called, when no thread is to be had. */
+/** Returns undefined, without exporting or calling `onView`, if no thread is available. */
 export async function exportInThread(
   options: ViewOptions & { readonly file: string; readonly durable: boolean },
 ): Promise<BboltFile | undefined> {

@@ -1,5 +1,5 @@
-// Owns the digest of the whole store: Maintenance.Hash. etcd: server/storage/backend/backend.go
-// Hash, which leaves out what differs between members of one cluster.
+// Computes the digest of the whole store for Maintenance.Hash. etcd:
+// server/storage/backend/backend.go Hash, which omits keys that differ between members.
 
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { crc32c } from '../../../../lib/base/crc32c.ts';

@@ -32,7 +32,7 @@ export class StoreTasks {
   }
 
   ping(): void {
-    // The reply says that the thread has started.
+    // The reply signals that the thread has started.
   }
 
   beginSweep(rule: SweepRule): void {

@@ -18,13 +18,15 @@ export interface TaskCall {
 
 export type TaskReply = { readonly output: unknown } | { readonly error: string };
 
-/** What a thread attaches to. */
+/** Lets a thread attach to an open generation. */
 export type GenerationHandle = Pick<Generation, 'handle' | 'path' | 'flushBytes'>;
 
 let threadCount = 0;
 let threadCountMax = Infinity;
 
-/** Each thread has a heap of its own. Work that finds none free runs on the event loop. */
+/**
+ * Limits threads because each has its own heap. Without a free thread, work runs on the event loop.
+ */
 export function limitStoreThreads(count: number): void {
   threadCountMax = count;
 }
@@ -72,7 +74,10 @@ export class StoreThread implements Borrower {
     target.lend(this);
   }
 
-  /** For about `workBytes` of data. It runs on the event loop also where no thread starts. */
+  /**
+   * Chooses a runner for about `workBytes` of data. Falls back to the event loop if a thread fails
+   * to start.
+   */
   static async open(
     source: Generation,
     target: Generation,

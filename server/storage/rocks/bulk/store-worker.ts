@@ -21,7 +21,7 @@ let isYielding = false;
 
 loadNativeCrc();
 port.on('message', (call: TaskCall) => {
-  // The event loop stands still for these two.
+  // The main event loop waits for these two.
   if (call.name !== 'ping' && call.name !== 'openView') yieldToOthers();
   // After a failure, all later tasks fail with it.
   running = running.then(async () => {
@@ -33,7 +33,7 @@ port.on('message', (call: TaskCall) => {
   );
 });
 
-/** Where processors are short, requests go first. */
+/** Lowers this thread's priority so that requests win under CPU contention. */
 function yieldToOthers(): void {
   // Elsewhere it would be the priority of the whole process.
   if (isYielding || process.platform !== 'linux') return;
@@ -41,7 +41,7 @@ function yieldToOthers(): void {
   lowerPriority(0, THREAD_PRIORITY);
 }
 
-/** Tasks give up the bytes that they return. */
+/** Returned buffers are transferred, not copied. */
 function buffersIn(value: unknown): ArrayBuffer[] {
   if (ArrayBuffer.isView(value)) return value.buffer instanceof ArrayBuffer ? [value.buffer] : [];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(buffersIn) : [];

@@ -1,5 +1,5 @@
-// Owns where the threads of this folder begin. The sources may be run as they are, or compiled: a
-// thread's file has the kind of name this one has.
+// Locates the worker scripts. The code may run from source or compiled, so they use this file's
+// extension.
 
 const EXTENSION: string = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
@@ -7,10 +7,7 @@ export function threadScript(name: string): URL {
   return new URL(`./${name}${EXTENSION}`, import.meta.url);
 }
 
-/**
- * False where Node runs TypeScript only with the help of somebody else's loader, which threads do
- * not have.
- */
+/** False if Node needs a third-party loader for TypeScript, which threads do not inherit. */
 export function canRunThreads(): boolean {
   return EXTENSION !== '.ts' || 'typescript' in process.features;
 }

@@ -1,6 +1,6 @@
-// Lets a thread open its view of the store at a moment that the event loop chooses. An iterator
-// shows the state of its creation, and only the thread that uses it can create it. So the event
-// loop asks for it between two commits, and stands still until the thread has passed the gate.
+// Lets a thread open its view of the store at a moment chosen by the event loop. An iterator sees
+// the state at its creation and must be created by the thread that uses it. The event loop
+// therefore requests it between two commits and blocks until the thread passes the gate.
 
 const OPEN = 0;
 const PASSED = 1;

@@ -1,5 +1,5 @@
-// Owns the consistent read view of the whole store: every bucket as it was at one moment, read over
-// time while writes go on. For snapshots and for the hash of the whole store.
+// A point-in-time view of all buckets that can be read while writes continue. Used for snapshots
+// and the whole-store hash.
 
 import { at } from '../../../../lib/base/assert.ts';
 import { META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
@@ -82,7 +82,7 @@ export class BackendView {
     };
   }
 
-  /** Lets the store go on without this view. Safe to call twice. */
+  /** Releases the view. Safe to call twice. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#revisions.close();
@@ -95,7 +95,7 @@ export class BackendView {
   }
 }
 
-/** The first `count` rows of a list of keys and values in turn, without the bucket byte. */
+/** The first `count` rows of alternating keys and values, without the bucket byte. */
 function metaPairs(rows: readonly Uint8Array[], count: number): Pair[] {
   return Array.from({ length: count }, (_, i) => [
     at(rows, 2 * i).subarray(1),

@@ -1,13 +1,13 @@
-// Owns the directory of generations: `<directory>/<16 hex digits>/` is one database, the file
-// CURRENT names the live one. Replacing the whole database is: build the next generation beside it,
-// sync it, replace CURRENT, remove the old. A crash leaves at most directories nobody names.
+// Manages the generations: each `<directory>/<16 hex digits>/` is a database, and the file CURRENT
+// names the live one. To replace the database, the next generation is built and synced, CURRENT is
+// replaced, and the old one is deleted. A crash leaves at worst unreferenced directories.
 //
 //   CURRENT: 0000000000000001        live
 //   0000000000000001/                live database
 //   0000000000000002/                being built, or left over by a crash: not live until CURRENT names it
 //
-// Opening reads first (look, inspect-generation.ts) and changes nothing unless all of it fits
-// together.
+// Opening validates first (look, inspect-generation.ts) and writes nothing unless the store is
+// consistent.
 
 import { copyFile, mkdir, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
@@ -35,18 +35,16 @@ const CURRENT = 'CURRENT';
 
 type EarlyEnd = Extract<GenerationVerdict, { kind: 'early' }>;
 
-/** What a directory says about its live generation. */
+/** The live generation as found on disk. */
 interface Found {
   readonly liveNumber: number;
-  /** Nothing names it: a store that is being made. */
+  /** False if there is no CURRENT yet, as in a new store. */
   readonly isNamed: boolean;
-  /** The name has its checksum. */
+  /** CURRENT has a checksum. */
   readonly isChecked: boolean;
 }
 
-/**
- * Tells from what was written last why a store must not be opened; undefined when it may be.
- */
+/** Inspects the last writes and returns a reason not to open the store, if any. */
 export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
 
 export interface OpenHooks {
@@ -62,12 +60,9 @@ export class GenerationDirectory {
   readonly #logger: Logger;
   readonly #flushBytes: number;
   #liveNumber: number;
-  /** Of the generation created last. */
+  /** The number of the most recently created generation. */
   #lastNumber = 0;
-  /**
-   * Something was wrong or could not be checked: what is not needed is put aside instead of
-   * removed.
-   */
+  /** Something was wrong or unverifiable, so leftovers are set aside instead of deleted. */
   #isOdd: boolean;
 
   private constructor(directory: string, logger: Logger, found: Found, flushBytes: number) {
@@ -97,7 +92,7 @@ export class GenerationDirectory {
     } catch (cause) {
       if (cause instanceof StoreOpenError && cause.failure !== 'unreadable') throw cause;
       await refuseIfReplaced(directory, before);
-      // RocksDB's texts have line ends in them.
+      // RocksDB's messages contain newlines.
       const reason = messageOf(cause).replace(/\s+/g, ' ').trim();
       const message = `the store in ${directory} cannot be opened: ${reason}`;
       throw new StoreOpenError('unreadable', message, { cause });
@@ -106,7 +101,7 @@ export class GenerationDirectory {
 
   /** An empty generation beside the live one. */
   async create(): Promise<Generation> {
-    // One that is not live may hold a received snapshot.
+    // Skip existing numbers, since a non-live generation may hold a received snapshot.
     const numbers = (await listGenerations(this.path)).map(generationNumber);
     this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
     const directory = this.#pathOf(this.#lastNumber);
@@ -138,12 +133,15 @@ export class GenerationDirectory {
 
   /** Closes a generation that is not live and removes its files, slowly until `hurry` aborts. */
   async discard(generation: Generation, hurry: AbortSignal = AbortSignal.abort()): Promise<void> {
-    // One that ran out of space reports that again when it is closed.
+    // A generation that ran out of space reports it again on close.
     await generation.close().catch(() => undefined);
     await removeInPieces(generation.path, hurry);
   }
 
-  /** Removes what a crash left. Only for who knows that the live generation is the right one. */
+  /**
+   * Deletes crash leftovers. The caller must have verified that the live generation is the right
+   * one.
+   */
   async removeLeftovers(): Promise<void> {
     const live = generationName(this.#liveNumber);
     await rm(path.join(this.path, `${CURRENT}.tmp`), { force: true });
@@ -176,9 +174,9 @@ export class GenerationDirectory {
       throw isLocked(cause) ? lockedError(this.path, cause) : cause;
     });
     try {
-      // Whoever replaces a generation closes the old one after naming the new, so holding the lock
-      // of the one that is still named proves that nobody else is at work here, and that leftovers
-      // are nobody's work.
+      // A process that replaces a generation updates CURRENT before closing the old one. Holding
+      // the lock of the generation still in CURRENT therefore proves that no other process is using
+      // the store or its leftovers.
       const named = await readPointer(this.path);
       if (named?.generation !== (isNamed ? this.#liveNumber : undefined)) {
         throw lockedError(this.path);
@@ -194,7 +192,7 @@ export class GenerationDirectory {
     return live;
   }
 
-  /** Leaves of the logs what can be used. The raft log has the rest. */
+  /** Truncates RocksDB's logs to their usable part. The Raft log has the rest. */
   async #endEarly(directory: string, { reason, damaged, unusable }: EarlyEnd): Promise<void> {
     const folder = await makeAsideFolder(this.path);
     this.#logger.warn('the end of the store is lost; restoring it from the write-ahead log', {
@@ -209,7 +207,7 @@ export class GenerationDirectory {
       await truncate(file, goodBytes);
       await syncFile(file);
     }
-    // From the last one on: what is left after a crash still ends where it can be used.
+    // Newest first, so that the logs remain usable after a crash.
     for (const { name } of unusable.toReversed()) {
       await setAside(path.join(directory, name), folder);
     }
@@ -277,7 +275,7 @@ export async function isStoreLocked(directory: string): Promise<boolean> {
   return live?.isNamed === true && (await Generation.isLocked(path.join(directory, live.name)));
 }
 
-/** Whether a store was ever written to. Reads only. Throws StoreOpenError when that is not sure. */
+/** Whether a store was ever written to. Read-only. Throws StoreOpenError if that is unclear. */
 export async function holdsWrites(directory: string): Promise<boolean> {
   refuseNewerFormat(directory);
   const { liveNumber } = await look(directory);
@@ -295,14 +293,13 @@ async function listGenerations(directory: string): Promise<string[]> {
     .map((entry) => entry.name);
 }
 
-/** Which generation is live. Reads only. Throws StoreOpenError when that is not sure. */
+/** Finds the live generation. Read-only. Throws StoreOpenError if that is unclear. */
 async function look(directory: string): Promise<Found> {
   const generations = await listGenerations(directory);
   const pointer = await readPointer(directory);
   const file = path.join(directory, CURRENT);
   if (pointer === undefined) {
-    // Only a first generation that was never named may be there; with others there, CURRENT was
-    // lost.
+    // Without CURRENT only the first generation may exist. Any other means that CURRENT was lost.
     if (generations.every((name) => name === generationName(1))) {
       return { liveNumber: 1, isNamed: false, isChecked: false };
     }
@@ -337,9 +334,9 @@ function choiceOf(generations: readonly string[]): string {
   return generations.length === 0 ? '' : `; there is ${generations.join(', ')}`;
 }
 
-/** While another process has the directory open, what is read of it may not fit together. */
+/** A directory may look inconsistent while another process has it open. */
 async function inspectUnlocked(directory: string, store: string): Promise<GenerationVerdict> {
-  // A file that was listed may be gone. What the disk throws otherwise, it throws again below.
+  // A listed file may have been deleted. Other I/O errors recur below.
   const first = await inspectGeneration(directory).catch(() => undefined);
   if (first?.kind === 'whole' || first?.kind === 'none') return first;
   if (await Generation.isLocked(directory)) throw lockedError(store);

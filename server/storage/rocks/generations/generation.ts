@@ -1,16 +1,15 @@
-// Owns one open RocksDB database: a directory of its own, two columns (revisions and small
-// buckets), one batch being built. Knows nothing of generations replacing each
-// other, of staged reads or of sizes.
+// One open RocksDB database, with its own directory, two column families (revisions and small
+// buckets) and one pending batch. Replacement, staged reads and size accounting are handled
+// elsewhere.
 //
 // Why two columns: revisions only ever grow at the end, so their files never overlap and RocksDB
 // moves them down its levels without rewriting a byte; one small record overwritten with each batch
 // in the same column would spoil that. Measured, 1 M records of 340 bytes: 1.0 bytes written per
 // byte put.
 //
-// The price: a log file stays until both columns have flushed what it holds, and the meta column
-// gets a few bytes per commit, so that after a million puts in large commits all logs were still
-// there, to be replayed by the next start. The native layer has no call to flush a column; two
-// large records do it.
+// The drawback is that a log file is retained until both columns have flushed it. The meta column
+// gets only a few bytes per commit, so after a million puts in large commits a restart would still
+// replay every log. The binding cannot flush a column, so two large records force the flush.
 
 import { readdirSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -48,7 +47,7 @@ import { openOptionsOf } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';
 
-/** Somebody who reads the database over time. */
+/** A long-running reader of the database. */
 export interface Borrower {
   readonly whenClosed: Promise<void>;
   close(): Promise<void>;
@@ -64,8 +63,7 @@ export class Generation {
   readonly #columns: Columns;
   readonly #batch: External;
   /**
-   * The revisions are the default column, which the native layer takes fastest: as no option at
-   * all.
+   * Only meta needs an option. Revisions use the default column, which is fastest in the binding.
    */
   readonly #metaChoice: ColumnChoice;
   readonly #scanOptions: IteratorOptions;
@@ -76,7 +74,7 @@ export class Generation {
   readonly #syncedLogs: SyncedLogsFile;
   readonly #writeback: TableWriteback;
   readonly #logWriteback: LogWriteback;
-  /** From the first large write on. */
+  /** Created after the first large write. */
   #space: SpaceRelease | undefined = undefined;
   #bytesSinceLook = 0;
   /** Bytes of revisions put since the last write. */
@@ -115,20 +113,19 @@ export class Generation {
     this.#closing = undefined;
   }
 
-  /** Opens the database in a directory. Throws what the native layer throws. */
+  /** Opens the database in a directory. Propagates native errors. */
   static open(directory: string, flushBytes: number): Promise<Generation> {
     return Generation.#open(directory, flushBytes, {});
   }
 
-  /** Makes a database in a directory whose parent exists. Throws what the native layer throws. */
+  /** Creates a database in a directory whose parent exists. Propagates native errors. */
   static create(directory: string, flushBytes: number): Promise<Generation> {
     return Generation.#open(directory, flushBytes, { createIfMissing: true });
   }
 
   /** Whether another process has the database of a directory open. Changes nothing. */
   static async isLocked(directory: string): Promise<boolean> {
-    // RocksDB takes the lock before it looks whether there is a database, and gives up where there
-    // is one.
+    // RocksDB takes the lock first, and only then fails because the database exists.
     const opening = Generation.#open(directory, FLUSH_BYTES_MAX, { errorIfExists: true });
     const opened = await opening.catch((error: unknown) => error);
     if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
@@ -153,8 +150,8 @@ export class Generation {
   }
 
   /**
-   * A database another thread of this process has open, to be read here: `handle` is that one's. It
-   * must stay open until this thread is done (`lend`) and is not closed here.
+   * Attaches by `handle` to a database opened by another thread. That thread must keep it open
+   * until this one is done (`lend`); it is not closed here.
    */
   static attach(
     handle: bigint,
@@ -171,7 +168,7 @@ export class Generation {
     );
   }
 
-  /** What another thread attaches by. */
+  /** The handle for `attach`. */
   get handle(): bigint {
     return native.db_get_handle(this.#db);
   }
@@ -186,7 +183,7 @@ export class Generation {
     void borrower.whenClosed.then(() => this.#borrowers.delete(borrower));
   }
 
-  /** Every failed read comes here, from whichever thread, so that no caller can hide damage. */
+  /** Receives every read failure from any thread, so that no caller can hide corruption. */
   readonly noteFailure = (error: unknown): void => {
     const damage = damageOf(error);
     if (damage !== undefined) this.onDamage?.(damage);
@@ -214,7 +211,7 @@ export class Generation {
   }
 
   /**
-   * Writes the batch and starts the next. It survives the process, but not the machine until
+   * Writes the batch and starts the next. It survives a process crash, but a power loss only after
    * `sync`.
    */
   write(): void {
@@ -231,7 +228,7 @@ export class Generation {
     }
   }
 
-  /** At most `limit` rows of a column with from <= key < to, key and value in turn. */
+  /** Up to `limit` rows of a column with from <= key < to, as alternating keys and values. */
   scan(
     column: ColumnName,
     from: Uint8Array | undefined,
@@ -273,10 +270,10 @@ export class Generation {
     }
   }
 
-  /** Has another thread read `count` rows from a revision on, for the system's cache. */
+  /** Warms the page cache by reading `count` rows from a revision on another thread. */
   preload(main: number, sub: number, count: number, blockBytes: number): void {
-    // A start reads without returning to the event loop, so it never hears that one has ended.
-    // Until then each keeps a block or two in memory, in place of the writes that it does not have.
+    // Startup reads without yielding, so it never sees preloads complete. Until then each holds a
+    // block or two, using the write buffer's budget, which is still unused.
     const isFull = this.#wasWritten || 2 * this.#preloadBytes >= this.flushBytes;
     if (this.#preloadCount >= PRELOADS_MAX && isFull) return;
     const from = new RevisionKeyScratch().encodeBlock(main, sub);
@@ -295,7 +292,7 @@ export class Generation {
     void stream.next(count).then(end, end);
   }
 
-  /** The rows that hold the revisions from one on; see openStream. */
+  /** Streams the rows from the given revision on; see openStream. */
   openRevisions({ main, sub }: Revision): RowStream {
     return this.openStream('revisions', new RevisionKeyScratch().encode(main, sub, false));
   }
@@ -316,10 +313,9 @@ export class Generation {
   }
 
   /**
-   * Makes all writes so far survive a loss of power. RocksDB syncs its table files itself; what
-   * remains are its log files, to which every write has gone already, so syncing these files is
-   * enough and needs no native thread. A log that disappears meanwhile was replaced by synced
-   * tables.
+   * Makes all writes so far survive a power loss. RocksDB syncs its tables itself and every write
+   * is already in a log file, so fsyncing the logs suffices and needs no native thread. A log that
+   * disappears meanwhile was replaced by synced tables.
    */
   sync(): Promise<void> {
     assert(this.#closing === undefined, 'sync of a closed store');
@@ -374,12 +370,11 @@ export class Generation {
     return sizeBytes;
   }
 
-  /** Waits until nobody reads it any more. */
+  /** Waits until all borrowers have closed. */
   async whenIdle(): Promise<void> {
     for (const borrower of this.#borrowers) await borrower.whenClosed;
   }
 
-  /** Ends whoever reads it. */
   async closeBorrowers(): Promise<void> {
     await Promise.all([...this.#borrowers].map((borrower) => borrower.close()));
   }

@@ -1,14 +1,12 @@
-// Owns the file beside a database that holds an image of mvcc's index (see its index-image.ts), so
-// that a start need not read every record. What the image is of, and whether it fits the database,
-// its maker knows; here it is pieces.
+// Stores the index checkpoint (see mvcc/index-image.ts) next to the database, so that startup need
+// not read every record. Its pieces are opaque here; mvcc decides whether they match the database.
 //
-//   what the file is, 16 bytes
+//   magic, 16 bytes
 //   pieces: length (4 bytes) | crc-32 (4 bytes) | bytes                 little endian
 //
-// It is written under another name, synced and renamed, so the file is the one before or this one,
-// whole; a piece that the disk changed since does not fit its checksum. The writing goes on while
-// the member serves: it is asynchronous, and synced in pieces like a table (table-writeback.ts).
-// A defragmentation takes the file along.
+// The file is written under a temporary name, synced and renamed, so it is replaced atomically.
+// Checksums detect later corruption. Writing is asynchronous and synced in pieces, like a table
+// (table-writeback.ts), because the member keeps serving. A defragmentation keeps the file.
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
@@ -22,7 +20,7 @@ import { IMAGE_FILE, IMAGE_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limi
 const MAGIC = utf8Bytes('etcd-ts index 2\n');
 const PIECE_HEAD_BYTES = 8;
 
-/** Writes an image piece by piece; one call at a time. Everything throws what the disk throws. */
+/** Writes a checkpoint piece by piece, one call at a time. All methods propagate I/O errors. */
 export class ImageFile {
   readonly #file: string;
   readonly #handle: FileHandle;
@@ -35,7 +33,7 @@ export class ImageFile {
     this.#handle = handle;
   }
 
-  /** Undefined on a disk that is nearly full: what is left is for the data. */
+  /** Returns undefined on a nearly full disk, to leave the space for data. */
   static async begin(directory: string): Promise<ImageFile | undefined> {
     if ((await freeBytesOf(directory)) < IMAGE_FREE_BYTES_MIN) return undefined;
     const file = path.join(directory, IMAGE_FILE);
@@ -63,7 +61,7 @@ export class ImageFile {
     await this.#handle.datasync();
   }
 
-  /** Makes this the image that the next start finds, durably. */
+  /** Durably makes this the checkpoint for the next startup. */
   async publish(): Promise<void> {
     try {
       await this.#handle.datasync();
@@ -74,7 +72,7 @@ export class ImageFile {
     await syncDirectory(path.dirname(this.#file));
   }
 
-  /** Removes what was written; the image before stays. */
+  /** Deletes the partial file and keeps the previous checkpoint. */
   async abandon(): Promise<void> {
     await this.#handle.close();
     await rm(temporaryOf(this.#file), { force: true });
@@ -91,7 +89,7 @@ export class ImageFile {
   }
 }
 
-/** Reads an image. */
+/** Reads an index checkpoint. */
 export class KeptImage {
   readonly #descriptor: number;
   readonly #head: Buffer = Buffer.alloc(PIECE_HEAD_BYTES);
@@ -103,25 +101,25 @@ export class KeptImage {
     this.#leftBytes = fstatSync(descriptor).size;
   }
 
-  /** Whether a directory has an image; it may be damaged. */
+  /** Whether a directory has a checkpoint, which may be corrupt. */
   static isKept(directory: string): boolean {
     return existsSync(path.join(directory, IMAGE_FILE));
   }
 
-  /** Undefined when the open file is no image. */
+  /** Returns undefined if the file is not a checkpoint. */
   static from(descriptor: number): KeptImage | undefined {
     const image = new KeptImage(descriptor);
     const magic = Buffer.alloc(MAGIC.length);
     return image.#fill(magic) && magic.equals(MAGIC) ? image : undefined;
   }
 
-  /** Hands out the image in a directory while `use` runs, if there is one. */
+  /** Passes the directory's checkpoint, if any, to `use`. It is valid only during the call. */
   static read(directory: string, use: (image: KeptImage) => void): void {
     let descriptor: number;
     try {
       descriptor = openSync(path.join(directory, IMAGE_FILE), 'r');
     } catch {
-      // None there, or one that cannot be read: the database is read instead.
+      // Missing or unreadable, so the database is read instead.
       return;
     }
     try {
@@ -150,22 +148,20 @@ export class KeptImage {
       this.#leftBytes -= target.length;
       return isFull;
     } catch {
-      // A disk that cannot give the image back may still give the database.
+      // The database may still be readable even if the checkpoint is not.
       return false;
     }
   }
 }
 
-/**
- * Removes the image of a directory, if there is one, and what a crash left of one being written.
- */
+/** Deletes a directory's checkpoint and any partial one left by a crash. */
 export function removeImage(directory: string): void {
   const file = path.join(directory, IMAGE_FILE);
   rmSync(file, { force: true });
   rmSync(temporaryOf(file), { force: true });
 }
 
-/** Verifies the checksums of an image, and yields its offset after each piece. */
+/** Verifies a checkpoint's checksums, yielding the offset after each piece. */
 export function* verifyImage(file: string): Generator<number, string | undefined> {
   const descriptor = openSync(file, 'r');
   try {
@@ -182,9 +178,9 @@ export function* verifyImage(file: string): Generator<number, string | undefined
   }
 }
 
-/** Gives the image, if there is one, to a durable copy of the same records. */
+/** Hard-links the checkpoint, if any, into a durable copy of the same records. */
 export async function linkImage(from: string, to: string): Promise<void> {
-  // Without it a start only takes longer.
+  // A missing checkpoint only slows startup.
   await link(path.join(from, IMAGE_FILE), path.join(to, IMAGE_FILE)).catch(() => undefined);
 }
 

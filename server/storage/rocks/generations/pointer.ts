@@ -1,6 +1,6 @@
-// Owns the file CURRENT of the store, which names the live generation: its 16 hex digits and a
-// checksum of them. Without the checksum one flipped bit would name another generation. Files of
-// versions before it have the digits alone.
+// The store's CURRENT file, which names the live generation: 16 hex digits and their checksum.
+// Without the checksum, one flipped bit could name another generation. Older versions wrote only
+// the digits.
 //
 //   0000000000000002 crc32 6f1b2a90
 
@@ -17,7 +17,7 @@ const OLD_POINTER = /^([0-9a-f]{16})\n$/;
 
 export interface Pointer {
   readonly generation: number;
-  /** False for one without a checksum, which may have changed unnoticed. */
+  /** False for a pointer without a checksum, which may be silently corrupt. */
   readonly isChecked: boolean;
 }
 
@@ -26,7 +26,7 @@ export async function writePointer(file: string, generation: number): Promise<vo
   await replaceFile(file, `${name} crc32 ${hexCrc(name)}\n`);
 }
 
-/** Undefined when the text is no pointer. */
+/** Returns undefined if the text is not a valid pointer. */
 export function parsePointer(text: string): Pointer | undefined {
   const [, name = '', crc] = POINTER.exec(text) ?? OLD_POINTER.exec(text) ?? [];
   const generation = Number.parseInt(name, 16);

@@ -1,6 +1,6 @@
-// Owns replacing the whole database while it is in use, for a defragmentation or an installed
-// snapshot: the next generation is built beside the live one, made durable, and then switched to;
-// the old one goes when nobody reads it any more. defragment.ts does the copying.
+// Replaces the database while it is in use, for a defragmentation or snapshot install. The next
+// generation is built alongside the live one, made durable and switched to. The old one is deleted
+// after its last reader. defragment.ts does the copying.
 
 import { AssertionError, assert } from '../../../../lib/base/assert.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
@@ -22,12 +22,12 @@ export interface ReplacerHost {
   state(): StoredState;
   /** Resolves when no compaction sweeps. */
   whenSwept(): Promise<void>;
-  /** Resolves in a moment without staged writes, or after an abort. */
+  /** Resolves when no writes are staged, or after an abort. */
   whenCommitted(signal: AbortSignal): Promise<void>;
-  /** Undefined: to the live generation alone again. */
+  /** Pass undefined to stop mirroring writes. */
   writeAlsoTo(successor: Successor | undefined): void;
   switchTo(generation: Generation): void;
-  /** The live generation has other contents than the one before: staged writes are void. */
+  /** The new generation has different contents, so staged writes are discarded. */
   startOver(state: StoredState): void;
 }
 
@@ -52,7 +52,7 @@ export class Replacer {
     this.#host = host;
   }
 
-  /** The generation will not be the live one for long, or not be open. */
+  /** The live generation is about to be replaced or closed. */
   get isChanging(): boolean {
     return (
       this.#closing.signal.aborted ||
@@ -70,8 +70,8 @@ export class Replacer {
   }
 
   /**
-   * Fills a new generation and makes it durable, for `replaceWith` or `discard`. Throws
-   * GenerationBuildError, and nothing is left of it then.
+   * Fills and syncs a new generation, for `replaceWith` or `discard`. On failure, deletes it and
+   * throws GenerationBuildError.
    */
   async build(
     fill: (empty: Generation, signal: AbortSignal) => Promise<void>,
@@ -115,7 +115,7 @@ export class Replacer {
     return this.#replacing;
   }
 
-  /** Gives up the work under way. Afterwards only the live generation is open. */
+  /** Aborts work in progress. Afterwards only the live generation is open. */
   async close(): Promise<void> {
     this.#closing.abort(new GenerationBuildError('the store is closing'));
     await Promise.all([this.#host.live(), ...this.#spare].map((one) => one.closeBorrowers()));
@@ -193,10 +193,7 @@ export class Replacer {
     }
   }
 
-  /**
-   * After a failure here nobody knows which generation the next start finds, so it is not one to
-   * survive.
-   */
+  /** A failure here is fatal, because it is unknown which generation the next startup will find. */
   async #makeCurrent(generation: Generation): Promise<void> {
     try {
       await this.#generations.makeCurrent(generation);

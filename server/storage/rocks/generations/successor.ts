@@ -1,6 +1,5 @@
-// The generation that a defragmentation fills. Until the copy has caught up it only notes what is
-// deleted; from then on it gets every write, beside the live one. Its failures are its own: the
-// live generation goes on without it.
+// The generation that a defragmentation fills. Until the copy catches up it only records deletions;
+// afterwards it mirrors every write. Its failures do not affect the live generation.
 
 import { Accounting } from '../records/accounting.ts';
 import type { Layout, RecordName } from '../records/layout.ts';

@@ -1,6 +1,6 @@
-// Owns reading the values that RocksDB's records consist of: numbers and byte strings.
+// Reads the varints and byte strings of RocksDB's records.
 
-/** Bytes that are damaged, or written by a RocksDB that we do not know. */
+/** The bytes are corrupt or come from an unknown RocksDB version. */
 export class FormatError extends Error {
   override readonly name: string = 'FormatError';
 }

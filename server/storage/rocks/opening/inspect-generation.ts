@@ -1,7 +1,6 @@
-// Owns looking into the directory of one database before RocksDB may open it, since RocksDB writes
-// and removes files when it does, and takes some of what is missing for never written. Reads only.
-// What RocksDB checks itself, before it writes, is left to it: that all tables are there, of the
-// right size, with whole indexes.
+// Inspects a database directory, read-only, before RocksDB opens it. Opening writes and deletes
+// files and treats some missing data as never written. Checks that RocksDB makes before writing are
+// not repeated: that all tables exist with the right size and intact indexes.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -31,10 +30,10 @@ const DATA_NAME = /^[0-9]+\.(?:log|sst)$/;
 const BATCH_HEAD_BYTES = 12;
 const COLUMNS = ['default', 'meta'];
 
-/** Throws what the disk throws. */
+/** Propagates I/O errors. */
 export async function inspectGeneration(directory: string): Promise<GenerationVerdict> {
   const entries = existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [];
-  // It may stand in place of a file with data, so it is not moved as other strangers are.
+  // It may have replaced a data file, so it is not moved away like other conflicting names.
   const folder = entries.find((entry) => entry.isDirectory() && ROCKSDB_NAME.test(entry.name));
   if (folder !== undefined) return lost(`${path.join(directory, folder.name)} is a directory`);
   const names = entries.map(({ name }) => name);
@@ -74,10 +73,7 @@ function lost(reason: string): GenerationVerdict {
   return { kind: 'lost', reason };
 }
 
-/**
- * RocksDB would make a column that a cut manifest does not know, and remove the tables of the one
- * that was.
- */
+/** RocksDB would recreate a column missing from a truncated manifest and delete its old tables. */
 function hasColumns({ columns }: Manifest): boolean {
   const names = [...columns.values()].map(({ name }) => name);
   return COLUMNS.every((name) => names.includes(name));

@@ -1,5 +1,5 @@
-// Owns what RocksDB's logs say was written last under a key of the small buckets. So a start knows
-// how far the store has come before RocksDB opens it, which changes the directory.
+// Finds the last value of a small-bucket key in RocksDB's logs. Startup thus learns the store's
+// position before RocksDB opens, and so modifies, the directory.
 //
 // A record of a log is one batch: sequence number (8 bytes), count (4 bytes), then the writes.
 // RocksDB: db/write_batch.cc.
@@ -28,8 +28,8 @@ export class LastWrites {
   }
 
   /**
-   * The value that was put last under a key, as far as the logs have it. Undefined when they do
-   * not: the value is in the store then, where only RocksDB finds it. Throws what the disk throws.
+   * The last value put under a key, or undefined if it is not in the logs and only RocksDB can find
+   * it. Propagates I/O errors.
    */
   get(bucket: MetaBucket, key: Uint8Array): Uint8Array | undefined {
     const stored = new MetaKeyScratch().encode(bucket, key);

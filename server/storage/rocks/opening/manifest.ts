@@ -1,6 +1,5 @@
-// Owns reading what RocksDB's manifest says about its logs: from which one on they hold writes that
-// are in no table yet. A manifest is a sequence of edits, each a list of tagged fields; fields that
-// say nothing about logs are stepped over.
+// Reads RocksDB's manifest to find the first log with unflushed writes. A manifest is a sequence of
+// edits, each a list of tagged fields. Unrelated fields are skipped.
 //
 // RocksDB: db/version_edit.h and version_edit.cc.
 
@@ -11,7 +10,7 @@ import { RecordLog } from './record-log.ts';
 
 export interface ManifestColumn {
   readonly name: string;
-  /** What it holds of the logs before this one is in tables. */
+  /** The column's writes in earlier logs have been flushed to tables. */
   logNumber: number;
   hasTables: boolean;
 }
@@ -38,7 +37,7 @@ const Tag = {
 /** The last custom field of a table. */
 const CUSTOM_END = 1;
 
-/** What one edit says. */
+/** The relevant fields of one edit. */
 interface Edit {
   columnId: number;
   addedName: string | undefined;
@@ -50,13 +49,13 @@ interface Edit {
 }
 
 export class Manifest {
-  /** Its own, which grows like those of logs and tables. */
+  /** The manifest's file number, which increases like those of logs and tables. */
   readonly number: number;
   readonly columns: Map<number, ManifestColumn>;
   /** Sequence number of the newest write that is in a table. */
   tablesSequence: number;
   #minLogNumber: number;
-  /** For every log number that a column got here: `tablesSequence` after that. */
+  /** Maps each log number assigned to a column to the `tablesSequence` at that point. */
   readonly #sequences: Map<number, number>;
 
   private constructor(number: number) {
@@ -67,10 +66,7 @@ export class Manifest {
     this.#sequences = new Map();
   }
 
-  /**
-   * Reads a manifest up to a torn edit, as RocksDB does. Throws FormatError and what the disk
-   * throws.
-   */
+  /** Reads a manifest up to a torn edit, as RocksDB does. Throws FormatError and I/O errors. */
   static read(file: string, number: number): Manifest {
     const manifest = new Manifest(number);
     const log = new RecordLog(file, MANIFEST_EDIT_BYTES_MAX);
@@ -93,15 +89,15 @@ export class Manifest {
   }
 
   /**
-   * Whether there was a log of exactly that number. Opening a database makes its manifest and names
-   * a number below those of the logs to come; later edits name logs.
+   * Whether `firstLogNumber` refers to an actual log. Opening a database creates a manifest that
+   * records only a lower bound; later edits name actual logs.
    */
   get isFirstLogNamed(): boolean {
     return this.firstLogNumber > this.number;
   }
 
   /**
-   * Where the first log is not named: the write that it goes on after. Everything up to it is in
+   * If the first log is not named: the sequence number that it follows. All writes up to it are in
    * tables.
    */
   get firstLogAfter(): number {

@@ -1,5 +1,5 @@
-// Owns freeing the names that the store needs: a directory where it writes a file, or a file where
-// it creates a directory. The store did not create these, so they are moved and never deleted.
+// Resolves name conflicts: a directory where the store needs a file, or the reverse. The store did
+// not create these, so they are moved and never deleted.
 
 import { mkdtemp, readdir } from 'node:fs/promises';
 import path from 'node:path';

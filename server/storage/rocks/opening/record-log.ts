@@ -1,6 +1,5 @@
-// Owns reading RocksDB's record format, in which its logs and manifests are written, up to the
-// first record that is not good. RocksDB reads on behind some kinds of damage and says nothing;
-// here the end is the end.
+// Reads the record format of RocksDB's logs and manifests. It stops at the first invalid record,
+// whereas RocksDB silently skips some kinds of corruption.
 //
 //   blocks of 32 KiB, each: crc-32c (4 bytes) | length (2) | type (1) | payload ...       little endian
 //   type: 1 a whole record, 2 first part, 3 middle part, 4 last part; fewer than 7 bytes in the end of a block are unused
@@ -20,9 +19,9 @@ const LAST = 4;
 const CRC_DELTA = 0xa282ead8;
 
 /**
- * What is behind the last good record:
+ * The data after the last valid record:
  *   clean    nothing
- *   torn     the beginning of a record, or zeros: what a process or machine leaves that ends while it writes
+ *   torn     the beginning of a record, or zeros: left by a crash during a write
  *   damaged  bytes that no crash of the process explains
  */
 export type RecordLogEnd = 'clean' | 'torn' | 'damaged';
@@ -31,7 +30,7 @@ export class RecordLog {
   readonly sizeBytes: number;
   /** Where the last good record ends. */
   goodBytes: number;
-  /** What `next` ended at; 'clean' until then. */
+  /** Why `next` stopped; 'clean' until then. */
   end: RecordLogEnd;
   readonly #descriptor: number;
   readonly #buffer: Buffer;
@@ -44,8 +43,8 @@ export class RecordLog {
   readonly #keptBytesMax: number;
 
   /**
-   * Of every record the first `keptBytesMax` bytes are given out. `buffer` is for one log at a
-   * time.
+   * Only the first `keptBytesMax` bytes of each record are returned. `buffer` can serve one log at
+   * a time.
    */
   constructor(file: string, keptBytesMax: number, buffer: Buffer = newReadBuffer()) {
     this.#descriptor = openSync(file, 'r');
@@ -62,8 +61,7 @@ export class RecordLog {
   }
 
   /**
-   * The beginning of the next record, valid until the next call; undefined behind the last good
-   * one.
+   * The start of the next record, valid until the next call; undefined after the last valid one.
    */
   next(): Buffer | undefined {
     this.#keptBytes = 0;
@@ -83,7 +81,7 @@ export class RecordLog {
     }
   }
 
-  /** Goes on with the record that begins at an offset; only before the first call of `next`. */
+  /** Seeks to the record at `offset`. Must precede the first `next`. */
   skipTo(offset: number): void {
     this.#position = offset;
   }
@@ -92,10 +90,7 @@ export class RecordLog {
     closeSync(this.#descriptor);
   }
 
-  /**
-   * Takes one part of a record over and returns its type; undefined at the end, which is then
-   * known.
-   */
+  /** Consumes one record fragment and returns its type, or undefined at the end (see `end`). */
   #nextPart(): number | undefined {
     const blockLeft = BLOCK_BYTES - (this.#position % BLOCK_BYTES);
     if (blockLeft < HEADER_BYTES) this.#position += blockLeft;
@@ -124,7 +119,7 @@ export class RecordLog {
     this.end = end;
   }
 
-  /** Brings the block of the position into the buffer. */
+  /** Loads the block at the current position. */
   #fill(): void {
     if (this.#position < this.#bufferStart + this.#bufferBytes) return;
     this.#bufferStart = Math.floor(this.#position / BLOCK_BYTES) * BLOCK_BYTES;
@@ -154,7 +149,7 @@ export class RecordLog {
   }
 }
 
-/** What a log is read through; one for many logs saves the system from clearing as many. */
+/** A read buffer. Sharing it between logs saves the system from zeroing new memory. */
 export function newReadBuffer(): Buffer {
   return Buffer.allocUnsafe(BOOK_READ_BYTES);
 }

@@ -1,6 +1,5 @@
-// Owns the folder for what was found odd in a store and is in the way: it is kept for whoever looks
-// into it, and does not pile up. `<directory>/aside/2026-12-18T15.04.05Z/` holds what one start put
-// there.
+// Keeps a bounded number of suspect files for later inspection. Each startup uses its own folder,
+// such as `<directory>/aside/2026-12-18T15.04.05Z/`.
 
 import { readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';

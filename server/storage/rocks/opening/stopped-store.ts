@@ -1,6 +1,6 @@
-// Owns reading the store of a member that is not running, for tools: nothing in its directory is
-// created, removed or changed. RocksDB cannot open a database without writing to its directory, so
-// it gets one of its own, in which the tables are links and the other files copies.
+// Lets tools read a stopped member's store without modifying its directory. RocksDB writes to any
+// directory it opens, so it gets a temporary one with links to the tables and copies of the other
+// files.
 //
 // RocksDB never changes a table that it finds: it writes new files, under numbers above all it
 // sees, and removes names, which here are links. Logs are copied because opening cuts off a damaged
@@ -76,7 +76,7 @@ async function openCopy(directory: string, options: StoppedStoreOptions): Promis
     await writePointer(path.join(temporary, 'CURRENT'), Number.parseInt(name, 16));
     const [from, to] = [path.join(directory, name), path.join(temporary, name)];
     await mkdir(to, { mode: 0o700 });
-    // First, because the files of a running member come and go while they are listed.
+    // Check this first, because a running member creates and deletes files during the listing.
     if (await isLinkedLockTaken(from, to)) throw lockedError(temporary);
     await linkFiles(from, to);
     const store = await RocksBackend.open({ directory: temporary, logger: options.logger });
@@ -91,10 +91,10 @@ async function openCopy(directory: string, options: StoppedStoreOptions): Promis
   }
 }
 
-/** Links the lock, and tells whether another process has it. */
+/** Links the lock file and returns whether another process holds it. */
 async function isLinkedLockTaken(from: string, to: string): Promise<boolean> {
   const lock = path.join(from, LOCK);
-  // The lock of a file system that is mounted for reading cannot be taken, and nobody has it.
+  // On a read-only file system no process can hold the lock.
   if (!(await isWritable(lock))) return false;
   await symlink(lock, path.join(to, LOCK));
   return Generation.isLocked(to);
@@ -117,7 +117,7 @@ function isWritable(file: string): Promise<boolean> {
   );
 }
 
-/** The same error, told of the directory that the caller knows. */
+/** Rewrites the error to name the real directory. */
 function ofDirectory(error: StoreOpenError, temporary: string, directory: string): StoreOpenError {
   const message = error.message.replaceAll(temporary, directory);
   return new StoreOpenError(error.failure, message, { cause: error });

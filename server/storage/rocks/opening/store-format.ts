@@ -1,18 +1,18 @@
-// The format number of a data directory, in the file FORMAT beside CURRENT. Whatever opens a store
-// reads it first: an older build would take what a newer one wrote for damage, and repair it.
-// Formats 1 and 2 may lack the file; only 2 has a checksum in CURRENT (pointer.ts). Format 3
-// stores revisions in blocks (layout.ts).
+// The data directory's format number, in the file FORMAT next to CURRENT. It is read before opening
+// a store, because an older build would mistake newer data for corruption and repair it. Formats 1
+// and 2 may lack the file; of these only 2 has a checksum in CURRENT (pointer.ts). Format 3 stores
+// revisions in blocks (layout.ts).
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { replaceFile } from '../files.ts';
 
-/** Raise it when a release writes what the one before would misread. */
+/** Increase this when a release writes data that the previous one would misread. */
 export const STORE_FORMAT = 3;
 
 const FORMAT = 'FORMAT';
 
-/** No StoreOpenError: nothing is wrong with the store, and no repair must be advised. */
+/** Not a StoreOpenError, because the store is intact and no repair should be suggested. */
 export class StoreFormatError extends Error {
   override readonly name: string = 'StoreFormatError';
 }
@@ -26,7 +26,10 @@ export function refuseNewerFormat(directory: string): void {
   );
 }
 
-/** For the owner of the open store. A member on a full disk starts without it. */
+/**
+ * The caller must have the store open. Failure is tolerated so that a member can start on a full
+ * disk.
+ */
 export async function recordFormat(directory: string, logger: Logger): Promise<void> {
   if (readFormat(directory) === STORE_FORMAT) return;
   await replaceFile(path.join(directory, FORMAT), `${STORE_FORMAT}\n`).catch((error: unknown) =>
@@ -34,7 +37,10 @@ export async function recordFormat(directory: string, logger: Logger): Promise<v
   );
 }
 
-/** Undefined without a number. What is wrong with the directory is reported by who opens it. */
+/**
+ * Returns undefined if there is no number. Directory problems are reported when the store is
+ * opened.
+ */
 function readFormat(directory: string): number | undefined {
   try {
     const file = path.join(directory, FORMAT);

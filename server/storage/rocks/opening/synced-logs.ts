@@ -1,6 +1,6 @@
-// Owns the file that says how much of RocksDB's logs was synced last. Segments of the raft log are
-// only released after a sync of the store, so what is missing behind these bytes comes back from
-// there, and what is missing of them does not.
+// The file that records how much of each RocksDB log is synced. WAL segments are released only
+// after a store sync, so data lost after these offsets can be replayed, but data lost before them
+// cannot.
 //
 //   000012.log 1756979       a log and its size, one a line
 //   crc32 0a1b2c3d           of the lines before
@@ -22,7 +22,7 @@ export type SyncedLogs = ReadonlyMap<string, number>;
 
 const NOTHING: SyncedLogs = new Map();
 
-/** Writes the file of one database, one call after the other. */
+/** Writes one database's file, serializing the calls. */
 export class SyncedLogsFile {
   readonly #file: string;
   #logs: SyncedLogs;
@@ -34,15 +34,12 @@ export class SyncedLogsFile {
     this.#writing = Promise.resolve();
   }
 
-  /**
-   * Takes the logs of a finished sync in. What resolves is durable, and so are all names in the
-   * directory.
-   */
+  /** Records a completed sync. Resolves once the file and all directory entries are durable. */
   add(logs: SyncedLogs): Promise<void> {
     const merged = new Map(logs);
     const newest = Math.max(...[...logs.keys()].map(numberOf));
-    // A sync that began later may have ended before this one: it knows more of the same logs, and
-    // newer ones. Older ones that this one did not find are gone.
+    // A later sync may have finished first, so keep its larger sizes and newer logs. Older logs
+    // that this sync did not find have been deleted.
     for (const [name, sizeBytes] of this.#logs) {
       const known = logs.get(name) ?? (numberOf(name) > newest ? 0 : Number.POSITIVE_INFINITY);
       if (sizeBytes > known) merged.set(name, sizeBytes);
@@ -58,7 +55,7 @@ export class SyncedLogsFile {
       await replaceFile(this.#file, contentOf(this.#logs));
     } catch (error) {
       if (codeOf(error) !== 'ENOSPC' && codeOf(error) !== 'EDQUOT') throw error;
-      // The file before asks for less, and a full disk is no reason to fail a sync that is done.
+      // The previous file is a valid lower bound, so a full disk need not fail a completed sync.
       await syncDirectory(path.dirname(this.#file));
     }
   }
@@ -69,10 +66,7 @@ function contentOf(logs: SyncedLogs): string {
   return `${lines}crc32 ${hexCrc(lines)}\n`;
 }
 
-/**
- * Nothing for a store that never wrote the file, and where it is damaged: it only ever adds a
- * demand.
- */
+/** Empty if the file is missing or corrupt, since it only adds a check. */
 export async function readSyncedLogs(directory: string): Promise<SyncedLogs> {
   const text = await readFile(path.join(directory, SYNCED_FILE), 'latin1').catch((error) => {
     if (codeOf(error) === 'ENOENT' || codeOf(error) === 'EISDIR') return '';

@@ -1,9 +1,8 @@
-// Owns the judgement of RocksDB's logs: whether they hold every write that is in no table yet.
-// RocksDB itself replays the logs that it finds; a log that is missing, empty or cut between two
-// others is to it as if its writes had never been, and it removes all logs afterwards. So this is
-// judged before it opens them. Pure.
+// A pure check that RocksDB's logs contain every unflushed write. It must run before opening:
+// RocksDB silently ignores a missing, empty or truncated log between two others, and deletes all
+// logs after replay.
 //
-// Every write has a sequence number, and each log goes on where the one before ended:
+// Every write has a sequence number, and each log continues where the previous one ended:
 //
 //   12.log 800..899    13.log 900..949    15.log 950..      whole, when tables hold all before 12.log
 //   12.log 800..899                       15.log 950..      13.log is missing
@@ -12,7 +11,6 @@ import type { Manifest } from './manifest.ts';
 import type { RecordLogEnd } from './record-log.ts';
 import type { SyncedLogs } from './synced-logs.ts';
 
-/** What was read of one log. */
 export interface LogSummary {
   readonly name: string;
   readonly number: number;
@@ -29,21 +27,18 @@ export interface LogSummary {
   readonly next: number | undefined;
 }
 
-/** What the judgement needs of a manifest. */
+/** The manifest fields that the check uses. */
 export type ManifestView = Pick<
   Manifest,
   'number' | 'columns' | 'tablesSequence' | 'firstLogNumber' | 'isFirstLogNamed' | 'firstLogAfter'
 >;
 
 export type LogsVerdict =
-  /**
-   * Everything that was written, but for a write that was under way; empty when nothing ever was.
-   */
+  /** All completed writes are present. `isEmpty` means that there never were any. */
   | { readonly kind: 'whole'; readonly isEmpty: boolean }
   /**
-   * The logs end early, but behind what was synced: the rest comes from the raft log. Before
-   * RocksDB sees them, those in `unusable` must go and those in `damaged` must end after their last
-   * good record.
+   * The logs end early, but after the synced offset, so the Raft log has the rest. Before opening,
+   * `unusable` logs must be removed and `damaged` ones truncated after their last valid record.
    */
   | {
       readonly kind: 'early';
@@ -51,25 +46,25 @@ export type LogsVerdict =
       readonly damaged: readonly LogSummary[];
       readonly unusable: readonly LogSummary[];
     }
-  /** Writes are lost that cannot come back. */
+  /** Writes are irrecoverably lost. */
   | { readonly kind: 'lost'; readonly reason: string };
 
 /** How far the logs can be followed. */
 interface LogsEnd {
-  /** So many of the list. */
+  /** The number of usable logs at the start of the list. */
   readonly usableCount: number;
   /**
    * The sequence number of the first write that is not there; undefined where that is not known.
    */
   readonly next: number | undefined;
-  /** Why not to the end of the list. */
+  /** Why the remaining logs are unusable. */
   readonly reason: string | undefined;
 }
 
 /** The number of the manifest of a database that was never open. */
 const UNOPENED_MANIFEST = 1;
 
-/** `logs` in ascending order, without those that the manifest has no need of. */
+/** `logs` must ascend and exclude those that the manifest marks as obsolete. */
 export function judgeLogs(
   manifest: ManifestView,
   logs: readonly LogSummary[],
@@ -90,7 +85,7 @@ export function judgeLogs(
   return { kind: 'early', reason: why, damaged, unusable: logs.slice(usableCount) };
 }
 
-/** What was synced is there, unless it is in tables by now. */
+/** Synced data must be present unless it has been flushed to tables. */
 function missingSynced(
   { firstLogNumber }: ManifestView,
   logs: readonly LogSummary[],
@@ -124,7 +119,7 @@ function missingFirst(manifest: ManifestView, logs: readonly LogSummary[]): stri
 
 function follow(manifest: ManifestView, logs: readonly LogSummary[]): LogsEnd {
   let next = manifest.isFirstLogNamed ? undefined : manifest.firstLogAfter + 1;
-  /** Place of the last log with writes. */
+  /** Position of the last log with writes. */
   let last = -1;
   for (const [i, log] of logs.entries()) {
     if (log.first === undefined) continue;
@@ -136,7 +131,7 @@ function follow(manifest: ManifestView, logs: readonly LogSummary[]): LogsEnd {
   return { usableCount: logs.length, next, reason: undefined };
 }
 
-/** Why the writes of a log do not follow those of the last one before it that has any. */
+/** Explains the gap between a log and the previous non-empty one. */
 function breakBetween(logs: readonly LogSummary[], last: number, place: number): string {
   const before = logs[last];
   const empty = logs[last + 1];
@@ -145,7 +140,7 @@ function breakBetween(logs: readonly LogSummary[], last: number, place: number):
   return `a log between ${before?.name} and ${logs[place]?.name} is missing, or one of them was cut`;
 }
 
-/** Whether tables hold writes that the logs, as far as they can be followed, do not come to. */
+/** Whether the tables contain writes beyond the usable logs. */
 function areTablesAhead(manifest: ManifestView, next: number | undefined): boolean {
   if (next !== undefined) return manifest.tablesSequence >= next;
   const columns = [...manifest.columns.values()];

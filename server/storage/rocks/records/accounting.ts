@@ -1,12 +1,11 @@
-// Owns the sizes the store shows to the world: `inUse`, the exact sum over live records, and
-// `size`, the largest `inUse` since the last defragmentation.
+// Tracks the reported sizes: `inUse` is the exact sum over live records, and `size` is the largest
+// `inUse` since the last defragmentation.
 //
-// RocksDB's own sizes are not usable for this. They lag in both directions: a written record shows
-// up in the files only after a flush, a deleted one leaves them whenever a compaction happens to
-// pass by. The space quota, its alarm, the operators' rule "defragment when in use is far below
-// size", and every dashboard expect what bbolt does: size grows with data, stays when data is
-// deleted (the freed pages are used again by later writes) and drops to what is in use at a
-// defragmentation. A high-water mark is exactly that.
+// RocksDB's own sizes lag in both directions: a record appears in tables only after a flush, and
+// disappears whenever a compaction reaches it. The quota, its alarm, dashboards and the rule
+// "defragment when in use is far below size" all expect bbolt's behaviour: size grows with data,
+// stays after deletes (freed pages are reused) and drops to the size in use on defragmentation. A
+// high-water mark reproduces that.
 //
 //   put 10 MiB        inUse 10  size 10
 //   compact 6 MiB     inUse  4  size 10
@@ -34,7 +33,7 @@ export class Accounting {
     this.#view = new DataView(this.#encoded.buffer);
   }
 
-  /** From a stored record, or undefined when the bytes are not one. */
+  /** Decodes a stored record; undefined if it is invalid. */
   static decode(bytes: Uint8Array): Accounting | undefined {
     if (bytes.length !== STAT_BYTES || bytes[0] !== VERSION) return undefined;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -55,7 +54,7 @@ export class Accounting {
     this.#inUseBytes -= keyAndValueBytes + count * RECORD_OVERHEAD_BYTES;
   }
 
-  /** Takes over what is in use from the accounting of a generation with the same records. */
+  /** Adopts the in-use size of a generation with the same records. */
   follow(inUseBytes: number): void {
     this.#inUseBytes = inUseBytes;
   }
@@ -77,7 +76,7 @@ export class Accounting {
     return this.#inUseBytes;
   }
 
-  /** What is in use or was since the last defragmentation, in whole pages. */
+  /** The high-water mark since the last defragmentation, in whole pages. */
   get sizeBytes(): number {
     const bytes = Math.max(this.#inUseBytes, this.#markBytes);
     const rounded = Math.ceil(bytes / PAGE_BYTES) * PAGE_BYTES;

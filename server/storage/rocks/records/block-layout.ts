@@ -28,7 +28,7 @@ export class BlockLayout implements Layout {
   readonly #packer: BlockPacker;
   readonly #key: RevisionKeyScratch = new RevisionKeyScratch();
 
-  /** Of an empty generation; see `load` for others. */
+  /** For an empty generation; otherwise use `load`. */
   constructor(generation: Generation, pages: readonly DirectoryPage[] = []) {
     this.generation = generation;
     this.directory = new BlockDirectory(pages);
@@ -95,7 +95,7 @@ export class BlockLayout implements Layout {
     }
   }
 
-  /** Replaces adjacent blocks with what is left of them. */
+  /** Replaces adjacent blocks with blocks of their surviving records. */
   replace(removed: readonly BlockEntry[], blocks: readonly Block[]): void {
     this.#reader.forget();
     for (const { lastMain, lastSub } of removed) {

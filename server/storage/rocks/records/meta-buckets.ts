@@ -1,8 +1,7 @@
-// Owns the small buckets: their keys on disk (one bucket byte in front of etcd's key) and a copy of
-// all of them in memory. The copy answers every read, staged writes included, and knows the size of
-// what a write replaces, so that a commit never has to read the disk first. All of them together
-// are small: the largest is "lease" with some 100 bytes per lease, which the lessor keeps in memory
-// anyway.
+// The small buckets: their on-disk keys (a bucket byte before etcd's key) and a full copy in
+// memory. The copy serves all reads, including staged writes, and knows the size of replaced
+// values, so a commit never reads the disk. The largest bucket is "lease", at about 100 bytes per
+// lease, which the lessor holds in memory anyway.
 
 import { at, must } from '../../../../lib/base/assert.ts';
 import { META_BUCKETS, type MetaBucket } from '../../../../lib/base/backend.ts';
@@ -30,7 +29,7 @@ export const STAT_KEY: Uint8Array = new Uint8Array([0]);
 /** The key of the revision of a transaction that was written in part (partial-transactions.ts). */
 export const UNFINISHED_KEY: Uint8Array = new Uint8Array([0, 2]);
 
-/** The key of bytes that mean nothing (generation.ts says what for). */
+/** The key of filler data that forces a flush; see generation.ts. */
 export const BALLAST_KEY: Uint8Array = new Uint8Array([0, 1]);
 
 /** The key of a page of the block directory: 0, 3, and its id in six bytes. */
@@ -82,7 +81,7 @@ export class MetaBuckets {
     this.#values = new Map(META_BUCKETS.map((bucket) => [bucket, new Map()]));
   }
 
-  /** Takes a value over as it is; counts nothing. */
+  /** Adds a stored value without copying it or updating the accounting. */
   load(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
     this.#bucket(bucket).set(textOf(key), value);
   }

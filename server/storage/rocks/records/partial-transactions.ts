@@ -1,7 +1,6 @@
-// Owns transactions that are too big for one batch of the database. Their records are written in
-// parts, and before the first of them a mark with their revision, which goes with the batch that
-// ends them. A start that finds the mark takes all records from that revision on back: the log has
-// the transaction, and it is applied again from the beginning.
+// Handles transactions too large for one batch. Their records are written in parts, preceded by a
+// mark with their revision that the final batch deletes. If startup finds the mark, it rolls back
+// all records from that revision on, and the transaction is replayed from the log.
 
 import { mainOf, type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import type { Generation } from '../generations/generation.ts';
@@ -9,7 +8,7 @@ import { SLICE_ROWS } from '../limits.ts';
 import { type Layout, scanFrom } from './layout.ts';
 import { UNFINISHED_KEY } from './meta-buckets.ts';
 
-/** What is written under the mark: the key of the first record that may have to go. */
+/** The mark's value: the key of the first record to roll back. */
 function markOf(main: number): Uint8Array {
   return new RevisionKeyScratch().encode(main, 0, false).slice();
 }
@@ -22,7 +21,7 @@ export function unmarkUnfinished(generation: Generation): void {
   generation.deleteMeta(UNFINISHED_KEY);
 }
 
-/** Takes the records from `mark` on out of the database, then the mark itself. */
+/** Deletes the records from `mark` on, then the mark itself. */
 export function takeBackUnfinished(generation: Generation, layout: Layout, mark: Uint8Array): void {
   for (let from: Revision | undefined = { main: mainOf(mark), sub: 0 }; from !== undefined; ) {
     const records = scanFrom(layout, from, SLICE_ROWS);

@@ -1,5 +1,5 @@
-// Decides when to read blocks ahead. RocksDB tells the system not to, so a walk over blocks that
-// are not in its cache would wait for the disk at each one.
+// Decides when to read blocks ahead. RocksDB disables the system's read-ahead, so a cold scan would
+// wait for the disk at every block.
 
 import { type BlockEntry, spans } from '../../blocks/block.ts';
 import type { BlockDirectory } from '../../blocks/block-directory.ts';
@@ -20,7 +20,7 @@ export class ReadAhead {
   #lastPreloaded: BlockEntry | undefined = undefined;
   /** Preloaded and not yet read. */
   #aheadBytes = 0;
-  /** What may still be preloaded without another slow read. */
+  /** Bytes that may still be preloaded without another slow read. */
   #creditBytes = 0;
 
   constructor(directory: BlockDirectory, generation: Preloader) {

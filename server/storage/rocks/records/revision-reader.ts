@@ -1,4 +1,4 @@
-// Reads revisions: what is staged first, then what is committed.
+// Reads revisions, checking staged writes before committed ones.
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';

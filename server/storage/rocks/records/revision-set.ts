@@ -1,5 +1,5 @@
-// Owns a set of revisions kept as plain numbers: no text keys, no objects per member but a short
-// list per main revision.
+// A set of revisions stored as numbers, with one short list per main revision instead of strings or
+// objects.
 
 export class RevisionSet {
   /** main -> list of sub * 2 + (1 for a tombstone). */

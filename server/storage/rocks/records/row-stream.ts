@@ -1,5 +1,5 @@
-// Owns reading a column over time at one moment's state. RocksDB's iterator keeps that state; the
-// rows are collected on another thread and only handed over on the event loop.
+// Streams a point-in-time view of a column through a RocksDB iterator. Rows are read on another
+// thread and delivered on the event loop.
 
 import type { External, Rows } from '@nxtedition/rocksdb/binding.js';
 import native from '@nxtedition/rocksdb/binding.js';
@@ -19,9 +19,7 @@ export class RowStream {
   #reading: Promise<Rows> | undefined;
   #closed: boolean;
 
-  /**
-   * The state read is the one at this call. It goes to the first row at or after `from` at once.
-   */
+  /** Captures the current state and immediately seeks to the first row at or after `from`. */
   constructor(
     db: External,
     column: External,
@@ -49,15 +47,15 @@ export class RowStream {
     this.#closed = false;
   }
 
-  /** Goes to the first row at or after a key. */
+  /** Seeks to the first row at or after a key. */
   seek(key: Uint8Array): void {
     assert(!this.#closed && this.#reading === undefined, 'seek in a closed or busy stream');
     native.iterator_seek(this.#iterator, key);
   }
 
   /**
-   * The next rows, key and value in turn; one call at a time. A stream closed under the reader
-   * throws.
+   * The next rows as alternating keys and values; one call at a time. Throws if the stream is
+   * closed.
    */
   async next(rowsMax: number): Promise<Rows> {
     if (this.#closed) throw new StoreFatalError('the store was closed while it was read');
@@ -105,7 +103,7 @@ export class RowStream {
     }
   }
 
-  /** Ends the stream, after the read under way. */
+  /** Closes the stream after any pending read. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;

@@ -1,6 +1,6 @@
-// Owns the revisions of the batch being built: reads must see them before they are written.
-// Revisions arrive in ascending order, so the puts are parallel lists searched by halving, with
-// nothing to hash or to allocate per record. Deletions come only from compaction: a set.
+// The revisions of the pending batch, which reads must see before they are written. They arrive in
+// order, so puts are parallel lists with binary search and need no per-record hashing or
+// allocation. Deletions come only from compaction and are a set.
 
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
@@ -74,7 +74,7 @@ export class StagedRevisions {
     return this.#tombstones[index] === tombstone ? this.#values[index] : undefined;
   }
 
-  /** Adds the staged records of a scan behind those the store gave, until `limit`. */
+  /** Appends a scan's staged records after the committed ones, up to `limit`. */
   appendTo(
     records: RevisionRecord[],
     range: { fromMain: number; fromSub: number; toMain: number; limit: number },

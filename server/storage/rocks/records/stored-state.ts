@@ -1,5 +1,4 @@
-// What the backend keeps in memory about a generation: the layout of its revisions, the small
-// buckets, the sizes and the last revision.
+// A generation's in-memory state: its revision layout, small buckets, sizes and last revision.
 
 import { equalBytes } from '../../../../lib/base/bytes.ts';
 import { isRevisionKey } from '../../../../lib/base/revision-key.ts';

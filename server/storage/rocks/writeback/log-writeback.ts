@@ -1,9 +1,8 @@
-// Owns sending RocksDB's log to the disk while it grows. Nobody asks for that log to be durable,
-// but RocksDB syncs all of it before it makes a table of a full memtable, because there are two
-// columns: 75 MB at once, for which whoever syncs another log on the same disk waits 60 ms and
-// more. Synced in pieces as it grows, the same bytes let others in between.
+// Fsyncs RocksDB's log as it grows. The log need not be durable, but with two columns RocksDB syncs
+// all of it before flushing a memtable: 75 MB at once, which delays other fsyncs on the disk by 60
+// ms or more. Syncing in pieces lets them interleave.
 //
-// It is help only: RocksDB syncs what is left itself, and sees every error itself.
+// This is best effort: RocksDB still syncs the rest and detects all errors.
 
 import path from 'node:path';
 import { newestFiles, syncFile } from '../files.ts';
@@ -11,7 +10,7 @@ import { UNSYNCED_BULK_BYTES_MAX, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const LOG_NAME = /^([0-9]+)\.log$/;
 
-/** Sends a file's content to the disk; a file that is gone is done. */
+/** Fsyncs a file, ignoring one that no longer exists. */
 type SyncFile = (file: string) => Promise<void>;
 
 export class LogWriteback {
@@ -25,7 +24,10 @@ export class LogWriteback {
     this.#sync = sync;
   }
 
-  /** So much went to the log. Cheap; syncs once a piece has come together, one piece at a time. */
+  /**
+   * Records bytes written to the log. Cheap; starts one fsync at a time, once a piece has
+   * accumulated.
+   */
   wrote(sizeBytes: number): void {
     this.#unsyncedBytes += sizeBytes;
     if (this.#unsyncedBytes < WRITEBACK_PIECE_BYTES || this.#running !== undefined) return;
@@ -41,7 +43,7 @@ export class LogWriteback {
     await this.#running;
   }
 
-  /** Resolves once nothing in the directory is touched any more. */
+  /** Resolves once no file operation is pending. */
   whenIdle(): Promise<void> {
     return this.#running ?? Promise.resolve();
   }
@@ -51,7 +53,7 @@ export class LogWriteback {
       const [name] = await newestFiles(this.#directory, LOG_NAME, 1);
       if (name !== undefined) await this.#sync(path.join(this.#directory, name));
     } catch {
-      // A directory or file that cannot be read or synced: RocksDB's to report.
+      // RocksDB reports I/O errors itself.
     }
   }
 }

@@ -74,7 +74,7 @@ export class SpaceRelease {
   }
 }
 
-/** Removes the directory of a closed database. After an abort the rest goes at once. */
+/** Gradually deletes a closed database's directory. After an abort the rest is deleted at once. */
 export async function removeInPieces(directory: string, signal: AbortSignal): Promise<void> {
   for (const name of await readdir(directory).catch(() => [])) {
     const file = signal.aborted ? undefined : await openIfLarge(path.join(directory, name));

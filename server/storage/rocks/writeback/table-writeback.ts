@@ -1,8 +1,8 @@
-// Owns sending a table file to the disk while RocksDB still writes it. RocksDB makes 64 MiB of it
-// within a tenth of a second and syncs once, in the end; whoever syncs a log on the same disk
-// meanwhile waits for all of it. Synced in pieces the same bytes let others in between.
+// Fsyncs a table while RocksDB is writing it. RocksDB writes 64 MiB in a tenth of a second and
+// syncs once at the end, which blocks WAL fsyncs on the same disk. Syncing in pieces lets them
+// interleave.
 //
-// It is help only: RocksDB syncs every table itself, and sees every error itself: the system
+// This is best effort: RocksDB still syncs every table and sees all errors, because the system
 // reports them to each open file.
 
 import { close, fdatasync, fstatSync, openSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { GROWING_TABLES_MAX, WRITEBACK_PIECE_BYTES, WRITEBACK_POLL_MS } from '..
 
 const TABLE_NAME = /^([0-9]+)\.sst$/;
 
-/** Sends a file's content to the disk. */
+/** Fsyncs a file. */
 type SyncFile = (fd: number, done: (error: Error | null) => void) => void;
 
 export class TableWriteback {
@@ -40,7 +40,7 @@ export class TableWriteback {
     });
   }
 
-  /** Resolves once nothing in the directory is touched any more. */
+  /** Resolves once no file operation is pending. */
   whenIdle(): Promise<void> {
     return this.#running ?? Promise.resolve();
   }
@@ -58,7 +58,7 @@ export class TableWriteback {
         await this.#syncPieces([...tables.values()]);
       }
     } catch {
-      // A directory or file that cannot be read: then RocksDB does without help.
+      // Best effort: RocksDB syncs the table anyway.
     } finally {
       for (const table of tables.values()) table.close();
     }
@@ -80,13 +80,13 @@ class OpenTable {
     this.#syncedBytes = 0;
   }
 
-  /** False, with nothing done, while there is less than a piece. */
+  /** Does nothing and returns false until a full piece is unsynced. */
   async syncPiece(sync: SyncFile): Promise<boolean> {
     const sizeBytes = fstatSync(this.#fd).size;
     if (sizeBytes - this.#syncedBytes < WRITEBACK_PIECE_BYTES) return false;
     this.#syncedBytes = sizeBytes;
     await new Promise<void>((resolve) => {
-      // An error is RocksDB's to report.
+      // RocksDB reports errors itself.
       sync(this.#fd, () => resolve());
     });
     return true;
