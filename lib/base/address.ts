@@ -1,7 +1,6 @@
 // Decides whether two URLs denote the same member: at bootstrap, on joining, in the tools and in
-// the operator. Members' ids are computed from the texts as they were given, and what the log
-// decides is decided by them on members of etcd, too: only what is asked before that goes through
-// here.
+// the operator. Member IDs and the application of log entries use the URLs verbatim, as etcd
+// members do, so only checks made before that use this normalization.
 //
 //   HTTP://[0:0:0:0:0:0:0:1]:02380/  ->  http://[::1]:2380
 //   http://[::ffff:10.0.0.1]:2380    ->  http://10.0.0.1:2380
@@ -13,8 +12,8 @@ const PARTS = /^(https?):\/\/(?:\[([^\]]*)\]|([^:/?#[\]]*))(?::(\d*))?\/?$/i;
 const MAPPED = /^::ffff:([0-9a-f]{1,4}):([0-9a-f]{1,4})$/;
 
 /**
- * The address a URL denotes; equal texts denote the same one. A URL of another form, as of a unix
- * socket, stands for itself.
+ * Normalizes a URL, so that equal results denote the same address. Other forms, such as unix
+ * sockets, are returned unchanged.
  */
 export function addressOf(url: string): string {
   const text = url.trim();
@@ -28,10 +27,10 @@ export function addressOf(url: string): string {
 
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443 };
 
-/** The shortest spelling, in brackets; that of IPv4 for an address of it, as Go has it. */
+/** The shortest form, in brackets. An IPv4-mapped address becomes IPv4, as in Go. */
 function ipv6Text(text: string): string {
   const bare = `[${text.toLowerCase()}]`;
-  // Not every text in brackets is one: a zone is none for the parser.
+  // The URL parser rejects some bracketed hosts, such as those with a zone.
   if (!URL.canParse(`http://${bare}`)) return bare;
   const host = new URL(`http://${bare}`).hostname;
   const mapped = MAPPED.exec(host.slice(1, -1));

@@ -1,41 +1,39 @@
-// Limits the memory of responses that clients have not read yet, over all connections. A read asks
-// before it begins and waits for its turn when there is no room; connections take turns, so that
-// none waits for another's hundred requests. What is held are answers in queues and the rows of
-// reads on their way.
+// Limits the memory of responses that clients have not read yet, across all connections. A read
+// checks for room before it starts, and waits if there is none. Connections are admitted
+// round-robin, so that none waits for another's hundred requests. Both queued responses and the
+// rows of reads in progress count.
 //
 //   read --hasRoom--> rows (gathered) --> answer (held) --client reads--> gone, admit() lets the next begin
 //     +-- no room --> wait ---------------------------------------------------^
 
 import { ADMITTED_AT_ONCE_MAX, READ_BYTES_COUNTED_MIN } from './limits.ts';
 
-/**
- * Share of the room that one connection may take: clients that do not read leave some to others.
- */
+/** One connection may use 1/SHARES of the budget, so that a stalled client cannot block others. */
 const SHARES = 4;
 
 const CROWDED_RATIO = 1.25;
 
-/** A read that waits. */
+/** A read that waits for room. */
 export interface RoomWaiter {
-  /** True when nobody waits for its answer any more. */
+  /** True if the response is no longer needed. */
   readonly finished: boolean;
-  /** There is room: the read is to begin now. */
+  /** Called when the read may start. */
   onRoom(): void;
 }
 
-/** A read on its way; the room alone writes the field. */
+/** A read in progress. Only this module writes its field. */
 export interface RoomReader {
   gatheredBytes: number;
 }
 
-/** What is held, and by whom: of one connection, of one user, or of all together. */
+/** The memory held by one connection, one user, or all connections together. */
 export class Holdings {
   readonly limitBytes: number;
-  /** Answers and rows. */
+  /** Responses and rows. */
   heldBytes = 0;
-  /** Rows alone. */
+  /** Rows only. */
   gatheredBytes = 0;
-  /** Reads on their way, the oldest first. */
+  /** Reads in progress, oldest first. */
   readonly readers: Set<RoomReader> = new Set();
 
   constructor(limitBytes: number) {
@@ -59,8 +57,8 @@ export class Holdings {
   }
 
   /**
-   * The oldest read goes on though others fill the room with their rows: one of them must end
-   * first. While much of the room is answers, clients will make some by reading.
+   * If rows fill the budget, the oldest read continues, since one read must finish first. If
+   * responses fill half of it or more, reads wait for clients to consume them.
    */
   mayGrow(reader: RoomReader): boolean {
     if (!this.isFull) return true;
@@ -71,19 +69,19 @@ export class Holdings {
 }
 
 export class AnswerRoom {
-  /** Of all connections. For ConnectionRoom alone. */
+  /** The total of all connections. Used only by ConnectionRoom. */
   readonly all: Holdings;
-  /** Users who hold anything. For ConnectionRoom alone. */
+  /** The number of users that hold memory. Used only by ConnectionRoom. */
   holderCount = 0;
   #hasUsers = false;
-  /** Connections with reads that wait, in the order of their turns. */
+  /** Connections with waiting reads, in round-robin order. */
   readonly #waiting: ConnectionRoom[] = [];
 
   constructor(limitBytes: number) {
     this.all = new Holdings(limitBytes);
   }
 
-  /** Bytes of answers and rows in memory. */
+  /** Bytes of responses and rows in memory. */
   get heldBytes(): number {
     return this.all.heldBytes;
   }
@@ -93,18 +91,18 @@ export class AnswerRoom {
     return this.#waiting.length > 0;
   }
 
-  /** The room of a new connection. */
+  /** Creates the budget of a new connection. */
   open(): ConnectionRoom {
     return new ConnectionRoom(this);
   }
 
-  /** The part of all connections of one user. */
+  /** Creates the budget that one user's connections share. */
   openUser(isRoot: boolean): Holdings {
     this.#hasUsers = true;
     return new Holdings(this.all.limitBytes / (isRoot ? 1 : 2));
   }
 
-  /** Lets reads begin that have waited, connection after connection, as far as there is room. */
+  /** Starts waiting reads, round-robin across connections, while there is room. */
   admit(): void {
     let inVain = 0;
     for (let begun = 0; begun < ADMITTED_AT_ONCE_MAX && (this.#hasUsers || !this.all.isFull); ) {
@@ -120,13 +118,13 @@ export class AnswerRoom {
     }
   }
 
-  /** For ConnectionRoom: it has got its first read that waits. */
+  /** Called by a ConnectionRoom when its first read starts to wait. */
   wait(connection: ConnectionRoom): void {
     this.#waiting.push(connection);
   }
 }
 
-/** The part of one connection. */
+/** One connection's share of the budget. */
 export class ConnectionRoom {
   readonly #room: AnswerRoom;
   readonly #all: Holdings;
@@ -141,7 +139,7 @@ export class ConnectionRoom {
     this.#own = new Holdings(room.all.limitBytes / SHARES);
   }
 
-  /** A connection counts for the first user who calls on it. */
+  /** A connection is charged to the first user that makes a call on it. */
   assign(user: Holdings): void {
     if (this.#user !== undefined) return;
     this.#user = user;
@@ -160,26 +158,24 @@ export class ConnectionRoom {
     return this.#nextWaiter < this.#waiters.length;
   }
 
-  /**
-   * True when all connections together hold so much that streams are to send one message at a time.
-   */
+  /** True if so much memory is held that streams must send one message at a time. */
   get isFull(): boolean {
     return this.#user?.isFull === true || (this.#all.isFull && !this.#isModest());
   }
 
-  /** True when a read waits for what others hold, whether it has begun or not. */
+  /** True if a queued or running read is waiting for memory that others hold. */
   get isWanted(): boolean {
     return this.#room.isWanted || (this.#all.isFull && this.#all.readers.size > 0);
   }
 
   /**
-   * True well after reads have begun to wait, so that they cannot starve what waits from here on.
+   * A higher threshold than the one for reads, so that reads cannot starve work that waits on it.
    */
   get isCrowded(): boolean {
     return this.#all.heldBytes >= CROWDED_RATIO * this.#all.limitBytes && !this.#isModest();
   }
 
-  /** True when even what cannot wait, answers to writes, takes too much. */
+  /** True if even responses to writes, which cannot wait, use too much memory. */
   get isOverfull(): boolean {
     return this.#all.heldBytes >= 2 * this.#all.limitBytes && !this.#isModest();
   }
@@ -190,7 +186,7 @@ export class ConnectionRoom {
     this.#waiters.push(waiter);
   }
 
-  /** An answer waits for its client. */
+  /** Counts a response that the client has not read yet. */
   hold(sizeBytes: number): void {
     this.#own.heldBytes += sizeBytes;
     this.#all.heldBytes += sizeBytes;
@@ -199,12 +195,12 @@ export class ConnectionRoom {
     this.#user.heldBytes += sizeBytes;
   }
 
-  /** It was read, or dropped. */
+  /** Releases a response that was read or dropped. */
   release(sizeBytes: number): void {
     this.hold(-sizeBytes);
   }
 
-  /** Counts the rows of a read so far; false when it is to wait with what it has. */
+  /** Counts the rows that a read has collected. Returns false if the read must pause. */
   mayGrow(reader: RoomReader, sizeBytes: number): boolean {
     const moreBytes = Math.max(sizeBytes, READ_BYTES_COUNTED_MIN) - reader.gatheredBytes;
     if (moreBytes > 0) {
@@ -218,7 +214,7 @@ export class ConnectionRoom {
     return this.#all.mayGrow(reader) || this.#isModest();
   }
 
-  /** The rows of a read have become its answer, or are not wanted any more. */
+  /** Releases the rows of a read that has produced its response or was canceled. */
   settle(reader: RoomReader): void {
     this.#own.settle(reader);
     this.#all.settle(reader);
@@ -228,8 +224,7 @@ export class ConnectionRoom {
   }
 
   /**
-   * For AnswerRoom: begins the read that waits longest; false when there is none or no room of its
-   * own.
+   * Starts the longest-waiting read, for AnswerRoom. Returns false if there is none, or no room.
    */
   admitOne(): boolean {
     while (this.isWaiting && !this.#own.isFull && !this.isFull) {
@@ -241,7 +236,7 @@ export class ConnectionRoom {
     return false;
   }
 
-  /** A user below an equal share of its limit does not wait for what others hold. */
+  /** A user below an equal share of its limit does not wait for memory that others hold. */
   #isModest(): boolean {
     const user = this.#user;
     return user !== undefined && user.heldBytes * (this.#room.holderCount + 1) < user.limitBytes;

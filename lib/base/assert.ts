@@ -1,10 +1,8 @@
-// Assertions of our own invariants. They stay on in production: a broken invariant is a bug of
-// ours, and stopping with the numbers beats going on with wrong data. Input (network, disk, YAML)
+// Assertions of internal invariants. They stay on in production: a broken invariant is a bug, and
+// stopping with diagnostics is better than continuing with wrong data. Input (network, disk, YAML)
 // is never asserted.
 
-/**
- * A broken invariant: a bug of ours. The process reports it and exits; nobody catches it to go on.
- */
+/** A broken invariant. The process reports it and exits; never catch it in order to continue. */
 export class AssertionError extends Error {
   override readonly name: string = 'AssertionError';
 }
@@ -17,20 +15,20 @@ export function assert(condition: boolean, message: string): asserts condition {
 }
 
 /**
- * Throws AssertionError. For checks on the path of every request: the message of an `assert` is
- * built even when its condition holds.
+ * Throws AssertionError. For hot paths, where `assert` would build its message even when the
+ * condition holds.
  */
 export function broken(message: string): never {
   throw new AssertionError(message);
 }
 
-/** The value itself, where our own logic says it must be there. */
+/** Returns a value that an invariant guarantees to be present. */
 export function must<T>(value: T | null | undefined, why: string): T {
   if (value === undefined || value === null) throw new AssertionError(`missing value: ${why}`);
   return value;
 }
 
-/** `list[index]` where our own logic says the index is in range. */
+/** Returns `list[index]`, where an invariant guarantees that the index is in range. */
 export function at<T>(list: ArrayLike<T>, index: number): T {
   const value = list[index];
   if (value === undefined) {

@@ -5,7 +5,7 @@
 
 import { STORE_READ_BYTES } from './limits.ts';
 
-/** The buckets beside "key"; etcd: server/storage/schema/bucket.go. */
+/** The buckets other than "key"; etcd: server/storage/schema/bucket.go. */
 export const META_BUCKETS = [
   'alarm',
   'auth',
@@ -20,7 +20,7 @@ export const META_BUCKETS = [
 
 export type MetaBucket = (typeof META_BUCKETS)[number];
 
-/** One record of the "key" bucket: what happened to one key in one revision. */
+/** One record of the "key" bucket: the change to one key in one revision. */
 export interface RevisionRecord {
   readonly main: number;
   readonly sub: number;
@@ -44,23 +44,23 @@ export interface SweepRule {
 
 /** A walk that a backend does by itself, off the event loop. It commits its own deletions. */
 export interface Sweep {
-  /** Where it is. One that has failed ends early, and its owner goes on from there. */
+  /** The current position. A failed sweep ends early, and the caller continues from here. */
   readonly position: { readonly main: number; readonly sub: number };
   readonly crc: number;
   readonly deletedRecords: number;
-  /** Takes over a list of kept revisions, main and sub in turn. All come before the first step. */
+  /** Takes ownership of (main, sub) pairs of revisions to keep. Call only before the first step. */
   keep(revisions: Float64Array): void;
   step(): 'working' | 'pending' | 'done';
-  /** After a step that was 'pending': calls back when another is worth it. */
+  /** After a 'pending' step, calls back when the next step can make progress. */
   whenReady(wake: () => void): void;
   close(): void;
 }
 
 /**
- * Staged writes are visible to every read at once and become durable together at `commit`: after a
- * crash the store holds exactly the batches committed before some point, never a part of one. All
- * byte strings handed in must stay unchanged until commit; the ones handed out must not be changed
- * by the caller.
+ * Staged writes are visible to reads immediately and become durable together at `commit`: after a
+ * crash the store holds exactly the batches committed before some point, never a partial batch.
+ * Byte strings passed in must stay unchanged until commit, and callers must not modify those
+ * returned.
  */
 export interface Backend {
   /** Adds a record of the "key" bucket. Revisions arrive in ascending order. */
@@ -92,22 +92,17 @@ export interface Backend {
   /** Every pair of a small bucket, ascending by key. */
   entries(bucket: MetaBucket): [key: Uint8Array, value: Uint8Array][];
 
-  /**
-   * Somebody waits for a moment without staged writes: the next turn should commit, whatever there
-   * is.
-   */
+  /** True if a task is waiting until no writes are staged, so the next turn should commit. */
   readonly isCommitAwaited: boolean;
 
   /**
-   * A transaction at revision `main` goes on after what is staged of it, which may be written to
-   * spare memory and a long commit. It stays staged for all that is said here: a crash before the
-   * next commit takes it back. Nothing but its revisions may be staged.
+   * Allows the staged part of an unfinished transaction at revision `main` to be written, to save
+   * memory and avoid a long commit. It still counts as staged: a crash before the next commit rolls
+   * it back. Only that transaction's revisions may be staged.
    */
   writePart(main: number): void;
 
-  /**
-   * Makes all staged writes one atomic batch. Not synced to disk: the WAL is (ADR 3).
-   */
+  /** Writes all staged changes as one atomic batch, without fsync: the WAL is fsynced (ADR 3). */
   commit(): void;
 
   /**

@@ -1,5 +1,5 @@
-// Bounds the memory of requests that have not arrived completely. When it is full, the owner that
-// holds the most loses its oldest request, so nobody can keep others out by sending slowly.
+// Bounds the memory of partially received requests. When the budget is full, the owner that holds
+// the most loses its oldest request, so that a slow sender cannot lock out other clients.
 
 export const BODY_EVICTED = 'too many unfinished requests';
 

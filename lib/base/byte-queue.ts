@@ -10,7 +10,6 @@ export class ByteQueue {
   #from = 0;
   #to = 0;
 
-  /** Bytes waiting. */
   get sizeBytes(): number {
     return this.#to - this.#from;
   }
@@ -22,12 +21,12 @@ export class ByteQueue {
     this.#to += bytes.length;
   }
 
-  /** All that waits, in order; a view that is valid until the next `push`. */
+  /** A view of all queued bytes, valid until the next `push`. */
   view(): Uint8Array {
     return this.#buffer.subarray(this.#from, this.#to);
   }
 
-  /** Forgets the first bytes, at most as many as wait. */
+  /** Removes up to `sizeBytes` bytes from the front. */
   drop(sizeBytes: number): void {
     this.#from += sizeBytes;
     if (this.#from >= this.#to) this.clear();
@@ -42,7 +41,7 @@ export class ByteQueue {
   #makeRoom(sizeBytes: number): void {
     const waiting = this.view();
     const neededBytes = waiting.length + sizeBytes;
-    // Moving what waits to the front pays when that leaves at least half of the buffer free.
+    // Compacting in place is worthwhile if it leaves at least half of the buffer free.
     if (2 * neededBytes <= this.#buffer.length) {
       this.#buffer.copyWithin(0, this.#from, this.#to);
     } else {

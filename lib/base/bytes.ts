@@ -42,8 +42,8 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /**
- * The same bytes in memory of their own. What comes from sockets and files is a Buffer, and `slice`
- * of a Buffer shares its memory: it would be kept, or change when it is used again.
+ * Copies the bytes into new memory. Sockets and files yield Buffers, whose `slice` shares memory:
+ * it would retain the whole Buffer, or change when the Buffer is reused.
  */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
@@ -89,7 +89,7 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] as number;
     if (byte < 0xff) {
-      // Not slice(): of a Buffer that is a view, and the caller's prefix would change.
+      // Not slice(): on a Buffer it returns a view, and the caller's prefix would change.
       const end = new Uint8Array(prefix.subarray(0, i + 1));
       end[i] = byte + 1;
       return end;
@@ -98,7 +98,7 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
   return new Uint8Array([0]);
 }
 
-/** 16 hexadecimal digits, as in the names of files: these then sort by their numbers. */
+/** 16 hexadecimal digits, so that file names sort numerically. */
 export function hex16(value: number): string {
   return value.toString(16).padStart(16, '0');
 }

@@ -1,8 +1,8 @@
 // The names of TLS cipher suites: Go's, which etcd's settings use, and OpenSSL's.
 
 /**
- * Go's suite names and OpenSSL's. The ones Go calls insecure are taken as well, as etcd does,
- * though OpenSSL may refuse them by its own security level.
+ * Maps Go's suite names to OpenSSL's. Suites that Go calls insecure are accepted, as in etcd,
+ * though OpenSSL's security level may reject them.
  */
 const CIPHER_SUITES: Readonly<Record<string, string>> = {
   TLS_AES_128_GCM_SHA256: 'TLS_AES_128_GCM_SHA256',
@@ -34,7 +34,7 @@ const CIPHER_SUITES: Readonly<Record<string, string>> = {
   TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256: 'ECDHE-ECDSA-CHACHA20-POLY1305',
 };
 
-/** OpenSSL's name for a suite of Go's; undefined when neither etcd nor OpenSSL would take it. */
+/** OpenSSL's name for a Go cipher suite; undefined if the suite is unsupported. */
 export function maybeCipher(goName: string): string | undefined {
   return Object.hasOwn(CIPHER_SUITES, goName) ? CIPHER_SUITES[goName] : undefined;
 }

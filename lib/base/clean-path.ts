@@ -1,10 +1,9 @@
-// The one form in which paths given by people are used: other code puts names together from them,
-// and "/x/wal/" with ".tmp" behind it is another place than "/x/wal" with it. Go:
-// path/filepath.Clean.
+// Normalizes user-supplied paths. Other code appends to them, and "/x/wal/" + ".tmp" is a different
+// location from "/x/wal" + ".tmp". Go: path/filepath.Clean.
 
 import { normalize } from 'node:path';
 
-/** The shortest equal path, without a slash at its end; nothing stays nothing. */
+/** The shortest equivalent path, without a trailing slash. An empty path stays empty. */
 export function cleanPath(path: string): string {
   if (path === '') return '';
   const short = normalize(path);

@@ -1,6 +1,6 @@
-// The clock port: the only way code that decides learns the time. The simulator brings its own.
+// The clock port: the only source of time for decision logic. The simulator has its own.
 
-/** Two clocks: one for people and other machines, one for measuring spans. */
+/** A wall clock for timestamps, and a monotonic clock for durations. */
 export interface Clock {
   /** Milliseconds since the Unix epoch; may jump. */
   wallMs(): number;

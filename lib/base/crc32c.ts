@@ -6,7 +6,7 @@
 const SLICES = 16;
 /** Below this length the copy costs more than it saves. */
 const SHORT_BYTES = 32;
-/** Stays in the processor's first cache, beside the tables. */
+/** Fits in the L1 cache together with the tables. */
 const BLOCK_BYTES = 8192;
 
 /** From this length on a call of native code costs less than the tables. */
@@ -16,7 +16,7 @@ const POLYNOMIAL = 0x82f63b78;
 type NativeCrc = (bytes: Uint8Array, crc: number) => number;
 let native: NativeCrc | undefined;
 
-/** Gives long inputs to a faster implementation. */
+/** Registers a faster implementation for long inputs. */
 export function accelerateCrc32c(implementation: NativeCrc): void {
   native = implementation;
 }
@@ -78,7 +78,7 @@ function addBlock(state: number, sizeBytes: number): number {
   return c;
 }
 
-/** What four bytes add to the checksum when `followingBytes` come after them. */
+/** The contribution of four bytes to the checksum when `followingBytes` come after them. */
 function wordTerm(word: number, followingBytes: number): number {
   const at = 256 * followingBytes;
   return (

@@ -1,13 +1,10 @@
-// A binary heap of things that fall due: the soonest is on top, and any of them can be moved or
-// removed, because each knows its place.
+// A binary min-heap ordered by due time. Each item stores its index, so it can be rescheduled or
+// removed.
 
-/**
- * Something that can stand in one heap at a time. Only the heap writes the two fields while it
- * does.
- */
+/** An item can be in one heap at a time. While it is, only the heap writes these fields. */
 export interface DueItem {
   dueMs: number;
-  /** Place in the heap; -1 outside of it. */
+  /** -1 while the item is not in a heap. */
   heapIndex: number;
 }
 
@@ -23,7 +20,7 @@ export class DueHeap<T extends DueItem> {
     return this.#items[0];
   }
 
-  /** Puts the item in, or moves it, to be due at `dueMs`. */
+  /** Inserts or reschedules the item. */
   schedule(item: T, dueMs: number): void {
     if (item.heapIndex < 0) {
       item.dueMs = dueMs;
@@ -38,7 +35,7 @@ export class DueHeap<T extends DueItem> {
     else this.#down(item.heapIndex);
   }
 
-  /** Takes the item out; nothing happens when it is not in. */
+  /** Does nothing if the item is not in the heap. */
   remove(item: T): void {
     const index = item.heapIndex;
     if (index < 0) return;
@@ -51,7 +48,6 @@ export class DueHeap<T extends DueItem> {
     this.#down(last.heapIndex);
   }
 
-  /** Takes out everything. */
   clear(): void {
     for (const item of this.#items) item.heapIndex = -1;
     this.#items.length = 0;

@@ -1,8 +1,8 @@
-// Go's notation of time spans ("1h30m", "100ms"), which etcd's flags, files and log lines use.
-// Spans are numbers of nanoseconds here: exact up to 104 days, and off by a few nanoseconds above,
-// which no flag notices.
+// Go's duration syntax ("1h30m", "100ms"), which etcd's flags, files and logs use. Durations are
+// numbers of nanoseconds: exact up to 104 days, and off by a few nanoseconds beyond that, which
+// matters for no flag.
 
-/** A text that is no duration; the message is Go's. */
+/** An invalid duration. The message matches Go's. */
 export class DurationError extends Error {
   override readonly name: string = 'DurationError';
 }

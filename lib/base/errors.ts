@@ -63,15 +63,15 @@ export const ERROR_TABLE = {
   futureRev: ['outOfRange', 'etcdserver: mvcc: required revision is a future revision'],
   leaseTtlTooLarge: ['outOfRange', 'etcdserver: too large lease TTL'],
   noSpace: ['resourceExhausted', 'etcdserver: mvcc: database space exceeded'],
-  // Ours: etcd compares for as long as it takes, and writes nothing else meanwhile.
+  // Not in etcd, which compares without a limit and blocks other writes meanwhile.
   txnTooExpensive: ['resourceExhausted', 'etcdserver: too many keys to compare in txn request'],
   // grpc-go's own text, with both sizes after it: server.go sendResponse.
   answerTooLarge: ['resourceExhausted', 'grpc: trying to send message larger than max'],
-  // Ours: etcd makes no file for a snapshot. Its clients try again only after Unavailable.
+  // Not in etcd, which creates no file for a snapshot. Its clients retry only on Unavailable.
   noSpaceForSnapshot: ['resourceExhausted', 'etcdserver: not enough disk space for a snapshot'],
   // etcd: grpc-go is handed the client-side error here, which carries no status, and sends Unknown.
   tooManyRequests: ['unknown', 'etcdserver: too many requests'],
-  // Ours. The limit or the reason follows the text.
+  // Not in etcd. The limit or the reason follows the text.
   limitExceeded: ['resourceExhausted', 'etcdserver: limit exceeded:'],
   quotaExceeded: ['resourceExhausted', 'etcdserver: quota exceeded:'],
   invalidLimit: ['invalidArgument', 'etcdserver: invalid limit or quota:'],
@@ -148,8 +148,8 @@ export const ERROR_TABLE = {
 } as const;
 
 /**
- * The message with which a member that is out of service refuses a call unseen. etcd:
- * client/v3/retry.go sends even a write to the next endpoint after exactly this text.
+ * The message with which an out-of-service member refuses a call without running it. etcd:
+ * client/v3/retry.go retries even a write on the next endpoint after exactly this text.
  */
 export const OUT_OF_SERVICE = 'there is no connection available';
 

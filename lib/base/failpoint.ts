@@ -1,13 +1,12 @@
-// Named places where a test can make a member crash or wait: at every durability edge, under etcd's
-// names where the edge is etcd's. Unset, a place costs one comparison. Only the cli folder sets
-// them, when GOFAIL_HTTP asks for it. The idea is gofail's (go.etcd.io/gofail).
+// Failpoints let a test crash or pause a member at every durability boundary. They have etcd's
+// names where etcd has the same boundary. An unset failpoint costs one comparison. Only the cli
+// folder sets them, when GOFAIL_HTTP is set. The idea is gofail's (go.etcd.io/gofail).
 
-/** One named place. */
 export class Failpoint {
   readonly name: string;
   /**
-   * What happens there; undefined: nothing. True when what passes has to wait: `resume` lets it go
-   * on. Without `resume` the wait is over on return, and nothing else ran meanwhile.
+   * Runs when the failpoint is hit. Returns true if the caller must wait for `resume`. Without
+   * `resume`, it blocks the thread and the wait is over on return.
    */
   action: ((resume?: () => void) => boolean) | undefined = undefined;
   /** The terms it was set with, for listing. */
@@ -17,17 +16,17 @@ export class Failpoint {
     this.name = name;
   }
 
-  /** For hot places: what they would hand to `holds` is made only when it is wanted. */
+  /** Lets hot paths create the callback for `holds` only when it is needed. */
   get isSet(): boolean {
     return this.action !== undefined;
   }
 
-  /** For a place where the thread itself must stop. */
+  /** For code where the thread itself must block. */
   hit(): void {
     if (this.action !== undefined) this.action();
   }
 
-  /** For an asynchronous place. */
+  /** For asynchronous code. */
   passed(): Promise<void> {
     return new Promise((resolve) => {
       if (!this.holds(resolve)) resolve();
@@ -35,15 +34,15 @@ export class Failpoint {
   }
 
   /**
-   * For a place that can wait while everything else goes on, as one goroutine of etcd would. True
-   * when it has to.
+   * For code that pauses while other work continues, like one goroutine in etcd. Returns true if
+   * the caller must wait.
    */
   holds(resume: () => void): boolean {
     return this.action?.(resume) ?? false;
   }
 }
 
-/** Every place there is; the names are part of the tests' interface. */
+/** All failpoints. Tests depend on these names. */
 export const FAILPOINTS: {
   readonly raftBeforeSave: Failpoint;
   readonly raftAfterSave: Failpoint;
@@ -83,8 +82,8 @@ export const FAILPOINTS: {
   raftAfterWALRelease: new Failpoint('raftAfterWALRelease'),
   applyBeforeOpenSnapshot: new Failpoint('applyBeforeOpenSnapshot'),
   applyAfterOpenSnapshot: new Failpoint('applyAfterOpenSnapshot'),
-  // A member's snapshots of its own have no places in etcd; those named raft...Snap are about the
-  // leader's.
+  // etcd has no failpoints for local snapshots; the raft...Snap ones cover snapshots from the
+  // leader.
   ownSnapshotBeforeSave: new Failpoint('ownSnapshotBeforeSave'),
   ownSnapshotAfterSave: new Failpoint('ownSnapshotAfterSave'),
   ownSnapshotAfterRelease: new Failpoint('ownSnapshotAfterRelease'),

@@ -6,7 +6,7 @@ export type Owner = string | undefined;
 /** All users with the root role. */
 export const ROOT_OWNER = 'root';
 
-/** What root may take beyond the limit, as a part of it. */
+/** The fraction by which root may exceed the limit. */
 const ROOT_RESERVE = 1 / 8;
 
 /** All connections from one IP address have one owner. */
@@ -38,7 +38,7 @@ export class FairShare {
     return amount <= free && (owner === undefined || (this.#held.get(owner) ?? 0) < free);
   }
 
-  /** False, and nothing is taken, when the owner has its share. */
+  /** Returns false, and takes nothing, if the owner has used up its share. */
   take(owner: Owner, amount = 1): boolean {
     if (!this.fits(owner, amount)) return false;
     this.add(owner, amount);

@@ -2,7 +2,7 @@
 
 export interface GoFlag {
   readonly name: string;
-  /** Undefined when it needs one, and no argument is left. */
+  /** Undefined if the flag needs a value and no argument is left. */
   readonly value: string | undefined;
   /** The index of the argument after it. */
   readonly next: number;

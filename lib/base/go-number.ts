@@ -1,6 +1,6 @@
 // Parses Go's notation of integers and booleans, with the error messages of strconv.
 
-/** A text that is no number; the message is Go's. */
+/** An invalid number. The message matches Go's. */
 export class NumberError extends Error {
   override readonly name: string = 'NumberError';
 }
@@ -53,9 +53,9 @@ export function parseBool(text: string): boolean {
 }
 
 /**
- * A setting from `min` up to but without `end`, or what is wrong with it. Underscores are ignored,
- * as in YAML. Numbers beyond 2^53 - 1 become that: no limit of ours is that large, and people write
- * the largest 64-bit number to mean "unlimited".
+ * Parses a setting in [min, end), or returns the problem. Underscores are ignored, as in YAML.
+ * Values are clamped to 2^53 - 1: no real limit is that large, and users write the largest 64-bit
+ * number to mean "unlimited".
  */
 export function parseGoInteger(text: string, min: bigint, end: bigint): number | Problem {
   const value = readInteger(text.replace(/(?<=[^\W_])_+/g, ''), 0, min, end);

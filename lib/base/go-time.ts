@@ -1,14 +1,14 @@
-// Points in time as Go writes them in JSON: RFC 3339 with up to nine places behind the second and
-// none that is zero. In memory they are nanoseconds since 1970.
+// Timestamps as Go writes them in JSON: RFC 3339 with up to nine fractional digits and no trailing
+// zeros. In memory they are nanoseconds since 1970.
 
 const NS_PER_SECOND = 1_000_000_000n;
 
-/** Go's time that was never set. */
+/** Go's zero time. */
 export const GO_TIME_ZERO = '0001-01-01T00:00:00Z';
 
 /** In UTC, as 2026-12-18T18:54:56.729638758Z. */
 export function formatGoTime(timeNs: bigint): string {
-  // Below 1970 the part behind the second still counts upwards.
+  // The fraction is positive even before 1970.
   const fractionNs = ((timeNs % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND;
   const seconds = Number((timeNs - fractionNs) / NS_PER_SECOND);
   const second = new Date(seconds * 1000).toISOString().slice(0, -'.000Z'.length);
@@ -18,7 +18,7 @@ export function formatGoTime(timeNs: bigint): string {
 
 const GO_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
 
-/** Undefined for a text of another form. */
+/** Returns undefined for any other format. */
 export function parseGoTime(text: string): bigint | undefined {
   const [, second = '', fraction = '', zone = ''] = GO_TIME.exec(text) ?? [];
   const milliseconds = Date.parse(`${second}${zone}`);

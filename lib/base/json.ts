@@ -1,7 +1,7 @@
-// JSON as Go writes and reads it where bytes are compared or ids exceed what a number holds: member
+// Go-compatible JSON, for data that is compared byte by byte or has IDs beyond 2^53: member
 // records, conf states, conf change contexts.
 
-/** Text that is not the JSON it should be: from disk or from a peer. */
+/** Malformed or unexpected JSON from disk or from a peer. */
 export class JsonFormatError extends Error {
   override readonly name: string = 'JsonFormatError';
 }
@@ -24,7 +24,7 @@ export function goJsonStrings(texts: readonly string[]): string {
   return `[${texts.map(goJsonString).join(',')}]`;
 }
 
-/** Strings or integers outside of strings; the latter are those that JSON.parse would round. */
+/** Matches strings, and numbers outside strings, which JSON.parse might round. */
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs;
 const BIG = '\u0000integer ';
 

@@ -1,11 +1,10 @@
 // The limits that all folders share, each with its reason.
 
-/** Reads that begin in one go: each may bring a value of the largest size at once. */
+/** Reads started in one batch. Each may immediately load a value of the maximum size. */
 export const ADMITTED_AT_ONCE_MAX = 32;
 
 /**
- * A read on its way counts as this much at least, so that not all begin before the first has any
- * rows.
+ * The minimum charge for a read in progress, so that reads do not all start before any has rows.
  */
 export const READ_BYTES_COUNTED_MIN: number = 256 * 1024;
 
@@ -15,16 +14,16 @@ export const READ_BYTES_COUNTED_MIN: number = 256 * 1024;
  */
 export const SLAB_BYTES: number = 16 * 1024;
 
-/** Shorter byte strings are compared byte by byte before views of their words would be made. */
+/** Shorter byte strings are compared byte by byte, which is faster than creating word views. */
 export const WORDS_FROM_BYTES = 1024;
 
-/** Typing errors in a name that was meant to be another; with more it is a different word. */
+/** The most typos for which a name is still suggested. */
 export const EDITS_MAX = 4;
 
-/** No flag, command or key is as long; comparing costs the product of both lengths. */
+/** Longer than any flag, command or key. A comparison costs the product of both lengths. */
 export const WORD_LENGTH_MAX = 100;
 
-/** Of an error message: a dozen lines, more than any that does not repeat its input. */
+/** About a dozen lines. Only error messages that quote their input are longer. */
 export const MESSAGE_LENGTH_MAX = 1_200;
 
 /** One read of the store ends with the record that reaches this size: a millisecond of copying. */

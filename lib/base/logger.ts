@@ -22,7 +22,7 @@ export interface Logger {
   fatal(message: string, fields?: LogFields): void;
 }
 
-/** A logger that says nothing: for tests and tools. */
+/** A logger that discards everything, for tests and tools. */
 export const SILENT_LOGGER: Logger = {
   debug: () => undefined,
   info: () => undefined,
@@ -43,12 +43,12 @@ export interface LogConfig {
   readonly rotation?: LogRotation;
 }
 
-/** When a log file makes room for a new one, and what becomes of the old ones. */
+/** When a log file is rotated, and how old files are retained. */
 export interface LogRotation {
   readonly fileBytesMax: number;
-  /** Old files are kept for so many days; 0: for ever. */
+  /** Days to retain old files; 0 means forever. */
   readonly backupDaysMax: number;
-  /** So many old files are kept; 0: all. */
+  /** The number of old files to retain; 0 means all. */
   readonly backupsMax: number;
   /** Names of old files have local time, instead of UTC. */
   readonly localTime: boolean;

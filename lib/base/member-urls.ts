@@ -62,7 +62,7 @@ interface UrlParts {
   readonly path: string;
 }
 
-/** Splits as Go's net/url does and refuses with its words, because etcd shows them to the user. */
+/** Splits like Go's net/url, with the same error messages, because etcd shows them to the user. */
 function splitUrl(text: string): UrlParts {
   const match = /^([A-Za-z][A-Za-z0-9+.-]*):(.*)$/s.exec(text);
   if (match === null) {

@@ -31,16 +31,16 @@ export interface MemoryBudget {
   readonly answerBytes: number;
   /** Writes that this member has accepted and not yet applied. */
   readonly proposalBytes: number;
-  /** Entries on their way to one follower. */
+  /** Entries in flight to one follower. */
   readonly inflightBytes: number;
   /** Log that is not in the archive yet. */
   readonly archiveBytes: number;
-  /** Parts of a file on their way to S3. */
+  /** Parts of a file being uploaded to S3. */
   readonly uploadBytes: number;
   readonly auditBytes: number;
   /** Buffers that wait for the garbage collector; Infinity where V8's own bound is small enough. */
   readonly garbageBytes: number;
-  /** With so many threads at work, a further copy of the store is made on the event loop. */
+  /** When this many threads are busy, further copies of the store run on the event loop. */
   readonly threadCount: number;
 }
 

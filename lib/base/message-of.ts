@@ -1,6 +1,6 @@
-// The text of whatever was thrown. Failures of the system name what was being done to which thing,
-// in the words that etcd and other Go programs print: "open /x: permission denied", "dial tcp
-// 127.0.0.1:2379: connect: connection refused".
+// Formats any thrown value. System errors name the operation and its target, as etcd and other Go
+// programs do: "open /x: permission denied", "dial tcp 127.0.0.1:2379: connect: connection
+// refused".
 import { MESSAGE_LENGTH_MAX } from './limits.ts';
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -34,7 +34,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EXDEV: 'invalid cross-device link',
 };
 
-/** Node's names of calls where Go has others. */
+/** Maps Node's system call names to Go's, where they differ. */
 const CALLS: Readonly<Record<string, string>> = {
   getaddrinfo: 'lookup',
   scandir: 'open',
@@ -48,14 +48,14 @@ const TLS_REASONS: ReadonlyMap<unknown, string> = new Map([
   ['ERR_OSSL_UNSUPPORTED', 'tls: failed to parse private key'],
 ]);
 
-/** What the system calls an error code; undefined for one that is none of its own. */
+/** The description of a system error code; undefined for other codes. */
 export function systemReason(code: unknown): string | undefined {
   return typeof code === 'string' && Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
 }
 
-/** The text of whatever was thrown, in one line where it is the system's. */
+/** The message of any thrown value. System errors take one line. */
 export function messageOf(error: unknown): string {
-  // A host with several addresses was not reached over any; such an error has no text of its own.
+  // When all addresses of a host fail, the AggregateError has no message of its own.
   if (error instanceof AggregateError && error.message === '') {
     return error.errors.map(messageOf).join('; ');
   }
@@ -79,7 +79,7 @@ export function shorten(message: string): string {
   return `${message.slice(0, kept)}${gap}${message.slice(-kept)}`;
 }
 
-/** What the call was about: paths, a host, or an address with its port. */
+/** The target of the call: paths, a host, or an address with its port. */
 function thingOf(error: Error): string {
   if ('path' in error) {
     return 'dest' in error ? `${String(error.path)} ${String(error.dest)}` : String(error.path);

@@ -13,8 +13,7 @@ interface Series {
 }
 
 /**
- * A number that only grows; `add` takes fractions too. With `read` it is one that is counted
- * elsewhere.
+ * A value that only increases; `add` accepts fractions. If `read` is set, it supplies the value.
  */
 export class Counter implements Series {
   readonly labels: string;
@@ -39,10 +38,7 @@ export class Counter implements Series {
   }
 }
 
-/**
- * A number that goes both ways. With `read` it is computed when printed, so that it costs nothing
- * else.
- */
+/** A value that can rise and fall. If `read` is set, the value is computed only when printed. */
 export class Gauge implements Series {
   readonly labels: string;
   value = 0;
@@ -165,12 +161,12 @@ export class MetricRegistry {
     return this.#series(name, help, 'histogram', labels, (text) => new Histogram(text, bounds));
   }
 
-  /** Forgets one series, for objects that are gone. */
+  /** Removes one series, for an object that no longer exists. */
   remove(name: string, labels: Labels): void {
     this.#families.get(name)?.series.delete(printLabels(labels));
   }
 
-  /** `refresh` is called before each printing: for series that come and go with what they tell of. */
+  /** Calls `refresh` before each print, to add and remove series for short-lived objects. */
   beforePrint(refresh: () => void): void {
     this.#refreshers.push(refresh);
   }

@@ -5,9 +5,9 @@ import { EDITS_MAX, WORD_LENGTH_MAX } from './limits.ts';
 import { shownValue } from './safe-text.ts';
 
 /**
- * The names closest to `word`, in their own order: fewest letters added, dropped, changed or
- * swapped, whatever their case. A beginning counts as one such edit. Short words need a closer
- * match: one edit in three letters.
+ * The names closest to `word`, in their original order: fewest letters added, dropped, changed or
+ * swapped, ignoring case. A prefix match counts as one edit. Short words need a closer match: one
+ * edit in three letters.
  *
  *   nearestWords('helth', ['hashkv', 'health', 'status'])    ['health']
  *   nearestWords('pre', ['prefix', 'prev-kv', 'rev'])        ['prefix', 'prev-kv']

@@ -1,30 +1,27 @@
-// A map from whole numbers to things that come and go all the time: requests in flight.
+// A map from integers to short-lived values, such as requests in flight.
 //
-// A Map makes itself a new table after every so many deletions, and in V8 the old table points to
-// the new one. As soon as one of them has reached the old generation, every later one stays alive
-// until the next full collection, and with it the requests that were in flight when it was made:
-// short-lived objects, moved to the old generation one and all. Here the same two arrays serve for
-// good. Measured: README.md.
+// A Map allocates a new table after enough deletions, and in V8 the old table points to the new
+// one. Once one table reaches the old generation, all later ones survive until the next full
+// collection, and the short-lived requests that they reference are promoted too. This map reuses
+// the same two arrays instead.
 
 import { assert } from './assert.ts';
 
 const CAPACITY_MIN = 16;
 const EMPTY = -1;
-/** 2^32 divided by the golden ratio: consecutive numbers get places far apart. */
+/** 2^32 divided by the golden ratio, which maps consecutive keys to distant slots. */
 export const SPREAD = 0x9e37_79b1;
 
 export class NumberMap<T> {
-  /** EMPTY where there is none; the number's value is at the same place of the other array. */
+  /** Unused slots hold EMPTY. A key's value has the same index in #values. */
   #keys: Float64Array = new Float64Array(CAPACITY_MIN).fill(EMPTY);
   #values: (T | undefined)[] = new Array(CAPACITY_MIN).fill(undefined);
-  /** Shifts a hash to a place: 32 minus the bits of the capacity. */
+  /** Converts a hash to a slot index: 32 minus the bits of the capacity. */
   #shift: number = Math.clz32(CAPACITY_MIN - 1);
   #size = 0;
   readonly #spread: number;
 
-  /**
-   * `spread`: an odd number near SPREAD that others do not know, where others choose the numbers.
-   */
+  /** If keys are untrusted, pass a secret odd number near SPREAD as `spread`. */
   constructor(spread: number = SPREAD) {
     this.#spread = spread;
   }
@@ -37,7 +34,7 @@ export class NumberMap<T> {
     return this.#values[this.#placeOf(key)];
   }
 
-  /** Sets the value of a whole number that is not negative. */
+  /** The key must be a non-negative integer. */
   set(key: number, value: T): void {
     assert(key >= 0, 'numbers are not negative');
     let place = this.#placeOf(key);
@@ -59,7 +56,7 @@ export class NumberMap<T> {
     let hole = this.#placeOf(key);
     if (keys[hole] === EMPTY) return;
     this.#size--;
-    // What stands behind the hole and could stand in it moves up, so that no search ends too early.
+    // Shift later entries back into the hole where possible, so that no probe ends too early.
     for (let place = (hole + 1) & mask; keys[place] !== EMPTY; place = (place + 1) & mask) {
       const home = this.#homeOf(keys[place] as number);
       if (((place - home) & mask) < ((place - hole) & mask)) continue;
@@ -77,7 +74,7 @@ export class NumberMap<T> {
     this.#size = 0;
   }
 
-  /** All values by ascending number, in an array of the caller's. */
+  /** Returns a new array of all values, sorted by key. */
   values(): T[] {
     const keys = this.#keys.filter((key) => key !== EMPTY).sort();
     return Array.from(keys, (key) => this.get(key) as T);
@@ -87,7 +84,7 @@ export class NumberMap<T> {
     return Math.imul(key, this.#spread) >>> this.#shift;
   }
 
-  /** Where the number is, or the empty place where it belongs. */
+  /** The slot that holds the key, or the empty slot where it belongs. */
   #placeOf(key: number): number {
     const keys = this.#keys;
     const mask = keys.length - 1;

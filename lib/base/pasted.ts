@@ -32,7 +32,7 @@ function causeOf(written: string): string {
   return written.endsWith('\r') ? CARRIAGE_RETURN : 'has typographic quotes';
 }
 
-/** Why the value of a flag or variable cannot be what was meant; to follow the name of either. */
+/** Describes paste damage in the value of a flag or variable. The text follows its name. */
 export function pastedValueProblem(text: string, isPath: boolean): string | undefined {
   if (text.endsWith('\r')) return CARRIAGE_RETURN;
   if (!isPath) return undefined;
@@ -43,7 +43,7 @@ export function pastedValueProblem(text: string, isPath: boolean): string | unde
   return undefined;
 }
 
-/** The first line of a file of variables, saved with a byte order mark, sets another variable. */
+/** A byte order mark in an environment file becomes part of the first variable's name. */
 export function markedVariable(names: readonly string[], prefix: string): string | undefined {
   const found = names.find((name) => name.startsWith(`\ufeff${prefix}`));
   if (found === undefined) return undefined;

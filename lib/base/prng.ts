@@ -24,7 +24,7 @@ export class Prng {
     this.#a = mix();
     this.#b = mix();
     this.#c = mix();
-    // Four zeros would be the one state that never leaves itself.
+    // The generator would never leave the all-zero state.
     this.#d = mix() | 1;
   }
 
@@ -46,7 +46,7 @@ export class Prng {
     return this.next() / UINT32;
   }
 
-  /** A whole number in [0, limit), for limits up to 2^32; their bias of 2^-32 is no matter here. */
+  /** An integer in [0, limit), for limits up to 2^32. The bias of 2^-32 is negligible here. */
   below(limit: number): number {
     return Math.floor(this.unit() * limit);
   }
@@ -61,7 +61,7 @@ export class Prng {
     return this.unit() < probability;
   }
 
-  /** Another generator, whose sequence has nothing to do with the rest of this one. */
+  /** Returns a new generator with an independent sequence. */
   fork(): Prng {
     return new Prng(this.next() * UINT32 + this.next());
   }

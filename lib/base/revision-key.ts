@@ -1,6 +1,6 @@
-// Owns the keys of the "key" bucket: main revision (8 bytes, big endian), '_', sub revision (8
-// bytes, big endian), and a 't' behind it for a deletion. Byte order is revision order. etcd:
-// server/storage/mvcc/revision.go.
+// Encodes and decodes the keys of the "key" bucket: main revision (8 bytes, big endian), '_', sub
+// revision (8 bytes, big endian), and a trailing 't' for a deletion. Byte order is revision order.
+// etcd: server/storage/mvcc/revision.go.
 
 export const REVISION_KEY_BYTES = 17;
 export const TOMBSTONE_KEY_BYTES = 18;
@@ -38,7 +38,7 @@ export function writeRevisionKey(
   return at + TOMBSTONE_KEY_BYTES;
 }
 
-/** A buffer to encode keys into, again and again. */
+/** A reusable buffer for encoding keys. */
 export class RevisionKeyScratch {
   readonly #plain: Uint8Array;
   readonly #tombstone: Uint8Array;

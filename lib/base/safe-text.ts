@@ -1,4 +1,4 @@
-// Makes text safe to log or print: without secrets, and without characters that a terminal obeys.
+// Makes text safe to log or print, by removing secrets and escaping control characters.
 
 const HIDDEN = '[hidden]';
 const SECRET_NAME = /passw(?:or)?d|secret|credential|access[-_]key|(?:jwt|session)[-_]token/i;
@@ -8,7 +8,7 @@ const URL_PASSWORD = /(:\/\/[^\s/:@]*:)[^\s/]*@/g;
 /** Control characters except tab and line feed, and those that reorder text. */
 const CONTROLS = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069]/gu;
 
-/** The value of a flag or variable, as far as it may be logged. */
+/** The value of a flag or variable, with secrets redacted. */
 export function shownValue(name: string, value: string): string {
   if (SECRET_NAME.test(name)) return HIDDEN;
   if (USER_NAME.test(name)) return value.replace(/:.*/s, `:${HIDDEN}`);

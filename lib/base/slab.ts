@@ -10,9 +10,9 @@ let slab = new ArrayBuffer(SLAB_BYTES);
 let used = 0;
 
 /**
- * `sizeBytes` zero bytes. They may share their ArrayBuffer with others: never transfer or detach
- * it, never use `.buffer` without `.byteOffset`. What is kept for long while its neighbours die (a
- * key in an index) is better copied with `slice`, because a live view keeps its whole slab.
+ * Returns `sizeBytes` zero bytes, which may share their ArrayBuffer: never transfer or detach it,
+ * and never use `.buffer` without `.byteOffset`. Copy long-lived data, such as an index key, with
+ * `slice`, because a live view retains its whole slab.
  */
 export function allocateBytes(sizeBytes: number): Uint8Array {
   if (sizeBytes > PIECE_BYTES_MAX) return new Uint8Array(sizeBytes);
@@ -25,7 +25,7 @@ export function allocateBytes(sizeBytes: number): Uint8Array {
   return bytes;
 }
 
-/** A copy that does not live long, in memory of `allocateBytes`. */
+/** Makes a short-lived copy with `allocateBytes`. */
 export function copyToSlab(bytes: Uint8Array): Uint8Array {
   const copy = allocateBytes(bytes.length);
   copy.set(bytes);

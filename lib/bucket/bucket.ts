@@ -2,49 +2,48 @@
 // whole. Backups and archived logs go there.
 import type { Readable } from 'node:stream';
 
-/** A file that is there. */
 export interface StoredFile {
   readonly name: string;
   readonly sizeBytes: number;
 }
 
-/** What is to be stored. */
+/** A file to store. */
 export interface NewFile {
   readonly sizeBytes: number;
-  /** SHA-256 of the bytes, hexadecimal: what does not have it is not stored. */
+  /** The expected SHA-256, in hexadecimal. Content that does not match is not stored. */
   readonly sha256: string;
-  /** Called when the name was found free; again if the server knows no conditional writes. */
+  /** Called once the name is known to be free, and again if the server lacks conditional writes. */
   readonly read: () => Readable;
 }
 
 export interface Bucket {
   /**
-   * Fulfilled when the file is there, whole. Rejects with `taken` when there is one of this name,
-   * which is left as it is.
+   * Resolves when the whole file is stored. Rejects with `taken` if the name exists, and leaves
+   * that file unchanged.
    */
   put(name: string, file: NewFile): Promise<void>;
   /** Undefined when there is none. */
   find(name: string): Promise<StoredFile | undefined>;
   /** The bytes of a file; rejects with `missing` when there is none. */
   read(name: string): Promise<Readable>;
-  /** Files whose names begin with `prefix`, in the order of names. */
+  /** Files whose names begin with `prefix`, sorted by name. */
   list(prefix: string): AsyncIterable<StoredFile>;
-  /** What is gone already is no failure. */
+  /** Succeeds if the file does not exist. */
   remove(name: string): Promise<void>;
-  /** Removes what writers that died have left below a folder, where the bucket itself does not. */
+  /**
+   * Removes partial files of crashed writers under a folder, if the storage does not do so itself.
+   */
   sweep?(folder: string): Promise<void>;
   close(): void;
 }
 
 /**
- * taken: there is a file of this name. missing: there is none. denied: who asks may not. damaged:
- * the bytes are not those that were promised. invalid: no bucket or file can be meant.
+ * taken: the file exists. missing: it does not. denied: the caller lacks permission. damaged: the
+ * content differs from what was declared. invalid: the address or name is malformed.
  */
 export type BucketFailure = 'taken' | 'missing' | 'denied' | 'damaged' | 'invalid';
 
-/**
- * Told by its `failure`, not by its class: the part for S3 is a bundle with a class of its own.
- */
+/** Identify it by `failure`, not by class: the S3 bundle has its own copy of the class. */
 export class BucketError extends Error {
   readonly failure: BucketFailure;
 

@@ -1,10 +1,8 @@
-// Verifies a stream of bytes against what was declared for it.
+// Verifies a stream of bytes against its declared size and checksum.
 import { createHash } from 'node:crypto';
 import { BucketError, type NewFile } from './bucket.ts';
 
-/**
- * The bytes of the file. Throws behind the last of them when they are not those that were meant.
- */
+/** Yields the file's bytes, and throws after the last chunk if they do not match. */
 export async function* checkedBytes(name: string, file: NewFile): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   let sizeBytes = 0;

@@ -1,6 +1,6 @@
-// A bucket that is a directory: a volume, or a share of the network. A name is reserved by an empty
-// file, which the whole one replaces: hard links would do it in one step, and many shares have
-// none. So an empty file is no file: one whose writer died, or is at work.
+// A bucket backed by a directory on a volume or network share. An empty file reserves a name, and
+// the complete file replaces it. A hard link would do this in one step, but many shares lack them.
+// Empty files therefore count as missing: their writer has crashed or is still running.
 import { randomUUID } from 'node:crypto';
 import { createReadStream, type Dirent } from 'node:fs';
 import { open, readdir, rename, rm, stat } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { PART_IDLE_MS_MAX } from './limits.ts';
 /** Only its owner and their group may read: backups hold every key. */
 const FILE_MODE = 0o640;
 
-/** As `put` names a file on its way. */
+/** Matches the temporary files of `put`. */
 const PART = /^\..+\.[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export class FolderBucket implements Bucket {
@@ -28,7 +28,7 @@ export class FolderBucket implements Bucket {
     const path = this.#pathOf(name);
     await makeDirectories(dirname(path));
     await reserve(path, name);
-    // Begins with a dot, as no name does.
+    // No valid name begins with a dot.
     const part = join(dirname(path), `.${basename(path)}.${randomUUID()}`);
     try {
       await write(part, checkedBytes(name, file));
@@ -59,7 +59,7 @@ export class FolderBucket implements Bucket {
   }
 
   async *list(prefix: string): AsyncGenerator<StoredFile> {
-    // Only the folder that the prefix ends in: an archive has a hundred thousand files beside it.
+    // Read only the prefix's folder: the rest of an archive may have a hundred thousand files.
     const top = join(this.#directory, dirname(`${prefix}-`));
     const found = await readdir(top, { recursive: true, withFileTypes: true }).catch(
       (error: unknown): Dirent[] => {

@@ -1,21 +1,23 @@
-// Finds the bucket that an address means: `file:///backups` or `s3://BUCKET/PREFIX`. The client for
-// S3 is loaded when one is asked for.
+// Opens the bucket at an address: `file:///backups` or `s3://BUCKET/PREFIX`. The S3 client is
+// loaded on demand.
 
 import { fileURLToPath } from 'node:url';
 import { type Bucket, BucketError, checkName } from './bucket.ts';
 import { FolderBucket } from './folder-bucket.ts';
 
 /**
- * What else there is to say about S3. Without `keysDirectory` credentials come from where AWS's own
- * programs find them: environment variables, a web identity token, the container or the machine.
+ * Without `keysDirectory`, credentials come from AWS's default sources: environment variables, a
+ * web identity token, the container or the machine.
  */
 export interface S3Options {
-  /** Of a server that is not Amazon's. */
+  /** The URL of a server other than Amazon's. */
   readonly endpoint?: string;
   readonly region?: string;
-  /** The bucket in the path, not in the host; what most other servers want, and so get. */
+  /**
+   * Puts the bucket in the path, not the host. The default for other servers, since most need it.
+   */
   readonly pathStyle?: boolean;
-  /** PEM file of authorities to trust, beside those that Node does. */
+  /** PEM file of CAs to trust in addition to Node's. */
   readonly caFile?: string;
   /**
    * Folder with a file for each of AWS's variables (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), as a
@@ -25,7 +27,9 @@ export interface S3Options {
   /** Encryption at rest, by the server. */
   readonly encryption?: 'AES256' | 'aws:kms';
   readonly kmsKeyId?: string;
-  /** Memory for the parts of an upload. With little, they are smaller and go one at a time. */
+  /**
+   * Memory for the parts of an upload. If it is small, parts are smaller and sent one at a time.
+   */
   readonly bufferBytes?: number;
 }
 

@@ -1,6 +1,5 @@
-// A bucket in S3, or in one of the many servers that speak it. Nothing is ever overwritten: the
-// name is asked for first, and the write has the condition that it is free, for servers that know
-// conditions.
+// A bucket in S3 or an S3-compatible server. Files are never overwritten: the name is checked
+// first, and the write is also conditional on servers that support it.
 
 import { Readable } from 'node:stream';
 import {
@@ -24,11 +23,11 @@ import { explained, is, isDenied } from './s3-error.ts';
 
 export interface S3Place extends S3Options {
   readonly bucket: string;
-  /** What all names begin with, without a slash at either end; may be empty. */
+  /** The prefix of all names, without a leading or trailing slash; may be empty. */
   readonly prefix: string;
 }
 
-/** Names for the same in answers of different servers. */
+/** Equivalent statuses and error codes of different servers. */
 const FREE = [404, 'NotFound', 'NoSuchKey'];
 const TAKEN = [412, 409, 'PreconditionFailed', 'ConditionalRequestConflict'];
 const UNCONDITIONAL = [501, 'NotImplemented'];
@@ -44,7 +43,7 @@ type UploadParams = Pick<
 export class S3Bucket implements Bucket {
   readonly #place: S3Place;
   #opened: S3Client | undefined;
-  /** The files may have new keys. */
+  /** Triggers a reload, since the key files may have been updated. */
   #wereKeysRefused = false;
 
   constructor(place: S3Place) {
@@ -52,7 +51,7 @@ export class S3Bucket implements Bucket {
     this.#opened = undefined;
   }
 
-  /** Opened when it is used: a missing file of authorities fails the use, not the program. */
+  /** Created lazily, so that a missing CA file fails the operation rather than the program. */
   async #client(): Promise<S3Client> {
     this.#opened ??= openClient(this.#place);
     if (this.#wereKeysRefused) await this.#opened.config.credentials({ forceRefresh: true });
@@ -72,7 +71,7 @@ export class S3Bucket implements Bucket {
       );
     } catch (error) {
       if (!is(error, TAKEN)) throw this.#explained(error, name);
-      // The library repeats a request whose answer was lost, and then meets its own file.
+      // If a response is lost, the SDK's retry conflicts with the file that it just stored.
       if ((await this.#head(name))?.Metadata?.['sha256'] !== file.sha256) throw taken(name, error);
     }
   }
@@ -153,7 +152,7 @@ export class S3Bucket implements Bucket {
     } catch (error) {
       if (isFree(error)) return undefined;
       if (!is(error, REFUSED)) throw this.#explained(error, name);
-      // The answer to HEAD has no body, and so no code. That to GET has.
+      // A HEAD response has no body and thus no error code, so repeat the request as a GET.
       const told = await client.send(new GetObjectCommand({ ...key, Range: 'bytes=0-0' })).then(
         ({ Body }) => void (Body instanceof Readable && Body.destroy()),
         (other: unknown) => other,
@@ -178,7 +177,7 @@ export class S3Bucket implements Bucket {
         isSmall ? SMALL_PART_BYTES : PART_BYTES_MIN,
         Math.ceil(file.sizeBytes / PARTS_MAX),
       ),
-      // The library would report a failure to delete the parts in place of the first one.
+      // Otherwise a failure to delete the parts would mask the original error.
       leavePartsOnError: true,
       params: { ...key, ...params, Body: content, Metadata: { sha256: file.sha256 } },
     });
@@ -186,7 +185,7 @@ export class S3Bucket implements Bucket {
       await upload.done();
     } catch (error) {
       content.destroy();
-      // Parts cost money until somebody looks for them.
+      // Abandoned parts are billed until they are deleted.
       if (upload.uploadId !== undefined) {
         const abort = new AbortMultipartUploadCommand({ ...key, UploadId: upload.uploadId });
         await client.send(abort).catch(() => undefined);

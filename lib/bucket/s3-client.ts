@@ -1,5 +1,4 @@
-// Configures AWS's client from our options, and makes its requests what S3 and its relatives
-// accept.
+// Configures the AWS client, and adapts its requests to S3 and S3-compatible servers.
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';

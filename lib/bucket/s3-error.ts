@@ -1,12 +1,12 @@
-// Reads the errors of AWS's client, and words them: which operation the server refused, with which
-// code, and which permission that operation needs.
+// Classifies errors of the AWS client and formats them with the refused operation, the error code,
+// and the permission that the operation needs.
 import { BucketError } from './bucket.ts';
 
 const DENIED = [401, 403, 'Forbidden', 'AccessDenied'];
-/** Codes of a 403 that more permissions can cure; the others are about keys or the clock. */
+/** Codes of a 403 that mean missing permissions. The others concern keys or the clock. */
 const NO_PERMISSION = ['AccessDenied', 'Forbidden', ''];
 
-/** Without the permission to list, S3 answers 403 for names that are free. */
+/** Without the list permission, S3 returns 403 for missing objects. */
 const TO_READ = 's3:GetObject and s3:ListBucket';
 const PERMISSIONS: Readonly<Record<string, string>> = {
   HeadObject: TO_READ,
@@ -25,7 +25,7 @@ export function noteOperation(error: unknown, operation: string): void {
   if (error instanceof Error) operations.set(error, operation);
 }
 
-/** Whether an answer of the server has this status or name. */
+/** Whether the error has one of these HTTP statuses or codes. */
 export function is(error: unknown, signs: readonly (number | string)[]): boolean {
   return error instanceof Error && signs.some((s) => s === error.name || s === statusOf(error));
 }
@@ -34,7 +34,7 @@ export function isDenied(error: unknown): boolean {
   return is(error, DENIED);
 }
 
-/** `place` is the URL that was asked for. Errors that are not of a request stay as they are. */
+/** `place` is the requested URL. Errors that did not come from a request are returned unchanged. */
 export function explained(error: unknown, place: string): unknown {
   const operation = error instanceof Error ? operations.get(error) : undefined;
   if (!(error instanceof Error) || operation === undefined) return error;
@@ -43,7 +43,7 @@ export function explained(error: unknown, place: string): unknown {
     const reason = error.message || String(Reflect.get(error, 'code'));
     return new Error(`S3 ${operation} of ${place} failed: ${reason}`, { cause: error });
   }
-  // The library makes up a name and a message for an answer without a body.
+  // The SDK invents a name and a message for a response without a body.
   const code = /^(?:Unknown|\d+$)/.test(error.name) ? '' : error.name;
   const detail = /^Unknown(?:Error)?$/.test(error.message) ? '' : `: ${error.message}`;
   const answer = code === '' ? `HTTP ${status}` : `${code} (HTTP ${status})`;

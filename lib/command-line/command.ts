@@ -1,20 +1,20 @@
 // Defines commands, and finds the one that a command line names. As with Go's cobra, flags may
-// stand before the command's name, and a name may be shortened while it stays unique.
+// precede the command's name, and a name may be abbreviated to any unique prefix.
 import { nearestWords } from '../base/nearest-word.ts';
 import { FlagSet, type FlagSpec } from './flag-set.ts';
 
-/** What a command gets to work with. */
+/** The input of a command. */
 export interface Invocation {
   readonly flags: FlagSet;
   readonly args: readonly string[];
   /** The whole command line after the program's name; `watch` looks for its own "--" there. */
   readonly commandLine: readonly string[];
-  /** Names of the flags that come from the commands above: the environment may set these. */
+  /** Flags inherited from parent commands. Environment variables may set these. */
   readonly inherited: readonly string[];
 }
 
 export interface Command {
-  /** Its name, then what it takes: "get [options] <key> [range_end]". */
+  /** The name and arguments: "get [options] <key> [range_end]". */
   readonly use: string;
   readonly short: string;
   /** More text for its help. */
@@ -22,10 +22,10 @@ export interface Command {
   /** Heading under which the help of the program lists it. */
   readonly group?: string;
   readonly flags?: readonly FlagSpec[];
-  /** Flags that the commands below have too. */
+  /** Flags that subcommands inherit. */
   readonly sharedFlags?: readonly FlagSpec[];
   readonly commands?: readonly Command[];
-  /** Missing for a command that only gathers others. */
+  /** Absent for a command that only groups subcommands. */
   readonly run?: (invocation: Invocation) => Promise<void>;
 }
 
@@ -37,7 +37,7 @@ const HELP_FLAG: FlagSpec = {
   usage: 'show help for this command',
 };
 
-/** A command and the ones it is part of, the program first. */
+/** A command and its ancestors, starting with the program. */
 export interface FoundCommand {
   readonly path: readonly Command[];
   readonly command: Command;

@@ -1,5 +1,5 @@
-// Computes the candidates for shell completion. Asked and answered as with Go's cobra, so that a
-// script installed with etcd's etcdctl works with this one.
+// Computes the candidates for shell completion. Uses the protocol of Go's cobra, so that a
+// completion script from etcd's etcdctl works with this one.
 import { type Command, findCommand, inheritedFlags, nameOf, ownFlags } from './command.ts';
 
 /** The first argument that asks for completions. */
@@ -9,7 +9,7 @@ export const COMPLETE = '__complete';
 export const FILES_TOO = 0;
 const NO_FILES = 4;
 
-/** One line for each word that fits the last of `words`, and a directive in the end. */
+/** One line for each completion of the last word, followed by a directive. */
 export function completions(program: Command, words: readonly string[]): string {
   const current = words.at(-1) ?? '';
   const { path, command } = findCommand(program, words.slice(0, -1));

@@ -8,10 +8,7 @@ import { Exit, SilentExit } from './exit-error.ts';
 import { FlagError, type FlagSet, PastedError } from './flag-set.ts';
 import { logLine } from './log-line.ts';
 
-/**
- * Throws SilentExit for a conflict. Values that do not fit their flag are passed over, as etcdctl
- * does.
- */
+/** Throws SilentExit for a conflict. Invalid values are ignored, as in etcdctl. */
 export function setFromEnvironment(
   flags: FlagSet,
   options: {
@@ -42,7 +39,7 @@ export function setFromEnvironment(
       throw new SilentExit(Exit.error);
     }
   }
-  // All conflicts are found before anything is set: what is set counts as changed.
+  // Check all conflicts before setting any flag, since setting one marks it as changed.
   for (const [variable, name] of byVariable) setQuietly(flags, name, environment[variable]);
 }
 

@@ -1,7 +1,7 @@
 // How commands end early: with one of etcdctl's exit codes and, mostly, a line of text on standard
 // error. etcd: pkg/cobrautl/error.go.
 
-/** Exit codes. Scripts look at them. */
+/** Scripts depend on these exit codes. */
 export const Exit = {
   success: 0,
   error: 1,
@@ -24,7 +24,7 @@ export class ExitError extends Error {
   }
 }
 
-/** Ends the program with `exitCode`; what was to be said has been said. */
+/** Ends the program with `exitCode`, after the message has already been printed. */
 export class SilentExit extends Error {
   override readonly name: string = 'SilentExit';
   readonly exitCode: number;

@@ -1,5 +1,5 @@
-// The flags of a command line: their table, and reading them wherever they stand, as users of Go's
-// pflag are used to. Messages are pflag's: people search for them.
+// Defines flags and parses them at any position of a command line, like Go's pflag. Error messages
+// match pflag's, because users search for them.
 
 import { DurationError, formatDurationNs, parseDurationNs } from '../base/duration.ts';
 import { NumberError, parseBool, parseInt64, parseUint64 } from '../base/go-number.ts';
@@ -28,7 +28,7 @@ interface Flag {
 /** A command line that does not fit the flags. */
 export class FlagError extends Error {
   override readonly name: string = 'FlagError';
-  /** Flags that were probably meant, as one writes them. */
+  /** Suggested flags, including their dashes. */
   readonly near: readonly string[];
 
   constructor(message: string, options: ErrorOptions & { readonly near?: readonly string[] } = {}) {
@@ -37,7 +37,7 @@ export class FlagError extends Error {
   }
 }
 
-/** Input that suffered from pasting; the usage would only hide the cause. */
+/** Input damaged by pasting. Reported without the usage text, which would hide the cause. */
 export class PastedError extends Error {
   override readonly name: string = 'PastedError';
 }
@@ -93,7 +93,7 @@ export class FlagSet {
     return this.#flag(name).changed;
   }
 
-  /** The value as one would write it. */
+  /** The value in command-line syntax. */
   shown(name: string): string {
     const { spec, value } = this.#flag(name);
     if (typeof value === 'object') return `[${value.join(',')}]`;
@@ -106,8 +106,7 @@ export class FlagSet {
   }
 
   /**
-   * True when the flag, as written, takes the next argument for its value. Unknown long flags are
-   * taken to do so.
+   * True if the flag consumes the next argument as its value. Unknown long flags are assumed to.
    */
   takesNext(argument: string): boolean {
     if (argument.startsWith('--')) {
@@ -120,7 +119,9 @@ export class FlagSet {
     return flag !== undefined && flag.spec.kind !== 'bool';
   }
 
-  /** Reads flags and returns what is not one; after "--" nothing is. Throws FlagError. */
+  /**
+   * Parses flags and returns the positional arguments, including all after "--". Throws FlagError.
+   */
   parse(args: readonly string[]): readonly string[] {
     const rest: string[] = [];
     let i = 0;

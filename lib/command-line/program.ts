@@ -21,8 +21,7 @@ import { helpText, usageText } from './usage.ts';
 
 /** Runs the program and ends the process with its exit code. */
 export async function runProgram(program: Command, args: readonly string[]): Promise<never> {
-  // Node's advice to programmers is nothing for users: the transport names IP addresses in TLS,
-  // which it warns of.
+  // Hide deprecation warnings from users. Node warns when an IP address is the TLS server name.
   process.noDeprecation = true;
   const withHelp = { ...program, commands: [...(program.commands ?? []), helpCommand(program)] };
   const exitCode = await exitCodeOf(() => runCommandLine(withHelp, args));
@@ -95,7 +94,7 @@ function unknownCommand(path: readonly Command[], word: string): ExitError {
   return new ExitError(Exit.error, text);
 }
 
-/** As Go's cobra asks. */
+/** Uses the wording of Go's cobra. */
 function didYouMean(near: readonly string[]): string {
   return near.length === 0 ? '' : `\n\nDid you mean this?\n\t${near.join('\n\t')}\n`;
 }

@@ -11,8 +11,8 @@ export async function readInput(): Promise<Uint8Array> {
 }
 
 /**
- * Lines of standard input without their ends, also of a file that was saved on Windows. A last line
- * without an end is dropped: it was not finished.
+ * Lines of standard input without their line endings, also from Windows files. An unterminated last
+ * line is dropped as incomplete.
  */
 export async function* inputLines(): AsyncGenerator<string, void, undefined> {
   let rest = '';
@@ -37,7 +37,7 @@ export async function askSecret(question: string): Promise<string> {
   if (silent) input.setRawMode(true);
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input, terminal: false });
-  // A terminal that hides what is typed does not make signals of keys either.
+  // In raw mode, the terminal does not turn Ctrl-C into SIGINT.
   const onKeys = (keys: unknown): void => {
     if (silent && String(keys).includes('\u0003')) process.kill(process.pid, 'SIGINT');
   };

@@ -1,5 +1,5 @@
-// Calls to the C library, for what Node has no function for. They go through koffi, which is loaded
-// on first use. Linux only.
+// Calls the C library for functions that Node lacks, through koffi, which is loaded on first use.
+// Linux only.
 
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
@@ -7,7 +7,7 @@ import { constants } from 'node:os';
 /** From Linux' headers. */
 export const SOCK_CLOEXEC = 0o2000000;
 
-/** Each answers below 0 when it fails, and `errno` says why. */
+/** Each function returns a negative value on failure, and sets `errno`. */
 export interface CLibrary {
   socket(domain: number, type: number, protocol: number): number;
   sendto(
@@ -36,13 +36,13 @@ export interface CLibrary {
 
 let library: CLibrary | undefined;
 
-/** Throws where there is none to call. */
+/** Throws if the C library is unavailable. */
 export function cLibrary(): CLibrary {
   library ??= loadLibrary();
   return library;
 }
 
-/** The error of the last call, with the system's code. `place` is what it was called with. */
+/** The error of the last call, with its errno code. `place` is the call's path or address. */
 export function systemFailure(syscall: string, place: string): Error {
   const number = cLibrary().errno();
   const code = Object.entries(constants.errno).find(([, value]) => value === number)?.[0];

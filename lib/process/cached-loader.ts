@@ -53,7 +53,7 @@ function readCache(path: string): Buffer | undefined {
   }
 }
 
-/** Whole or not at all: commands run side by side. */
+/** Writes atomically, since commands may run concurrently. */
 function writeCache(path: string, script: Script): void {
   const partial = `${path}.${process.pid}`;
   try {
@@ -67,7 +67,7 @@ function writeCache(path: string, script: Script): void {
       rmSync(partial, { force: true });
     }
   } catch {
-    // Without a cache the next start is slower, and nothing else.
+    // A missing cache only slows down the next start.
   }
 }
 

@@ -3,9 +3,9 @@ import Module from 'node:module';
 import { join } from 'node:path';
 
 /**
- * Holds for modules that are imported afterwards. The cache is in the user's own directory, since
- * others could put code into Node's default, a temporary one. NODE_DISABLE_COMPILE_CACHE=1 turns it
- * off.
+ * Applies to modules imported afterwards. The cache is in the user's own directory, since other
+ * users could plant code in Node's default, a temporary directory. NODE_DISABLE_COMPILE_CACHE=1
+ * turns it off.
  */
 export function enableCompileCache(): void {
   const { XDG_CACHE_HOME, HOME } = process.env;

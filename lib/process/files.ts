@@ -1,6 +1,5 @@
-// The calls on files whose errors Node garbles. Its recursive mkdir reports a read-only or full
-// disk as ENOENT, and never returns below /proc; its readFile does not say which path is a
-// directory.
+// Wraps file operations whose errors Node garbles. Its recursive mkdir reports a read-only or full
+// disk as ENOENT, and hangs under /proc. Its readFile does not say which path is a directory.
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';

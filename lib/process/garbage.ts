@@ -1,5 +1,5 @@
-// Bounds the memory of buffers that nothing refers to any more. V8 lets 64 MB of them gather in
-// each thread, whatever the memory limit, and large values reach that in a tenth of a second.
+// Bounds the memory of unreferenced buffers. V8 lets 64 MB of them accumulate in each thread,
+// regardless of the memory limit, and large values reach that in a tenth of a second.
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -17,7 +17,7 @@ const CHECKS_PER_ALLOWANCE = 8;
 
 let allowanceBytes = WORKER_SHARE * Number(getEnvironmentData(SETTING) ?? Infinity);
 let notedBytes = 0;
-/** The least that buffers and the heap took since the last full collection. */
+/** The minimum size of buffers plus heap since the last full collection. */
 let liveBytes = 0;
 /** The same since the last collection of either kind. */
 let leftBytes = 0;

@@ -1,6 +1,6 @@
-// Writes log lines to a file or a standard stream, at once and in order. A line that cannot be
-// written (a full disk, a closed pipe or terminal) is dropped, and the next one is tried again: a
-// server outlives its log, as etcd does.
+// Writes log lines synchronously to a file or a standard stream. A line that cannot be written (a
+// full disk, a closed pipe or terminal) is dropped, and later lines are still attempted. As in
+// etcd, a logging failure does not stop the server.
 import { writeSync } from 'node:fs';
 import { LOG_RETRY_MS } from './limits.ts';
 

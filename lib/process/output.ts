@@ -1,13 +1,11 @@
-// Standard output and standard error of all programs here, and what happens when they cannot be
-// written. A reader that has seen enough, such as head -1, ends the program silently by SIGPIPE, as
-// the system and Go do. Any other failure, such as a full disk, is an error with its reason and
-// exit code 1.
+// Writes standard output and standard error for all programs, and handles write failures. If the
+// reader closes the pipe, as head -1 does, the program exits silently by SIGPIPE, like a Go
+// program. Any other failure, such as a full disk, prints its reason and exits with code 1.
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { systemReason } from '../base/message-of.ts';
 import { GATHERED_BYTES_MAX } from './limits.ts';
 
-/** Output as it is made: text or bytes. */
 export type Piece = string | Uint8Array;
 
 class Output {
@@ -93,7 +91,9 @@ export function printErrorLine(line: string): void {
   writeError(`${line}\n`);
 }
 
-/** To be awaited before process.exit: a pipe whose reader is slow takes its time. */
+/**
+ * Await this before process.exit, since a pipe with a slow reader may still have pending output.
+ */
 export async function flushOutput(): Promise<void> {
   await standardOutput.flush();
   await standardError.flush();
@@ -103,7 +103,7 @@ function isPiece(output: Piece | readonly Piece[]): output is Piece {
   return typeof output === 'string' || output instanceof Uint8Array;
 }
 
-/** Node takes a short write to a file, all that fits on an almost full disk, for a whole one. */
+/** Node treats a short write to a file, as on an almost full disk, as a complete one. */
 function writeWholly(stream: Writable, fd: number): void {
   stream._write = (chunk: Uint8Array, _encoding, done): void => {
     try {
@@ -115,7 +115,7 @@ function writeWholly(stream: Writable, fd: number): void {
   };
 }
 
-/** Listeners of 'exit' run first: they may have processes to end. */
+/** Runs 'exit' listeners first, since they may have child processes to stop. */
 function endByBrokenPipe(): never {
   process.once('exit', () => {
     // Node ignores the signal from its start; removing the last listener restores the default.
@@ -123,6 +123,6 @@ function endByBrokenPipe(): never {
     process.removeAllListeners('SIGPIPE');
     process.kill(process.pid, 'SIGPIPE');
   });
-  // 128 plus the number of the signal, as shells count it, should it not be delivered.
+  // If the signal is not delivered, exit with 128 plus its number, as shells report it.
   return process.exit(141);
 }

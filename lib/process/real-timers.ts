@@ -1,5 +1,6 @@
-// The timers that a test's fake timers do not reach. Those replace the globals, and some the
-// exports of node:timers, too; a member inside that test has to go on, so it keeps the originals.
+// Timers that a test's fake timers do not affect. Fake timers replace the globals, and sometimes
+// the exports of node:timers. A member inside such a test must keep running, so it uses the
+// originals.
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 

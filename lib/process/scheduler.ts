@@ -1,23 +1,18 @@
-// The time port of the node: turns of the event loop and timers. The real one sits on Node's, the
-// simulator's is stepped by hand.
+// The node's scheduling port: event loop turns and timers. The real implementation uses Node's, and
+// the simulator steps its own.
 
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';
 
-/** Undoes what was scheduled; harmless when it already ran. */
+/** Cancels a scheduled task. Has no effect if the task has already run. */
 export type Cancel = () => void;
 
 export interface Scheduler {
-  /**
-   * Runs `task` at the end of this turn of the event loop, after the input that is already there.
-   */
+  /** Runs `task` at the end of this event loop turn, after pending input. */
   soon(task: () => void): void;
   /** Runs `task` once after `delayMs`. */
   after(delayMs: number, task: () => void): Cancel;
-  /**
-   * Runs `task` every `intervalMs` until cancelled. A run that comes late does not make those after
-   * it late.
-   */
+  /** Runs `task` every `intervalMs` until cancelled. A late run does not delay later ones. */
   every(intervalMs: number, task: () => void): Cancel;
 }
 
@@ -34,11 +29,10 @@ export const PROCESS_SCHEDULER: Scheduler = {
 };
 
 /**
- * setInterval counts each interval from when the last run began. On a busy machine, where each
- * begins some milliseconds late, ten ticks of an election timeout would take a tick longer than
- * those of a Go member. Here runs have fixed places in time, and those that were missed altogether
- * are left out, as with Go's time.Ticker: a member that was stopped for a while must not believe
- * that its leader was silent all the time.
+ * setInterval measures each interval from the start of the last run. On a busy machine that drift
+ * would make a ten-tick election timeout one tick longer than a Go member's. This keeps a fixed
+ * schedule and skips missed runs, like Go's time.Ticker: a member that was paused must not conclude
+ * that its leader was silent the whole time.
  */
 function repeat(intervalMs: number, task: () => void): Cancel {
   let dueMs = performance.now() + intervalMs;
@@ -60,8 +54,8 @@ function repeat(intervalMs: number, task: () => void): Cancel {
 }
 
 /**
- * The first place in time after `nowMs`; `dueMs` is the one that runs now, perhaps a fraction of a
- * millisecond early.
+ * The first scheduled time after `nowMs`. `dueMs` is that of the current run, which may fire a
+ * fraction of a millisecond early.
  */
 export function nextDueMs(dueMs: number, nowMs: number, intervalMs: number): number {
   const missed = Math.max(0, Math.floor((nowMs - dueMs) / intervalMs));

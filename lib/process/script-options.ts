@@ -5,9 +5,7 @@ import { printErrorLine, printLine } from './output.ts';
 
 type Options = NonNullable<ParseArgsConfig['options']>;
 
-/**
- * The options given to this script. Ends the process for --help and for options that make no sense.
- */
+/** Parses this script's options. Exits for --help and for invalid options. */
 export function scriptOptions<const Given extends Options>(
   usage: string,
   options: Given,

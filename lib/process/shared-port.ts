@@ -1,6 +1,6 @@
-// TCP sockets whose port other sockets may have too (SO_REUSEPORT): the system spreads new
-// connections over all who listen there. Node has an option for that from 22.12 on; before, the
-// socket is made by the C library.
+// TCP sockets that share their port (SO_REUSEPORT), so that the kernel distributes connections
+// among all listeners. Node supports this from 22.12. On older versions the C library creates the
+// socket.
 import { closeSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { endianness } from 'node:os';
@@ -15,7 +15,7 @@ const SOL_SOCKET = 1;
 const SO_REUSEADDR = 2;
 const SO_REUSEPORT = 15;
 
-/** What Node is to listen on. Throws with the system's code when the address is not to be had. */
+/** The options for `listen`. Throws with the errno code if the address is unavailable. */
 export function sharedPort(address: string, port: number): object {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const isKnown = major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
@@ -90,7 +90,7 @@ function portBytes(port: number): Uint8Array {
   return bytes;
 }
 
-/** In the order of bytes that the processor has. */
+/** Encodes an integer in native byte order. */
 function nativeInt(value: number, length: number): Uint8Array {
   const bytes = Buffer.alloc(length);
   if (endianness() === 'LE') bytes.writeUIntLE(value, 0, length);

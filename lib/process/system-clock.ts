@@ -1,4 +1,4 @@
-// The process's clock: the one place where a member learns the time.
+// The system clock: a member's only source of time.
 
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../base/clock.ts';

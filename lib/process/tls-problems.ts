@@ -39,7 +39,7 @@ export function checkKeyPair(chain: PemFile, key: PemFile): void {
   );
 }
 
-/** At least one. */
+/** Throws unless there is at least one. */
 function certificatesIn(file: PemFile): readonly X509Certificate[] {
   const text = file.bytes.toString();
   const blocks = text.match(CERTIFICATE) ?? [];

@@ -1,6 +1,5 @@
-// Sends datagrams to a socket of the file system, which Node cannot: systemd takes news of a
-// service and lines of its journal that way, and looks at which process sent them. The calls go to
-// the C library.
+// Sends datagrams to a Unix socket through the C library, since Node cannot. systemd receives
+// service notifications and journal lines this way, and checks which process sent them.
 import { closeSync } from 'node:fs';
 import { type CLibrary, cLibrary, SOCK_CLOEXEC, systemFailure } from './c-library.ts';
 
@@ -10,7 +9,7 @@ const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 
-/** Of an address's path, with the zero byte at its end. */
+/** The longest socket path, including the terminating zero byte. */
 const PATH_BYTES_MAX = 108;
 
 /** Sends to one address, without ever waiting for the reader. Linux only. */
@@ -21,8 +20,7 @@ export class UnixDatagrams {
   readonly #fd: number;
 
   /**
-   * `path` as systemd names it: "@" begins an abstract one. Throws when there is no such socket to
-   * be had.
+   * As in systemd, a leading "@" denotes an abstract address. Throws if no socket can be created.
    */
   constructor(path: string) {
     this.#path = path;
@@ -33,8 +31,7 @@ export class UnixDatagrams {
   }
 
   /**
-   * Throws an error with the system's code: EAGAIN when the reader is too slow, EMSGSIZE for too
-   * much at once.
+   * Throws with the errno code: EAGAIN if the reader is too slow, EMSGSIZE if `bytes` is too large.
    */
   send(bytes: Uint8Array): void {
     const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
@@ -60,7 +57,7 @@ function addressOf(path: string): Uint8Array {
   const family = Buffer.alloc(2);
   family.writeUInt16LE(AF_UNIX);
   if (name[0] !== '@'.charCodeAt(0)) return Buffer.concat([family, name, Buffer.alloc(1)]);
-  // An abstract name begins with a zero byte and ends with the address.
+  // An abstract name begins with a zero byte and has no terminator.
   name[0] = 0;
   return Buffer.concat([family, name]);
 }

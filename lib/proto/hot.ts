@@ -1,6 +1,6 @@
-// The codecs of what every request touches, written by hand because they take their parts as they
-// lie around: requests that stay encoded, stored keys that stay encoded, a response header whose
-// ids never change. Their bytes are those of the generated code; the tests compare the two.
+// Hand-written codecs for the hot path. They reuse parts that are already encoded: requests, stored
+// keys, and a response header whose IDs never change. Tests check that their output matches the
+// generated code's.
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { allocateBytes } from '../base/slab.ts';
 import { DecodeError, Reader } from './reader.ts';
@@ -23,7 +23,7 @@ const TAG_HEADER = 100 * 8 + 2;
 
 // ---- stored keys
 
-/** Bytes of a mvccpb.KeyValue made of these parts. */
+/** The encoded size of a mvccpb.KeyValue with these fields. */
 export function sizeKeyValueParts(
   key: Uint8Array,
   createRevision: number,
@@ -42,7 +42,7 @@ export function sizeKeyValueParts(
   return size;
 }
 
-/** Writes a mvccpb.KeyValue; answers the offset after it. */
+/** Writes a mvccpb.KeyValue and returns the offset after it. */
 export function writeKeyValueParts(
   out: Uint8Array,
   offset: number,
@@ -81,7 +81,7 @@ export function writeKeyValueParts(
   return o;
 }
 
-/** A mvccpb.KeyValue as bytes of its own. */
+/** Encodes a mvccpb.KeyValue into a new byte string. */
 export function encodeKeyValueParts(
   key: Uint8Array,
   createRevision: number,
@@ -99,8 +99,8 @@ export function encodeKeyValueParts(
 // ---- InternalRaftRequest
 
 /**
- * Who proposes: the halves of the request id as unsigned 32 bits, and the user when authentication
- * is on.
+ * The origin of a proposal: the request ID as two unsigned 32-bit halves, and the user when
+ * authentication is on.
  */
 export interface RaftRequestOrigin {
   idHigh: number;
@@ -160,9 +160,8 @@ function writeOrigin(
 }
 
 /**
- * An InternalRaftRequest around a request that is encoded already: `request` becomes field `field`
- * as it is. Bytes equal Go's, which writes fields in ascending order: the header (100) after a
- * plain payload, before the others.
+ * Wraps an encoded request in an InternalRaftRequest, as field `field`. The bytes match Go's, which
+ * writes fields in ascending order, so the header (100) precedes only payloads with higher numbers.
  */
 export function encodeRaftRequest(
   field: number,
@@ -181,7 +180,7 @@ export function encodeRaftRequest(
   return out;
 }
 
-/** The outside of an InternalRaftRequest: who asked, and where the payload lies. */
+/** The envelope of an InternalRaftRequest: its origin and its undecoded payload. */
 export interface RaftRequestEnvelope extends RaftRequestOrigin {
   /** Number of the payload's field; 0 when there is none. */
   field: number;
@@ -191,10 +190,7 @@ export interface RaftRequestEnvelope extends RaftRequestOrigin {
 
 const FIELD_V2 = 2;
 
-/**
- * Reads the outside of an InternalRaftRequest. Field 1 (the id of v2 requests) counts when the
- * header has none.
- */
+/** Decodes the envelope. Field 1 (the ID of v2 requests) is used when the header has no ID. */
 export function decodeRaftRequestEnvelope(data: Uint8Array): RaftRequestEnvelope {
   const r = new Reader(data, 0, data.length);
   const envelope: RaftRequestEnvelope = {
@@ -247,7 +243,9 @@ function readOrigin(r: Reader, end: number, origin: RaftRequestOrigin): void {
 
 // ---- responses
 
-/** A mvccpb.Event as bytes, from encoded keys: made once, sent to every watcher that wants it. */
+/**
+ * Builds a mvccpb.Event from encoded keys. It is encoded once and sent to all matching watchers.
+ */
 export function encodeEventParts(
   type: number,
   kv: Uint8Array,
@@ -271,10 +269,7 @@ export function encodeEventParts(
   return out;
 }
 
-/**
- * What a WatchResponse with events holds beside its header: the encoded events [from, to) of a
- * list.
- */
+/** The body of a WatchResponse: the encoded events [from, to) of a list. */
 export interface WatchResult {
   readonly watchId: bigint;
   /** More of the same revision follows in another response. */
@@ -284,7 +279,7 @@ export interface WatchResult {
   readonly to: number;
 }
 
-/** Bytes of a WatchResponse whose header takes `headerSize`. */
+/** The size of a WatchResponse whose header takes `headerSize` bytes. */
 export function sizeWatchResponseParts(headerSize: number, result: WatchResult): number {
   let size = headerSize;
   if (result.watchId !== 0n) size += 1 + sizeId(result.watchId);
@@ -295,7 +290,7 @@ export function sizeWatchResponseParts(headerSize: number, result: WatchResult):
   return size;
 }
 
-/** Writes what follows the header of a WatchResponse. */
+/** Writes the fields after the header of a WatchResponse. */
 export function writeWatchResult(result: WatchResult, out: Uint8Array, offset: number): number {
   let o = offset;
   if (result.watchId !== 0n) {

@@ -1,17 +1,16 @@
-// The limits of the codec and of what log lines tell of a message.
+// The limits of the codec and of logged requests.
 
 /**
- * Messages inside messages that are followed before the input counts as hostile: Go's protobuf
- * stops at 10,000, a transaction of an honest client nests a handful, and a stack frame per level
- * must never end the process.
+ * The deepest message nesting. Go's protobuf allows 10,000, but real transactions nest only a few
+ * levels, and recursion must never overflow the stack.
  */
 export const NESTING_MAX = 100;
 
 /**
- * Characters of a request in a log line: etcd writes all of it, but a transaction may have a
- * megabyte of keys, and those who collect lines cut or drop them at 16 KiB.
+ * Characters of a request in a log line. etcd logs all of it, but a transaction may have a megabyte
+ * of keys, and log collectors truncate or drop lines at 16 KiB.
  */
 export const REQUEST_TEXT_CHARS_MAX = 8192;
 
-/** Fewer rows are counted in less time than it takes to remember their size. */
+/** For fewer rows, computing the size is faster than caching it. */
 export const COUNTED_ROWS_MIN = 2000;

@@ -1,4 +1,4 @@
-// Two questions about a RangeRequest that decide how it can be read.
+// Predicates on a RangeRequest that determine how it can be read.
 import { type RangeRequest, SortOrder, SortTarget } from './gen/rpc.ts';
 
 /** True when keys come out of the index in the order asked for. */

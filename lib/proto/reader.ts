@@ -1,18 +1,18 @@
-// Reads protobuf's wire format out of bytes nobody has checked yet. Every way in which they can be
-// malformed ends in a DecodeError. 64-bit integers are read as two 32-bit halves: as a number where
-// the program counts (revisions, terms, indexes), as a bigint where all bits matter (ids).
+// Reads protobuf's wire format from untrusted bytes. Any malformed input throws DecodeError. 64-bit
+// integers are read as two 32-bit halves, and returned as a number for counters (revisions, terms,
+// indexes) or as a bigint where all bits matter (IDs).
 import { EMPTY_BYTES } from '../base/bytes.ts';
 import { NESTING_MAX } from './limits.ts';
 
-/** Bytes that are not a message: never a reason to stop, always a reason to refuse them. */
+/** Malformed input. Callers reject it and keep running. */
 export class DecodeError extends Error {
   override readonly name: string = 'DecodeError';
 }
 
 /**
- * What is multiplied by it is a double to code that is not optimized yet, even 0: fields and
- * optimized code that have met small integers only would be thrown away for it. So it is not, where
- * the upper half is 0.
+ * In unoptimized code any product with this is a double, even 0, which deoptimizes fields and code
+ * that have seen only small integers. The multiplication is therefore skipped when the upper half
+ * is 0.
  */
 const TWO_32 = 4294967296;
 
@@ -26,12 +26,12 @@ const SHORT_TEXT_BYTES = 32;
 const textDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const halves = new DataView(new ArrayBuffer(8));
 
-/** A position in bytes, moved by reading. Generated code reads `pos` itself. */
+/** A cursor over bytes. Generated code reads `pos` directly. */
 export class Reader {
   readonly bytes: Uint8Array;
   readonly limit: number;
   pos: number;
-  /** How many messages are open around the position. */
+  /** The current message nesting depth. */
   depth = 0;
   /** The halves of the varint read last, each as 32 bits. */
   lo = 0;
@@ -150,7 +150,7 @@ export class Reader {
     return (this.lo | this.hi) !== 0;
   }
 
-  /** Reads a length and answers where what it measures ends. */
+  /** Reads a length prefix and returns the end offset of its content. */
   end(): number {
     const { pos, limit } = this;
     let sizeBytes = pos < limit ? (this.bytes[pos] as number) : 0x80;
@@ -166,15 +166,13 @@ export class Reader {
     return end;
   }
 
-  /**
-   * Like `end` for a message, which counts as one level. The caller lowers `depth` when it is read.
-   */
+  /** Like `end`, for a nested message. The caller decrements `depth` after reading it. */
   open(): number {
     if (++this.depth > NESTING_MAX) throw new DecodeError('messages nested too deep');
     return this.end();
   }
 
-  /** A view of the input: it shares its memory and its fate. */
+  /** Returns a view that shares the input's memory. */
   view(): Uint8Array {
     const end = this.end();
     const start = this.pos;
@@ -207,10 +205,7 @@ export class Reader {
     }
   }
 
-  /**
-   * Passes over a field that this program does not know, or whose wire type is not the expected
-   * one.
-   */
+  /** Skips a field that is unknown or has an unexpected wire type. */
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:

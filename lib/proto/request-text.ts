@@ -1,7 +1,7 @@
-// Key-value requests as texts for log lines: fields as protobuf's text format has them, zeros left
-// out, and of values only their size. Made for requests that were slow, never on the way of others.
-// etcd: api/etcdserverpb/raft_internal_stringer.go; protobuf-go varies its blanks from build to
-// build, here one parts fields.
+// Formats key-value requests for logs in protobuf's text format, omitting zero fields and showing
+// only the size of values. Used only for slow requests, never on the hot path. etcd:
+// api/etcdserverpb/raft_internal_stringer.go; protobuf-go varies its spacing between builds, while
+// this always uses one space.
 
 import { maybeUtf8Text } from '../base/bytes.ts';
 import {
@@ -90,7 +90,7 @@ function compareFields(compare: Compare): string {
   ]);
 }
 
-/** The member of the oneof that the target names; given, it is printed also when it is zero. */
+/** The oneof member that the target selects. It is printed even when it is zero. */
 function comparedField(compare: Compare): string {
   switch (compare.target) {
     case CompareTarget.version:
@@ -117,7 +117,7 @@ function opFields(op: RequestOp): string {
   return op.requestTxn === undefined ? '' : `request_txn:<${txnFields(op.requestTxn)}>`;
 }
 
-/** As many of them as a line may show. */
+/** Joins as many items as fit in a log line. */
 function joinSome<T>(items: readonly T[], textOf: (item: T) => string): string {
   let text = '';
   for (const item of items) {
@@ -152,7 +152,7 @@ function bytesField(name: string, bytes: Uint8Array): string {
 
 const SPECIAL = /["\\]|\p{Cc}/gu;
 
-/** Of bytes that are no UTF-8, those beyond ASCII are shown as numbers. */
+/** For invalid UTF-8: non-ASCII bytes are shown as hexadecimal escapes. */
 function byteTexts(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes) {

@@ -1,5 +1,5 @@
-// The encoded size of the rows of an answer. A pass over a million rows, each an object somewhere
-// in memory, takes longer than a turn may: whoever gathers them in steps counts on the way.
+// Caches the encoded size of a response's rows. A pass over a million scattered rows takes too long
+// for one turn, so code that collects them incrementally also sums their size.
 import { COUNTED_ROWS_MIN } from './limits.ts';
 import { sizeBytes } from './writer.ts';
 
@@ -15,7 +15,7 @@ export function sizeRows(rows: readonly Uint8Array[]): number {
   return size;
 }
 
-/** `size` is what `sizeRows` would count. */
+/** `size` must equal the result of `sizeRows`. */
 export function noteRowsSize(rows: readonly Uint8Array[], size: number): void {
   if (rows.length >= COUNTED_ROWS_MIN) counted.set(rows, size);
 }

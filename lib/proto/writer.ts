@@ -1,6 +1,5 @@
-// Writes protobuf's wire format into a buffer that is large enough: sizes are computed first, so
-// nothing here grows or checks. Numbers stand for 64-bit integers; those a double cannot hold end
-// at the nearest bound.
+// Writes protobuf's wire format into a preallocated buffer. Sizes are computed first, so there is
+// no resizing or bounds checking. Numbers represent 64-bit integers, and are clamped to that range.
 
 const TWO_32 = 4294967296;
 const INT64_BOUND = 2 ** 63;
@@ -112,7 +111,7 @@ export function writeUint64(value: number, out: Uint8Array, offset: number): num
   return writeHalves(out, offset);
 }
 
-/** Bytes of an id, signed or unsigned: both travel as their 64 bits. */
+/** The size of a signed or unsigned ID. Both are encoded as their 64 bits. */
 export function sizeId(value: bigint): number {
   if (value === 0n) return 1;
   splitId(value);

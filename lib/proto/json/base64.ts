@@ -1,9 +1,9 @@
-// Base64 as JSON strings carry it: both alphabets, padded or not, and nothing else. The fast ways
-// know the standard one only.
+// Strict base64 for JSON strings: the standard or URL alphabet, with or without padding. The fast
+// paths handle only the standard alphabet.
 
 const STANDARD = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
-/** What a byte of the text stands for, 64 for what it must not be. */
+/** The value of each character, or 64 if it is invalid. */
 const VALUES: Uint8Array = new Uint8Array(256).fill(64);
 for (let i = 0; i < 64; i++) VALUES[STANDARD.charCodeAt(i)] = i;
 
@@ -15,12 +15,12 @@ const SLASH = 0x2f;
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** Bytes from this length on are encoded natively: below it, entering that code costs more. */
+/** Inputs of at least this length are encoded natively. For shorter ones the call costs more. */
 const NATIVE_BYTES_MIN = 24;
 
 /**
- * Decodes text[from..to) to `out` at `offset`, where there is room for three quarters of it.
- * Answers the offset behind it, or -1 for anything unusual, which `decodeAnyBase64` judges.
+ * Decodes text[from..to) into `out` at `offset`, which needs space for three quarters of the
+ * length. Returns the end offset, or -1 for unusual input, which `decodeAnyBase64` handles.
  */
 export function decodeBase64(
   text: Uint8Array,
@@ -62,8 +62,8 @@ export function decodeBase64(
 }
 
 /**
- * Go's rules for what is unusual (protojson/decode.go unmarshalBytes): line breaks are passed over,
- * and "-" or "_" anywhere decides for the alphabet of URLs. Undefined for what is no base64.
+ * Follows Go's rules (protojson/decode.go unmarshalBytes): line breaks are skipped, and any "-" or
+ * "_" selects the URL alphabet. Returns undefined for invalid base64.
  */
 export function decodeAnyBase64(text: string): Uint8Array | undefined {
   const plain = Buffer.from(text, 'utf8');
@@ -81,14 +81,14 @@ export function decodeAnyBase64(text: string): Uint8Array | undefined {
   return end === -1 ? undefined : out.subarray(0, end);
 }
 
-/** In the alphabet of URLs the two characters of the other one mean nothing. */
+/** "+" and "/" are invalid in the URL alphabet. */
 function fromUrlAlphabet(byte: number): number {
   if (byte === DASH) return PLUS;
   if (byte === UNDERSCORE) return SLASH;
   return byte === PLUS || byte === SLASH ? 0 : byte;
 }
 
-/** The text of bytes[from..to). */
+/** Encodes bytes[from..to). */
 export function encodeBase64(bytes: Uint8Array, from: number, to: number): string {
   if (to - from >= NATIVE_BYTES_MIN) {
     return Buffer.from(bytes.buffer, bytes.byteOffset + from, to - from).toString('base64');
@@ -111,7 +111,7 @@ export function encodeBase64(bytes: Uint8Array, from: number, to: number): strin
   return text;
 }
 
-/** Two characters at a time, by the twelve bits they stand for. */
+/** The two characters for each 12-bit value. */
 const PAIRS: readonly string[] = Array.from(
   { length: 4096 },
   (_none, bits) => `${STANDARD[bits >> 6]}${STANDARD[bits & 63]}`,

@@ -1,4 +1,4 @@
-// The messages of the API as the JSON codec walks them: made once from the generated table.
+// Message descriptors for the JSON codec, built once from the generated table.
 
 import { AssertionError } from '../../base/assert.ts';
 import { ENUMS, MESSAGES } from '../gen/json-table.ts';
@@ -24,7 +24,7 @@ const SCALARS: ReadonlySet<string> = new Set([
 ]);
 
 export interface JsonField {
-  /** As in the .proto file, which is how answers name it. */
+  /** The name in the .proto file, which responses use. */
   readonly name: string;
   /** lowerCamelCase as protobuf makes it, which requests may use as well. */
   readonly jsonName: string;
@@ -32,19 +32,19 @@ export interface JsonField {
   readonly tag: number;
   readonly kind: FieldKind;
   readonly isRepeated: boolean;
-  /** Full name of the oneof around it, "" without one. */
+  /** The full name of the enclosing oneof, or "". */
   readonly oneof: string;
   /** One bit per field of the message. */
   readonly bit: number;
   /** One bit per oneof of the message; 0 without one. */
   readonly oneofBit: number;
-  /** Of messages only. */
+  /** Message fields only. */
   readonly message: JsonMessage | undefined;
-  /** Of enums only. */
+  /** Enum fields only. */
   readonly numbers: EnumText;
-  /** Names by number, of enums only. */
+  /** Names by number; enum fields only. */
   readonly names: readonly string[];
-  /** `"name":` as it begins a field of an answer. */
+  /** The `"name":` prefix of this field in a response. */
   readonly printed: string;
 }
 
@@ -66,7 +66,7 @@ export function jsonMessage(name: string): JsonMessage {
   const fields: JsonField[] = [];
   const byNumber: (JsonField | undefined)[] = [];
   const message = { name, fields, byNumber };
-  // Before its fields: a transaction may hold transactions.
+  // Cache the message before resolving its fields, since transactions are recursive.
   made.set(name, message);
   const oneofs: string[] = [];
   for (const text of texts) {

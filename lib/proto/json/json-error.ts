@@ -1,6 +1,6 @@
-// The error for a text that is no message of the API.
+// The error for JSON that is not a valid API message.
 
-/** The text is Go's, because clients of the gateway have it in their logs and their searches. */
+/** Messages match Go's, because users of the gateway log them and search for them. */
 export class JsonError extends Error {
   override readonly name: string = 'JsonError';
 }

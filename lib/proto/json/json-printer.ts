@@ -1,6 +1,6 @@
-// Prints an answer: bytes of a message as we write them become JSON text, part by part, so that an
-// answer of any size holds up nobody. The rules are those of Go's protojson with the names of the
-// .proto files and without zero values (encoding/protojson/encode.go).
+// Converts an encoded response to JSON in chunks, so that a large response does not block other
+// requests. Follows Go's protojson, with the names of the .proto files and without zero values
+// (encoding/protojson/encode.go).
 
 import { Reader } from '../reader.ts';
 import { encodeBase64 } from './base64.ts';
@@ -17,7 +17,7 @@ interface Level {
 }
 
 export interface PrintOptions {
-  /** In lines of streams Go escapes what HTML would read as its own (json.Marshal of a map). */
+  /** Go escapes HTML characters in streamed responses (json.Marshal of a map). */
   readonly escapesHtml: boolean;
 }
 
@@ -29,7 +29,7 @@ export class JsonPrinter {
   readonly #levels: Level[] = [];
   #text = '';
 
-  /** Bytes that were written by this server: what is malformed in them is our own bug. */
+  /** The bytes must come from this server, so malformed input is a bug. */
   constructor(type: JsonMessage, bytes: Uint8Array, { escapesHtml }: PrintOptions) {
     this.#reader = new Reader(bytes, 0, bytes.length);
     this.#escapesHtml = escapesHtml;
@@ -81,7 +81,7 @@ export class JsonPrinter {
     this.#text += value;
   }
 
-  /** What stands before a value: of a list only the first has a name. */
+  /** Prints the separator and name before a value. In a list, only the first value has a name. */
   #name(level: Level, field: JsonField): void {
     if (level.list === field) {
       this.#text += ',';
@@ -95,7 +95,7 @@ export class JsonPrinter {
     if (field.isRepeated) this.#text += '[';
   }
 
-  /** The value's text; "" for a zero, which only lists show. */
+  /** The value's text. Returns "" for a zero value, except in lists. */
   #scalar(field: JsonField): string {
     const reader = this.#reader;
     const showsZero = field.isRepeated;
@@ -143,8 +143,8 @@ export function printString(text: string, escapesHtml = false): string {
 }
 
 /**
- * Ids of the cluster, its members and leases come again and again, and take long to print: the text
- * of the last one in each slot.
+ * Caches the text of cluster, member and lease IDs, which recur and are slow to format. Each slot
+ * holds the most recent ID.
  */
 const ID_SLOTS = 256;
 const idLo: Int32Array = new Int32Array(ID_SLOTS);

@@ -1,7 +1,6 @@
-// Reads a request: JSON text that nobody has checked becomes the message's bytes on the wire, in
-// one pass and without objects in between. What is unusual (escapes, exponents, errors) takes
-// slower ways. The rules and texts are those of Go's protojson (encoding/protojson/decode.go) with
-// unknown fields passed over, as etcd's gateway asks for it.
+// Converts an untrusted JSON request to protobuf bytes, in one pass and without intermediate
+// objects. Unusual input (escapes, exponents, errors) takes slower paths. Rules and messages follow
+// Go's protojson (encoding/protojson/decode.go), ignoring unknown fields as etcd's gateway does.
 //
 //   {"key":"Zm9v","lease":"5"}   ->   0a 03 f o o   18 05
 
@@ -53,14 +52,14 @@ export class JsonReader {
     this.#headBytes = headBytes;
   }
 
-  /** Where the value read last has ended. */
+  /** The end offset of the last value read. */
   get offset(): number {
     return this.#at;
   }
 
   /**
-   * The bytes of the first value in bytes[from..end), behind the free ones; valid until the next
-   * call. Nothing but blanks is an empty message. Throws JsonError.
+   * Encodes the first value in bytes[from..end), after the reserved bytes. The result is valid
+   * until the next call. Input that is only whitespace is an empty message. Throws JsonError.
    */
   read(type: JsonMessage, bytes: Uint8Array, from = 0, end: number = bytes.length): Uint8Array {
     this.#in = bytes;
@@ -74,7 +73,7 @@ export class JsonReader {
       try {
         this.#message(type, 1);
       } catch (error) {
-        // Go reads the whole value for its syntax first, and tells of that rather than of fields.
+        // Go checks the syntax of the whole value first, so syntax errors take precedence.
         const isTooMuch = this.#values > JSON_VALUES_MAX;
         if (error instanceof JsonError && !isTooMuch) endOfValue(bytes, this.#start, end);
         throw error;
@@ -124,7 +123,7 @@ export class JsonReader {
     }
   }
 
-  /** Reads a name and its colon. Answers the field's index, or -1 for one that is not known. */
+  /** Reads a name and its colon. Returns the field's index, or -1 for an unknown field. */
   #key(fields: readonly JsonField[], next: number): number {
     const bytes = this.#in;
     const from = this.#at + 1;
@@ -147,7 +146,7 @@ export class JsonReader {
     if (this.#peek() !== COLON) throw this.#malformed();
     this.#at++;
     this.#peek();
-    // Programs write their fields in the order of the message.
+    // Clients usually write fields in declaration order.
     for (let i = next; i < fields.length; i++) {
       if (this.#isNamed(fields[i] as JsonField, from, at, name)) return i;
     }
@@ -187,7 +186,7 @@ export class JsonReader {
     }
   }
 
-  /** One value, with its tag. A zero is not written where nobody could tell it from none. */
+  /** Writes one value with its tag. Omits a zero value where that is equivalent to absence. */
   #value(field: JsonField, depth: number): void {
     if (this.#o + SCALAR_BYTES_MAX > this.#out.length) this.#grow(SCALAR_BYTES_MAX);
     const keepsZero = field.isRepeated || field.oneofBit !== 0;
@@ -221,7 +220,7 @@ export class JsonReader {
   }
 
   #nested(type: JsonMessage, depth: number): void {
-    // One byte for the length, which is enough for most; others move their content.
+    // Reserve one byte for the length. Longer messages are moved to make space.
     const lengthAt = this.#o++;
     this.#message(type, depth + 1);
     const sizeBytes = this.#o - lengthAt - 1;
@@ -238,7 +237,7 @@ export class JsonReader {
     const from = this.#at;
     if (this.#in[from] !== QUOTE) throw this.#refused(field);
     const bytes = this.#in;
-    // The content has no quote that ends it early, or else it is no base64.
+    // Valid base64 contains no quote, so the next one ends the string.
     let to = bytes.indexOf(QUOTE, from + 1);
     if (to === -1 || to >= this.#end) to = this.#end;
     const sizeMax = Math.floor(((to - from) * 3) / 4) + SCALAR_BYTES_MAX;
@@ -292,7 +291,7 @@ export class JsonReader {
     this.#out[this.#o++] = byte === 0x74 ? 1 : 0;
   }
 
-  /** False for a name that is not known, which is passed over as unknown fields are. */
+  /** Returns false for an unknown name, which is ignored like an unknown field. */
   #enum(field: JsonField): boolean {
     const from = this.#at;
     if (this.#in[from] === QUOTE) {
@@ -315,7 +314,7 @@ export class JsonReader {
     let at = isQuoted ? from + 1 : from;
     let small = 0;
     const digitsFrom = at;
-    // Up to fifteen digits need nothing but doubles.
+    // Up to fifteen digits fit exactly in a double.
     while (at < this.#end && at - digitsFrom <= 15) {
       const digit = (this.#in[at] as number) - 0x30;
       if (digit < 0 || digit > 9) break;
@@ -359,7 +358,7 @@ export class JsonReader {
     if (++this.#values > JSON_VALUES_MAX) throw new JsonError('too many values in one request');
   }
 
-  /** The next byte that is no blank, or 0 at the end. */
+  /** The next non-whitespace byte, or 0 at the end. */
   #peek(): number {
     const byte = this.#at < this.#end ? (this.#in[this.#at] as number) : 0;
     if (byte > 0x20) return byte;
@@ -377,18 +376,18 @@ export class JsonReader {
     return Buffer.from(this.#in.buffer, this.#in.byteOffset + from, to - from).toString('latin1');
   }
 
-  /** What a string with its quotes says. Its syntax was checked. */
+  /** Decodes a quoted string whose syntax has been checked. */
   #text(from: number, to: number): string {
     const source = this.#in.subarray(from, to);
     if (!isUtf8(source)) throw this.#syntaxProblem(from, 'invalid UTF-8 in string');
     const written = Buffer.from(source);
     const text = JSON.parse(written.toString('utf8')) as string;
-    // Half a character can only come of an escape.
+    // A lone surrogate can only come from an escape.
     if (!written.includes('\\u') || !/\p{Surrogate}/u.test(text)) return text;
     throw this.#syntaxProblem(from, 'invalid escape code in string');
   }
 
-  /** For what only the check of the whole syntax can name. */
+  /** A placeholder: the full syntax check in `read` produces the precise error. */
   #malformed(): JsonError {
     return new JsonError('proto: syntax error');
   }
@@ -397,7 +396,7 @@ export class JsonReader {
     return this.#problem(from, `invalid value for ${field.kind} field ${field.jsonName}: `, '');
   }
 
-  /** An error that repeats the token at `offset`. */
+  /** An error that quotes the token at `offset`. */
   #problem(offset: number, before: string, after: string): JsonError {
     const text = `${before}${this.#token(offset)}${after}`;
     return new JsonError(`proto: (${this.#position(offset)}): ${text}`);
@@ -432,7 +431,7 @@ export class JsonReader {
   }
 }
 
-/** How many bytes the text stands for, if it is base64. */
+/** The decoded size, assuming valid base64. */
 function base64Size(bytes: Uint8Array, from: number, to: number): number {
   let end = to;
   while (end > from && end > to - 2 && bytes[end - 1] === 0x3d) end--;

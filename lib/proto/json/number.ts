@@ -1,10 +1,10 @@
-// Integers as JSON writes them: as numbers or strings, whole in any notation.
+// Parses JSON integers, which may be numbers or strings and use any notation.
 
 import { DIGITS_MAX } from './limits.ts';
 
 /**
- * The integer that a JSON number stands for; undefined for a fraction and for what no 64 bits hold.
- * The text is a JSON number. Go: internal/encoding/json/decode_number.go.
+ * The integer value of a valid JSON number; undefined if it has a fraction or too many digits for
+ * 64 bits. Go: internal/encoding/json/decode_number.go.
  */
 export function integerOf(text: string): bigint | undefined {
   const match = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(text);

@@ -1,6 +1,6 @@
-// Finds the end of a JSON value, and reports syntax errors. No value is made and nothing recurses,
-// so that a text of any shape costs its length and no more. The texts are those of Go's
-// encoding/json (scanner.go), which reads every body of etcd's gateway first.
+// Finds the end of a JSON value, and reports syntax errors. Builds no values and does not recurse,
+// so any input takes linear time. Messages match Go's encoding/json (scanner.go), which parses
+// every body in etcd's gateway first.
 
 import { JsonError } from './json-error.ts';
 import { JSON_DEPTH_MAX } from './limits.ts';
@@ -12,14 +12,14 @@ const COLON = 0x3a;
 const OBJECT = 0x7b;
 const ARRAY = 0x5b;
 const MINUS = 0x2d;
-/** From an opening bracket to the one that closes it. */
+/** The distance in ASCII from an opening bracket to its closing bracket. */
 const TO_CLOSING = 2;
 const ZERO = 0x30;
 
-/** What is open around the position: OBJECT or ARRAY. One list, since nothing here waits. */
+/** The stack of open containers: OBJECT or ARRAY. Shared, since this code is synchronous. */
 const open: Uint8Array = new Uint8Array(JSON_DEPTH_MAX + 1);
 
-/** The first offset from `from` on that is no blank. */
+/** The offset of the first non-whitespace byte at or after `from`. */
 export function skipBlanks(bytes: Uint8Array, from: number, end: number): number {
   let at = from;
   while (at < end) {
@@ -30,7 +30,7 @@ export function skipBlanks(bytes: Uint8Array, from: number, end: number): number
   return at;
 }
 
-/** The offset behind the value that begins at `from`; throws JsonError when it is none. */
+/** The offset after the value that begins at `from`. Throws JsonError if it is invalid. */
 export function endOfValue(bytes: Uint8Array, from: number, end: number): number {
   let depth = 0;
   let at = from;
@@ -54,7 +54,7 @@ export function endOfValue(bytes: Uint8Array, from: number, end: number): number
     } else {
       at = endOfScalar(bytes, at, end);
     }
-    // A value is over; perhaps also what is around it.
+    // A value has ended, which may also end its containers.
     for (;;) {
       if (depth === 0) return at;
       at = skipBlanks(bytes, at, end);
@@ -77,7 +77,7 @@ export function endOfValue(bytes: Uint8Array, from: number, end: number): number
   }
 }
 
-/** The offset behind a key and its colon. */
+/** The offset after a key and its colon. */
 function endOfKey(bytes: Uint8Array, from: number, end: number): number {
   if (from >= end) throw unexpectedEnd();
   if (bytes[from] !== QUOTE) {
@@ -99,7 +99,7 @@ function endOfScalar(bytes: Uint8Array, from: number, end: number): number {
   throw invalid(byte, 'looking for beginning of value');
 }
 
-/** The offset behind the string whose first quote is at `from`. */
+/** The offset after the string whose opening quote is at `from`. */
 export function endOfString(bytes: Uint8Array, from: number, end: number): number {
   let at = from + 1;
   while (at < end) {
@@ -111,7 +111,7 @@ export function endOfString(bytes: Uint8Array, from: number, end: number): numbe
   throw unexpectedEnd();
 }
 
-/** What may follow a backslash, but for the letter u. */
+/** Characters that may follow a backslash, other than "u". */
 const IS_ESCAPED: Uint8Array = new Uint8Array(256);
 for (const character of 'bfnrt\\/"') IS_ESCAPED[character.charCodeAt(0)] = 1;
 
@@ -131,7 +131,7 @@ function endOfEscape(bytes: Uint8Array, from: number, end: number): number {
   return from + 5;
 }
 
-/** The offset behind the number that begins at `from`. */
+/** The offset after the number that begins at `from`. */
 export function endOfNumber(bytes: Uint8Array, from: number, end: number): number {
   let at = bytes[from] === MINUS ? from + 1 : from;
   mustBeDigit(bytes, at, end, 'in numeric literal');
