@@ -19,8 +19,13 @@ const TOO_LARGE = { options: { quotaBackendBytes: '9Gi' } };
 
 /** `version`: of Kubernetes. */
 export async function runRatcheting(tally: Tally, kube: Kube, version: string): Promise<void> {
+  if (minorOf(version) >= SINCE) await checkOlderClusters(tally, kube);
+  else process.stdout.write(`not run: ratcheting, which Kubernetes ${version} lacks\n`);
+  await checkNulls(tally, kube);
+}
+
+async function checkOlderClusters(tally: Tally, kube: Kube): Promise<void> {
   await tally.run('a cluster that is older than a rule can be looked after', async () => {
-    if (minorOf(version) < SINCE) return 'not with this API server';
     await withoutRules(kube, async () => {
       await kube.create(CLUSTERS, exampleCluster({ ...TOO_LARGE, paused: true }));
     });
@@ -33,7 +38,6 @@ export async function runRatcheting(tally: Tally, kube: Kube, version: string): 
     return 'its specification changes together with the correction';
   });
   await tally.run('a stored cluster with an invalid key can be scaled', async () => {
-    if (minorOf(version) < SINCE) return 'not with this API server';
     const spec = { service: { annotations: { 'bad key!': 'x' } }, paused: true };
     await withoutRules(kube, async () => void (await kube.create(CLUSTERS, exampleCluster(spec))));
     try {
@@ -44,6 +48,9 @@ export async function runRatcheting(tally: Tally, kube: Kube, version: string): 
     }
     return '';
   });
+}
+
+async function checkNulls(tally: Tally, kube: Kube): Promise<void> {
   await tally.run('nulls are kept, and a new cluster is not observed yet', async () => {
     for (const spec of STORED_SPECS) {
       const stored = await kube.create(CLUSTERS, exampleCluster({ ...spec, paused: true }));

@@ -8,7 +8,6 @@ import { SPEC_SCHEMA } from '../../operator/api/cluster-schema.ts';
 import type { EtcdCluster } from '../../operator/api/etcd-cluster.ts';
 import { checkSchema } from '../../operator/api/schema.ts';
 import { validateCluster } from '../../operator/api/validation.ts';
-import { textAt } from '../../operator/kube/decode.ts';
 import { KubeError } from '../../operator/kube/kube-error.ts';
 import {
   BAD_NAMES,
@@ -20,7 +19,6 @@ import {
   UNKNOWN_FIELDS,
 } from '../support/cluster-examples.ts';
 import type { Tally } from '../support/tally.ts';
-import { minorOf } from './assets.ts';
 import type { Kube } from './kube.ts';
 
 export const CLUSTERS = '/apis/etcd-ts.io/v1alpha1/namespaces/default/etcdclusters';
@@ -29,8 +27,6 @@ export const DEFINITION =
   '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/etcdclusters.etcd-ts.io';
 const REFUSED = 422;
 export const RULES_FIELD = 'x-kubernetes-validations';
-/** The minor version of Kubernetes that does as `fieldValidation` asks. */
-const STRICT_SINCE = 27;
 
 /** An API server that is too old for them leaves them out of the definition. */
 export async function hasExpressions(kube: Kube): Promise<boolean> {
@@ -68,8 +64,6 @@ export async function runRules(tally: Tally, kube: Kube): Promise<void> {
     return `${CHANGES.length} of them${note}`;
   });
   await tally.run('asked to be strict, the API server refuses unknown fields', async () => {
-    const version = textAt(await kube.get('/version'), 'gitVersion') ?? '';
-    if (minorOf(version) < STRICT_SINCE) return 'not this one';
     for (const [path, spec] of UNKNOWN_FIELDS) {
       const sent = kube.create(`${CLUSTERS}?${DRY}&fieldValidation=Strict`, exampleCluster(spec));
       const said = await sent.then(() => 'nothing', messageOf);
