@@ -1,6 +1,6 @@
-// Owns what the members of a new cluster agree on without talking: their ids, the cluster's id, and
-// the first entries of the log, which add every member. etcd: server/etcdserver/bootstrap.go,
-// membership/cluster.go.
+// Computes the values that all members of a new cluster derive independently: member ids, the
+// cluster id, and the first log entries, which add every member. etcd:
+// server/etcdserver/bootstrap.go, membership/cluster.go.
 import { ConfChangeType, EntryType, encodeConfChange } from '../../lib/proto/gen/raft.ts';
 import type { ConfState, Entry, HardState } from '../raft/types.ts';
 import { compareMembers, formatId, type Member, memberContext } from './member.ts';
@@ -23,7 +23,7 @@ export interface InitialCluster {
   readonly members: readonly Member[];
 }
 
-/** Names, URLs and token to ids. Throws BootstrapError. */
+/** Derives the ids from the members' URLs and the token. Throws BootstrapError. */
 export function initialCluster(members: readonly InitialMember[], token: string): InitialCluster {
   const byId = new Map<bigint, Member>();
   for (const { name, peerUrls } of members) {

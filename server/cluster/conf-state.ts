@@ -1,4 +1,4 @@
-// Owns the JSON form of raft's ConfState under meta/confState. etcd:
+// The JSON encoding of Raft's ConfState under meta/confState. etcd:
 // server/storage/schema/confstate.go, with the json tags of raftpb.ConfState.
 
 import type { ConfState } from '../raft/types.ts';

@@ -1,6 +1,5 @@
-// Owns what the hashes of several members say: who of them has other data than the rest. Only
-// compares; who asks for the hashes and raises the alarm is elsewhere. etcd:
-// server/etcdserver/corrupt.go.
+// Compares members' hashes to find those whose data differs. The caller fetches the hashes and
+// raises the alarm. etcd: server/etcdserver/corrupt.go.
 import type { PeerHashKv } from './transport/types.ts';
 
 /** The digest of a member's own keys. */
@@ -12,13 +11,13 @@ export interface OwnHash {
   readonly compactRevision: number;
 }
 
-/** What one other member answered at the revision of the own hash; undefined when it did not. */
+/** A peer's hash at the local hash's revision; `answer` is undefined if it did not respond. */
 export interface PeerHash {
   readonly id: bigint;
   readonly answer: PeerHashKv | undefined;
 }
 
-/** Before a member serves: the peers with other data at the same state of compaction. */
+/** The startup check: peers with a different hash at the same compact revision. */
 export function differingPeers(own: OwnHash, peers: readonly PeerHash[]): bigint[] {
   return peers
     .filter(({ answer }) => answer?.compactRevision === own.compactRevision)
@@ -26,9 +25,7 @@ export function differingPeers(own: OwnHash, peers: readonly PeerHash[]): bigint
     .map(({ id }) => id);
 }
 
-/**
- * The own hash before and after the peers were asked, and the store's revision at the second one.
- */
+/** The leader's hash before and after querying the peers, and its revision afterwards. */
 export interface LeaderHashes {
   readonly before: OwnHash;
   readonly after: OwnHash;
@@ -59,15 +56,15 @@ export function corruptMember(
 }
 
 export type CompactHashVerdict =
-  /** Not every member could be compared: an older compaction may tell more. */
+  /** Some members could not be compared; an older compaction may be conclusive. */
   | { readonly kind: 'incomplete' }
   | { readonly kind: 'equal' }
   /** Members outside of the majority; one id 0n when there is no majority. */
   | { readonly kind: 'corrupt'; readonly ids: readonly bigint[] };
 
 /**
- * Whether the leader and enough others for a quorum of the voters have the same data. Without that
- * nobody knows whose is right.
+ * Whether a quorum of voters, including the leader, has the leader's data. Otherwise the correct
+ * copy is unknown.
  */
 export function isOwnOfQuorum(
   own: OwnHash,
@@ -78,12 +75,12 @@ export function isOwnOfQuorum(
   return 1 + equal.length >= Math.floor(voters.length / 2) + 1;
 }
 
-/** False where the two cannot be compared, too. */
+/** Also false if the hashes are not comparable. */
 export function isEqual(own: OwnHash, { answer }: PeerHash): boolean {
   return answer?.hash === own.hash && answer.compactRevision === own.compactRevision;
 }
 
-/** The check of one compaction's digest: a majority with the same hash is right. */
+/** Compares one compaction's digests, treating the majority's as correct. */
 export function judgeCompaction(
   leaderId: bigint,
   own: OwnHash,

@@ -1,6 +1,5 @@
-// Owns the entries that make one member a cluster of its own (--force-new-cluster), when the others
-// are lost for good: committed removals of everybody else. etcd: server/storage/util.go
-// CreateConfigChangeEnts.
+// Builds the entries for --force-new-cluster: committed removals of all other members, for use when
+// those are permanently lost. etcd: server/storage/util.go CreateConfigChangeEnts.
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import {
   ConfChangeType,
@@ -11,7 +10,7 @@ import {
 import type { ConfState, Entry } from '../raft/types.ts';
 import { type Member, memberContext } from './member.ts';
 
-/** Everybody who is a member after `entries`, which continue from `confState`. Ascending. */
+/** The member ids after applying `entries` to `confState`, ascending. */
 export function effectiveMemberIds(
   confState: ConfState | undefined,
   entries: readonly Entry[],
@@ -26,13 +25,13 @@ export function effectiveMemberIds(
   return [...ids].sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Where the new entries go: right after what is committed, in the term of the log. */
+/** New entries follow the commit index, in the log's term. */
 export interface LogEnd {
   readonly term: number;
   readonly commit: number;
 }
 
-/** Entries that remove every id but `self`, and add `self` should it not be one. */
+/** Entries that remove every id except `self`, and add `self` if it is missing. */
 export function forceNewEntries(ids: readonly bigint[], self: Member, end: LogEnd): Entry[] {
   const changes = ids
     .filter((id) => id !== self.id)

@@ -1,4 +1,4 @@
-// Owns the numbers of cluster membership, each with its reason.
+// Limits of cluster membership, each with its reason.
 
 /**
  * Default of --max-learners. A learner costs the leader as much as a voter and adds no safety.
@@ -7,8 +7,8 @@
 export const MAX_LEARNERS_DEFAULT = 1;
 
 /**
- * So many times a day a member with other data than the quorum gets the leader's without anybody
- * being asked: once is an accident, and the second try is for a snapshot that was lost on the way.
+ * Automatic recoveries per day for a member whose data differs from the quorum's. One corruption
+ * may be an accident, and a retry covers a snapshot lost in transit.
  */
 export const RECOVERIES_MAX = 3;
 export const RECOVERY_SPAN_MS: number = 24 * 60 * 60 * 1000;

@@ -1,13 +1,11 @@
-// Owns how members and clusters get their ids: the first eight bytes, big endian, of SHA-1 sums
-// that every bootstrapping member computes alike. etcd: server/etcdserver/api/membership/member.go,
-// cluster.go.
+// Derives member and cluster ids: the first eight bytes, big endian, of SHA-1 sums that are the
+// same on every bootstrapping member. etcd: server/etcdserver/api/membership/member.go, cluster.go.
 import { createHash } from 'node:crypto';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 
 /**
- * `token`: --initial-cluster-token for a member of a new cluster, empty for one that is added to a
- * running cluster. That one mixes in the time (Unix seconds), so that the same URLs never get an id
- * that was used before.
+ * `token` is --initial-cluster-token in a new cluster. A member added later has an empty token and
+ * includes the Unix time, so that reused URLs get a new id.
  */
 export function memberIdOf(
   peerUrls: readonly string[],

@@ -1,13 +1,13 @@
-// Owns how often a member that has other data than the quorum gets the leader's in its place.
-// Beyond etcd, which raises an alarm that stops all writes. What comes back again and again is a
-// case for people: memory or a disk that changes bytes.
+// Limits how often a diverged member is restored from the leader. etcd instead raises an alarm that
+// stops all writes. Repeated divergence suggests faulty memory or a faulty disk, and needs an
+// administrator.
 
 import { RECOVERIES_MAX, RECOVERY_SPAN_MS } from './limits.ts';
 
 export class MemberRecovery {
-  /** When each member was begun with. */
+  /** The start times of each member's recoveries. */
   readonly #startsMs: Map<bigint, readonly number[]> = new Map();
-  /** Begun, and not seen with the quorum's data since. */
+  /** Members whose recovery is started but not yet verified. */
   readonly #open: Set<bigint> = new Set();
 
   /** Whether `id` may be recovered now; otherwise the alarm is due. */
@@ -20,7 +20,7 @@ export class MemberRecovery {
     this.#open.add(id);
   }
 
-  /** `id` has the quorum's data; true when that is due to its recovery, and news. */
+  /** Records that `id` has the quorum's data. Returns true if this completes a recovery. */
   isDone(id: bigint): boolean {
     return this.#open.delete(id);
   }

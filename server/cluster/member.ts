@@ -1,6 +1,5 @@
-// Owns what a member is and its JSON form, which is API three times over: in the backend's buckets,
-// in the context of conf changes in the log, and on the peers' /members. Key order and omissions
-// are Go's.
+// The Member type and its JSON encoding, which must stay compatible in three places: backend
+// buckets, conf change contexts and the peers' /members. Key order and omissions match Go's.
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import {
   goJsonString,
@@ -13,7 +12,7 @@ import {
   readStrings,
 } from '../../lib/base/json.ts';
 
-/** What a member says about itself once it runs. */
+/** The attributes that a member publishes after starting. */
 export interface MemberAttributes {
   /** Empty until the member has started. */
   readonly name: string;
@@ -49,12 +48,12 @@ export function formatId(id: bigint): string {
   return id.toString(16);
 }
 
-/** The id of a text `formatId` could have made, or undefined. */
+/** The inverse of `formatId`; undefined for invalid text. */
 export function maybeParseId(text: string): bigint | undefined {
   return /^[0-9a-f]{1,16}$/i.test(text) ? BigInt(`0x${text}`) : undefined;
 }
 
-/** Ascending by id, which is the order of every list that leaves this server. */
+/** Orders by id, as in every list that this server returns. */
 export function compareMembers(a: Member, b: Member): number {
   return a.id < b.id ? -1 : a.id > b.id ? 1 : 0;
 }
@@ -100,7 +99,7 @@ export function parseMember(text: string): Member {
   return readMember(parseJson(text));
 }
 
-/** The list a peer's /members answers. Throws JsonFormatError. */
+/** Parses a peer's /members response. Throws JsonFormatError. */
 export function parseMembers(text: string): Member[] {
   const list = parseJson(text);
   return (Array.isArray(list) ? list : [list]).map(readMember);
@@ -128,7 +127,7 @@ export function parseAttributes(text: string): MemberAttributes {
   return readAttributes(readObject(parseJson(text)));
 }
 
-/** Context of a conf change that adds `member`, or that takes over its peer URLs. */
+/** The context of a conf change that adds `member` or updates its peer URLs. */
 export function memberContext(member: Member): Uint8Array {
   return utf8Bytes(memberJson(member));
 }

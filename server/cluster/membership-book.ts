@@ -1,7 +1,6 @@
-// Owns who the members of this cluster are, who never may be one again, and what the cluster as a
-// whole has decided: its version and a downgrade. All of it is replicated: it changes only while
-// the log is applied, and is kept in the buckets members, members_removed, cluster and meta. The
-// peer transport reads it; it knows no transport. etcd:
+// Holds the cluster's members, removed ids, version and downgrade state. All of it is replicated:
+// it changes only on apply, and is stored in the buckets members, members_removed, cluster and
+// meta. It does not depend on the peer transport, which reads it. etcd:
 // server/etcdserver/api/membership/cluster.go.
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -34,25 +33,23 @@ import type { MembershipProblem } from './membership-problem.ts';
 import { markStorage } from './storage-version.ts';
 import type { V2View } from './v2-store.ts';
 
-/** What applying a conf change did. */
+/** The result of applying a conf change. */
 export type ConfChangeOutcome =
   | { readonly kind: 'added'; readonly member: Member }
   | { readonly kind: 'promoted'; readonly member: Member }
   | { readonly kind: 'updated'; readonly member: Member }
   | { readonly kind: 'removed'; readonly id: bigint }
-  /**
-   * Raft is to be told of a change of node 0, which changes nothing but ends the pending change.
-   */
+  /** Pass Raft a change with node id 0, which only clears the pending change. */
   | { readonly kind: 'refused'; readonly problem: MembershipProblem };
 
-/** A downgrade that is under way. */
+/** A downgrade in progress. */
 export interface Downgrade {
   readonly enabled: boolean;
   /** major.minor.patch; empty when not enabled. */
   readonly targetVersion: string;
 }
 
-/** Where the book is kept. */
+/** The backend methods used to store the membership. */
 export type BookBackend = Pick<Backend, 'put' | 'delete' | 'get' | 'entries'>;
 
 export interface MembershipBookOptions {
@@ -122,14 +119,14 @@ export class MembershipBook {
     return this.#members.get(this.localId)?.isLearner ?? false;
   }
 
-  /** Of all members, sorted. */
+  /** The peer URLs of all members, sorted. */
   peerUrls(): readonly string[] {
     return this.members()
       .flatMap((member) => member.peerUrls)
       .sort();
   }
 
-  /** Of all members, sorted. */
+  /** The client URLs of all members, sorted. */
   clientUrls(): readonly string[] {
     return this.members()
       .flatMap((member) => member.clientUrls)
@@ -145,7 +142,7 @@ export class MembershipBook {
     return this.#downgrade;
   }
 
-  /** What raft snapshots carry for members of 3.5 and 3.6. */
+  /** The membership that Raft snapshots carry for 3.5 and 3.6 members. */
   v2View(): V2View {
     return {
       members: this.members(),
@@ -154,7 +151,9 @@ export class MembershipBook {
     };
   }
 
-  /** Raft's configuration as the members say it is. etcd: 3.7 rebuilds it from here at start. */
+  /**
+   * Raft's configuration, derived from the member list. etcd: 3.7 rebuilds it from here at start.
+   */
   confStateOfMembers(): ConfState {
     const members = this.members();
     return {
@@ -169,9 +168,8 @@ export class MembershipBook {
   // ---- conf changes
 
   /**
-   * Applies a conf change of the log, unless it is to be refused. Throws JsonFormatError where
-   * every member of etcd panics: for a context that is damaged, or about another node, of a change
-   * that is not refused without it.
+   * Applies or refuses a committed conf change. Throws JsonFormatError where etcd panics: when a
+   * change that is not otherwise refused has a malformed context, or one for another node.
    */
   applyConfChange(change: ConfChange): ConfChangeOutcome {
     const problem = this.validate(change);
@@ -209,7 +207,7 @@ export class MembershipBook {
   validate(change: ConfChange): MembershipProblem | undefined {
     if (this.#removed.has(change.nodeId)) return 'idRemoved';
     const known = this.#members.get(change.nodeId);
-    // etcd: a change of nobody is refused before anybody looks at its context.
+    // etcd: an update of an unknown member is refused before its context is parsed.
     if (change.type === ConfChangeType.updateNode && known === undefined) return 'idNotFound';
     const context = contextOf(change);
     if (context === undefined) return known === undefined ? 'idNotFound' : undefined;
@@ -228,9 +226,7 @@ export class MembershipBook {
     return learners + 1 > this.#maxLearners ? 'tooManyLearners' : undefined;
   }
 
-  /**
-   * By the texts alone, whatever they denote: members of etcd decide the same from the same log.
-   */
+  /** Compares URLs as text, so that etcd members reach the same result from the same log. */
   #usesPeerUrl(urls: readonly string[], except: bigint): boolean {
     const wanted = new Set(urls);
     for (const member of this.#members.values()) {
@@ -265,9 +261,8 @@ export class MembershipBook {
   // ---- other replicated facts
 
   /**
-   * Takes over what a member published about itself. False when there is no such member: removed
-   * ones are ignored, ones that never were cannot publish. etcd: UpdateAttributes panics on the
-   * latter.
+   * Stores a member's published attributes. Returns false if the member was removed or never
+   * existed. etcd: UpdateAttributes panics on the latter.
    */
   setAttributes(id: bigint, attributes: MemberAttributes): boolean {
     const known = this.#members.get(id);
@@ -307,10 +302,7 @@ export class MembershipBook {
     this.#metrics?.setClusterVersion(minor);
   }
 
-  /**
-   * etcdutl reads here which release's tools a snapshot is for; releases before 3.6 know no such
-   * mark.
-   */
+  /** Stores the downgrade state in the cluster bucket. */
 
   setDowngrade(downgrade: Downgrade): void {
     this.#downgrade = downgrade;
@@ -324,7 +316,7 @@ export class MembershipBook {
     this.#backend.put('meta', CONF_STATE_KEY, utf8Bytes(confStateJson(state)));
   }
 
-  /** Starts over from what the backend holds. Throws JsonFormatError. */
+  /** Reloads the state from the backend. Throws JsonFormatError. */
   restore(): void {
     for (const id of this.#members.keys()) this.#metrics?.setKnown(id, false);
     this.#members.clear();
@@ -349,9 +341,9 @@ export class MembershipBook {
   }
 
   /**
-   * Takes over the membership that a snapshot carries beside its database, which is the truer one
-   * when a member of 3.5 has sent it (see v2-store-reader.ts). Equal books stay as they are. The
-   * caller commits the backend.
+   * Adopts the membership carried in a Raft snapshot, which is more accurate than the database's if
+   * the sender runs 3.5 (see v2-store-reader.ts). A no-op if they are equal. The caller commits the
+   * backend.
    */
   adopt(view: V2View): void {
     const ids = new Set(view.members.map((member) => member.id));
@@ -364,10 +356,7 @@ export class MembershipBook {
     }
   }
 
-  /**
-   * As adopt, for a view older than the book: members that it does not know, or that are gone, stay
-   * as they are.
-   */
+  /** Like `adopt`, for an older view: updates only members present in both. */
   amend(view: V2View): void {
     for (const member of view.members) {
       if (this.#members.has(member.id)) this.#adoptMember(member);
@@ -380,7 +369,7 @@ export class MembershipBook {
       this.#add(member);
       return;
     }
-    // What is not published yet in v2 may be known from the first entries of the cluster.
+    // Attributes not yet published in v2 may be known from the bootstrap entries.
     const isPublished = member.name !== '' || member.clientUrls.length > 0;
     const { name, clientUrls } = isPublished ? member : known;
     const merged: Member = { ...member, name, clientUrls };
@@ -389,7 +378,7 @@ export class MembershipBook {
     this.#log('updated member', 'updated-remote-peer', merged);
   }
 
-  /** Fields of log lines; `subject` starts the names of those about the member. */
+  /** Logs a change. `subject` prefixes the names of the member's fields. */
   #log(message: string, subject: string, member: Member): void {
     this.#logger.info(message, {
       ...this.#logIds(),
@@ -412,9 +401,7 @@ export function isClusterVersion(text: string): boolean {
   return VERSION.test(text);
 }
 
-/**
- * Why no member could apply a change, whatever the members are; undefined for one that can be read.
- */
+/** Why a change could not be applied under any membership; undefined if it is well formed. */
 export function confChangeProblem(change: ConfChange): string | undefined {
   try {
     const context = contextOf(change);

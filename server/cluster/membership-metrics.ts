@@ -1,4 +1,4 @@
-// Owns the metrics of membership; names and labels are etcd's. etcd: membership/metrics.go.
+// Membership metrics, with etcd's names and labels. etcd: membership/metrics.go.
 import type { Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { formatId } from './member.ts';
 

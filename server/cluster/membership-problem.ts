@@ -1,5 +1,5 @@
-// Owns why a conf change is refused when it is applied: etcd's texts, which travel between members
-// over HTTP, and the errors that clients see instead. etcd: membership/errors.go, v3rpc/util.go.
+// Reasons for refusing a conf change at apply time: etcd's texts, which members exchange over HTTP,
+// and the corresponding client errors. etcd: membership/errors.go, v3rpc/util.go.
 import { EtcdError, type EtcdErrorCode } from '../../lib/base/errors.ts';
 
 export type MembershipProblem =
@@ -20,12 +20,12 @@ const PROBLEMS: Readonly<Record<MembershipProblem, readonly [text: string, code:
     tooManyLearners: ['membership: too many learner members in cluster', 'tooManyLearners'],
   };
 
-/** What a member tells another one. */
+/** The text sent to other members. */
 export function problemText(problem: MembershipProblem): string {
   return PROBLEMS[problem][0];
 }
 
-/** What a client is told; the cause holds the text for members. */
+/** The error for clients. Its cause holds the text for members. */
 export function problemError(problem: MembershipProblem): EtcdError {
   const [text, code] = PROBLEMS[problem];
   return new EtcdError(code, { cause: new Error(text) });

@@ -1,4 +1,4 @@
-// Owns reading the peer URLs of a MemberAdd or MemberUpdate request. etcd: client/pkg/types/urls.go
+// Parses the peer URLs of a MemberAdd or MemberUpdate request. etcd: client/pkg/types/urls.go
 // NewURLs.
 import { EtcdError } from '../../lib/base/errors.ts';
 import { normalizeUrls } from '../../lib/base/member-urls.ts';

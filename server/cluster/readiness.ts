@@ -1,5 +1,5 @@
-// Owns the counting behind --strict-reconfig-check: whether a change of members leaves enough of
-// them that have started. Connectivity is judged elsewhere. etcd: membership/cluster.go IsReadyTo*.
+// Implements --strict-reconfig-check: whether enough started members remain after a change.
+// Connectivity is checked elsewhere. etcd: membership/cluster.go IsReadyTo*.
 import { isStarted, type Member } from './member.ts';
 
 /** Voters after a change, and how many of them have started. */
@@ -25,7 +25,7 @@ export function isReadyToAddVoter(members: readonly Member[]): boolean {
   return hasStartedQuorum({ voters: voters + 1, started });
 }
 
-/** Whether the voter `id` may go. */
+/** Whether the voter `id` may be removed. */
 export function isReadyToRemoveVoter(members: readonly Member[], id: bigint): boolean {
   return hasStartedQuorum(count(members, id));
 }

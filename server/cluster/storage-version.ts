@@ -1,5 +1,5 @@
-// Owns the mark that says which release's storage a database is in; releases before 3.6 have none
-// and refuse it. etcd: server/storage/schema/schema.go.
+// Records the storage version, from which etcdutl learns which release a snapshot is for. Releases
+// before 3.6 have no such key and reject it. etcd: server/storage/schema/schema.go.
 import type { Backend } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { compareMinorVersions } from '../../lib/base/version.ts';

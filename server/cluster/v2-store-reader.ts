@@ -1,7 +1,7 @@
-// Owns reading membership out of the v2 store that raft snapshots carry. Members of 3.5 keep the
-// truth there: the bucket of members in their database knows who was added and removed, and nothing
-// of what changed since, be it a promotion, a name or an address. etcd: membership/store.go
-// unsafeSaveMemberToBackend of 3.5, membership/storev2.go.
+// Reads the membership from the v2 store in Raft snapshots. For 3.5 members that copy is
+// authoritative: their members bucket records additions and removals, but no later promotion or
+// change of name or address. etcd: membership/store.go unsafeSaveMemberToBackend of 3.5,
+// membership/storev2.go.
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { JsonFormatError, readObject, readString } from '../../lib/base/json.ts';
 import { type Member, maybeParseId, newMember, parseAttributes, parseMember } from './member.ts';
@@ -19,7 +19,7 @@ export function parseV2Store(data: Uint8Array): V2View | undefined {
   return { members, removedIds, clusterVersion: version === '' ? undefined : version };
 }
 
-/** Ids are texts here, and the content of users may be long: no second look for big numbers. */
+/** Skips the extra pass for big numbers, since ids are strings here and user data may be large. */
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,6 +1,6 @@
-// Owns the old (v2) form of membership: the JSON that raft snapshots carry for members of version
-// 3.5 and 3.6, and the two requests by which 3.5 still publishes attributes and the cluster
-// version. Users' keys are in server/v2. etcd: membership/storev2.go, v2store/store.go.
+// The legacy v2 form of membership: the JSON in Raft snapshots for 3.5 and 3.6 members, and the two
+// requests with which 3.5 publishes attributes and the cluster version. Users' keys are in
+// server/v2. etcd: membership/storev2.go, v2store/store.go.
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { goJsonString } from '../../lib/base/json.ts';
 import {
@@ -13,7 +13,7 @@ import {
   raftAttributesJson,
 } from './member.ts';
 
-/** What the v2 tree shows: the membership exactly as of the snapshot's index. */
+/** The membership in the v2 tree, as of the snapshot's index. */
 export interface V2View {
   readonly members: readonly Member[];
   readonly removedIds: readonly bigint[];
@@ -73,7 +73,7 @@ function childrenJson(path: string, node: Tree): string {
   return `{${parts.join(',')}}`;
 }
 
-/** What a v2 request of a 3.5 member asks for. */
+/** A decoded v2 request from a 3.5 member. */
 export type V2Put =
   | { readonly kind: 'attributes'; readonly id: bigint; readonly attributes: MemberAttributes }
   | { readonly kind: 'clusterVersion'; readonly version: string };

@@ -1,15 +1,13 @@
-// Owns how fast a learner takes over a long log. All at once it would keep its disk and processor
-// busy for seconds, which others may share, and its leader busy with sending: the learner has time,
-// the writers of the cluster have not. So it rests for as long as it worked: a slice of the log is
-// read and written, then as long nothing is.
+// Paces a learner that is catching up on a long log. At full speed it would load its leader, and a
+// possibly shared disk and CPU, for seconds at the expense of writers. After reading and writing
+// each slice, it therefore pauses for as long as that took.
 //
 //   first byte          slice full            slice durable         read on
 //      |---- reading -------|------ writing -------|------ resting -----|
 //      |                 took() says so      settled() says for how long
 //
-// A log that comes slowly is no flood, and not slowed down; and all rests together are bounded, so
-// that a learner whose cluster writes more than a resting learner can take gets there too. Decides
-// only; the stream's reader acts.
+// A slowly arriving log is not throttled. Total pause time is bounded, so the learner catches up
+// even if writes exceed its paced rate. This class only decides; the stream reader pauses.
 
 import {
   CATCH_UP_FILL_MS_MAX,
@@ -21,14 +19,14 @@ import {
 export class CatchUpPace {
   #sliceBytes = 0;
   #sliceStartMs = 0;
-  /** Last entry of the slice; undefined while none waits to be durable. */
+  /** The slice's last index, while waiting for it to become durable. */
   #awaitedIndex: number | undefined = undefined;
   #durableIndex = 0;
   #restedMs = 0;
 
   /**
-   * Bytes of the log came, the last entry among them being `lastIndex`. True: read no more until
-   * `settled` says so.
+   * Records received bytes ending at entry `lastIndex`. Returns true if reading must pause until
+   * `settled`.
    */
   took(sizeBytes: number, lastIndex: number, nowMs: number): boolean {
     if (this.#sliceBytes === 0 || nowMs - this.#sliceStartMs > CATCH_UP_FILL_MS_MAX) {
@@ -43,7 +41,10 @@ export class CatchUpPace {
     return true;
   }
 
-  /** The log is durable up to `index`. How long to rest when this is what was waited for. */
+  /**
+   * Records that the log is durable up to `index`. Returns the pause length if that completes the
+   * slice.
+   */
   settled(index: number, nowMs: number): number | undefined {
     this.#durableIndex = index;
     if (this.#awaitedIndex === undefined || index < this.#awaitedIndex) return undefined;
@@ -53,7 +54,7 @@ export class CatchUpPace {
     return restMs;
   }
 
-  /** Nothing is waited for any more: the stream ended, or the answer does not come. */
+  /** Stops waiting, because the stream ended or no acknowledgement came. */
   reset(): void {
     this.#sliceBytes = 0;
     this.#awaitedIndex = undefined;

@@ -1,5 +1,5 @@
-// Owns bytes that arrive in chunks of any size and are taken in pieces of known size. A piece
-// inside of one chunk is a view of it; only one that spans chunks is copied, once.
+// Buffers chunks of any size and returns pieces of a requested size. A piece within one chunk is a
+// view; a piece that spans chunks is copied once.
 
 import { at } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
@@ -10,7 +10,7 @@ const TWO_32 = 4294967296;
 
 export class ChunkQueue {
   readonly #chunks: Uint8Array[] = [];
-  /** First chunk not used up; those before it are gone with the next `push`. */
+  /** The first unconsumed chunk. The next `push` drops earlier ones. */
   #head = 0;
   /** Bytes used of that chunk. */
   #offset = 0;
@@ -77,7 +77,7 @@ export class ChunkQueue {
     return joined;
   }
 
-  /** Everything that is there, in pieces, without copying. */
+  /** All buffered bytes, in pieces, without copying. */
   takeAll(): Uint8Array[] {
     const pieces: Uint8Array[] = [];
     while (this.#sizeBytes > 0) {

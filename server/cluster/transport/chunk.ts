@@ -1,15 +1,14 @@
-// Owns the frame of a chunk of an HTTP/1.1 body, as it is written (RFC 9112 7.1): its length in
-// hexadecimal digits, a line end, the bytes, a line end.
+// Frames a chunk of an HTTP/1.1 body (RFC 9112 7.1): hexadecimal length, CRLF, content, CRLF.
 
 import { broken } from '../../../lib/base/assert.ts';
 import { allocateBytes } from '../../../lib/base/slab.ts';
 
 const CR = 0x0d;
 const LF = 0x0a;
-/** What follows the content of a chunk. */
+/** The CRLF after a chunk's content. */
 export const LINE_END_BYTES = 2;
 
-/** A chunk with room for what it is to hold. */
+/** A frame with space for its content. */
 export interface Chunk {
   /** The whole frame. */
   readonly bytes: Uint8Array;
@@ -18,8 +17,8 @@ export interface Chunk {
 }
 
 /**
- * A chunk for `sizeBytes` of content, at least one: an empty chunk would end the body.
- * `insertedBytes` of the content are not to be in it, but to be sent in between.
+ * Allocates a chunk for `sizeBytes` of content, at least 1 because an empty chunk ends the body.
+ * `insertedBytes` of that content are sent from other buffers and get no space here.
  */
 export function allocateChunk(sizeBytes: number, insertedBytes: number): Chunk {
   if (sizeBytes <= 0) broken(`a chunk of ${sizeBytes} bytes`);

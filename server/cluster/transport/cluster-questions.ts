@@ -1,6 +1,6 @@
-// Owns what a member asks the members of a cluster: who they are, their versions, whether a
-// downgrade is under way, hashes and leases. Every question goes to one URL after the other until
-// one answers. etcd: etcdserver/cluster_util.go, etcdserver/corrupt.go, lease/leasehttp/http.go.
+// Queries other members for the member list, versions, downgrade state, hashes and leases. Each
+// query tries the URLs in order until one responds. etcd: etcdserver/cluster_util.go,
+// etcdserver/corrupt.go, lease/leasehttp/http.go.
 
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { EtcdError, type EtcdErrorCode } from '../../../lib/base/errors.ts';
@@ -21,7 +21,7 @@ export interface Asker {
   readonly logger: Logger;
 }
 
-/** No member gave a usable answer. */
+/** No member returned a usable response. */
 export class ClusterQuestionError extends Error {
   override readonly name: string = 'ClusterQuestionError';
 }
@@ -31,7 +31,10 @@ export interface RemoteCluster {
   readonly members: readonly Member[];
 }
 
-/** What the first of `urls` to answer says about its cluster. Rejects with ClusterQuestionError. */
+/**
+ * Fetches the cluster id and members from the first URL that responds. Rejects with
+ * ClusterQuestionError.
+ */
 export async function fetchMembers(
   { connector, logger }: Asker,
   urls: readonly string[],
@@ -89,7 +92,7 @@ function readVersions(text: string): ServerVersions {
   };
 }
 
-/** What the first member to answer says; false when none does. */
+/** The downgrade state from the first member that responds; false if none does. */
 export async function fetchDowngradeEnabled(
   { connector, logger }: Asker,
   members: readonly Member[],
@@ -114,17 +117,17 @@ export async function fetchDowngradeEnabled(
   return false;
 }
 
-/** A question that is passed on to the leader, or to one other member. */
+/** The target of a request to the leader or another member. */
 export interface PeerTarget {
-  /** All of one member. */
+  /** All URLs of that member. */
   readonly urls: readonly string[];
   readonly timeoutMs: number;
 }
 
 /**
- * The members after the promotion. Rejects with EtcdError (memberNotFound, memberNotLearner,
- * learnerNotReady, timeout) for what the leader has decided, with ClusterQuestionError when no URL
- * gave an answer that counts.
+ * Returns the members after the promotion. Rejects with the leader's EtcdError (memberNotFound,
+ * memberNotLearner, learnerNotReady, timeout), or with ClusterQuestionError if no URL gave a usable
+ * response.
  */
 export async function promoteViaPeer(
   asker: Asker,
@@ -221,7 +224,7 @@ function readCount(value: unknown): number {
   throw new ClusterQuestionError(`not a revision or a hash: ${String(value)}`);
 }
 
-/** A POST says that it has no body, which proxies insist on. */
+/** Proxies require an explicit empty body on a POST. */
 const NO_BODY: Uint8Array = new Uint8Array(0);
 
 interface Question {
@@ -237,10 +240,7 @@ function ask(connector: PeerConnector, question: Question): Promise<PeerAnswer> 
   return askPeer(connector, { method: 'GET', answerBytesMax: ANSWER_BYTES_MAX, ...question });
 }
 
-/**
- * What a member has decided ends the search; anything else sends it to the next URL, and the last
- * failure counts.
- */
+/** Tries each URL in order. An EtcdError is final; otherwise the last failure is thrown. */
 async function firstOf<T>(
   urls: readonly string[],
   attempt: (url: string) => Promise<T>,

@@ -1,5 +1,5 @@
-// Owns the encoded form of the entries sent in this turn. A leader sends the same entries to each
-// follower; they are encoded once and copied for the rest; large data is not even copied.
+// Caches the entries encoded in this turn. A leader sends the same entries to each follower, so
+// they are encoded once and copied. Large data is sent without copying.
 
 import { at } from '../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
@@ -13,13 +13,13 @@ import { writeUint64Be } from './message-codec.ts';
 
 const LENGTH_BYTES = 8;
 
-/** Field 4 of an entry, of bytes: its data, which comes last. */
+/** The tag of an entry's data, field 4, which is encoded last. */
 const DATA_TAG = 0x22;
 
-/** Entries, each behind its length: bytes to be copied, and data that goes in between. */
+/** Length-prefixed entries: bytes to copy, and large data to insert between them. */
 export interface EntryBlock {
   readonly copied: Uint8Array;
-  /** Ascending by `at`, a place in `copied`. */
+  /** Sorted by `at`, an offset in `copied`. */
   readonly inserts: readonly { readonly at: number; readonly data: Uint8Array }[];
   readonly insertedBytes: number;
 }
@@ -45,7 +45,7 @@ export class EntryBlocks {
     return block;
   }
 
-  /** Lets go of the memory; at the end of a turn. */
+  /** Releases the cache at the end of a turn. */
   clear(): void {
     // A Map that is cleared keeps every block until a full collection: see base/number-map.ts.
     if (this.#blocks.size > 0) this.#blocks = new Map();
@@ -98,7 +98,7 @@ function encodeEntries(entries: readonly Entry[]): EntryBlock {
   return { copied, inserts, insertedBytes };
 }
 
-/** An entry up to its data. */
+/** Writes an entry except for its data bytes. */
 function writeHead(entry: Entry, out: Uint8Array, offset: number): number {
   const end = writeEntry({ ...entry, data: EMPTY_BYTES }, out, offset);
   out[end] = DATA_TAG;

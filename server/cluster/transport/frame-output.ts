@@ -1,11 +1,10 @@
-// Owns the bytes of one write to a stream while they are put together: mostly one buffer, into
-// which frames are copied. Large data goes in between as it is. Copied, a member that takes over a
-// long log made its leader allocate twice that log outside V8's heap, for which V8 collected the
-// whole heap four times a second, 10 to 20 ms each.
+// Assembles one write to a stream. Frames are copied into one buffer, but large data is inserted by
+// reference. Copying it would make a leader allocate twice the log's size off-heap during a
+// catch-up, causing four full collections a second of 10 to 20 ms each.
 
 import { broken } from '../../../lib/base/assert.ts';
 
-/** How many bytes a frame takes: of the buffer, and beside it. */
+/** A frame's size inside and outside the buffer. */
 export interface FrameSize {
   copiedBytes: number;
   insertedBytes: number;
@@ -18,7 +17,7 @@ export class FrameOutput {
   readonly #pieces: Uint8Array[] = [];
   #pieceStart = 0;
 
-  /** What is before `offset` in `bytes` belongs to the write, too. */
+  /** The bytes before `offset` are also part of the write. */
   constructor(bytes: Uint8Array, offset: number) {
     this.bytes = bytes;
     this.offset = offset;
@@ -29,7 +28,7 @@ export class FrameOutput {
     this.offset += data.length;
   }
 
-  /** `data`, which must not change any more, follows what was written so far. */
+  /** Appends `data` by reference. It must not change afterwards. */
   insert(data: Uint8Array): void {
     this.#pieces.push(this.bytes.subarray(this.#pieceStart, this.offset), data);
     this.#pieceStart = this.offset;

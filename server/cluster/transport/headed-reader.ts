@@ -1,12 +1,11 @@
-// Owns cutting the bytes of an HTTP/1.1 connection into messages: a head of text, and a body of the
-// length that the head names. For connections on which small messages of one sort follow each
-// other, thousands in a second.
+// Splits an HTTP/1.1 byte stream into messages, each a text head and a body of the declared length.
+// Optimized for thousands of small, similar messages per second.
 
 import { concatBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { HEADS_REMEMBERED_MAX } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 
-/** What a head must say. */
+/** The fields required of a parsed head. */
 export interface Head {
   readonly bodyBytes: number;
 }
@@ -15,13 +14,13 @@ export interface Head {
 const HEAD_END: Uint8Array = utf8Bytes('\r\n\r\n');
 
 interface KnownHead<H> {
-  /** With its end. */
+  /** Includes the terminating blank line. */
   readonly bytes: Uint8Array;
   readonly head: H;
 }
 
 export interface HeadedReaderOptions<H extends Head> {
-  /** Undefined for a head that this reader is not made for. */
+  /** Returns undefined for an unsupported head. */
   readonly parse: (text: string) => H | undefined;
   readonly headBytesMax: number;
 }
@@ -29,10 +28,7 @@ export interface HeadedReaderOptions<H extends Head> {
 export class HeadedReader<H extends Head> {
   readonly #parse: (text: string) => H | undefined;
   readonly #headBytesMax: number;
-  /**
-   * A connection sends the same heads again and again, and comparing costs a tenth of parsing. The
-   * newest first.
-   */
+  /** Recent heads, newest first. Heads repeat, and comparing costs a tenth of parsing. */
   readonly #known: KnownHead<H>[] = [];
   #bytes: Uint8Array = EMPTY_BYTES;
   /** Where the next message begins. */
@@ -49,7 +45,7 @@ export class HeadedReader<H extends Head> {
     this.#headBytesMax = headBytesMax;
   }
 
-  /** The body of the message that `next` gave last lies in these bytes, until the next `push`. */
+  /** Contains the body of the last message from `next`; valid until the next `push`. */
   get bytes(): Uint8Array {
     return this.#bytes;
   }
@@ -62,10 +58,7 @@ export class HeadedReader<H extends Head> {
     return this.#bodyEnd;
   }
 
-  /**
-   * A head came that this reader is not made for: `rest` begins with it, and `next` gives nothing
-   * any more.
-   */
+  /** An unsupported head arrived. `rest` starts with it, and `next` returns no more messages. */
   get isForeign(): boolean {
     return this.#isForeign;
   }
@@ -90,7 +83,7 @@ export class HeadedReader<H extends Head> {
     return head;
   }
 
-  /** What was not taken. */
+  /** The unconsumed bytes. */
   rest(): Uint8Array {
     return this.#bytes.subarray(this.#offset);
   }

@@ -1,11 +1,11 @@
-// Owns reading bodies of requests, bounded in size and silence, and answering in the words of Go's
-// net/http, which etcd's tools and members read.
+// Reads request bodies with size and idle limits, and writes responses in the format of Go's
+// net/http, which etcd's tools and members expect.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 
-/** Why there is no body: the request is to be answered with this status and text. */
+/** The request body could not be read or is too large. */
 export class BodyError extends Error {
   override readonly name: string = 'BodyError';
   readonly isTooLarge: boolean;
@@ -18,7 +18,7 @@ export class BodyError extends Error {
 
 export interface BodyLimits {
   readonly bytesMax: number;
-  /** Without any byte for so long the sender counts as dead. */
+  /** The sender is considered dead after this long without data. */
   readonly silenceMs: number;
 }
 
@@ -39,15 +39,15 @@ export async function readBody(request: IncomingMessage, limits: BodyLimits): Pr
   return concatBytes(parts);
 }
 
-/** The body as it comes, at the reader's speed. Throws when the sender is silent or gone. */
+/** Streams the body with backpressure. Throws if the sender stalls or disconnects. */
 export async function* bodyChunks(
   request: IncomingMessage,
   silenceMs: number,
 ): AsyncGenerator<Uint8Array, void, void> {
-  // Left open when the reader stops early: the answer still has to go out on the same connection.
+  // Keep the connection open if the reader stops early, because the response still needs it.
   const iterator = request.iterator({ destroyOnReturn: false });
   for (;;) {
-    // Time that the reader takes is none of the sender's silence.
+    // Time spent in the reader does not count towards the idle timeout.
     const timer = setTimeout(() => request.destroy(new Error('i/o timeout')), silenceMs);
     const next = await iterator.next().finally(() => clearTimeout(timer));
     if (next.done === true) return;
@@ -55,7 +55,7 @@ export async function* bodyChunks(
   }
 }
 
-/** A text as http.Error of Go writes it. */
+/** Writes an error like Go's http.Error. */
 export function answerError(response: ServerResponse, status: number, text: string): void {
   response.setHeader('Content-Type', 'text/plain; charset=utf-8');
   response.setHeader('X-Content-Type-Options', 'nosniff');
@@ -72,14 +72,14 @@ export function answer(response: ServerResponse, status: number, body: Uint8Arra
   if (response.headersSent || response.destroyed) return;
   const { req: request } = response;
   response.statusCode = status;
-  // What is left of an unread body would be taken for the next request.
+  // The rest of an unread body would be mistaken for the next request.
   if (!request.complete) response.setHeader('Connection', 'close');
   const bytes = typeof body === 'string' ? utf8Bytes(body) : body;
   if (status !== 204) response.setHeader('Content-Length', bytes.length);
   response.end(bytes);
 }
 
-/** True for `method`; else the request is answered. */
+/** Returns true if the request uses `method`; otherwise responds with 405. */
 export function allowsMethod(
   request: IncomingMessage,
   response: ServerResponse,

@@ -1,5 +1,5 @@
-// Owns the way of a message from the network into raft: who may not speak, what is not for this
-// member, what never travels. etcd: etcdserver/server.go Process, raft/node.go Step.
+// Passes network messages to Raft, except those from removed members, for other members or of
+// local-only types. etcd: etcdserver/server.go Process, raft/node.go Step.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { MessageType } from '../../../lib/proto/gen/raft.ts';
@@ -9,7 +9,7 @@ import type { RaftPort } from './types.ts';
 
 export type InboxOutcome =
   | { readonly kind: 'taken' }
-  /** Status 403 with this text: the sender stops for good, so only for what is certain. */
+  /** Sent as status 403. It stops the sender permanently, so the cause must be certain. */
   | { readonly kind: 'forbidden'; readonly reason: string }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -19,8 +19,8 @@ const FROM_REMOVED: InboxOutcome = {
   reason: 'cannot process message from removed member',
 };
 /**
- * etcd answers 403, which stops the sender: a healthy leader, when a member is added with the URL
- * of a removed one that has yet to exit.
+ * etcd responds with 403, which would stop a healthy leader if a new member reuses the URL of a
+ * removed member that is still running.
  */
 const TO_OTHER: InboxOutcome = {
   kind: 'failed',
@@ -58,7 +58,7 @@ export class Inbox {
   }
 
   /**
-   * For messages alone. One that announces a snapshot comes with a database, or not at all: see
+   * Accepts a standalone message. Snapshot messages must come with a database: see
    * snapshot-route.ts.
    */
   accept(message: Message): InboxOutcome {
@@ -72,7 +72,7 @@ export class Inbox {
     return TAKEN;
   }
 
-  /** For streams, which have no answer to give. */
+  /** For streams, which cannot return a response. */
   acceptFromStream(message: Message): void {
     const outcome = this.accept(message);
     if (outcome.kind === 'failed') {
@@ -81,7 +81,7 @@ export class Inbox {
   }
 }
 
-/** Types that raft sends itself are dropped, and so are those nobody knows. */
+/** False for local-only and unknown types. */
 function travels(type: number): boolean {
   switch (type) {
     case MessageType.hup:

@@ -1,5 +1,5 @@
-// Owns the checks of a member that joins a running cluster: that the list it was started with is
-// the cluster's, whose ids it takes over, and that its version fits. etcd: membership/cluster.go
+// Checks a member that joins a running cluster: its initial member list must match the cluster's,
+// whose ids it adopts, and its version must be compatible. etcd: membership/cluster.go
 // ValidateClusterAndAssignIDs, etcdserver/cluster_util.go isCompatibleWithCluster, pkg/netutil.
 
 import { lookup } from 'node:dns/promises';
@@ -91,7 +91,7 @@ function quoted(texts: readonly string[]): string {
   return `[${texts.map((text) => JSON.stringify(text)).join(' ')}]`;
 }
 
-/** Puts addresses for host names, within a time for all of them together. */
+/** Replaces host names with addresses, under one shared deadline. */
 class UrlResolver {
   readonly #resolve: Resolve;
   readonly #endsAtMs: number;
@@ -134,7 +134,7 @@ class UrlResolver {
 }
 
 export interface CompatibilityCheck {
-  /** Of the other members; undefined for those that did not answer. */
+  /** The other members' versions; undefined for those that did not respond. */
   readonly versions: ReadonlyMap<bigint, ServerVersions | undefined>;
   readonly downgradeEnabled: boolean;
   readonly serverVersion: string;

@@ -1,7 +1,6 @@
-// Owns the leader's side of connections that carry renewals of leases: followers send thousands in
-// a second, one behind the other, and node:http would take more time for each than all the rest of
-// it. A connection that turns out to carry something else goes on with node:http, from the first
-// request that is no renewal.
+// The leader's fast path for lease renewal connections. Followers pipeline thousands per second,
+// and node:http would cost more than the renewals themselves. At the first request of another kind,
+// the connection is handed to node:http.
 
 import type { Socket } from 'node:net';
 import { concatBytes, equalBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
@@ -28,8 +27,8 @@ type Renewer = Pick<PeerNodePort, 'renewLease'>;
 const FIRST_LINE: Uint8Array = utf8Bytes(`${RENEWAL_REQUEST_LINE}\r\n`);
 
 /**
- * Takes `socket` if its first bytes are those of a renewal. `giveBack` is called when something
- * else comes: nobody listens to the socket's data by then, and everything before is answered.
+ * Takes over `socket` if it starts with a renewal. On any other request, `giveBack` is called once
+ * earlier responses are sent and the data listener is removed.
  */
 export function maybeServeRenewals(
   node: Renewer,
@@ -47,9 +46,9 @@ class RenewalsOfPeer {
   readonly #socket: Socket;
   readonly #giveBack: (bytes: Uint8Array) => void;
   readonly #reader: HeadedReader<Head>;
-  /** Answers in the order of their requests; undefined for one that is not known yet. */
+  /** Responses in request order; undefined while pending. */
   readonly #answers: (readonly Uint8Array[] | undefined)[] = [];
-  /** How many answers have left: the number of the first one in the list. */
+  /** The number of responses sent, which is the sequence number of the first in the list. */
   #answered = 0;
   #isFlushPlanned = false;
   #isHeldBack = false;
@@ -107,7 +106,7 @@ class RenewalsOfPeer {
     return this.#answers.length < RENEWALS_ANSWERING_MAX && !this.#socket.writableNeedDrain;
   }
 
-  /** A peer that does not read its answers is not read from either. */
+  /** Applies backpressure to a peer that is not reading its responses. */
   #holdBack(): void {
     if (this.#isHeldBack) return;
     this.#isHeldBack = true;
@@ -141,7 +140,8 @@ class RenewalsOfPeer {
     this.#answers[number - this.#answered] = parts;
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
-    // Answers of one turn become known in one go of the node's loop, and leave together behind it.
+    // One run of the node's loop produces all responses of a turn, so they are sent together
+    // afterwards.
     process.nextTick(() => this.#flush());
   }
 

@@ -1,4 +1,4 @@
-// Owns how errors about leases are told to peers. etcd: lease/leasehttp/http.go ServeHTTP.
+// Maps lease errors to HTTP responses for peers. etcd: lease/leasehttp/http.go ServeHTTP.
 
 import type { EtcdError } from '../../../lib/base/errors.ts';
 

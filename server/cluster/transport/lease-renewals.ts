@@ -1,6 +1,6 @@
-// Owns a follower's side of renewals of leases: which of the leader's URLs and connections each
-// goes over. Every client's keep-alive that arrives here becomes one, so they share connections,
-// and those of one turn share a write. etcd: lease/leasehttp/http.go RenewHTTP.
+// Forwards lease renewals from a follower, choosing the leader's URL and connection. Every client
+// keep-alive causes one, so renewals share connections, and those of one turn share a write. etcd:
+// lease/leasehttp/http.go RenewHTTP.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
@@ -11,9 +11,9 @@ import type { Done } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
 
 export interface RenewalTarget {
-  /** All of the leader's. */
+  /** All of the leader's URLs. */
   readonly urls: readonly string[];
-  /** Without any answer for so long a connection is given up. */
+  /** A connection is closed after this long without a response. */
   readonly timeoutMs: number;
 }
 
@@ -28,7 +28,7 @@ export class LeaseRenewals {
     this.#clock = clock;
   }
 
-  /** See Renewal.done. A failure may be of one URL: asking again goes to the next. */
+  /** See Renewal.done. If a URL fails, a retry uses the next. */
   renew(target: RenewalTarget, id: bigint, done: Done<number>): void {
     if (this.#isStopped || target.urls.length === 0) {
       done(new EtcdError('notLeader'));
@@ -36,7 +36,7 @@ export class LeaseRenewals {
     }
     const before = this.#link;
     if (before?.target.urls !== target.urls) {
-      // Another leads, or has moved: nobody waits for what the one before it says.
+      // The leader or its URLs changed, so stop waiting on the old connections.
       this.#link = new LeaderLink(this.#connector, this.#clock, target);
       before?.close();
     }
@@ -48,7 +48,7 @@ export class LeaseRenewals {
     this.abandon();
   }
 
-  /** Fails the renewals under way, so that they are sent again to a new leader. */
+  /** Fails pending renewals so that they are retried on the new leader. */
   abandon(): void {
     const link = this.#link;
     this.#link = undefined;
@@ -63,7 +63,7 @@ class LeaderLink {
   readonly #clock: Clock;
   readonly #picker: UrlPicker;
   readonly #connections: RenewalConnection[] = [];
-  /** For a place on a connection, oldest first. */
+  /** Renewals waiting for a connection with capacity, oldest first. */
   #waiting: Renewal[] = [];
   #isClosed = false;
 
@@ -92,10 +92,7 @@ class LeaderLink {
     this.#refuseWaiting();
   }
 
-  /**
-   * The first one that has room, so that few are used and writes are large. Undefined when none can
-   * be had.
-   */
+  /** The first connection with capacity, if any. Using few connections keeps writes large. */
   #connectionWithRoom(): RenewalConnection | undefined {
     for (const connection of this.#connections) if (connection.hasRoom) return connection;
     return this.#connections.length < RENEWAL_CONNECTIONS_MAX ? this.#open() : undefined;
@@ -137,7 +134,7 @@ class LeaderLink {
     if (failure !== undefined) this.#picker.reportUnreachable(url);
     if (this.#isClosed) return;
     if (this.#connections.length > 0) this.#seat();
-    // Whoever waits asks again in a moment, instead of behind a dial that may take long.
+    // Fail queued renewals so that they are retried soon instead of waiting for a slow dial.
     else this.#refuseWaiting();
   }
 

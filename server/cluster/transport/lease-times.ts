@@ -1,5 +1,5 @@
-// Owns the leader's answer about a lease's time to live, written and read a slice per turn of the
-// event loop: a lease may have all keys of the store. The bytes are etcd's LeaseInternalResponse.
+// Encodes and decodes etcd's LeaseInternalResponse in slices, because a lease may have every key of
+// the store attached.
 
 import { nextTurn } from '../../../lib/process/real-timers.ts';
 import {
@@ -36,7 +36,7 @@ export async function encodeLeaseTimes(times: LeaseTimes): Promise<Uint8Array> {
   return out;
 }
 
-/** Undefined for an answer without a lease. Rejects with DecodeError. */
+/** Returns undefined if the response has no lease. Rejects with DecodeError. */
 export async function decodeLeaseTimes(bytes: Uint8Array): Promise<LeaseTimes | undefined> {
   const reader = new Reader(bytes, 0, bytes.length);
   while (reader.pos < bytes.length) {

@@ -1,5 +1,5 @@
-// Owns the numbers of the peer transport, each with its reason. Most are etcd's, because both ends
-// must agree.
+// Limits of the peer transport, each with its reason. Most are etcd's, because both ends must
+// agree.
 
 import type { PeerTiming } from './types.ts';
 
@@ -17,27 +17,26 @@ export const PIPELINE_QUEUE_MAX = 64;
 export const PIPELINE_WORKERS = 4;
 
 /**
- * A learner that takes over a long log rests after so much of it: a few milliseconds of work, which
- * is what a writer beside it may have to wait for.
+ * A learner that is catching up pauses after this many bytes: a few milliseconds of work, which
+ * bounds the delay for writers.
  */
 export const CATCH_UP_SLICE_BYTES: number = 512 * 1024;
 
-/** A slice that takes longer to arrive is no flood: under 5 MB/s nobody needs a rest. */
+/** A slice that takes longer to arrive (under 5 MB/s) needs no throttling. */
 export const CATCH_UP_FILL_MS_MAX = 100;
 
-/**
- * Longest single rest. On a machine where work takes longer, resting as long as working would
- * stretch a join too far.
- */
+/** The longest pause, so that pacing does not prolong a join too much on a slow machine. */
 export const CATCH_UP_REST_MS_MAX = 50;
 
-/** All rests of a stream together: a join takes at most this much longer. */
+/** Total pause time per stream. A join takes at most this much longer. */
 export const CATCH_UP_RESTS_MS_MAX = 60_000;
 
-/** An answer that takes longer does not come: what was read was not what raft had waited for. */
+/**
+ * Timeout for a slice's acknowledgement, which never comes if Raft did not expect those entries.
+ */
 export const CATCH_UP_SETTLE_MS_MAX = 1_000;
 
-/** Databases on their way to all peers together. etcd: etcdserver/raft.go maxInFlightMsgSnap. */
+/** Outgoing snapshots in flight across all peers. etcd: etcdserver/raft.go maxInFlightMsgSnap. */
 export const SNAPSHOTS_IN_FLIGHT_MAX = 16;
 
 /**
@@ -47,9 +46,8 @@ export const SNAPSHOTS_IN_FLIGHT_MAX = 16;
 export const SNAPSHOTS_ARRIVING_MAX = 4;
 
 /**
- * From this size on the data of an entry is sent from where it is instead of being copied: a piece
- * more in a write costs about as much as copying 10 kB, and memory of this size is an allocation of
- * its own.
+ * Entry data of this size is sent without copying. An extra buffer in a write costs about as much
+ * as copying 10 kB, and a copy this large needs its own allocation.
  */
 export const INSERTED_DATA_BYTES: number = 16 * 1024;
 
@@ -76,81 +74,73 @@ export const PIPELINE_BODY_BYTES_MAX: number = 64 * 1024 * 1024;
 export const SNAPSHOT_MESSAGE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * Bodies of the small questions between members: an id, a revision. etcd: lease/leasehttp/http.go.
+ * Maximum body of small peer requests, which carry an id or a revision. etcd:
+ * lease/leasehttp/http.go.
  */
 export const QUESTION_BYTES_MAX: number = 64 * 1024;
 
 /**
- * Answers to those: a member list, all keys of a lease. etcd: lease/leasehttp/http.go
- * maxLeaseHTTPResponseSize.
+ * Maximum response to those requests, such as a member list or a lease's keys. etcd:
+ * lease/leasehttp/http.go maxLeaseHTTPResponseSize.
  */
 export const ANSWER_BYTES_MAX: number = 100 * 1024 * 1024;
 
-/** Answers to POSTs of messages: a status and a line of text. */
+/** Maximum response to a POSTed message: a status and a line of text. */
 export const POST_ANSWER_BYTES_MAX: number = 64 * 1024;
 
-/**
- * After so many bytes of a database its sender lets everything else run: a few milliseconds of
- * work.
- */
+/** A snapshot sender yields to the event loop after this many bytes, a few milliseconds of work. */
 export const SNAPSHOT_PAUSE_BYTES: number = 1024 * 1024;
 
 /**
- * Senders that are no members yet. etcd keeps all; a cluster has a handful of members, and whoever
- * knows the cluster id could fill the memory.
+ * Tracked senders that are not yet members. etcd has no limit, but clusters are small and anyone
+ * with the cluster id could exhaust memory.
  */
 export const REMOTES_MAX = 64;
 
 /** Peer URLs taken from one X-PeerURLs header. */
 export const HEADER_URLS_MAX = 32;
 
-/** Connections to one peer that rest between POSTs: the pipeline's, a snapshot's, the prober's. */
+/** Idle connections per peer, for the pipeline, snapshots and the prober. */
 export const IDLE_CONNECTIONS_MAX = 8;
 
 /**
- * Resting connections are closed before the other side's 5 s read deadline does it under a request.
+ * Idle connections are closed before the peer's 5 s read deadline can close one during a request.
  */
 export const IDLE_CONNECTION_MS = 4_000;
 
 /**
- * The other direction: peers that keep connections longer than etcd (proxies) get no request cut.
+ * The server's idle timeout is longer, for peers such as proxies that keep connections longer than
+ * etcd.
  */
 export const SERVER_KEEP_ALIVE_MS = 30_000;
 
 /**
- * Time for the headers of a request. Bodies have no limit as a whole: a database takes as long as
- * it takes.
+ * Timeout for request headers. Bodies have no overall limit, because a snapshot can take
+ * arbitrarily long.
  */
 export const SERVER_HEADERS_TIMEOUT_MS = 10_000;
 
-/** Head of a request on a connection for renewals of leases; node:http takes as much. */
+/** Maximum request head on a lease renewal connection; the same as in node:http. */
 export const REQUEST_HEAD_BYTES_MAX: number = 16 * 1024;
 
-/**
- * Renewals of one connection that are being answered; more are not read meanwhile. A turn's worth
- * of a busy follower.
- */
+/** Pending renewals per connection before reading pauses: one turn's worth from a busy follower. */
 export const RENEWALS_ANSWERING_MAX = 4096;
 
 /**
- * Renewals under way on one connection to the leader, and how many connections there are. A Go
- * leader answers one after the other, so a second connection takes what would wait long; ours
- * answers all of a turn together.
+ * In-flight renewals per connection to the leader, and the number of connections. A Go leader
+ * responds serially, so extra connections shorten the wait; ours responds to a whole turn at once.
  */
 export const RENEWALS_PER_CONNECTION = 256;
 export const RENEWAL_CONNECTIONS_MAX = 4;
 
-/** Renewals that wait for a place on a connection; clients repeat those that are refused. */
+/** Renewals queued for a connection. Clients retry rejected ones. */
 export const RENEWALS_WAITING_MAX = 65_536;
 
-/**
- * How often a connection for renewals is looked at: whether its leader is silent, or nobody uses
- * it.
- */
+/** How often a renewal connection is checked for idleness or an unresponsive leader. */
 export const RENEWAL_CHECK_MS = 250;
 
 /**
- * A difference of clocks from which lease times and certificates may surprise. etcd:
+ * Clock drift above this can affect lease times and certificate validity. etcd:
  * rafthttp/probing_status.go.
  */
 export const CLOCK_DRIFT_WARN_MS = 1_000;
@@ -158,10 +148,10 @@ export const CLOCK_DRIFT_WARN_MS = 1_000;
 /** Weight of the newest round trip in the mean. etcd: the prober's TCP-like smoothing. */
 export const ROUND_TRIP_WEIGHT = 0.125;
 
-/** Questions to the members of a cluster that is to be joined. etcd: etcdserver/cluster_util.go. */
+/** Timeout for queries to a cluster being joined. etcd: etcdserver/cluster_util.go. */
 export const CLUSTER_QUESTION_MS = 10_000;
 
-/** Comparing peer URLs by what their names resolve to. etcd: membership/cluster.go. */
+/** Timeout for resolving host names when comparing peer URLs. etcd: membership/cluster.go. */
 export const RESOLVE_TIMEOUT_MS = 30_000;
 export const RESOLVE_RETRY_MS = 1_000;
 
@@ -172,8 +162,8 @@ export const LOOKUP_PAUSE_MS_MAX = 2_000;
 export const FAILED_LOOKUPS_MAX = 256;
 
 /**
- * etcd: rafthttp/peer.go ConnReadTimeout and what is derived from it; 1 s + election timeout is the
- * dial timeout of the default configuration. The patience is ours: a slow line's few round trips.
+ * etcd: rafthttp/peer.go ConnReadTimeout and derived values; the default dial timeout is 1 s plus
+ * the election timeout. `patienceMs` is our addition: a few round trips on a slow link.
  */
 export const DEFAULT_TIMING: PeerTiming = {
   streamSilenceMs: 5_000,
@@ -189,10 +179,7 @@ export const DEFAULT_TIMING: PeerTiming = {
   healthyLogMs: 30_000,
 };
 
-/**
- * HTTP heads of one connection that are remembered as read: they repeat, but for a length or a
- * date.
- */
+/** Parsed HTTP heads cached per connection. They differ only in length or date. */
 export const HEADS_REMEMBERED_MAX = 4;
 
 /** Silence after which TCP probes a connection to a peer, which may be dead. Go: 15 s too. */
@@ -202,7 +189,7 @@ export const PEER_PROBE_AFTER_MS = 15_000;
 export const LEASE_KEYS_PER_TURN = 5000;
 
 /**
- * Entries of one message: more than the proposals that can wait at a member, and than the smallest
- * entries in etcd's 1 MiB. Decoding so many takes 20 ms.
+ * Maximum entries per message. It exceeds both a member's pending proposals and the number of
+ * minimal entries in etcd's 1 MiB. Decoding this many takes 20 ms.
  */
 export const MESSAGE_FIELDS_MAX: number = 128 * 1024;

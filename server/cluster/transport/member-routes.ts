@@ -1,6 +1,5 @@
-// Owns answering what members ask each other beside raft: who the members are, promotions, hashes,
-// leases, versions. etcd: etcdhttp/peer.go, etcdserver/corrupt.go, lease/leasehttp/http.go,
-// etcdserver/server.go.
+// Serves the non-Raft peer requests: member lists, promotions, hashes, leases and versions. etcd:
+// etcdhttp/peer.go, etcdserver/corrupt.go, lease/leasehttp/http.go, etcdserver/server.go.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { utf8Text } from '../../../lib/base/bytes.ts';
@@ -31,7 +30,7 @@ import type { Done, LeaseRenewal, LeaseTimes, PeerHashKv, PeerNodePort } from '.
 
 export const PROMOTE_PREFIX = '/members/promote/';
 
-/** Beyond etcd: what the console of another member shows of this one. */
+/** An extension to etcd: this member's status, for another member's console. */
 export const STATUS_PATH = '/etcd-ts/status';
 
 export class MemberRoutes {
@@ -171,7 +170,7 @@ export class MemberRoutes {
     response.setHeader('X-Etcd-Cluster-ID', formatId(this.#context.identity.clusterId));
   }
 
-  /** The decoded body of a question about leases, or undefined when the request is answered. */
+  /** The decoded body of a lease request, or undefined if an error response was sent. */
   async #leaseQuestion<T>(
     request: IncomingMessage,
     response: ServerResponse,
@@ -193,7 +192,7 @@ export class MemberRoutes {
     }
   }
 
-  /** The body of a small question, or undefined when the request is answered. */
+  /** The body of a small request, or undefined if an error response was sent. */
   async #question(
     request: IncomingMessage,
     response: ServerResponse,

@@ -1,5 +1,5 @@
-// Owns the framing of the message stream and of the front of a snapshot: an 8-byte length, then a
-// raft message. Also the link heartbeat: a heartbeat from nobody to nobody that keeps a silent
+// The framing of the message stream and of a snapshot's header: an 8-byte length, then a Raft
+// message. Also defines the link heartbeat, which has no sender or recipient and keeps an idle
 // stream alive. etcd: rafthttp/msg_codec.go.
 
 import { at } from '../../../lib/base/assert.ts';
@@ -19,7 +19,7 @@ import { ProtocolError } from './protocol-error.ts';
 
 const LENGTH_BYTES = 8;
 
-/** The address of nobody. */
+/** The null member id. */
 export const NO_MEMBER: MemberId = 0n;
 
 /** Sent when there is nothing to send. */
@@ -45,7 +45,7 @@ export function isLinkHeartbeat(message: Message): boolean {
   );
 }
 
-/** Writes a big-endian 64-bit number and answers the new offset. */
+/** Writes a big-endian 64-bit number and returns the new offset. */
 export function writeUint64Be(value: number, out: Uint8Array, offset: number): number {
   const hi = Math.floor(value / 4294967296);
   out[offset] = hi >>> 24;
@@ -64,7 +64,7 @@ export function writeUint64Be(value: number, out: Uint8Array, offset: number): n
  * them, in the same order. The state of the stream moves with `plan`.
  */
 export interface StreamEncoder {
-  /** Adds to `size` what `write` will take for `message`. */
+  /** Adds the encoded size of `message` to `size`. */
   plan(message: Message, size: FrameSize): void;
   write(message: Message, out: FrameOutput): void;
 }
@@ -77,7 +77,7 @@ export interface StreamDecoder {
   next(): Message | undefined;
 }
 
-/** The message stream: every frame stands for itself. */
+/** Encodes the message stream, whose frames are self-contained. */
 export class MessageEncoder implements StreamEncoder {
   /** Sizes of the messages planned and not written yet. */
   readonly #planned: number[] = [];

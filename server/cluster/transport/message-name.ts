@@ -1,4 +1,4 @@
-// Owns the names of message types in the log: raftpb's. etcd-io/raft: raftpb/raft.proto.
+// raftpb's names of message types, for logging. etcd-io/raft: raftpb/raft.proto.
 
 const NAMES: readonly string[] = [
   'MsgHup',

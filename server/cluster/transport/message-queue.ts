@@ -1,11 +1,9 @@
-// Owns messages that wait for a connection: first in, first out, never more than a fixed number.
+// A bounded FIFO queue of outgoing messages.
 
 import { at } from '../../../lib/base/assert.ts';
 import type { Message } from '../../raft/types.ts';
 
-/**
- * So many taken places are given back at once: moving the rest down costs less, the rarer it is.
- */
+/** Consumed slots are reclaimed in batches of this size, to amortize shifting the rest. */
 const TRIM_COUNT = 1024;
 
 export class MessageQueue {
@@ -28,12 +26,12 @@ export class MessageQueue {
     return true;
   }
 
-  /** The message `position` places behind the first one. */
+  /** The message at `position` from the front. */
   peek(position: number): Message {
     return at(this.#messages, this.#head + position);
   }
 
-  /** Takes the first `count` messages away. */
+  /** Removes the first `count` messages. */
   drop(count: number): void {
     this.#head += count;
     if (this.#head >= this.#messages.length) this.clear();

@@ -1,6 +1,5 @@
-// Owns the stream for log entries, "msgappv2". Both ends follow the same state (term, index): where
-// the log of the receiver ends as far as this stream has said. An append that continues there needs
-// no header:
+// The "msgappv2" stream for log entries. Both ends track the (term, index) of the last append on
+// the stream, and an append that continues from there needs no header:
 //
 //   00                                             link heartbeat
 //   01 | n | n x (length | entry) | commit         append at the state; index += n
@@ -39,12 +38,12 @@ const FULL = 2;
 const HEADER_BYTES = 9;
 const NUMBER_BYTES = 8;
 
-/** What `plan` decided for one message. */
+/** The encoding that `plan` chose for a message. */
 interface PlannedFrame {
   readonly type: number;
-  /** Of the message in full. */
+  /** The message size, for the full form. */
   readonly messageBytes: number;
-  /** The entries behind their lengths, for the short form. */
+  /** The length-prefixed entries, for the short form. */
   readonly block: EntryBlock;
 }
 

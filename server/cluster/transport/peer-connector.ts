@@ -1,5 +1,5 @@
-// Owns connections to peers: one agent per kind of URL, certificates asked anew for each request,
-// HTTP/1.1 only. Resting connections are closed before the other side would do it.
+// Opens HTTP/1.1 connections to peers, with one agent for plain and one for TLS URLs. Certificates
+// are fetched for each request. Idle connections are closed before the peer would close them.
 
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
@@ -18,7 +18,7 @@ export interface PeerRequest {
   readonly method: 'GET' | 'POST';
   readonly headers: Readonly<Record<string, string>>;
   readonly cancel?: AbortSignal | undefined;
-  /** Until the connection stands, TLS included. */
+  /** Timeout for connecting, including the TLS handshake. */
   readonly dialTimeoutMs: number;
 }
 
@@ -36,7 +36,7 @@ export class PeerConnector {
   readonly #plain: HttpAgent;
   readonly #secure: HttpsAgent;
 
-  /** `localAddress`: the address to call from; the system chooses without one. */
+  /** `localAddress` is the source address; by default the system chooses it. */
   constructor(
     tls?: PeerTls,
     localAddress?: string,
@@ -48,11 +48,13 @@ export class PeerConnector {
       lookup: lookupWithBackoff(clock),
     };
     this.#plain = new HttpAgent(AGENT_OPTIONS);
-    // node:tls checks no names of a server whose session it resumes.
+    // node:tls does not verify host names when it resumes a session.
     this.#secure = new HttpsAgent({ ...AGENT_OPTIONS, maxCachedSessions: 0 });
   }
 
-  /** Starts a request; the caller listens and ends it. Throws TypeError for a URL that is none. */
+  /**
+   * Starts a request, which the caller must listen to and end. Throws TypeError for an invalid URL.
+   */
   open(request: PeerRequest): ClientRequest {
     const target = parseTarget(request.url);
     const { path, method, headers, cancel, dialTimeoutMs } = request;
@@ -77,27 +79,26 @@ export class PeerConnector {
   }
 
   /**
-   * A connection without a protocol. `onReady`: it stands, and the peer is who it should be. Throws
-   * as `open` does.
+   * Opens a raw connection and calls `onReady` once it is established and verified. Throws like
+   * `open`.
    */
   dial(url: string, onReady: () => void): Socket {
     const { isSecure, address } = parseTarget(url);
     const place = 'host' in address ? { ...address, ...this.#from } : { path: address.socketPath };
     const options = { ...place, noDelay: true };
     if (!isSecure) return netConnect(options, onReady);
-    // Names, not addresses, go into the greeting (RFC 6066); a socket in the file system has no
-    // name of its own.
+    // SNI allows host names but not addresses (RFC 6066), and a Unix socket has no host name.
     const name = 'host' in address ? address.host : 'localhost';
     const servername = isIP(name) === 0 ? name : '';
     return tlsConnect({ ...options, servername, ...this.#tlsOptions() }, onReady);
   }
 
   #tlsOptions(): ConnectionOptions {
-    // Go's listener names h2 alone, but takes clients that do not know it.
+    // Go's listener advertises only h2, but accepts HTTP/1.1 clients.
     return { ...this.#tls?.(), ALPNProtocols: ['http/1.1'] };
   }
 
-  /** Closes the connections that rest. */
+  /** Closes the pooled connections. */
   close(): void {
     this.#plain.destroy();
     this.#secure.destroy();
@@ -127,7 +128,7 @@ function parseTarget(text: string): Target {
   return { isSecure, address: { host, port } };
 }
 
-/** What a request to `url` names as its host. Throws TypeError for a URL that is none. */
+/** The Host header for `url`. Throws TypeError for an invalid URL. */
 export function hostOf(url: string): string {
   const { address } = parseTarget(url);
   if (!('host' in address)) return 'localhost';
@@ -139,7 +140,7 @@ function limitDial(request: ClientRequest, isSecure: boolean, timeoutMs: number)
   const timer = setTimeout(() => request.destroy(new Error('dial timeout')), timeoutMs);
   const stop = (): void => clearTimeout(timer);
   request.once('socket', (socket) => {
-    // A connection that rested is ready, and says nothing more about it.
+    // A reused socket is already connected and emits no event.
     if (request.reusedSocket) stop();
     else socket.once(isSecure ? 'secureConnect' : 'connect', stop);
   });

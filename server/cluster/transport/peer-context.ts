@@ -1,4 +1,4 @@
-// Owns what the parts of one peer share. Types only.
+// The context shared by a peer's components. Types only.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -31,6 +31,6 @@ export interface PeerContext extends TransportContext {
   readonly picker: UrlPicker;
   readonly status: PeerStatus;
   readonly metrics: PeerMetrics;
-  /** Aborted when the peer is let go. */
+  /** Aborted when the peer is stopped. */
   readonly cancel: AbortSignal;
 }

@@ -1,5 +1,5 @@
-// Owns the paths of the peer port, and the HTTP server that fits them: endless answers, bodies that
-// take minutes. etcd: etcdhttp/peer.go newPeerHandler.
+// Routes the peer port and configures its HTTP server for endless responses and bodies that take
+// minutes. etcd: etcdhttp/peer.go newPeerHandler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { AssertionError } from '../../../lib/base/assert.ts';
@@ -24,13 +24,13 @@ export function createPeerHandler({ transport, node }: PeerHandlerDeps): PeerHan
   const { logger } = transport.context;
   const route = createRouter(transport, node);
   return (request, response) => {
-    // What goes wrong on a connection ends it; who reads the body hears of it there.
+    // A connection error closes the connection. The body's reader gets the error separately.
     request.on('error', () => response.destroy());
     response.on('error', (error) => {
       logger.debug('peer connection failed', { error: error.message });
     });
     route(request, response).catch((error: unknown) => {
-      // A broken invariant ends the process; nobody else is waiting for this promise.
+      // Rethrow broken invariants, so that the unhandled rejection ends the process.
       if (error instanceof AssertionError) throw error;
       logger.error('failed to answer a peer', { path: request.url, error: String(error) });
       answerError(response, 500, 'Internal Server Error');
@@ -38,7 +38,7 @@ export function createPeerHandler({ transport, node }: PeerHandlerDeps): PeerHan
   };
 }
 
-/** The server to hand to the listeners, with times that fit. */
+/** Creates the server for the peer listeners, with suitable timeouts. */
 export function createPeerServer(deps: PeerHandlerDeps): Server {
   return createServer(
     {

@@ -1,6 +1,5 @@
-// Owns the headers that members send along with everything about raft, and the check of those that
-// arrive: versions and cluster id come before any other look at a request. etcd: rafthttp/util.go,
-// rafthttp/http.go.
+// Builds and checks the headers of Raft requests. Versions and the cluster id are checked before
+// anything else. etcd: rafthttp/util.go, rafthttp/http.go.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -8,7 +7,7 @@ import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import { compareMinor, maybeParseVersion, VERSION_UNSAID, type Version } from './semver.ts';
 
-/** Who this member is on the wire. */
+/** This member's identity in peer requests. */
 export interface Identity {
   readonly localId: MemberId;
   readonly clusterId: bigint;
@@ -20,7 +19,7 @@ export interface Identity {
 export const INCOMPATIBLE_VERSION = 'incompatible version';
 export const CLUSTER_ID_MISMATCH = 'cluster ID mismatch';
 
-/** Of every request to /raft*. */
+/** The headers of every request to /raft*. */
 export function requestHeaders(identity: Identity): Record<string, string> {
   return {
     'X-Server-From': formatId(identity.localId),
@@ -38,7 +37,7 @@ export function headerText(headers: IncomingHttpHeaders, name: string): string {
   return typeof value === 'string' ? value : (value?.[0] ?? '');
 }
 
-/** Undefined when the text is there and is no version. */
+/** Returns undefined if the header is present but invalid. */
 export function readVersion(headers: IncomingHttpHeaders, name: string): Version | undefined {
   const text = headerText(headers, name);
   return text === '' ? VERSION_UNSAID : maybeParseVersion(text);

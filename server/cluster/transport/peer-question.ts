@@ -1,4 +1,4 @@
-// Owns one question to a peer and its whole answer: bounded in time and size.
+// Sends one request to a peer and reads the response, within time and size limits.
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { concatBytes, utf8Text } from '../../../lib/base/bytes.ts';
@@ -11,7 +11,7 @@ export interface PeerQuestion {
   readonly method: 'GET' | 'POST';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** For everything together. */
+  /** Timeout for the whole exchange. */
   readonly timeoutMs: number;
   readonly dialTimeoutMs?: number;
   readonly answerBytesMax: number;
@@ -24,7 +24,7 @@ export interface PeerAnswer {
   readonly body: Uint8Array;
 }
 
-/** Rejects when there is no whole answer; a status that says no is an answer. */
+/** Rejects if there is no complete response. An error status still resolves. */
 export function askPeer(connector: PeerConnector, question: PeerQuestion): Promise<PeerAnswer> {
   const { url, path, method, body, timeoutMs } = question;
   return new Promise((resolve, reject) => {

@@ -1,5 +1,5 @@
-// Owns whether a peer counts as connected, and since when: the answer to "may a member be removed
-// now", a gauge and two log lines that people look for. etcd: rafthttp/peer_status.go.
+// Tracks whether and since when a peer is connected. This feeds the member removal check, a gauge
+// and two well-known log lines. etcd: rafthttp/peer_status.go.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -7,7 +7,7 @@ import type { MemberId } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
 import type { PeerMetrics } from './transport-metrics.ts';
 
-/** What failed, for the log. */
+/** Describes a failure for the log. */
 export interface Failure {
   /** "stream Message", "pipeline", ... */
   readonly source: string;
@@ -61,7 +61,7 @@ export class PeerStatus {
     });
   }
 
-  /** For a peer that is let go on purpose. */
+  /** Deactivates a peer that is stopped deliberately. */
   end(): void {
     if (this.#activeSinceMs !== undefined) this.#end();
   }

@@ -1,5 +1,5 @@
-// Owns the set of peers and the one way out for raft's messages. Never blocks: what cannot leave is
-// dropped, and raft is told. etcd: rafthttp/transport.go.
+// Manages the peers and sends all Raft messages. It never blocks: unsendable messages are dropped
+// and reported to Raft. etcd: rafthttp/transport.go.
 
 import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
@@ -25,7 +25,7 @@ import { type PeerMetrics, TransportMetrics } from './transport-metrics.ts';
 import type { PeerTransportOptions, SnapshotPort } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
 
-/** A sender that is no member yet: it gets answers by POST. */
+/** A sender that is not yet a member. It gets responses by POST. */
 interface Remote {
   readonly pipeline: Pipeline;
   readonly abort: AbortController;
@@ -35,13 +35,13 @@ export class PeerTransport {
   /** For the handlers of requests from peers. */
   readonly context: TransportContext;
   readonly snapshots: SnapshotPort;
-  /** Renewals of leases, to the leader. */
+  /** Forwards lease renewals to the leader. */
   readonly renewals: LeaseRenewals;
   readonly #metrics: TransportMetrics;
   readonly #sender: SnapshotSender;
   readonly #peers: Map<MemberId, Peer> = new Map();
   readonly #remotes: Map<MemberId, Remote> = new Map();
-  /** Peers with messages that are to leave now. */
+  /** Peers with messages to flush. */
   readonly #waiting: Set<Peer> = new Set();
   #isStarted = false;
   #isRemovedHere = false;
@@ -76,22 +76,21 @@ export class PeerTransport {
     this.#sender = new SnapshotSender(options.snapshots);
   }
 
-  /** Connections for questions between members. */
+  /** Connections for non-Raft requests to peers. */
   get connector(): PeerConnector {
     return this.context.connector;
   }
 
   /**
-   * Databases on their way to peers: while there are any, and for a while after, the log must reach
-   * back.
+   * Outgoing snapshots. The log must be retained while there are any, and for a while afterwards.
    */
   get snapshotsInFlight(): number {
     return this.#sender.inFlightCount;
   }
 
   /**
-   * Calls the peers there are, and from now on each that is added. To be called once this member
-   * listens: of two members that start together, one at least then finds the other listening.
+   * Dials current and future peers. Call it once this member is listening, so that when two members
+   * start together at least one reaches the other.
    */
   start(): void {
     this.#isStarted = true;
@@ -113,7 +112,7 @@ export class PeerTransport {
     });
   }
 
-  /** Remembers how to answer a sender that is no member here (yet). Throws memberBadUrls. */
+  /** Records the URLs of a sender that is not yet a known member. Throws memberBadUrls. */
   addRemote(id: MemberId, urls: readonly string[]): void {
     const { identity, logger, raft } = this.context;
     if (this.#isStopped || this.#peers.has(id) || this.#remotes.has(id)) return;
@@ -129,7 +128,7 @@ export class PeerTransport {
     });
   }
 
-  /** addRemote with URLs of a header, which may be anything. */
+  /** Like `addRemote`, for untrusted URLs from a header. */
   addRemoteFromHeader(id: MemberId, urls: readonly string[]): void {
     try {
       this.addRemote(id, urls);
@@ -172,17 +171,14 @@ export class PeerTransport {
     });
   }
 
-  /**
-   * Sends messages that raft wants sent: those to one peer leave in one write, before this returns.
-   */
+  /** Sends Raft messages before returning, batching those to the same peer into one write. */
   send(messages: readonly Message[]): void {
     if (this.#isStopped) return;
     const lastAppResp = lastIndexOfType(messages, MessageType.appResp);
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i];
       if (message === undefined || message.to === NO_MEMBER) continue;
-      // etcd: etcdserver/raft.go processMessages: the last answer says all that those before it
-      // say.
+      // etcd: etcdserver/raft.go processMessages: the last append response subsumes earlier ones.
       if (message.type === MessageType.appResp && i !== lastAppResp) continue;
       if (this.context.raft.isRemoved(message.to)) continue;
       this.#sendOne(message);
@@ -198,7 +194,7 @@ export class PeerTransport {
     this.context.blocks.clear();
   }
 
-  /** On the monotonic clock; undefined for a peer that is not connected, or none. */
+  /** On the monotonic clock; undefined for a disconnected or unknown peer. */
   activeSince(id: MemberId): number | undefined {
     return this.#peers.get(id)?.activeSinceMs;
   }
@@ -214,7 +210,7 @@ export class PeerTransport {
     return this.#peers.has(id);
   }
 
-  /** False when `id` is no peer. */
+  /** Returns false if `id` is not a peer. */
   attach(id: MemberId, kind: StreamKind, response: ServerResponse): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined) return false;
@@ -231,17 +227,14 @@ export class PeerTransport {
     return this.#metrics.of(id);
   }
 
-  /**
-   * Counts bytes of a POST. Senders nobody knows get no metric of their own: there is no end of
-   * them.
-   */
+  /** Counts the bytes of a POST. Unknown senders are skipped to bound the number of series. */
   countReceived(id: MemberId, sizeBytes: number): void {
     if (this.#peers.has(id) || this.#remotes.has(id)) {
       this.#metrics.of(id).receivedBytes.add(sizeBytes);
     }
   }
 
-  /** For tests: nothing goes to or comes from this peer over streams until `resume`. */
+  /** For tests: drops stream traffic to and from this peer until `resume`. */
   pause(id: MemberId): void {
     this.#peers.get(id)?.pause();
   }
@@ -250,7 +243,7 @@ export class PeerTransport {
     this.#peers.get(id)?.resume();
   }
 
-  /** Sends what waits, ends all streams in good order and lets all connections go. */
+  /** Flushes queued messages, ends all streams gracefully and closes all connections. */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;

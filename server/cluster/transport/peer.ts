@@ -1,5 +1,5 @@
-// Owns one member as this one talks to it: two streams out, two streams in, POSTs for what has no
-// stream yet, and which message goes which way. etcd: rafthttp/peer.go.
+// The connections to one member: two streams in each direction, and POSTs until the streams are
+// established. Routes each message to one of them. etcd: rafthttp/peer.go.
 
 import type { ServerResponse } from 'node:http';
 import { MessageType } from '../../../lib/proto/gen/raft.ts';
@@ -43,7 +43,7 @@ export class Peer {
     this.#prober = new Prober(context);
   }
 
-  /** Calls the peer. Before this it is only answered. */
+  /** Starts dialing the peer. Until then only its incoming requests are served. */
   start(): void {
     for (const reader of Object.values(this.#readers)) reader.start();
     this.#prober.start();
@@ -54,7 +54,7 @@ export class Peer {
     return this.#context.status.activeSinceMs;
   }
 
-  /** Queues `message`; `flush` sends what waits. */
+  /** Queues `message` for the next `flush`. */
   send(message: Message): void {
     if (this.#isPaused) return;
     if (message.type === MessageType.snap) {
@@ -70,7 +70,7 @@ export class Peer {
     } else if (!this.#pipeline.send(message)) this.#dropped(message, 'pipeline');
   }
 
-  /** Appends first: followers wait for them to reach their disk. */
+  /** Flushes appends first, because followers still have to write them to disk. */
   flush(): void {
     this.#writers.msgapp.flush();
     this.#writers.message.flush();
@@ -143,7 +143,7 @@ export class Peer {
     });
   }
 
-  /** Once, however many were dropped. */
+  /** Reports once, however many messages were dropped. */
   #reportDropped(): void {
     const { id, raft } = this.#context;
     if (this.#hasDropped) {

@@ -1,5 +1,5 @@
-// Owns messages that go by POST: to peers whose streams do not stand yet, and to senders that are
-// no members yet. A few at once, a few more waiting, the rest dropped. etcd: rafthttp/pipeline.go.
+// Sends messages by POST to peers without streams and to senders that are not yet members.
+// Concurrency and queue are bounded, and the excess is dropped. etcd: rafthttp/pipeline.go.
 
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { encodeMessage } from '../../../lib/proto/gen/raft.ts';
@@ -24,7 +24,7 @@ export class Pipeline {
     peer.logger.info('started HTTP pipelining with remote peer', this.#fields());
   }
 
-  /** False when too many messages wait. */
+  /** Returns false if the queue is full. */
   send(message: Message): boolean {
     if (this.#isStopped || !this.#queue.push(message)) return false;
     this.#startWorker();

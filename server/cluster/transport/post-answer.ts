@@ -1,4 +1,4 @@
-// Owns what the answer to a POST of a message means. etcd: rafthttp/util.go checkPostResponse.
+// Interprets the response to a POSTed message. etcd: rafthttp/util.go checkPostResponse.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { MemberId } from '../../raft/types.ts';
@@ -11,7 +11,7 @@ import {
 } from './peer-headers.ts';
 import { answerText, type PeerAnswer } from './peer-question.ts';
 
-/** This member was removed, says a peer. */
+/** A peer reported that this member was removed. */
 export class MemberRemovedError extends Error {
   override readonly name: string = 'MemberRemovedError';
 
@@ -27,13 +27,13 @@ interface Posted {
   readonly logger: Logger;
 }
 
-/** Throws unless the peer took the message. */
+/** Throws unless the peer accepted the message. */
 export function checkPostAnswer(answer: PeerAnswer, { to, url, identity, logger }: Posted): void {
   switch (answer.status) {
     case 204:
       return;
     case 403:
-      // It is also the answer of a proxy, and of etcd to a message for another member.
+      // A 403 may also come from a proxy, or from etcd for a misaddressed message.
       if (answerText(answer).includes('from removed member')) throw new MemberRemovedError();
       throw new Error(`forbidden to post to "${url}": ${answerText(answer)}`);
     case 412: {

@@ -1,6 +1,6 @@
-// Owns asking a peer now and then how it is: round trip time and difference of clocks, for a metric
-// and two warnings. One probe per peer, where etcd has one for each of its two transports: here
-// they are the same. etcd: rafthttp/probing_status.go and github.com/xiang90/probing.
+// Periodically measures a peer's round-trip time and clock drift, for a metric and two warnings.
+// There is one probe per peer; etcd has one for each of its two transports, which are the same
+// here. etcd: rafthttp/probing_status.go and github.com/xiang90/probing.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import { parseJson, readBoolean, readObject, readString } from '../../../lib/base/json.ts';
@@ -113,7 +113,7 @@ export function probeAnswer(wallMs: number): string {
   return `{"OK":true,"Now":"${new Date(wallMs).toISOString()}"}\n`;
 }
 
-/** The peer's time in milliseconds. Throws when it does not feel well. */
+/** The peer's time in milliseconds. Throws if the peer is unhealthy. */
 function readHealth(text: string): number {
   const health = readObject(parseJson(text));
   const nowMs = Date.parse(readString(health['Now'], 'Now'));

@@ -1,5 +1,4 @@
-// Owns the error for bytes of a peer that are not what the protocol says: they end the stream or
-// the request.
+// The error for a peer's protocol violation, which ends the stream or request.
 
 export class ProtocolError extends Error {
   override readonly name: string = 'ProtocolError';

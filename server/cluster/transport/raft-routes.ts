@@ -1,4 +1,4 @@
-// Owns answering what peers ask about raft: messages by POST, and streams. etcd: rafthttp/http.go.
+// Serves peers' Raft requests: POSTed messages and streams. etcd: rafthttp/http.go.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { DecodeError } from '../../../lib/proto/reader.ts';
@@ -12,7 +12,7 @@ import { headerProblem, headerText } from './peer-headers.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
 
-/** Versions and cluster id, before anything else. Answers the request when it returns false. */
+/** Checks versions and the cluster id. On a mismatch, responds with 412 and returns false. */
 export function isCompatible(
   transport: PeerTransport,
   request: IncomingMessage,
@@ -26,7 +26,7 @@ export function isCompatible(
   return false;
 }
 
-/** Remembers where the sender of a request can be answered. */
+/** Records the sender's URLs for responses. */
 export function addSender(transport: PeerTransport, request: IncomingMessage): void {
   const from = maybeParseId(headerText(request.headers, 'x-server-from'));
   const urls = headerUrls(request);
@@ -82,7 +82,7 @@ function maybeMessage(body: Uint8Array): Message | undefined {
   }
 }
 
-/** Answers with what became of a message. */
+/** Responds with a message's outcome. */
 export function answerOutcome(
   response: ServerResponse,
   outcome: InboxOutcome,
@@ -100,7 +100,7 @@ export function answerOutcome(
   }
 }
 
-/** GET /raft/stream/<kind>/<from>. The answer stays open. */
+/** GET /raft/stream/<kind>/<from>. The response stays open. */
 export function serveStream(
   transport: PeerTransport,
   request: IncomingMessage,
@@ -168,11 +168,10 @@ function openStream(
 ): void {
   response.statusCode = 200;
   response.socket?.setNoDelay(true);
-  // Bytes come one way only from now on: silence of the other side is no sign of anything.
+  // The stream is one-way from now on, so the peer's silence is expected.
   response.socket?.setTimeout(0);
   response.flushHeaders();
-  // Without chunks (HTTP/1.0) the stream would have to be told from its end; no member asks like
-  // that.
+  // Streams require chunked encoding, which HTTP/1.0 lacks. No member uses that version.
   const isStream = response.chunkedEncoding && transport.attach(from, kind, response);
   if (!isStream) response.end();
 }

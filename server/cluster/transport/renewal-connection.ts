@@ -1,9 +1,9 @@
-// Owns one connection to the leader for renewals of leases: requests of one turn leave in one
-// write, without waiting for the answers to those before, and the answers come in the same order.
+// One pipelined connection to the leader for lease renewals. A turn's requests are sent in one
+// write, and responses arrive in the same order.
 //
-//   dialling --stands--> open --idle, or the leader closes it--> ended
+//   dialling --ready---> open --idle, or the leader closes it--> ended
 //       |                  |
-//       +--- failed, no answer in time, bytes that are no answer: every renewal under way is told notLeader
+//       +--- error, timeout or malformed response: pending renewals fail with notLeader
 
 import type { Socket } from 'node:net';
 import { concatBytes } from '../../../lib/base/bytes.ts';
@@ -26,12 +26,11 @@ import { ProtocolError } from './protocol-error.ts';
 import { type AnswerHead, parseAnswerHead, RenewalRequestHeads } from './renewal-heads.ts';
 import type { Done } from './types.ts';
 
-/** One renewal on its way. */
+/** A pending renewal. */
 export interface Renewal {
   readonly id: bigint;
   /**
-   * The new time to live in seconds. Errors: leaseNotFound, timeout; notLeader for everything that
-   * gave no answer.
+   * Receives the new TTL in seconds, or leaseNotFound, timeout, or notLeader for any other failure.
    */
   readonly done: Done<number>;
 }
@@ -40,13 +39,13 @@ export interface RenewalConnectionDeps {
   readonly clock: Clock;
   /** Starts the connection; calls `onReady` once bytes may be sent. */
   readonly dial: (onReady: () => void) => Socket;
-  /** What requests name as their host. */
+  /** The Host header. */
   readonly host: string;
-  /** Without any answer for so long, while some are awaited, the leader counts as gone. */
+  /** The leader is considered down if pending requests get no response for this long. */
   readonly silenceMs: number;
-  /** Some were answered: there is room for others. */
+  /** Called when responses have freed capacity. */
   readonly onRoom: () => void;
-  /** Called once. `failure` is undefined for a connection that was of no use any more. */
+  /** Called once. `failure` is undefined if the connection was no longer needed. */
   readonly onEnd: (connection: RenewalConnection, failure: Error | undefined) => void;
 }
 
@@ -60,13 +59,13 @@ export class RenewalConnection {
   #renewals: Renewal[] = [];
   #head = 0;
   #sentCount = 0;
-  /** When the last answers came, or the first renewal of a connection at rest. */
+  /** The time of the last response, or of the first request after being idle. */
   #quietSinceMs: number;
   #isReady = false;
   #isFlushPlanned = false;
   #isEnded = false;
 
-  /** Throws what `dial` throws. */
+  /** Propagates errors from `dial`. */
   constructor(deps: RenewalConnectionDeps) {
     this.#deps = deps;
     this.#heads = new RenewalRequestHeads(deps.host);
@@ -96,7 +95,7 @@ export class RenewalConnection {
     return this.#head === this.#renewals.length;
   }
 
-  /** Leaves at the end of the turn. The caller knows that there is room. */
+  /** Queues a renewal for the end of the turn. The caller has checked `hasRoom`. */
   add(renewal: Renewal): void {
     if (this.#isResting) this.#quietSinceMs = this.#deps.clock.monotonicMs();
     this.#renewals.push(renewal);
@@ -108,7 +107,7 @@ export class RenewalConnection {
     });
   }
 
-  /** Ends it; whoever waits is told notLeader. */
+  /** Closes the connection and fails pending renewals with notLeader. */
   close(): void {
     this.#end(undefined);
   }
@@ -160,7 +159,7 @@ export class RenewalConnection {
     }
   }
 
-  /** Throws for an answer to something else. */
+  /** Throws if the response is for another lease. */
   #outcome({ status }: AnswerHead, id: bigint): number | EtcdError {
     if (status === 404) return new EtcdError('leaseNotFound');
     if (status === 408) return new EtcdError('timeout');

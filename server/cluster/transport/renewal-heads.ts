@@ -1,5 +1,5 @@
-// Owns the heads of renewals of leases on the wire: POST /leases and its answers, as Go and we
-// write them. Pure. etcd: lease/leasehttp/http.go.
+// Pure parsing and formatting of the HTTP heads of POST /leases and its responses, as written by
+// etcd or this server. etcd: lease/leasehttp/http.go.
 
 import { STATUS_CODES } from 'node:http';
 import { at } from '../../../lib/base/assert.ts';
@@ -10,15 +10,14 @@ import { ProtocolError } from './protocol-error.ts';
 
 export interface AnswerHead extends Head {
   readonly status: number;
-  /** No further answer comes on this connection. */
+  /** This is the connection's last response. */
   readonly isLast: boolean;
 }
 
 export const RENEWAL_REQUEST_LINE = 'POST /leases HTTP/1.1';
 
 /**
- * Of these headers one changes what the bytes behind the head mean, and whoever reads them must
- * know more than we do.
+ * These headers change how the following bytes are interpreted, so they need a full HTTP parser.
  */
 const FOREIGN_HEADERS: ReadonlySet<string> = new Set([
   'connection',
@@ -27,7 +26,7 @@ const FOREIGN_HEADERS: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-/** The head of a request, or undefined for one that is no simple renewal. */
+/** Parses a request head; undefined unless it is a simple renewal. */
 export function maybeRenewalHead(text: string): Head | undefined {
   const lines = text.split('\r\n');
   if (lines[0] !== RENEWAL_REQUEST_LINE) return undefined;
@@ -38,7 +37,10 @@ export function maybeRenewalHead(text: string): Head | undefined {
   return bodyBytes === undefined || bodyBytes > QUESTION_BYTES_MAX ? undefined : { bodyBytes };
 }
 
-/** The head of an answer. Throws ProtocolError for what neither etcd nor we answer to a renewal. */
+/**
+ * Parses a response head. Throws ProtocolError for any that neither etcd nor this server would
+ * send.
+ */
 export function parseAnswerHead(text: string): AnswerHead {
   const lines = text.split('\r\n');
   const status = /^HTTP\/1\.1 ([2-5]\d\d)( |$)/.exec(at(lines, 0))?.[1];
@@ -54,7 +56,7 @@ export function parseAnswerHead(text: string): AnswerHead {
   return { status: Number(status), bodyBytes, isLast };
 }
 
-/** Names in lower case. Undefined when a line is no header, or a length is named twice. */
+/** The headers by lower-case name. Undefined for a malformed line or a duplicate Content-Length. */
 function maybeFields(lines: readonly string[]): ReadonlyMap<string, string> | undefined {
   const fields = new Map<string, string>();
   for (let i = 1; i < lines.length; i++) {
@@ -88,7 +90,7 @@ export class RenewalRequestHeads {
 
 const RENEWED_HEADS: Map<number, Uint8Array> = new Map();
 
-/** The head of an answer with a renewal. */
+/** The head of a successful response. */
 export function renewedHead(bodyBytes: number): Uint8Array {
   return madeOnce(
     RENEWED_HEADS,
@@ -97,7 +99,7 @@ export function renewedHead(bodyBytes: number): Uint8Array {
   );
 }
 
-/** Invariant: bodies of renewals have a dozen different lengths. */
+/** The cache is bounded because renewal bodies have only about a dozen lengths. */
 function madeOnce(
   heads: Map<number, Uint8Array>,
   bodyBytes: number,
@@ -111,7 +113,7 @@ function madeOnce(
   return head;
 }
 
-/** A whole answer with an error, as http.Error of Go writes it. */
+/** A complete error response, as written by Go's http.Error. */
 export function refusedAnswer(status: number, text: string): Uint8Array {
   const body = utf8Bytes(`${text}\n`);
   const head = [

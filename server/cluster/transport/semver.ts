@@ -1,5 +1,4 @@
-// Owns the versions that members tell each other, and whether two of them may talk. etcd:
-// rafthttp/util.go.
+// Parses and compares the versions that members exchange. etcd: rafthttp/util.go.
 
 export interface Version {
   readonly major: number;
@@ -10,7 +9,7 @@ export interface Version {
 const SEMVER =
   /^(\d{1,9})\.(\d{1,9})\.(\d{1,9})(?:-[0-9A-Za-z.-]{1,64})?(?:\+[0-9A-Za-z.-]{1,64})?$/;
 
-/** Undefined for what is no semantic version: it comes from the network. */
+/** Returns undefined for an invalid version, since the text comes from the network. */
 export function maybeParseVersion(text: string): Version | undefined {
   const match = SEMVER.exec(text);
   if (match === null) return undefined;
@@ -26,13 +25,13 @@ export function compareVersions(a: Version, b: Version): number {
   return compareMinor(a, b) || a.patch - b.patch;
 }
 
-/** What etcd 2.0, which sent no versions, counts as. */
+/** The version assumed when none is sent, as by etcd 2.0. */
 export const VERSION_UNSAID: Version = { major: 2, minor: 0, patch: 0 };
 
 /** The first version with both kinds of streams. */
 const FIRST_WITH_STREAMS: Version = { major: 2, minor: 1, patch: 0 };
 
-/** Whether a server of this version answers to both streams; none after 2.0 ever dropped one. */
+/** Whether this version supports both streams, as all after 2.0 do. */
 export function hasStreams(version: Version): boolean {
   return compareMinor(version, FIRST_WITH_STREAMS) >= 0;
 }

@@ -1,5 +1,5 @@
-// Owns receiving a database: a raft message in front, then the bytes, handed on at the speed at
-// which they are saved. etcd: rafthttp/http.go snapshotHandler.
+// Receives a snapshot: a Raft message followed by the database, which is read as fast as it can be
+// saved. etcd: rafthttp/http.go snapshotHandler.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AssertionError } from '../../../lib/base/assert.ts';
@@ -54,10 +54,7 @@ export class SnapshotRoute {
     await this.#receive(message, metadata, { response, body: remaining(bytes, chunks) });
   }
 
-  /**
-   * Asks who may speak before the bytes are taken, where etcd asks afterwards: they would be for
-   * nothing.
-   */
+  /** Unlike etcd, checks the sender before receiving the database, to avoid a wasted transfer. */
   async #receive(
     message: Message,
     metadata: SnapshotMetadata,
@@ -132,7 +129,7 @@ export class SnapshotRoute {
   }
 }
 
-/** The message in front. What has arrived behind it stays in `bytes`. */
+/** Reads the leading message. Any data after it stays in `bytes`. */
 export async function readFront(
   chunks: AsyncGenerator<Uint8Array, void, void>,
   bytes: ChunkQueue,

@@ -1,6 +1,6 @@
-// Owns databases on their way to peers: one POST each, over a connection of its own, at the speed
-// of the receiver, with pauses for everything else. Raft hears of each exactly once, how it ended.
-// etcd: rafthttp/snapshot_sender.go.
+// Sends snapshots to peers. Each is one POST on its own connection, with backpressure and regular
+// yields to the event loop. Its outcome is reported to Raft exactly once. etcd:
+// rafthttp/snapshot_sender.go.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { messageOf } from '../../../lib/base/message-of.ts';
@@ -15,7 +15,7 @@ import { readAnswer } from './peer-question.ts';
 import { checkPostAnswer, MemberRemovedError } from './post-answer.ts';
 import type { OutgoingSnapshot, SnapshotPort } from './types.ts';
 
-/** The database could not be made, which is no fault of the peer. */
+/** Exporting the database failed, which is not the peer's fault. */
 class NotMadeError extends Error {
   override readonly name: string = 'NotMadeError';
 }
@@ -32,7 +32,7 @@ export class SnapshotSender {
     return this.#inFlightCount;
   }
 
-  /** False when too many are under way. */
+  /** Returns false if too many snapshots are in flight. */
   send(peer: PeerContext, message: Message): boolean {
     if (this.#inFlightCount >= SNAPSHOTS_IN_FLIGHT_MAX) return false;
     this.#inFlightCount++;
@@ -108,7 +108,7 @@ function logFields(peer: PeerContext, snapshot: OutgoingSnapshot): Record<string
   };
 }
 
-/** Answers the bytes sent. */
+/** Returns the number of bytes sent. */
 async function post(peer: PeerContext, snapshot: OutgoingSnapshot): Promise<number> {
   const { id, picker, identity, connector, timing, cancel, logger } = peer;
   const url = picker.pick();
@@ -136,7 +136,7 @@ async function post(peer: PeerContext, snapshot: OutgoingSnapshot): Promise<numb
   }
 }
 
-/** One POST whose answer may come before its body is complete: a refusal. */
+/** A POST that may be rejected before its body is complete. */
 class SnapshotExchange {
   readonly #request: ClientRequest;
   readonly #stallMs: number;
@@ -153,7 +153,7 @@ class SnapshotExchange {
       });
       request.on('error', reject);
     });
-    // Whoever waits for it gets the error; nobody may be waiting yet.
+    // Avoid an unhandled rejection; the promise is awaited later.
     this.#answered.catch(() => undefined);
   }
 
@@ -187,7 +187,7 @@ class SnapshotExchange {
     return await this.#answered.finally(() => clearTimeout(timer));
   }
 
-  /** Resolves when the chunk is with the system, and its memory free for the next. */
+  /** Resolves once the chunk is passed to the kernel and its memory can be reused. */
   async #write(chunk: Uint8Array): Promise<number> {
     const timer = setTimeout(
       () => this.#request.destroy(new Error('snapshot receiver is not reading')),

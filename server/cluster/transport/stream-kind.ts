@@ -1,5 +1,5 @@
-// Owns the two kinds of streams and their names on the wire and in the log. etcd:
-// rafthttp/stream.go streamType.
+// The two stream kinds and their names on the wire and in logs. etcd: rafthttp/stream.go
+// streamType.
 
 /** `msgapp` carries log entries alone, `message` everything else. */
 export type StreamKind = 'message' | 'msgapp';

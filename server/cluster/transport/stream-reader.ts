@@ -1,13 +1,13 @@
-// Owns one stream from a peer: the GET that asks for it, the messages that come with its endless
-// answer, and asking again when it ends. etcd: rafthttp/stream.go streamReader.
+// Reads one stream from a peer: sends the GET, decodes messages from its endless response, and
+// redials when it ends. etcd: rafthttp/stream.go streamReader.
 //
 //   waiting --redial--> dialling --200--> reading
 //      ^                   |                 |
 //      +---- refused ------+---- ended ------+        410: this member was removed, and stops
 //
-// A dial that began before the peer was there may hang until its deadline: in a proxy, behind a
-// lost packet. So a peer that makes itself heard meanwhile is dialled anew at once, instead of
-// getting all answers by POST for seconds.
+// A dial that started before the peer was up may hang until its deadline, in a proxy or after a
+// lost packet. If the peer contacts us meanwhile it is redialed promptly, to avoid seconds of
+// falling back to POSTs.
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { utf8Text } from '../../../lib/base/bytes.ts';
@@ -36,9 +36,7 @@ import { STREAM_NAMES, STREAM_PREFIX, type StreamKind } from './stream-kind.ts';
 interface Ending {
   readonly action: 'dial' | 'read';
   readonly reason: string;
-  /**
-   * False when the peer has ended the stream in good order: that alone does not make it inactive.
-   */
+  /** False if the peer closed the stream gracefully, which does not make it inactive. */
   readonly isFailure: boolean;
 }
 
@@ -49,21 +47,18 @@ export class StreamReader {
   #request: ClientRequest | undefined = undefined;
   #redial: NodeJS.Timeout | undefined = undefined;
   #dialledAtMs = 0;
-  /** Dials in a row that ended because nobody listens there. */
+  /** Consecutive dials that failed with ECONNREFUSED. */
   #refusedCount = 0;
   #isReading = false;
-  /**
-   * Runs while a dial has to be answered because the peer was heard; stays set after it has cut
-   * that dial.
-   */
+  /** Restarts a pending dial after the peer was heard from. Stays set after it fires. */
   #impatience: NodeJS.Timeout | undefined = undefined;
-  /** For a stream of log entries: not all at once to a member that has time. */
+  /** Throttles the entry stream on a member that no quorum needs. */
   readonly #pace: CatchUpPace | undefined;
-  /** Where the log ends as far as it was read here. */
+  /** The index of the last entry read from this stream. */
   #lastIndex = 0;
-  /** The answer that is not read for a while. */
+  /** The response whose reading is paused. */
   #resting: IncomingMessage | undefined = undefined;
-  /** Runs while nothing is read, until it is read on. */
+  /** The timer that resumes reading. */
   #rest: NodeJS.Timeout | undefined = undefined;
   #isPaused = false;
   #isStopped = false;
@@ -95,14 +90,14 @@ export class StreamReader {
     this.#peer.logger.info('stopped stream reader with remote peer', this.#fields);
   }
 
-  /** Raft answers an append of this peer: what it says is durable. */
+  /** Called with Raft's append response to this peer, which shows how much is durable. */
   answered({ index, reject }: Message): void {
     const lastIndex = reject ? this.#lastIndex : index;
     const restMs = this.#pace?.settled(lastIndex, this.#peer.clock.monotonicMs());
     if (restMs !== undefined) this.#readOnAfter(restMs);
   }
 
-  /** For tests: what arrives is lost until `resume`. */
+  /** For tests: drops incoming messages until `resume`. */
   pause(): void {
     this.#isPaused = true;
   }
@@ -112,8 +107,8 @@ export class StreamReader {
   }
 
   /**
-   * The peer is there: a dial of some age that is not answered began before it was. At most once
-   * until a dial ends by itself: a line may be slower than that.
+   * The peer is up, so an old unanswered dial probably predates it and is restarted. This happens
+   * only once until a dial ends by itself, because the link may just be slow.
    */
   peerHeard(): void {
     const request = this.#request;
@@ -155,7 +150,7 @@ export class StreamReader {
       response.on('error', (error) => {
         this.#end(request, { action: 'read', reason: error.message, isFailure: true });
       });
-      // The peer may have been let go while the answer was under way.
+      // The peer may have been stopped while the response was in flight.
       if (this.#request !== request) response.destroy();
       else if (this.#speaksStreams(response)) this.#judge(request, response, url);
       else {
@@ -208,7 +203,10 @@ export class StreamReader {
     }
   }
 
-  /** A live member answers on one of its URLs; a host that is off does not even refuse. */
+  /**
+   * Reports the peer as down once all its URLs refuse connections. A powered-off host does not
+   * refuse them.
+   */
   #countRefusals(error: Error): void {
     const { id, picker, raft } = this.#peer;
     this.#refusedCount =
@@ -309,7 +307,7 @@ export class StreamReader {
   }
 
   #deliver(request: ClientRequest, decoder: StreamDecoder): void {
-    // A message may be the one that lets this peer go.
+    // Processing a message may stop this peer.
     while (this.#request === request) {
       const message = this.#next(request, decoder);
       if (message === undefined) return;
@@ -319,7 +317,7 @@ export class StreamReader {
     }
   }
 
-  /** Bytes that are no message end the stream; what raft throws is none of that, and not caught. */
+  /** Undecodable bytes end the stream. Other errors, such as Raft's, are not caught. */
   #next(request: ClientRequest, decoder: StreamDecoder): Message | undefined {
     try {
       return decoder.next();
@@ -331,7 +329,7 @@ export class StreamReader {
     }
   }
 
-  /** Ends `request`, once. `url` is given up for the next one if it is named. */
+  /** Ends `request` once. If `url` is given, switches to the next URL. */
   #end(request: ClientRequest, ending: Ending, url?: string): void {
     if (this.#request !== request) return;
     this.#request = undefined;

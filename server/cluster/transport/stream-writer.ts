@@ -1,10 +1,9 @@
-// Owns one stream to a peer: the answer to a GET the peer has sent, which never ends. Messages that
-// leave together are one write; while the peer does not read, they wait, and past the write
-// deadline the stream is given up. etcd: rafthttp/stream.go streamWriter.
+// Writes one stream to a peer, as the endless response to its GET. Each batch of messages is one
+// write. While the peer is not reading they are queued, and the stream is closed after the write
+// deadline. etcd: rafthttp/stream.go streamWriter.
 //
-// Chunks go to the socket itself, which sends them at once. The answer would cork the socket until
-// the end of the turn for each of them, and the leader syncs its log before that; it only writes
-// its head and its end.
+// Chunks are written directly to the socket. ServerResponse would cork it until the end of the
+// turn, after the leader's fsync, so it writes only the head and the end.
 //
 //   detached --attach--> attached --write takes no more--> blocked --drain--> attached
 //      ^                    |                                 |
@@ -57,8 +56,8 @@ export class StreamWriter {
   }
 
   /**
-   * Takes over `response`, whose head has been sent and announces chunks. A stream attached before
-   * is closed: the peer has left it.
+   * Takes over a chunked `response` whose head has been sent. Closes any previous stream, which the
+   * peer has abandoned.
    */
   attach(response: ServerResponse): void {
     const { logger, status } = this.#peer;
@@ -78,7 +77,7 @@ export class StreamWriter {
     logger.info('established TCP streaming connection with remote peer', this.#fields);
   }
 
-  /** False when too many messages wait. The message leaves with the next `flush`. */
+  /** Queues a message for the next `flush`. Returns false if the queue is full. */
   send(message: Message): boolean {
     return this.#queue.push(message);
   }
@@ -90,7 +89,7 @@ export class StreamWriter {
   }
 
   stop(): void {
-    // Nobody wants to hear of a peer that is let go.
+    // Clear the queue first, so that a stopped peer is not reported as unreachable.
     this.#queue.clear();
     this.#detach();
     this.#peer.logger.info('stopped TCP streaming connection with remote peer', this.#fields);
@@ -116,7 +115,7 @@ export class StreamWriter {
 
   #write(response: ServerResponse, out: FrameOutput, size: FrameSize): void {
     this.#peer.metrics.sentBytes.add(size.copiedBytes + size.insertedBytes);
-    // Without a socket it is closed, and will say so.
+    // Without a socket the response is closed and will emit 'close'.
     const { socket } = response;
     if (socket === null || writeTogether(socket, out.finish(LINE_END_BYTES))) return;
     this.#deadline = setTimeout(
@@ -132,7 +131,7 @@ export class StreamWriter {
     this.flush();
   }
 
-  // While the peer does not read, a heartbeat would tell it nothing, and only grow the pile.
+  // Skips the heartbeat while the peer is not reading, since it would only grow the backlog.
   #beat(response: ServerResponse): void {
     if (this.#deadline !== undefined) return;
     const size: FrameSize = { copiedBytes: 0, insertedBytes: 0 };
@@ -151,7 +150,7 @@ export class StreamWriter {
     logger.warn('lost TCP streaming connection with remote peer', this.#fields);
   }
 
-  /** Answers whether there was a stream. */
+  /** Returns whether a stream was attached. */
   #detach(): boolean {
     const response = this.#response;
     if (response === undefined) return false;
@@ -175,7 +174,7 @@ function outputFor({ copiedBytes, insertedBytes }: FrameSize): FrameOutput {
   return new FrameOutput(bytes, start);
 }
 
-/** Hands over all pieces in one write; false when the socket wants no more for now. */
+/** Writes all pieces at once. Returns false if the socket's buffer is full. */
 function writeTogether(socket: Socket, pieces: readonly Uint8Array[]): boolean {
   if (pieces.length > 1) socket.cork();
   let isWelcome = true;

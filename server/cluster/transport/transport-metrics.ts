@@ -1,4 +1,4 @@
-// Owns the metrics of the peer network, under etcd's names. etcd: rafthttp/metrics.go.
+// Peer network metrics, under etcd's names. etcd: rafthttp/metrics.go.
 
 import {
   type Counter,
@@ -31,7 +31,7 @@ const HELP: Readonly<Record<string, string>> = {
   peer_round_trip_time_seconds: 'Round-Trip-Time histogram between peers',
 };
 
-/** Everything counted about one peer. */
+/** The metrics of one peer. */
 export interface PeerMetrics {
   readonly active: Gauge;
   readonly disconnected: Counter;

@@ -1,5 +1,5 @@
-// Owns the ports between the peer transport and the rest of the member: what the transport asks of
-// raft, of the snapshot store and of the node, and what it is built from. Types only.
+// The peer transport's options and its interfaces to Raft, the snapshot store and the node. Types
+// only.
 
 import type { ConnectionOptions } from 'node:tls';
 import type { Clock } from '../../../lib/base/clock.ts';
@@ -10,47 +10,47 @@ import type { MemberId, Message } from '../../raft/types.ts';
 import type { Member } from '../member.ts';
 
 /**
- * What became of a message from a peer. Ignored messages count as taken: raft ignores many, and the
- * peer need not know.
+ * The outcome of a peer's message. Ignored messages count as taken, because Raft ignores many and
+ * the peer need not know.
  */
 export type StepOutcome =
   | { readonly kind: 'taken' }
-  /** The member is stopping or broken; the peer is told to come back later. */
+  /** The member is stopping or has failed; the peer should retry later. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** The consensus core as the transport sees it. Nothing here may block or throw. */
 export interface RaftPort {
   /**
-   * Messages are addressed to this member, from nobody that was removed, and of a type that
-   * travels.
+   * Receives only messages addressed to this member, not from a removed member, and not of a
+   * local-only type.
    */
   step(message: Message): StepOutcome;
   reportUnreachable(id: MemberId): void;
-  /** No address of this peer takes connections any more: its process has ended. */
+  /** All of the peer's addresses refuse connections, so its process has exited. */
   reportGone(id: MemberId): void;
   reportSnapshot(id: MemberId, ok: boolean): void;
   isRemoved(id: MemberId): boolean;
-  /** True while no quorum needs this member: it may take its time. */
+  /** True while no quorum needs this member, so it may be throttled. */
   isDispensable(): boolean;
 }
 
-/** A database on its way to a peer. */
+/** A snapshot being sent to a peer. */
 export interface OutgoingSnapshot {
-  /** The message of raft with the metadata and the data that belong to the database. */
+  /** The Raft message, with metadata and data that match the database. */
   readonly message: Message;
-  /** Bytes of the database, for the log; undefined when it is made while it is sent. */
+  /** The database size, for logging; undefined if it is generated while being sent. */
   readonly totalBytes: number | undefined;
   /**
    * The database; read at the peer's speed. A chunk may be overwritten once the next is asked for.
    */
   readonly chunks: AsyncIterable<Uint8Array>;
-  /** Called once in the end, also when `chunks` was never read. */
+  /** Called once at the end, even if `chunks` was never read. */
   close(): void;
 }
 
-/** Where databases come from and go to. */
+/** Provides outgoing snapshots and stores incoming ones. */
 export interface SnapshotPort {
-  /** `cancel` is aborted when the peer is not sent to any more: then it may reject. */
+  /** May reject once `cancel` is aborted, which happens when the peer is stopped. */
   openForSend(message: Message, cancel: AbortSignal): Promise<OutgoingSnapshot>;
   /**
    * Saves the database and then steps the message. Rejects when it could not be saved; `body` may
@@ -59,28 +59,28 @@ export interface SnapshotPort {
   receive(message: Message, body: AsyncIterable<Uint8Array>): Promise<StepOutcome>;
 }
 
-/**
- * How connections to https peers are made; asked anew for each, so that renewed certificates count.
- */
+/** TLS options for https peers. Called for each connection, so renewed certificates take effect. */
 export type PeerTls = () => ConnectionOptions;
 
-/** Times of the protocol; tests shorten them. etcd: rafthttp/peer.go, probing_status.go. */
+/**
+ * Protocol timeouts and intervals, which tests shorten. etcd: rafthttp/peer.go, probing_status.go.
+ */
 export interface PeerTiming {
-  /** Without any byte for so long a stream counts as dead, in either direction. */
+  /** A stream in either direction is considered dead after this long without data. */
   readonly streamSilenceMs: number;
   readonly linkHeartbeatMs: number;
   readonly redialMs: number;
-  /** Age of a dial that is made anew, if it is still unanswered, once the peer was heard. */
+  /** An unanswered dial of this age is restarted once the peer has been heard from. */
   readonly patienceMs: number;
-  /** Until the connection stands. */
+  /** Timeout for establishing a connection. */
   readonly dialTimeoutMs: number;
   /**
-   * For the answer to a message, and for the rest of the answer to a snapshot once it has begun.
+   * Timeout for a message's response, and for the rest of a snapshot's response once it has begun.
    */
   readonly responseTimeoutMs: number;
-  /** A snapshot whose receiver takes nothing for so long is given up. */
+  /** A snapshot is aborted if its receiver reads nothing for this long. */
   readonly snapshotStallMs: number;
-  /** Until the answer to a snapshot begins: the receiver first puts all of it on its disk. */
+  /** Timeout for a snapshot's response to begin. The receiver first saves the whole database. */
   readonly snapshotSaveMs: number;
   readonly probeIntervalMs: number;
   readonly unhealthyLogMs: number;
@@ -96,22 +96,24 @@ export interface PeerTransportOptions {
   readonly serverVersion: string;
   readonly minClusterVersion: string;
   readonly tls?: PeerTls;
-  /** The address to call peers from; the system chooses without one. */
+  /** The source address for peer connections; by default the system chooses it. */
   readonly localAddress?: string;
   readonly logger: Logger;
   readonly metrics: MetricRegistry;
   readonly clock: Clock;
   readonly raft: RaftPort;
   readonly snapshots: SnapshotPort;
-  /** A peer says that this member was removed. Called once; the member has to stop for good. */
+  /**
+   * Called once when a peer reports that this member was removed. The member must stop permanently.
+   */
   readonly onPermanentlyRemoved: () => void;
   readonly timing?: Partial<PeerTiming>;
 }
 
-/** Receives the outcome of a question; called exactly once, at once or later. */
+/** Receives a request's outcome exactly once, possibly synchronously. */
 export type Done<T> = (outcome: T | EtcdError) => void;
 
-/** What /version says. */
+/** The response of /version. */
 export interface ServerVersions {
   readonly etcdserver: string;
   /** "not_decided" before the first decision. */
@@ -140,7 +142,7 @@ export interface LeaseTimes extends LeaseRenewal {
   readonly keys: readonly Uint8Array[];
 }
 
-/** What peers ask of the member beside raft. */
+/** The node operations for non-Raft peer requests. */
 export interface PeerNodePort {
   /** All members known here, in any order. */
   members(): readonly Member[];
@@ -153,14 +155,16 @@ export interface PeerNodePort {
     readonly isHealthy: boolean;
     readonly isLeader: boolean;
   };
-  /** Answers with all members. `authorization`: the token the client gave to the asking member. */
+  /**
+   * Returns all members. `authorization` is the token that the client gave to the forwarding
+   * member.
+   */
   promote(id: MemberId, authorization: string | undefined, done: Done<readonly Member[]>): void;
   /** Revision 0: the current one. Expected errors: compacted, futureRev. */
   hashKv(revision: number, done: Done<PeerHashKv>): void;
   /**
-   * Only the leader knows times of leases. It first lets what is applied catch up with what is
-   * committed, for at most a second (else the error timeout). Other errors: leaseNotFound,
-   * notLeader.
+   * Only the leader knows lease TTLs. It first waits up to a second for committed entries to be
+   * applied, or fails with timeout. Other errors: leaseNotFound, notLeader.
    */
   renewLease(id: bigint, done: Done<LeaseRenewal>): void;
   leaseTimeToLive(id: bigint, wantsKeys: boolean, done: Done<LeaseTimes>): void;

@@ -1,5 +1,4 @@
-// Owns which of a peer's URLs is used: one until it fails, then the next. etcd:
-// rafthttp/urlpick.go.
+// Uses one of a peer's URLs until it fails, then the next. etcd: rafthttp/urlpick.go.
 
 import { assert, at } from '../../../lib/base/assert.ts';
 
