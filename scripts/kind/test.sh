@@ -1,44 +1,113 @@
 #!/bin/sh
-# A short tour on the cluster of kind:up (or on any other: KUBE_CONTEXT): three members, a write, five members, one Pod
-# deleted, the write still there; then the scenarios of test/kubernetes that need no power over machines. Needs kubectl.
-# Leaves nothing behind.
+# Tries the operator on the cluster of kind:up, or on that of KUBE_CONTEXT, and removes what it created.
 set -eu
 cd "$(dirname -- "$0")/../.."
 context=${KUBE_CONTEXT:-kind-${KIND_CLUSTER:-etcd-ts}}
-namespace=etcd-ts-tour
+usage='npm run kind:test               a tour of a few minutes
+npm run kind:test -- scenarios  all fault scenarios that need no access to the nodes
+npm run kind:test -- S4 S6b     these scenarios'
 
-kube() { kubectl --context "$context" -n "$namespace" "$@"; }
-ready() { kube wait --for=condition=Ready --timeout=300s etcdcluster/main; }
-# In any member: the image has no shell, and needs none.
-ctl() {
-  pod=$(kube get pods -l etcd-ts.io/cluster=main,etcd-ts.io/role=voter -o name | head -n 1)
-  kube exec "$pod" -- etcdctl --endpoints=http://main-client:2379 "$@"
+fail() { echo "kind:test $*" >&2; exit 1; }
+cluster() { kubectl --context "$context" "$@"; }
+kube() { cluster -n etcd-ts-tour "$@"; }
+say() { printf '\n== %s\n' "$*"; }
+# Inside a member that the tour leaves alone.
+ctl() { kube exec "$survivor" -c etcd -- etcdctl --endpoints=http://main-client:2379 "$@"; }
+
+remove_namespaces() {
+  for namespace in $(cluster get namespaces -o name | sed 's,.*/,,' | grep -xE "$namespaces"); do
+    cluster -n "$namespace" delete etcdclusters --all --timeout=120s
+    cluster delete namespace "$namespace" --timeout=120s
+  done
 }
-# The condition may still be the one from before the change.
-converged() {
+
+clean_up() {
+  # Ctrl-C arrives twice: from the terminal and from npm.
+  trap '' HUP INT TERM
+  rm -rf "$folder"
+  say 'Cleaning up'
+  wait
+  remove_namespaces
+}
+
+wait_for_members() {
+  # The condition may still be the one from before the change.
   generation=$(kube get etcdcluster main -o 'jsonpath={.metadata.generation}')
-  kube wait --for="jsonpath={.status.observedGeneration}=$generation" --timeout=60s etcdcluster/main
-  ready
+  for state in "jsonpath={.status.observedGeneration}=$generation" "jsonpath={.status.readyReplicas}=$1" condition=Ready; do
+    kube wait --for="$state" --timeout=300s etcdcluster/main >/dev/null || {
+      kube describe etcdcluster main >&2
+      fail "did not get $1 ready members"
+    }
+  done
+  kube get etcdmembers
 }
 
-kubectl --context "$context" create namespace "$namespace" --dry-run=client -o yaml |
-  kubectl --context "$context" apply -f -
-kubeconfig=$(mktemp)
-trap 'rm -f "$kubeconfig"; kubectl --context "$context" delete namespace "$namespace" --wait=false' EXIT
+keep_writing() {
+  count=0
+  while [ -e "$folder/writing" ] && kill -0 $$; do
+    count=$((count + 1))
+    if ctl put "tour/$count" "write $count"; then echo "write $count" >>"$folder/acknowledged"; fi
+    sleep 1
+  done >/dev/null 2>&1
+}
 
-kube apply -f manifests/samples/three-members.yaml
-converged
-ctl put greeting hello
-kube scale etcdcluster/main --replicas=5
-converged
-kube delete --wait=true "$(kube get pods -l etcd-ts.io/cluster=main -o name | head -n 1)"
-ready
-test "$(ctl get greeting --print-value-only)" = hello
-kube get etcdcluster main
-# Finalizers need the operator, and claims have no owner: both go before the namespace.
-kube delete etcdcluster main --timeout=120s
+tour() {
+  say '1/4 Creating a cluster of three members'
+  remove_namespaces
+  cluster create namespace etcd-ts-tour
+  kube apply -f manifests/samples/three-members.yaml
+  wait_for_members 3
+  members=$(kube get etcdmembers -o 'jsonpath={.items[*].metadata.name}')
+  victim=${members%% *} survivor=${members##* }
 
-# The suite goes where the current context leads, so it gets a kubeconfig that has no other.
-kubectl --context "$context" config view --minify --flatten --raw >"$kubeconfig"
-KUBECONFIG=$kubeconfig npm run --silent test:slow -- kubernetes scenarios
-echo "kind:test passed"
+  say '2/4 Scaling to five members while a client writes'
+  : >"$folder/writing"
+  keep_writing &
+  kube scale etcdcluster/main --replicas=5
+  wait_for_members 5
+
+  say "3/4 Killing $victim and deleting its volume; the operator replaces it after a minute (default: five)"
+  kube patch etcdcluster main --type=merge -p '{"spec":{"replacement":{"unhealthyAfter":"1m"}}}'
+  claim=$(kube get pod "$victim" -o 'jsonpath={.spec.volumes[*].persistentVolumeClaim.claimName}')
+  kube delete --wait=false --now "pvc/$claim" "pod/$victim"
+  kube wait --for=delete --timeout=300s "etcdmember/$victim" >/dev/null
+  wait_for_members 5
+
+  say '4/4 Reading back every acknowledged write'
+  rm "$folder/writing"
+  wait
+  [ -s "$folder/acknowledged" ] || fail 'could not write'
+  ctl get --prefix tour/ --print-value-only >"$folder/stored"
+  while read -r value; do
+    grep -qxF "$value" "$folder/stored" || fail "lost $value"
+  done <"$folder/acknowledged"
+  echo "$(grep -c . "$folder/acknowledged") writes, none lost"
+}
+
+scenarios() {
+  say 'Building the tests. Each scenario takes a minute or two, and prints a line when it ends.'
+  # The suite follows the current context, so it gets a kubeconfig that has no other.
+  cluster config view --minify --flatten --raw >"$folder/kubeconfig"
+  KUBECONFIG=$folder/kubeconfig npm run --silent test:slow -- kubernetes scenarios "$@"
+}
+
+task=tour namespaces=etcd-ts-tour
+for word; do
+  case $word in
+    --help | -h) echo "$usage"; exit ;;
+    scenarios) ;;
+    *) grep -qiF "  id: '$word'," test/kubernetes/scenarios/*.ts || fail "has no scenario \"$word\". Usage:
+$usage" ;;
+  esac
+  [ -d node_modules ] || fail 'needs "npm ci" before it can run scenarios'
+  task=scenarios namespaces='etcd-ts-test-s[0-9]+[a-z]?(-[0-9]+)?'
+done
+command -v kubectl >/dev/null || fail 'needs kubectl'
+cluster get crd etcdclusters.etcd-ts.io >/dev/null || fail "finds no operator in the context $context: run \"npm run kind:up\""
+
+folder=$(mktemp -d)
+trap clean_up EXIT
+# A shell that a signal ends skips its EXIT trap.
+trap 'trap "" HUP INT TERM; exit 130' HUP INT TERM
+"$task" "$@"
+echo 'kind:test passed'

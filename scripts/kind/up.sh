@@ -1,6 +1,7 @@
 #!/bin/sh
 # Makes the kind cluster of kind-config.yaml, with our image and the operator in it. Needs Docker, kind and kubectl, and
 # nothing else: the image is built inside Docker. A second call brings the image and the operator up to date.
+# KIND_CLUSTER names the cluster, and KIND_NODE_IMAGE chooses the node image of a new one.
 set -eu
 cd "$(dirname -- "$0")/../.."
 cluster=${KIND_CLUSTER:-etcd-ts}
@@ -22,7 +23,7 @@ if kind get clusters | grep -qxF "$cluster"; then
   # The context may have been deleted since, or be in another kubeconfig.
   kind export kubeconfig --name "$cluster"
 else
-  kind create cluster --name "$cluster" --config kind-config.yaml --wait 120s
+  kind create cluster --name "$cluster" --config kind-config.yaml --wait 120s ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
 fi
 kind load docker-image --name "$cluster" "$operator" "$members"
 
@@ -32,4 +33,5 @@ kube apply --server-side --force-conflicts -f manifests/crds -f manifests/operat
 # The tag stays the same when the image changes.
 [ -z "$running" ] || kube -n etcd-ts-system rollout restart deployment/etcd-ts-operator
 kube -n etcd-ts-system rollout status deployment/etcd-ts-operator --timeout=120s
-echo "ready: kubectl --context kind-$cluster apply -f manifests/samples/three-members.yaml"
+echo "ready. Take the tour with \"npm run kind:test\", or create a cluster:"
+echo "  kubectl --context kind-$cluster apply -f manifests/samples/three-members.yaml"
