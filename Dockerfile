@@ -1,4 +1,3 @@
-# syntax=docker/dockerfile:1
 # One image for the server, etcdctl, etcdutl and the operator: no shell, no package manager, not root, works on a read-only
 # root. The files come from scripts/build-image.ts, which also makes the same image without a container engine
 # (`npm run image`); see scripts/image/README.md. Volumes with data belong to user 65532.
