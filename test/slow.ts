@@ -31,6 +31,7 @@ const SUITES: Readonly<Record<string, readonly [about: string, ...Command[]]>> =
   clientv3: ["the tests of etcd's Go client", BUILD, script('compat/clientv3')],
   e2e: ["etcd's end-to-end tests", BUILD, script('compat/e2e')],
   kubernetes: ['the operator on a real Kubernetes', BUILD, script('kubernetes/run')],
+  kind: ['Docker, kind, kubeadm and systemd', BUILD, script('kind/run')],
   package: ['the npm package, installed elsewhere', BUILD, script('package/run')],
   installs: ['an installation from Git with npm, pnpm and Yarn', script('package/from-git')],
   releases: ["earlier releases' tests against the package", BUILD, script('release/run')],

@@ -33,5 +33,19 @@ jobs:
       - name: Run the checks
         run: sudo --preserve-env env "PATH=$PATH" .ci/run
         env:
-          CI_SKIP: shipped nodes
+          CI_SKIP: shipped nodes kind
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
+
+  # On the runner's own Docker, kind, kubectl and Helm, with images from their registries.
+  kind:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: npm run test:slow -- kind

@@ -41,7 +41,7 @@ beforeEach(() => {
     const script = `#!/bin/sh\necho "${name} $*" >>"$S/calls"\n${body}\n`;
     writeFileSync(join(folder, name), script, { mode: 0o755 });
   }
-  for (const name of ['cat', 'dirname', 'grep', 'head', 'rm', 'sed']) {
+  for (const name of ['cat', 'dirname', 'grep', 'head', 'mktemp', 'rm', 'sed', 'sleep']) {
     const path = execFileSync('/bin/sh', ['-c', `command -v ${name}`], { encoding: 'utf8' });
     symlinkSync(path.trim(), join(folder, name));
   }
@@ -49,9 +49,11 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function run(script: string): readonly [status: number | null, errors: string] {
-  const options = { cwd: folder, env: { PATH: folder, S: folder }, encoding: 'utf8' } as const;
-  const { status, stderr } = spawnSync(join(ROOT, 'scripts/kind', script), options);
+function run(command: string, settings = {}): readonly [status: number | null, errors: string] {
+  const [script, ...args] = command.split(' ');
+  const env = { PATH: folder, S: folder, ...settings };
+  const options = { cwd: folder, env, encoding: 'utf8' } as const;
+  const { status, stderr } = spawnSync(join(ROOT, 'scripts/kind', script), args, options);
   return [status, stderr];
 }
 
@@ -77,4 +79,33 @@ it('says what is missing before it creates anything', () => {
   rmSync(join(folder, 'kind'));
   expect(run('up.sh')).toEqual([1, 'kind:up needs kind\n']);
   expect(read('calls')).toBe('docker info\n');
+});
+
+it.each([
+  ['', /--wait 120s\n/],
+  ['my/node:1', /--wait 120s --image my\/node:1\n/],
+])('creates the cluster with KIND_NODE_IMAGE=%s', (image, call) => {
+  expect(run('up.sh', { KIND_NODE_IMAGE: image })).toEqual([0, '']);
+  expect(read('calls')).toMatch(call);
+});
+
+it('refuses a tour without the operator, and an unknown scenario', () => {
+  expect(run('test.sh')).toEqual([1, expect.stringContaining('run "npm run kind:up"')]);
+  expect(run('test.sh s4 S99')).toEqual([1, expect.stringContaining('no scenario "S99"')]);
+});
+
+it("names the image of today's etcd version in the kubeadm patch", () => {
+  const patch = readFileSync(join(ROOT, 'manifests/kubeadm/patches/etcd.yaml'), 'utf8');
+  expect(patch).toContain(`image: ${DEFAULTS.repository}:v${DEFAULTS.version}\n`);
+});
+
+it('fails the tour when an acknowledged write is missing', () => {
+  const forgetful = `#!/bin/sh
+    case "$*" in
+      *' put '*) : >"$S/written" ;;
+      *' scale '*) until [ -e "$S/written" ]; do sleep 0.01; done ;;
+      *' --prefix '*) echo 'write 10' ;;
+    esac`;
+  writeFileSync(join(folder, 'kubectl'), forgetful);
+  expect(run('test.sh')).toEqual([1, 'kind:test lost write 1\n']);
 });

@@ -1,0 +1,114 @@
+// Follows docs/kubeadm.md: Kubernetes keeps its own objects in etcd-ts. One watch stays open
+// throughout, and has to see each object once.
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { SERVER_VERSION } from '../../lib/base/version.ts';
+import { block } from '../docs/blocks.ts';
+import { until } from '../kubernetes/until.ts';
+import { invariant, NotConverged } from '../support/failure.ts';
+import type { Tally } from '../support/tally.ts';
+import { check } from './check.ts';
+import { FOLDER, NAME, NODE_IMAGE, Script, sh, shIn, withContainers } from './shell.ts';
+
+const CLUSTER = `${NAME}-kubeadm`;
+const NODE = `${CLUSTER}-control-plane`;
+const KUBECTL = `kubectl --context kind-${CLUSTER}`;
+const SECRETS = '/api/v1/namespaces/default/secrets';
+
+const printed = (words: string): string => block('docs/kubeadm.md', words).text;
+
+export async function runNewCluster(tally: Tally): Promise<void> {
+  const create = printed('kind create').replace('on-etcd-ts', `${CLUSTER} --image ${NODE_IMAGE}`);
+  await withCluster(tally, create, async (objects) => {
+    await check(tally, 'a new cluster runs on etcd-ts', async () => {
+      assert.equal((await versions()).etcdserver, SERVER_VERSION);
+      await objects.addAndVerify('first');
+    });
+    await check(tally, 'objects and the watch survive kill -9 of the member', async () => {
+      await shIn(NODE, `kill -9 $(ss -Hltnp 'sport = 2381' | grep -oP 'pid=\\K\\d+')`);
+      await until('the member', versions, 120_000);
+      await objects.addAndVerify('second');
+    });
+  });
+}
+
+export async function runSwap(tally: Tally): Promise<void> {
+  const create = `kind create cluster --name ${CLUSTER} --image ${NODE_IMAGE} --wait 5m`;
+  await withCluster(tally, create, async (objects) => {
+    const go = await versions();
+    const minor = go.etcdcluster.replace(/\.0$/, '');
+    const follow = (words: string) => shIn(NODE, printed(words).replaceAll('3.5', minor));
+    await objects.addAndVerify('before');
+    await sh(`docker cp dist/etcd-ts.tar ${NODE}:/etc/kubernetes/
+      docker cp manifests/kubeadm/patches ${NODE}:/etc/kubernetes/`);
+    await follow('images import');
+    const isSwapped = await check(tally, `etcd-ts replaces etcd ${go.etcdserver}`, async () => {
+      await follow('kubectl patch');
+      await objects.addAndVerify('swapped');
+      const { etcdserver, etcdcluster } = await versions();
+      assert.deepEqual([etcdserver, etcdcluster], [SERVER_VERSION, go.etcdcluster]);
+    });
+    if (!isSwapped) return;
+    await check(tally, 'the takeover logs no warning', async () => {
+      const log = await shIn(NODE, 'cat /var/log/pods/kube-system_etcd-*/etcd/*.log');
+      const [takeover] = /taking over the bbolt.*took over the bbolt/s.exec(log) ?? [];
+      assert.doesNotMatch(takeover, /"level":"(?:warn|error)"/);
+    });
+    await check(tally, 'the way back keeps objects and the watch', async () => {
+      await follow('swap-back');
+      await objects.addAndVerify('back');
+      assert.deepEqual(await versions(), go);
+    });
+  });
+}
+
+async function withCluster(
+  tally: Tally,
+  create: string,
+  body: (objects: WatchedObjects) => Promise<void>,
+): Promise<void> {
+  await sh(printed('docker save'), { minutes: 40 });
+  await withContainers(CLUSTER, async () => {
+    if (!(await check(tally, 'kubeadm init', () => sh(create, { minutes: 10 })))) return;
+    const objects = new WatchedObjects();
+    await body(objects).finally(() => objects.close());
+  });
+}
+
+async function versions(): Promise<{ etcdserver: string; etcdcluster: string }> {
+  const ask = `cd /etc/kubernetes/pki/etcd
+    curl -fsS --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/version`;
+  return JSON.parse(await shIn(NODE, ask));
+}
+
+/** Secrets near the size limit of Kubernetes. */
+class WatchedObjects {
+  readonly #watch = new Script(`${KUBECTL} get secrets --watch -o name`);
+  readonly #written = new Map<string, string>();
+
+  async addAndVerify(name: string): Promise<void> {
+    const data = createHash('shake256', { outputLength: 900_000 }).update(name).digest('base64');
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data: { data } };
+    writeFileSync(`${FOLDER}/secret.json`, JSON.stringify(secret));
+    await until('the API server', () => sh(`${KUBECTL} get --raw ${SECRETS}?limit=1`));
+    this.#written.set(
+      name,
+      await sh(`${KUBECTL} create --raw ${SECRETS} -f ${FOLDER}/secret.json`),
+    );
+    for (const [each, written] of this.#written) {
+      // Without a resource version, the API server reads a single object from etcd.
+      const stored = await sh(`${KUBECTL} get --raw ${SECRETS}/${each}`);
+      invariant(stored === written, `the Secret ${each} has changed`);
+    }
+    const expected = [...this.#written.keys()].map((each) => `secret/${each}\n`).join('');
+    await until('the watch', () => {
+      if (this.#watch.output !== expected) throw new NotConverged(`it saw ${this.#watch.output}`);
+      return true;
+    });
+  }
+
+  close(): void {
+    this.#watch.signal('SIGKILL');
+  }
+}
