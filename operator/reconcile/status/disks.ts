@@ -3,11 +3,10 @@
 import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, warning } from '../../model/action.ts';
+import { REPAIR_SHOWN_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
 
 const type = 'DisksHealthy';
-/** A repair can be over between two rounds, so it stays in the condition for a while. */
-const REPAIR_SHOWN_MS = 60 * 60_000;
 const WORST_FIRST = ['DiskDamaged', 'DiskStalled', 'DiskRepaired'] as const;
 
 interface Finding {

@@ -154,3 +154,6 @@ export const PLANNED_STOP_MS_MAX = 300_000;
 
 /** A kubelet checks its volumes once a minute. After two checks, it will not resize online. */
 export const ONLINE_RESIZE_MS = 150_000;
+
+/** A repair can be over between two rounds, so it stays in the condition for a while. */
+export const REPAIR_SHOWN_MS: number = 60 * 60_000;
