@@ -1,4 +1,4 @@
-// Owns the schema of spec.archive, and the rules across its fields.
+// The schema of spec.archive, and its cross-field rules.
 import { S3_SCHEMA } from './bucket-schema.ts';
 import { DEFAULTS } from './defaults.ts';
 import { ARCHIVE_INTERVAL_MS_MAX, ARCHIVE_INTERVAL_MS_MIN, ARCHIVE_RANGES_MAX } from './limits.ts';
@@ -71,7 +71,7 @@ export const ARCHIVE_RULES: readonly Rule[] = [
     },
   },
   {
-    // etcd refuses to start with a flag that its environment has, too.
+    // etcd refuses to start if a flag is also set in its environment.
     scope: 'spec',
     path: 'spec.archive',
     cel: "!has(self.archive) || !has(self.options) || !has(self.options.extraArgs) || !self.options.extraArgs.exists(arg, arg.startsWith('--archive-'))",

@@ -1,4 +1,4 @@
-// Owns the rules of spec.auth: there is always somebody who can be root.
+// Validation rules for spec.auth, which ensure that root can always authenticate.
 import { DEFAULTS } from './defaults.ts';
 import type { Rule } from './rule.ts';
 

@@ -1,4 +1,4 @@
-// Owns the schema of spec.auth.
+// The schema of spec.auth.
 import { objectName } from './pod-schema.ts';
 import { flag, record, type Schema } from './schema.ts';
 

@@ -1,8 +1,7 @@
-// Owns who speaks to the members of a cluster with users: the names of those that the operator
-// looks after itself, and the Secrets with their passwords.
+// Names the etcd users that the operator manages itself, and the Secrets with their passwords.
 //
-// With certificates of the operator's making its calls are those of root. Else it has a user of its
-// own, so that whoever changes the password of root changes nothing for it.
+// With client certificates that it issues or requests, the operator calls as root. Otherwise it has
+// its own user, so that changing root's password does not affect it.
 import { DEFAULTS } from './defaults.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import { encryptionOf } from './tls.ts';
@@ -15,7 +14,7 @@ export function operatorSecretName(cluster: string): string {
   return `${cluster}-operator-user`;
 }
 
-/** A user that has every right, and the Secret with its password where it has one. */
+/** A user with the root role, and the Secret with its password, if any. */
 export interface Admin {
   readonly user: string;
   readonly secret?: string;
@@ -25,12 +24,14 @@ export function wantsAuth({ spec }: EtcdCluster): boolean {
   return spec.auth?.enabled === true;
 }
 
-/** Authentication is wanted, or was switched on by the operator and not off again. */
+/** True if authentication is requested, or the operator enabled it and has not yet disabled it. */
 export function hasAuth(cluster: EtcdCluster): boolean {
   return wantsAuth(cluster) || cluster.status?.authEnabled === true;
 }
 
-/** In the order in which the operator tries to be one of them; none where there is no need. */
+/**
+ * The administrators, in the order in which the operator tries them. Empty without authentication.
+ */
 export function adminsOf(cluster: EtcdCluster): readonly Admin[] {
   if (!hasAuth(cluster)) return [];
   const secret = cluster.spec.auth?.rootSecretRef?.name;
@@ -41,11 +42,11 @@ export function adminsOf(cluster: EtcdCluster): readonly Admin[] {
   ];
 }
 
-/** Members take the name in the certificate that the operator calls with, which is root. */
+/** True if members authenticate the operator as root by its client certificate. */
 export function callsAsRoot(cluster: EtcdCluster): boolean {
   const client = cluster.spec.tls?.client;
   const isChecked = client?.clientCertAuth ?? DEFAULTS.clientCertAuth;
-  // The certificate of a user's Secret is that of members, and names nobody.
+  // A user-supplied Secret holds the members' certificate, which names no etcd user.
   const isRoot = client?.auto === true || client?.certManager !== undefined;
   return isRoot && isChecked && encryptionOf(cluster).includes('client');
 }

@@ -1,4 +1,4 @@
-// Owns the schema of storage.autoGrow and of what it has raised, and the rules across its fields.
+// The schema and validation rules of storage.autoGrow, and the schema of status.grown.
 import { DEFAULTS } from './defaults.ts';
 import { parseQuantity, QUANTITY_PATTERN } from './quantity.ts';
 import type { Rule } from './rule.ts';

@@ -1,4 +1,4 @@
-// Owns the CustomResourceDefinitions of EtcdBackup and EtcdBackupSchedule as data.
+// The CustomResourceDefinitions of EtcdBackup and EtcdBackupSchedule as data.
 import { BACKUP_SCHEMA, SCHEDULE_SCHEMA } from './backup-schema.ts';
 import { AGE, type CustomResourceDefinition, definition, type PrinterColumn } from './crd.ts';
 

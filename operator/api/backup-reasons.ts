@@ -1,5 +1,5 @@
-// Owns the reasons of the conditions of EtcdBackup and EtcdBackupSchedule;
-// docs/operator/conditions.md is made of them, too.
+// Condition reasons of EtcdBackup and EtcdBackupSchedule. docs/operator/conditions.md is generated
+// from them.
 
 export const BACKUP_CONDITION_MEANINGS = {
   Complete: 'On an EtcdBackup: the backup is stored.',

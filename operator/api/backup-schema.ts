@@ -1,4 +1,4 @@
-// Owns the structural schemas of EtcdBackup and EtcdBackupSchedule.
+// The structural schemas of EtcdBackup and EtcdBackupSchedule.
 import { BACKUP_POD_FIELDS } from './backup-pod-schema.ts';
 import { BUCKET_SCHEMA } from './bucket-schema.ts';
 import { CONDITION_SCHEMA } from './condition-schema.ts';

@@ -1,9 +1,9 @@
-// Owns the schema of where backups are kept, which EtcdBackup, its schedule and the restore of an
-// EtcdCluster share; the archive of a cluster has the same S3.
+// The schema of a backup location, shared by EtcdBackup, its schedule and the restore of an
+// EtcdCluster. A cluster's archive uses the same S3 schema.
 import { objectName } from './pod-schema.ts';
 import { type CelRule, flag, record, type Schema, text } from './schema.ts';
 
-/** Names in a bucket are paths of such parts; see lib/bucket/bucket.ts. */
+/** Valid paths in a bucket; see lib/bucket/bucket.ts. */
 export const FILE_PATTERN = '^[A-Za-z0-9_-][-A-Za-z0-9_.]*(/[A-Za-z0-9_-][-A-Za-z0-9_.]*)*$';
 
 const SECRET = (description: string): Schema =>

@@ -1,4 +1,4 @@
-// Owns the structural schema of EtcdCluster: what `kubectl explain etcdcluster` prints and the API
+// The structural schema of EtcdCluster: what `kubectl explain etcdcluster` prints and the API
 // server enforces.
 
 import { ARCHIVE_SCHEMA } from './archive-schema.ts';
@@ -34,7 +34,7 @@ import { VERSION_PATTERN } from './versions.ts';
 
 const TIME_PATTERN = '^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$';
 
-/** A registry with its port, and a path. A colon after the last slash is that of a tag. */
+/** A registry with its port, and a path. A colon after the last slash would start a tag. */
 const REPOSITORY_PATTERN =
   '^(([-A-Za-z0-9.]+|\\[[0-9a-fA-F:]+\\])(:[0-9]+)?/)?[a-z0-9]+([-._]+[a-z0-9]+)*(/[a-z0-9]+([-._]+[a-z0-9]+)*)*$';
 const DIGEST_PATTERN = 'sha256:[0-9a-f]{64}';

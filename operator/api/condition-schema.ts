@@ -1,4 +1,4 @@
-// Owns the schema of metav1.Condition.
+// The schema of metav1.Condition.
 import { record, type Schema, text, whole } from './schema.ts';
 
 export const CONDITION_SCHEMA: Schema = record(

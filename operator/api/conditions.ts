@@ -1,5 +1,5 @@
-// Owns how conditions are built and compared: lastTransitionTime moves with the status only,
-// reasons come from the table.
+// Builds and merges conditions. lastTransitionTime changes only with the status, and reasons come
+// from the table.
 import { MESSAGE_LENGTH_MAX } from './limits.ts';
 import type { Condition } from './meta.ts';
 import type { ConditionReason, ConditionType } from './reasons.ts';

@@ -1,13 +1,13 @@
-// Owns the schemas of what a specification hands on to Pods: Kubernetes' core types, with the
-// values and formats that their OpenAPI tells in prose only. Nothing here may be stricter than an
-// API server is, or a cluster that runs could not be changed any more: where Kubernetes takes an
-// empty text for "not given", it is among the values.
+// Schemas of the Kubernetes core types that a spec passes to Pods, with the values and formats that
+// their OpenAPI describes only in prose. Nothing here may be stricter than an API server, or a
+// running cluster could no longer be edited. Enums therefore include the empty string where
+// Kubernetes treats it as unset.
 import { CORE_TYPES } from './gen/core-types.ts';
 import { CORE_ITEMS_MAX } from './limits.ts';
 import { flag, LABEL_VALUE, list, record, type Schema, whole } from './schema.ts';
 
 const QUANTITY: Extra = {
-  // Kubernetes takes fractions of a byte (100m) too; the API server warns of them.
+  // Kubernetes also accepts fractions of a byte (100m), with a warning.
   pattern: '^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$',
   isNumberToo: true,
 };
@@ -21,7 +21,7 @@ interface Extra {
   readonly maximum?: number;
   readonly maxLength?: number;
   readonly minLength?: number;
-  /** Kubernetes takes a number for the text, a fraction too (cpu: 0.5). */
+  /** Kubernetes also accepts a number, including a fraction (cpu: 0.5). */
   readonly isNumberToo?: true;
 }
 
@@ -29,7 +29,7 @@ const PULL_POLICIES: Extra = { enum: ['', 'Always', 'IfNotPresent', 'Never'] };
 const PROFILES: Extra = { enum: ['RuntimeDefault', 'Unconfined', 'Localhost'] };
 const NODE_POLICIES: Extra = { enum: ['Honor', 'Ignore'] };
 
-/** By type and field. For a map it is said of its values. */
+/** Keyed by type and field. For a map, the constraint applies to its values. */
 const EXTRAS: Readonly<Record<string, Extra>> = {
   'AppArmorProfile.type': PROFILES,
   'Container.imagePullPolicy': PULL_POLICIES,
@@ -111,14 +111,12 @@ const NULLABLE: ReadonlySet<string> = new Set([
 
 const handedOn: WeakSet<Schema> = new WeakSet();
 
-/** Whether the operator hands this on as it is, and never reads its fields. */
+/** Whether the operator passes this value through without reading its fields. */
 export function isHandedOn(schema: Schema): boolean {
   return handedOn.has(schema);
 }
 
-/**
- * The schema of a core type. `where` is the field of a Pod that `kubectl explain` tells more about.
- */
+/** The schema of a core type. `where` is the Pod field to look up with `kubectl explain`. */
 export function core(type: string, description: string, where: string): Schema {
   const schema = fieldsOf(type, description, where);
   handedOn.add(schema);
@@ -141,7 +139,7 @@ function fieldsOf(type: string, description: string, where: string): Schema {
   );
 }
 
-/** The API server finds a null in no enum, even in one that lists it: a pattern does the same. */
+/** The API server rejects null for any enum, even one that lists it, so use a pattern instead. */
 function orNull({ enum: values, ...schema }: Schema): Schema {
   const pattern = values === undefined ? {} : { pattern: `^(${values.join('|')})$` };
   return { ...schema, ...pattern, nullable: true };
@@ -159,7 +157,7 @@ function fieldSchema(kind: string, where: string, extra: Extra = {}): Schema {
   }
   switch (kind) {
     case 'string':
-      // Without a length: no rule looks at these.
+      // No maxLength is needed, since no CEL rule reads these.
       return isNumberToo === true
         ? { description, ...numberOrText(rest) }
         : { type: 'string', description, ...rest };
@@ -182,8 +180,9 @@ function fieldSchema(kind: string, where: string, extra: Extra = {}): Schema {
 }
 
 /**
- * A definition has no type for both: int-or-string refuses fractions, and an API server refuses
- * even a new status for an object that does not fit. Without a type the pattern holds for texts.
+ * A CRD has no number-or-string type. int-or-string rejects fractions, and an API server rejects
+ * even status updates of an object that violates its schema. Without a type, the pattern applies to
+ * strings.
  */
 function numberOrText(extra: Omit<Extra, 'isNumberToo'>): Schema {
   return { ...extra, 'x-kubernetes-preserve-unknown-fields': true };

@@ -1,4 +1,4 @@
-// Owns the CustomResourceDefinitions as data; scripts/gen-crd.ts writes manifests/crds from them.
+// The CustomResourceDefinitions as data; scripts/gen-crd.ts writes manifests/crds from them.
 import { CLUSTER_SCHEMA } from './cluster-schema.ts';
 import { GROUP, VERSION } from './etcd-cluster.ts';
 import { MEMBER_SCHEMA } from './member-schema.ts';
@@ -162,8 +162,9 @@ export function definition(options: {
 }
 
 /**
- * Helm and Flux take an object without a status for ready. One whose observedGeneration differs
- * from its generation they wait for, so that is the default until the operator writes a status.
+ * Helm and Flux consider an object without a status ready, but wait while observedGeneration
+ * differs from metadata.generation. The default status makes them wait until the operator writes
+ * one.
  */
 function withUnobservedStatus(schema: Schema): Schema {
   const { status = {} } = schema.properties ?? {};

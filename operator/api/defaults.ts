@@ -1,6 +1,5 @@
-// Owns the defaults of EtcdCluster. The same values stand in the CustomResourceDefinition, where
-// users see them; here they are applied again, for objects that were stored before a default
-// existed.
+// The defaults of EtcdCluster. The CustomResourceDefinition has the same values, where users see
+// them. They are applied again here for objects that were stored before a default existed.
 import type { EtcdClusterSpec, ResolvedSpec } from './etcd-cluster.ts';
 import { parseDuration, parseTime } from './time.ts';
 
@@ -79,7 +78,7 @@ export function resolveSpec(spec: EtcdClusterSpec): ResolvedSpec {
     },
     budgetEnabled: (disruption.podDisruptionBudget ?? DEFAULTS.podDisruptionBudget) === 'Enabled',
     singleMemberEvictable: (disruption.singleMember ?? DEFAULTS.singleMember) === 'Evictable',
-    // Validation refuses what does not parse; until it has, the longest wait is the safe one.
+    // Validation rejects an unparsable duration. Until then, the longest wait is the safest.
     unhealthyAfterMs: unhealthyAfterMs ?? Number.MAX_SAFE_INTEGER,
     replacementsPerHour: replacement.maxPerHour ?? DEFAULTS.replacementsPerHour,
     rolloutAfterMs: parseTime(replacement.rolloutAfter) ?? Number.NEGATIVE_INFINITY,

@@ -1,5 +1,4 @@
-// Owns the types of EtcdBackup and EtcdBackupSchedule (etcd-ts.io/v1alpha1), the names of what
-// belongs to a backup, and what schema and rules make of their specifications.
+// The types, file names and validation of EtcdBackup and EtcdBackupSchedule (etcd-ts.io/v1alpha1).
 import { BACKUP_SPEC_SCHEMA, SCHEDULE_SPEC_SCHEMA } from './backup-schema.ts';
 import { ONE_BUCKET } from './bucket-schema.ts';
 import type { API_VERSION } from './etcd-cluster.ts';
@@ -29,12 +28,12 @@ export interface EtcdBackupSchedule {
   readonly status?: EtcdBackupScheduleStatus;
 }
 
-/** Where backups are: one of `s3` and `volume` is there. */
+/** A backup location. Exactly one of `s3` and `volume` is set. */
 export type BucketSpec = EtcdBackupSpec['bucket'];
 
 /**
- * What an attempt stores. The UID keeps it apart from an earlier backup of the same name, the
- * number from an attempt that was believed dead.
+ * The file name of an attempt. The UID distinguishes it from an earlier backup of the same name,
+ * and the number from an attempt that was presumed dead.
  */
 export function backupFile({ metadata, spec }: EtcdBackup, attempt: number): string {
   const { name, namespace = 'default', uid = '', creationTimestamp = '' } = metadata;

@@ -1,6 +1,6 @@
-// Owns the types of EtcdCluster (etcd-ts.io/v1alpha1) as code uses them. The fields of
-// specification and status are written from their schemas (cluster-schema.ts, status-schema.ts)
-// into gen/etcd-cluster.ts: a field is one entry there, and its use.
+// The types of EtcdCluster (etcd-ts.io/v1alpha1). Spec and status fields are generated from their
+// schemas (cluster-schema.ts, status-schema.ts) into gen/etcd-cluster.ts, so a new field is
+// declared only in the schema.
 import type { EtcdClusterSpec as Spec, EtcdClusterStatus as Status } from './gen/etcd-cluster.ts';
 import type { ObjectMeta } from './meta.ts';
 
@@ -14,9 +14,9 @@ export type EtcdClusterSpec = Spec;
 export type EtcdClusterStatus = Status;
 export type MemberStatusEntry = NonNullable<Status['members']>[number];
 
-/** A record of the specification that is there, be it empty. */
+/** A section of the spec that is present, though possibly empty. */
 type Part<K extends keyof Spec> = NonNullable<Spec[K]>;
-/** The same, with fields that have a default. */
+/** The same, with its defaulted fields required. */
 type Filled<K extends keyof Spec, F extends keyof Part<K>> = Part<K> & Required<Pick<Part<K>, F>>;
 
 /**
@@ -47,7 +47,7 @@ export interface ResolvedSpec {
   readonly singleMemberEvictable: boolean;
   readonly unhealthyAfterMs: number;
   readonly replacementsPerHour: number;
-  /** Members that were created before are to be replaced. */
+  /** Members created before this time are replaced. */
   readonly rolloutAfterMs: number;
   readonly defrag?: Part<'maintenance'>['defrag'];
   readonly noSpaceRemedy: boolean;

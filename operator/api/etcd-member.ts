@@ -1,12 +1,11 @@
-// Owns the type of EtcdMember (etcd-ts.io/v1alpha1): the durable record of one member, made by the
-// operator only. Its name is the member's identity and is never used twice.
+// The type of EtcdMember (etcd-ts.io/v1alpha1): the durable record of one member, created only by
+// the operator. Its name is the member's identity and is never reused.
 //
 //    Pending --> Joining --> Syncing --> Voter <--> Dormant
 //       |           |           |          |
 //       +-----------+-----------+----------+--> Leaving --> (gone)
 //
-// A phase is written before the act it announces, so that an operator that dies in between is
-// followed by one that knows.
+// A phase is written before its action, so that a restarted operator can continue after a crash.
 import type { API_VERSION } from './etcd-cluster.ts';
 import type { ObjectMeta } from './meta.ts';
 
@@ -33,7 +32,7 @@ export function isLeavingPhase(phase: MemberPhase | undefined): boolean {
   return phase === 'Leaving' || phase === 'Replacing';
 }
 
-/** Why a member leaves; decides the fate of its volume. */
+/** Why a member leaves, which determines whether its volume is kept. */
 export const LEAVE_REASONS = ['ScaleIn', 'Unhealthy', 'Corrupt', 'JoinFailed', 'Removed'] as const;
 export type LeaveReason = (typeof LEAVE_REASONS)[number];
 
@@ -44,7 +43,7 @@ export interface EtcdMemberSpec {
    * The first member of a new cluster, which alone may be started with initial-cluster-state=new.
    */
   readonly seed: boolean;
-  /** Made again for a member that was already there: its object was deleted, its volume was not. */
+  /** Recreated for an existing member whose object was deleted while its volume remained. */
   readonly adopted?: boolean;
 }
 
@@ -54,13 +53,12 @@ export interface EtcdMemberStatus {
   /** Hexadecimal, as etcdctl prints it. Set once the member list shows it. */
   readonly memberID?: string;
   /**
-   * The volume that holds the data; another one in its place is a lost volume. For medium Memory
-   * the Pod's UID.
+   * The UID of the data volume, or of the Pod for medium Memory. Another UID means a lost volume.
    */
   readonly volumeUID?: string;
   /** The image that it restarts with while an upgrade waits for its backup. */
   readonly image?: string;
-  /** True from the first status call that was answered: the volume holds data from then on. */
+  /** True after the first status response. From then on the volume holds data. */
   readonly booted?: boolean;
   /** The last container that answered before it was reported as started: "Pod UID/restarts". */
   readonly answeredContainer?: string;
@@ -68,12 +66,12 @@ export interface EtcdMemberStatus {
   readonly unhealthySince?: string;
   /** Configuration hash and image of the Pod with which it became unhealthy. */
   readonly failingWith?: string;
-  /** The last entry it had applied then, if it said: one that goes on replaying is not sick. */
+  /** Its applied index at that time, if reported. Progress in replaying resets the timer. */
   readonly appliedIndex?: number;
   readonly leaveReason?: LeaveReason;
-  /** The member list was seen without it after it had been removed: its ID never returns. */
+  /** The removal is confirmed by the member list. The ID is never reused. */
   readonly removed?: boolean;
-  /** The recovery (by its time) for which it was started once as a cluster of its own. */
+  /** The start time of the recovery in which it was forced into a single-member cluster. */
   readonly forcedFor?: string;
 }
 

@@ -1,5 +1,4 @@
-// Owns the type of EtcdUser (etcd-ts.io/v1alpha1), the names of what belongs to one, and what
-// schema and rules make of its specification.
+// The type, derived names and validation of EtcdUser (etcd-ts.io/v1alpha1).
 
 import { OPERATOR_USER, ROOT } from './auth.ts';
 import type { API_VERSION } from './etcd-cluster.ts';

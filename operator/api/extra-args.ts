@@ -1,6 +1,6 @@
-// Owns the rules of options.extraArgs: flags that etcd has, in the version that runs, with values
-// that it can read, and none whose effect the operator has to be sure of. A flag that etcd does not
-// know ends a member at its start.
+// Validation rules for options.extraArgs. Flags must exist in the running etcd version, have
+// parsable values, and not override settings that the operator relies on. An unknown flag makes a
+// member exit at startup.
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { ETCD_FLAGS } from './gen/etcd-flags.ts';
 import type { Rule } from './rule.ts';
@@ -27,13 +27,10 @@ export const DENIED_FLAGS: readonly string[] = [
   'version',
 ];
 
-/**
- * Certificates, wherever they are for, and other ways to find a cluster than the operator's:
- * discovery, the proxy of 3.5.
- */
+/** All certificate flags, and other ways to find a cluster: discovery and the proxy of 3.5. */
 const DENIED_PATTERN = '-(file|auto-tls|client-cert-auth|cert-auth)(=|$)|^--(discovery|proxy)';
 
-/** Flags that are fields of options, with rules of their own that an argument would get around. */
+/** Flags that have a field in options, whose validation an argument would bypass. */
 const OPTION_FLAGS: Readonly<Record<string, string>> = {
   'quota-backend-bytes': 'quotaBackendBytes',
   'auto-compaction-mode': 'autoCompactionMode',
@@ -50,8 +47,7 @@ const optionText = Object.entries(OPTION_FLAGS)
   .join(', ');
 
 /**
- * Flags that 3.5 and 3.6 have and 3.7 has not, but for those that are denied. etcd:
- * server/embed/config.go of each.
+ * Flags of 3.5 and 3.6 that 3.7 lacks, excluding denied ones. etcd: server/embed/config.go of each.
  */
 const UNTIL_3_6: readonly string[] = [
   'experimental-bootstrap-defrag-threshold-megabytes',
@@ -107,7 +103,7 @@ const FORM_PATTERN = '^--[a-z][a-z0-9-]*(=.*)?$';
 const KNOWN_PATTERN = knownPattern();
 const SINCE_PATTERN = `^--(${SINCE_3_6.join('|')})(=|$)`;
 
-/** As Go reads them: numbers in any base, durations of several parts. */
+/** Accepts Go's syntax: numbers in any base, and durations with several units. */
 function knownPattern(): string {
   const isJudged = (name: string): boolean =>
     DENIED_FLAGS.includes(name) ||
@@ -130,14 +126,14 @@ function knownPattern(): string {
 const deniedCel = `[${DENIED_FLAGS.map((flag) => `'--${flag}'`).join(', ')}]`;
 const untilCel = `[${UNTIL_3_6.map((flag) => `'--${flag}'`).join(', ')}]`;
 const minorCel = "int(self.version.split('.')[1])";
-/** With an image of one's own, version may not be what runs. */
+/** With a custom tag or digest, the running version may differ from spec.version. */
 const hasOwnImageCel = '(has(self.image) && (has(self.image.tag) || has(self.image.digest)))';
 const isBeforeCel = (minor: number): string =>
   `(${hasOwnImageCel} || (self.version.startsWith('3.') && ${minorCel} < ${minor}))`;
 const isSinceCel = (minor: number): string =>
   `(${hasOwnImageCel} || !self.version.startsWith('3.') || ${minorCel} >= ${minor})`;
 
-/** True when every argument passes; the expression for it, with `arg`. */
+/** A rule that every argument must satisfy. The CEL expression refers to it as `arg`. */
 function eachArg(
   cel: string,
   isGood: (arg: string, minor: number | undefined) => boolean,
@@ -150,10 +146,7 @@ function eachArg(
   };
 }
 
-/**
- * Of the third major; later ones know nothing of what is old today. Undefined when the image may be
- * of any.
- */
+/** The minor version of etcd 3; later majors count as newest. Undefined for a custom image. */
 function minorOf({ version, image }: EtcdClusterSpec): number | undefined {
   if (image?.tag !== undefined || image?.digest !== undefined) return undefined;
   const { major, minor } = parseVersion(version ?? '') ?? { major: 3, minor: 7 };

@@ -1,11 +1,11 @@
-// Owns what has grown by itself (storage.autoGrow). It is kept in the status, so that the
-// specification stays its author's, and laid over it wherever members are built. A specification
-// that asks for as much or more takes over again.
+// Applies the sizes that storage.autoGrow has raised. They are stored in the status, so that the
+// user's spec is not modified, and override the spec wherever members are built. A spec with equal
+// or larger values takes precedence again.
 import { resolveSpec } from './defaults.ts';
 import type { EtcdCluster, EtcdClusterStatus, ResolvedSpec } from './etcd-cluster.ts';
 import { parseQuantity } from './quantity.ts';
 
-/** What the cluster is to be like: its specification, and what has grown above it. */
+/** The desired state: the spec, overridden by grown sizes. */
 export function grownSpec(cluster: EtcdCluster): ResolvedSpec {
   const spec = resolveSpec(cluster.spec);
   const { size, quotaBackendBytes } = grownAbove(cluster) ?? {};
@@ -16,7 +16,7 @@ export function grownSpec(cluster: EtcdCluster): ResolvedSpec {
   };
 }
 
-/** Undefined when the specification asks for no less. */
+/** Undefined if the spec's values are at least as large. */
 export function grownAbove({ spec, status }: EtcdCluster): EtcdClusterStatus['grown'] {
   const { size = '0', quotaBackendBytes = '0', since } = status?.grown ?? {};
   const { storage, options } = resolveSpec(spec);

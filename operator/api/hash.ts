@@ -1,5 +1,5 @@
-// Owns short fingerprints of objects and the names made from them. Not for secrets: two rounds of
-// 32-bit FNV-1a.
+// Short fingerprints of objects, and name suffixes derived from them. Uses two rounds of 32-bit
+// FNV-1a, so it is not for secrets.
 
 const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
 
@@ -13,7 +13,7 @@ export function fingerprint(value: unknown): string {
 
 /** Five characters as Kubernetes uses them for generated names: no vowels, no words. */
 export function shortSuffix(text: string): string {
-  // 27^5 is under 2^24, so the remainder is close enough to even.
+  // 27^5 is under 2^24, so the remainder is nearly uniform.
   let value = fnv1a(text, 0x811c9dc5) ^ (fnv1a(text, 0x9dc5811c) >>> 3);
   value >>>= 0;
   let suffix = '';

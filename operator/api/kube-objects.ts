@@ -1,9 +1,9 @@
-// Owns the types of the Kubernetes objects the operator makes, down to the fields it sets or reads.
-// What a user passes through untouched (affinity, tolerations, resources) stays unknown: Kubernetes
-// validates it.
+// Types of the Kubernetes objects that the operator creates, limited to the fields that it sets or
+// reads. User values that are passed through (affinity, tolerations, resources) stay untyped, and
+// Kubernetes validates them.
 import type { Condition, ObjectMeta, StringMap } from './meta.ts';
 
-/** JSON that is handed on as it is. */
+/** JSON that is passed through unchanged. */
 export type PassedOn = Readonly<Record<string, unknown>>;
 
 export interface EnvVar {
@@ -29,7 +29,7 @@ export interface Container {
   readonly env: readonly (EnvVar | PassedOn)[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly resources?: PassedOn;
-  /** The first is that of the data. */
+  /** The first mount is the data volume. */
   readonly volumeMounts: readonly (
     | { readonly name: string; readonly mountPath: string }
     | PassedOn
@@ -42,7 +42,7 @@ export interface Container {
 
 export interface PodSpec {
   readonly initContainers?: readonly PassedOn[];
-  /** etcd, and what a user runs beside it. */
+  /** etcd, followed by the user's sidecars. */
   readonly containers: readonly [Container, ...PassedOn[]];
   readonly volumes: readonly PassedOn[];
   /** Set by the scheduler. */
@@ -73,11 +73,11 @@ export interface ContainerStatus {
   readonly ready: boolean;
   /** Why the container does not run: CrashLoopBackOff, ImagePullBackOff, ... */
   readonly waitingReason?: string;
-  /** Why it ended the last time: OOMKilled, Error, ... */
+  /** The reason for its last exit: OOMKilled, Error, ... */
   readonly lastTerminationReason?: string;
-  /** When it ended the last time, by the clock of its node. */
+  /** The time of its last exit, by its node's clock. */
   readonly endedAt?: string;
-  /** Since when it runs without having passed its startup probe; undefined when it has. */
+  /** The start time of a container that has not passed its startup probe yet. */
   readonly startingSince?: string;
 }
 
@@ -86,12 +86,12 @@ export interface PodStatus {
   readonly phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
   readonly ready: boolean;
   readonly unschedulable?: boolean;
-  /** What keeps it from running, in Kubernetes' own words: "ErrImagePull: manifest unknown". */
+  /** Why the Pod is not running, as Kubernetes reports it: "ErrImagePull: manifest unknown". */
   readonly problem?: string;
   readonly container?: ContainerStatus;
-  /** What etcd-ts-backup said when it ended. */
+  /** The termination message of etcd-ts-backup. */
   readonly report?: string;
-  /** Of etcd-ts-backup. An injected sidecar keeps the Pod running after that has ended. */
+  /** The exit code of etcd-ts-backup. An injected sidecar may keep the Pod running afterwards. */
   readonly agentExitCode?: number;
   readonly podIP?: string;
 }
@@ -115,7 +115,7 @@ export interface PersistentVolumeClaim {
   };
   readonly status?: {
     readonly phase?: string;
-    /** What the volume has; it follows what was asked for. */
+    /** The actual size, which lags behind the request during an expansion. */
     readonly capacity?: { readonly storage?: string };
     /** The steps and errors of an expansion. */
     readonly conditions?: readonly Partial<Condition>[];
@@ -148,10 +148,7 @@ export interface Service {
   };
 }
 
-/**
- * Whether drains may take Pods that are not ready: at any time, or only while enough others are
- * ready.
- */
+/** Whether drains may evict unready Pods at any time, or only while enough others are ready. */
 export type EvictionPolicy = 'AlwaysAllow' | 'IfHealthyBudget';
 
 export interface PodDisruptionBudget {

@@ -1,12 +1,12 @@
-// Owns labels and annotations. Selectors use cluster and role only: the rest may change without
-// making Pods invisible.
+// The operator's labels and annotations. Selectors use only a few stable labels, so that the others
+// can change without hiding Pods.
 
 import type { StringMap } from './meta.ts';
 
 export const LABEL_CLUSTER = 'etcd-ts.io/cluster';
 export const LABEL_CLUSTER_UID = 'etcd-ts.io/cluster-uid';
 export const LABEL_MEMBER = 'etcd-ts.io/member';
-/** On a kept volume whose member is gone: it is nobody's any more and is never started again. */
+/** On the retained volume of a removed member. No member is started on it again. */
 export const LABEL_RELEASED = 'etcd-ts.io/released';
 /** Its value on the volume that a restore fills, until a member has booted on it. */
 export const RELEASED_FOR_RESTORE = 'restoring';
@@ -15,9 +15,9 @@ export const LABEL_SCHEDULE_UID = 'etcd-ts.io/schedule-uid';
 /** voter, learner or none. The client Service and the disruption budget select voters. */
 export const LABEL_ROLE = 'etcd-ts.io/role';
 
-/** Fingerprint of what a Pod was built from, without what may change while it runs. */
+/** Fingerprint of a Pod's configuration, excluding fields that may change while it runs. */
 export const ANNOTATION_CONFIG_HASH = 'etcd-ts.io/config-hash';
-/** The image asked for. Not read from the Pod's own specification, which webhooks may rewrite. */
+/** The requested image. Webhooks may rewrite the one in the Pod's spec. */
 export const ANNOTATION_IMAGE = 'etcd-ts.io/image';
 /**
  * Read by the container as ETCD_INITIAL_CLUSTER(_STATE) at each of its starts; see
@@ -26,31 +26,28 @@ export const ANNOTATION_IMAGE = 'etcd-ts.io/image';
 export const ANNOTATION_INITIAL_CLUSTER = 'etcd-ts.io/initial-cluster';
 export const ANNOTATION_INITIAL_CLUSTER_STATE = 'etcd-ts.io/initial-cluster-state';
 
-/**
- * Fingerprint of a Service or a budget as it was applied: what is no longer wanted of it is seen by
- * this alone.
- */
+/** Fingerprint of a Service or budget as applied: the only way to detect fields to be removed. */
 export const ANNOTATION_APPLIED_HASH = 'etcd-ts.io/applied-hash';
 
 /** On a Pod that works on a backup: the number of the attempt. */
 export const ANNOTATION_ATTEMPT = 'etcd-ts.io/attempt';
 
 /**
- * On a volume that has returned under its own name with another UID, out of a backup: the UID it
- * had. Somebody vouches that its data is that of the member.
+ * On a volume restored from a backup under its old name: its previous UID. With it, an
+ * administrator vouches that the volume holds the member's data.
  */
 export const ANNOTATION_VOUCHED = 'etcd-ts.io/vouched-for';
 
 /**
- * On an EtcdCluster without a quorum: the member to go on with alone, or "auto". Taken off once it
- * is answered.
+ * On an EtcdCluster without a quorum: the member to recover from, or "auto". Removed once the
+ * request is handled.
  */
 export const ANNOTATION_RECOVER_QUORUM = 'etcd-ts.io/recover-quorum';
-/** At the end of its value: the revision is not raised. */
+/** A suffix of that value: do not raise the revision. */
 export const RECOVER_KEEP_REVISION = ':keep-revision';
 /**
- * On an EtcdCluster: what it is to start again from, without the data it has (restore-request.ts).
- * Taken off once it is answered.
+ * On an EtcdCluster: the source of a restore that replaces its data (restore-request.ts). Removed
+ * once the request is handled.
  */
 export const ANNOTATION_RESTORE = 'etcd-ts.io/restore';
 /** On an EtcdCluster: an image tag. Volumes are swapped back before members start with it. */
@@ -59,25 +56,25 @@ export const ANNOTATION_SWAP_BACK = 'etcd-ts.io/swap-back';
 export const ANNOTATION_EXPECT_EMPTY = 'etcd-ts.io/expect-empty';
 /** On a Pod that restores a backup: the UID of the volume that it fills. */
 export const ANNOTATION_VOLUME_UID = 'etcd-ts.io/volume-uid';
-/** On an EtcdCluster: the generation of spec that is rolled out whatever its window says. */
+/** On an EtcdCluster: a metadata.generation to roll out regardless of the maintenance window. */
 export const ANNOTATION_IGNORE_WINDOW = 'etcd-ts.io/ignore-window';
 /** On an EtcdCluster: a version to upgrade to although etcd's upgrade notes advise against it. */
 export const ANNOTATION_ALLOW_UPGRADE = 'etcd-ts.io/allow-upgrade';
-/** On an EtcdCluster: another value asks for new certificate authorities. See tls.ts. */
+/** On an EtcdCluster: changing the value requests new CAs. See tls.ts. */
 export const ANNOTATION_ROTATE_CA = 'etcd-ts.io/rotate-ca';
-/** Fingerprint of the authorities that a Pod found in its files when it was made. */
+/** Fingerprint of the CAs in a Pod's files at its creation. */
 export const ANNOTATION_AUTHORITIES = 'etcd-ts.io/authorities';
 
 /** On Pods of a cluster with status.endRevokedStreams, which a restore of objects loses. */
 export const ANNOTATION_END_REVOKED_STREAMS = 'etcd-ts.io/end-revoked-streams';
-/** Changed when a Pod's Secrets have: kubelet looks at all of a Pod whose object changes. */
+/** Updated when a Pod's Secrets change, which makes the kubelet resync the Pod immediately. */
 export const ANNOTATION_FILES = 'etcd-ts.io/files';
 /** On a hibernated EtcdCluster: the number of members to resume with. */
 export const ANNOTATION_AWAKE = 'etcd-ts.io/replicas-awake';
 
 export type MemberRole = 'voter' | 'learner' | 'none';
 
-/** Labels that everything of one cluster carries. */
+/** Labels on all objects of a cluster. */
 export function clusterLabels(cluster: string, component: string): StringMap {
   return {
     'app.kubernetes.io/name': 'etcd',
@@ -88,7 +85,7 @@ export function clusterLabels(cluster: string, component: string): StringMap {
   };
 }
 
-/** Of the Pod that fetches a backup for a restore in place. It is owned as members are. */
+/** The component of the Pod that fetches a backup for a restore in place. The cluster owns it. */
 export const RESTORE_COMPONENT = 'restore';
 
 export function podSelector(cluster: string): StringMap {
@@ -99,7 +96,7 @@ export function voterSelector(cluster: string): StringMap {
   return { [LABEL_CLUSTER]: cluster, [LABEL_ROLE]: 'voter' };
 }
 
-/** "a=1,b=2", as the scale subresource wants it. */
+/** "a=1,b=2", the format of the scale subresource. */
 export function selectorText(selector: StringMap): string {
   return Object.entries(selector)
     .map(([key, value]) => `${key}=${value}`)

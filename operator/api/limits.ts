@@ -1,4 +1,4 @@
-// Owns the numbers of the operator's API, each with its reason.
+// The limits of the operator's API, each with its reason.
 
 /**
  * More voters make writes slower and add nothing that a learner would not; etcd's own advice ends
@@ -6,12 +6,10 @@
  */
 export const REPLICAS_MAX = 9;
 
-/**
- * A member is named after its cluster and six characters more; the names of Pods in DNS end at 63.
- */
+/** A member's name is its cluster's plus six characters, and a DNS label has at most 63. */
 export const CLUSTER_NAME_LENGTH_MAX = 50;
 
-/** The first release with /livez and /readyz, which the probes of a member ask. */
+/** The first release with /livez and /readyz, which a member's probes use. */
 export const VERSION_MIN = '3.5.11';
 
 /**
@@ -26,10 +24,10 @@ export const LIST_ITEMS_MAX = 32;
 export const ELECTION_TIMEOUT_MS_MAX = 50_000;
 export const HEARTBEATS_PER_ELECTION_MIN = 5;
 
-/** Under a minute a Pod that only moves between nodes would already be given up. */
+/** With less than a minute, a member whose Pod only moves between nodes would be replaced. */
 export const UNHEALTHY_AFTER_MS_MIN = 60_000;
 
-/** More than a segment each second costs more than it saves; members take an hour at most. */
+/** More than one segment per second is not worth its cost, and members accept at most an hour. */
 export const ARCHIVE_INTERVAL_MS_MIN = 1_000;
 export const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
 
@@ -39,29 +37,27 @@ export const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
  */
 export const MESSAGE_LENGTH_MAX = 1024;
 
-/**
- * Lists inside of Kubernetes' own types; no rule walks them, and nobody has been seen with more.
- */
+/** Lists within Kubernetes' own types. No rule iterates over them, and no known spec has more. */
 export const CORE_ITEMS_MAX = 256;
 
-/** Handing leadership over and syncing the store take seconds. */
+/** Transferring leadership and syncing the store take seconds. */
 export const GRACE_SECONDS_MIN = 10;
 /** A Pod that hangs for longer holds up drains and rolls. */
 export const GRACE_SECONDS_MAX = 3600;
 
-/** What fails ten times in a row fails for a reason that somebody has to see to. */
+/** Ten consecutive failures indicate a cause that needs manual attention. */
 export const BACKUP_ATTEMPTS_MAX = 10;
 /** Each backup is an object that is listed: a year of daily ones, and a week of hourly ones. */
 export const BACKUPS_KEPT_MAX = 366;
 
-/** What a certificate holds as a common name (RFC 5280), which is the name of the user there. */
+/** The longest common name of a certificate (RFC 5280), which carries the username. */
 export const USERNAME_LENGTH_MAX = 64;
-/** Each is looked at for each call of the user; tenants have a few. */
+/** Each permission is checked on every call of the user. Tenants need only a few. */
 export const PERMISSIONS_MAX = 64;
 
-/** A container's last words have at most 4096 bytes; the start of them says what went wrong. */
+/** A termination message has at most 4096 bytes, and its beginning states the error. */
 export const RESTORE_TEXT_MAX = 2_048;
-/** Restores in place whose archives stay within reach: more than anybody does in a retention. */
+/** Restores in place whose archives stay reachable: more than a retention period should see. */
 export const EARLIER_CLUSTERS_MAX = 16;
 
 /** Time ranges in status.archive, the newest ones: as many as a member reports. */

@@ -1,4 +1,4 @@
-// Owns the schema of spec.maintenance, and of what the status says about space.
+// The schemas of spec.maintenance and status.space.
 import { DEFAULTS } from './defaults.ts';
 import { QUANTITY_PATTERN } from './quantity.ts';
 import { flag, list, record, type Schema, text, whole } from './schema.ts';

@@ -1,4 +1,4 @@
-// Owns the structural schema of EtcdMember.
+// The structural schema of EtcdMember.
 import { LEAVE_REASONS, MEMBER_PHASES } from './etcd-member.ts';
 import { flag, record, type Schema, text, whole } from './schema.ts';
 

@@ -1,4 +1,4 @@
-// Owns the parts of Kubernetes' object metadata that the operator reads or writes, typed without a
+// The parts of Kubernetes' object metadata that the operator reads or writes, typed without a
 // client library.
 
 /** status.observedGeneration of an object that no operator has seen. */
@@ -34,7 +34,7 @@ export interface ObjectMeta {
   readonly annotations?: StringMap;
   readonly finalizers?: readonly string[];
   readonly ownerReferences?: readonly OwnerReference[];
-  /** Read of Services and budgets only: they are as large as the rest of an object. */
+  /** Decoded only for Services and budgets, since they are as large as the rest of an object. */
   readonly managedFields?: readonly ManagedFields[];
 }
 

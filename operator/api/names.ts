@@ -1,4 +1,4 @@
-// Owns the names of everything the operator makes: objects, ports, URLs.
+// The names of everything that the operator creates: objects, ports, URLs.
 import { shortSuffix } from './hash.ts';
 import { LABEL_MEMBER } from './labels.ts';
 import type { ObjectMeta } from './meta.ts';
@@ -6,7 +6,7 @@ import type { Surface } from './tls.ts';
 
 export const PORTS = { client: 2379, peer: 2380, metrics: 2381 } as const;
 
-/** Where etcd finds the volume with its data. */
+/** The mount path of the data volume. */
 export const DATA_MOUNT = '/var/lib/etcd';
 
 export const CLUSTER_FINALIZER = 'etcd-ts.io/cluster';
@@ -18,15 +18,15 @@ export const AGENT_CONTAINER = 'backup';
 /** The init container that checks or converts a member's volume. */
 export const VOLUME_CONTAINER = 'etcd-ts-volume';
 
-/** Stands for a member's name in texts of the specification. */
+/** Replaced by the member's name in strings of the spec. */
 export const MEMBER_PLACEHOLDER = '{member}';
 
-/** The place of a member: its name and namespace, and the cluster it belongs to. */
+/** Identifies a member by its name, namespace and cluster. */
 export interface MemberPlace {
   readonly cluster: string;
   readonly namespace: string;
   readonly member: string;
-  /** Ports that speak TLS; none when undefined. */
+  /** Ports that use TLS; none when undefined. */
   readonly encrypted?: readonly Surface[];
 }
 
@@ -47,8 +47,8 @@ export function claimName(member: string): string {
 }
 
 /**
- * The member a claim belongs to by its name. Undefined also for somebody's copy, which has the
- * labels of a member's claim under another name.
+ * The member that a claim belongs to. Undefined for a copy that has a member's labels but another
+ * name.
  */
 export function memberOfClaim({ name, labels }: ObjectMeta): string | undefined {
   const member = labels?.[LABEL_MEMBER] ?? name.slice('data-'.length);
@@ -94,10 +94,7 @@ export function memberOfPeerUrl(
   return match[1];
 }
 
-/**
- * The token that keeps members of different clusters apart, also of clusters that had the same
- * name.
- */
+/** The token that separates members of different clusters, even of clusters with the same name. */
 export function clusterToken(namespace: string, cluster: string, uid: string): string {
   return `${namespace}-${cluster}-${uid}`;
 }

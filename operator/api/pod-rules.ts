@@ -1,5 +1,5 @@
-// Owns the rules of spec.pod and spec.resources: what a user adds to the Pods of members must not
-// take the place of what the operator puts there, and not ask for what no Pod can have.
+// Validation rules for spec.pod and spec.resources. User additions must not override the operator's
+// settings or make the Pod invalid.
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import type { PassedOn } from './kube-objects.ts';
 import { DATA_MOUNT, PORTS } from './names.ts';
@@ -7,7 +7,7 @@ import type { Rule } from './rule.ts';
 
 type PodField = 'env' | 'volumes' | 'volumeMounts' | 'sidecars' | 'initContainers';
 
-/** A rule on each item of a list of spec.pod. The expression has it as `item`. */
+/** A rule for each item of a list in spec.pod. The CEL expression refers to it as `item`. */
 function eachItem(
   field: PodField,
   cel: string,

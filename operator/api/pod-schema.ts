@@ -1,6 +1,5 @@
-// Owns the schema of spec.pod: what the Pods of members get on top of what the operator sets. Types
-// of Kubernetes are handed on as they are (core-schemas.ts); what would undo the operator's own
-// fields, rules.ts refuses.
+// The schema of spec.pod: the user's additions to member Pods. Kubernetes types are passed through
+// (core-schemas.ts), and rules.ts rejects values that conflict with the operator's own fields.
 import { core } from './core-schemas.ts';
 import { GRACE_SECONDS_MAX, GRACE_SECONDS_MIN, LIST_ITEMS_MAX } from './limits.ts';
 import {
@@ -17,7 +16,7 @@ import {
 
 const SUBDOMAIN_PATTERN = '^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$';
 
-/** Name of an object that others have made. */
+/** The name of a referenced object. */
 export function objectName(description: string): Schema {
   return text(description, { pattern: SUBDOMAIN_PATTERN });
 }

@@ -1,5 +1,5 @@
-// Owns Kubernetes quantities ("8Gi", "500M", 1024) as numbers of bytes. Milli-units make no sense
-// for bytes and are refused.
+// Converts between Kubernetes quantities ("8Gi", "500M", 1024) and numbers of bytes. Milli-units
+// make no sense for bytes and are refused.
 
 const SUFFIXES: Readonly<Record<string, number>> = {
   '': 1,
@@ -19,20 +19,20 @@ export const QUANTITY_PATTERN = '^[0-9]+(\\.[0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
 
 const BINARY: readonly string[] = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi'];
 
-/** "1.5Gi": for people, to one digit. */
+/** A human-readable size with one decimal: "1.5Gi". */
 export function formatBytes(bytes: number): string {
   const power = Math.min(BINARY.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${Number((bytes / 1024 ** power).toFixed(1))}${BINARY[power]}`;
 }
 
-/** The same number of bytes as a quantity, in the largest unit that leaves no rest: "1536Mi". */
+/** An exact quantity in the largest unit that divides it: "1536Mi". */
 export function quantityOf(bytes: number): string {
   let power = 0;
   while (power < BINARY.length - 1 && bytes > 0 && bytes % 1024 ** (power + 1) === 0) power++;
   return `${bytes / 1024 ** power}${BINARY[power]}`;
 }
 
-/** Bytes, rounded up as Kubernetes does; undefined for what is no quantity of bytes. */
+/** Bytes, rounded up as Kubernetes does; undefined for an invalid quantity. */
 export function parseQuantity(value: string | number): number | undefined {
   const match = /^(\d+(?:\.\d+)?)([kMGTP]i?|Ki)?$/.exec(String(value));
   if (match === null) return undefined;

@@ -1,6 +1,6 @@
-// Owns the reasons of conditions and events: one table, of which docs/operator/conditions.md is
-// made. A reason that is not here cannot be used. Reasons are API: people select and alert on them,
-// so they are added, never renamed.
+// The reasons of all conditions and events, from which docs/operator/conditions.md is generated.
+// Only reasons listed here can be used. Users select and alert on them, so they may be added but
+// never renamed.
 
 export const CONDITION_TYPES = [
   'Ready',
@@ -41,7 +41,7 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
     'No member that answers reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
 };
 
-/** Reasons of conditions: what each means, and what a person does about it. */
+/** Condition reasons, each with its meaning and remedy. */
 export const CONDITION_REASONS = {
   // Available, Ready
   QuorumHealthy: 'A quorum of the voters is healthy. Nothing to do.',
@@ -226,7 +226,7 @@ export const CONDITION_REASONS = {
 } as const;
 export type ConditionReason = keyof typeof CONDITION_REASONS;
 
-/** Reasons of events: one for each act. */
+/** Event reasons, one for each action. */
 export const EVENT_REASONS = {
   MemberCreated: 'A member was recorded; it will be started and added.',
   MemberAdopted: 'A member whose object was missing was recorded again.',

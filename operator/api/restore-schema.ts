@@ -1,4 +1,4 @@
-// Owns the schema of what a new EtcdCluster starts from, and the rules across its fields.
+// The schema and validation rules of spec.bootstrap.restore.
 import { BUCKET_FIELDS, FILE_PATTERN } from './bucket-schema.ts';
 import { DEFAULTS } from './defaults.ts';
 import type { Rule } from './rule.ts';

@@ -1,4 +1,4 @@
-// The schema of what an EtcdCluster's status says about restores in place.
+// The schema of the status fields for restores in place.
 import { BUCKET_FIELDS } from './bucket-schema.ts';
 import { ARCHIVE_RANGES_MAX, EARLIER_CLUSTERS_MAX, RESTORE_TEXT_MAX } from './limits.ts';
 import { flag, list, record, type Schema, text } from './schema.ts';

@@ -1,15 +1,13 @@
-// Owns what a rule of EtcdCluster is.
+// The type of a validation rule for EtcdCluster.
 import type { EtcdCluster } from './etcd-cluster.ts';
 
 export interface Rule {
-  /** What the expression calls self: the whole object, its spec, or the field at `path`. */
+  /** The value of `self` in the expression: the whole object, its spec, or the field at `path`. */
   readonly scope: 'object' | 'spec' | 'field';
   readonly path: string;
-  /**
-   * Undefined where no expression can be: quantities have no type there.
-   */
+  /** Undefined if CEL cannot express the rule, as with untyped quantities. */
   readonly cel?: string;
   readonly message: string;
-  /** `old` is the object before an update: a rule on a change holds where there is none. */
+  /** `old` is the object before an update. Transition rules pass if it is undefined. */
   readonly holds: (cluster: EtcdCluster, old?: EtcdCluster) => boolean;
 }

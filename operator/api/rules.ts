@@ -1,7 +1,7 @@
-// Owns the rules of EtcdCluster that go beyond the types of its fields. Each is written twice side
-// by side: as a CEL expression, which the API server evaluates, and as a function, which the
-// operator evaluates for servers that do not. test/operator/api/rules.test.ts holds the functions
-// to examples; the expressions are run by a real API server in test/kubernetes.
+// Validation rules of EtcdCluster beyond the types of its fields. Each is written twice, side by
+// side: as a CEL expression for the API server, and as a function that the operator evaluates for
+// servers without CEL. test/operator/api/rules.test.ts tests the functions, and a real API server
+// runs the expressions in test/kubernetes.
 import { ARCHIVE_RULES } from './archive-schema.ts';
 import { AUTH_RULES } from './auth-rules.ts';
 import { AUTO_GROW_RULES } from './auto-grow-schema.ts';
@@ -26,10 +26,7 @@ import { compareVersions, versionStep } from './versions.ts';
 
 const minor = (path: string): string => `int(${path}.split('.')[1])`;
 
-/**
- * A rule that a field is absent, because what it asks for is not built yet. Refusing beats
- * ignoring.
- */
+/** Rejects a field whose feature is not implemented yet, rather than silently ignoring it. */
 function notYet(
   path: string,
   cel: string,
@@ -162,8 +159,8 @@ const CHANGE_RULES: readonly Rule[] = [
       (spec.storage?.medium ?? 'Disk') === (old.spec.storage?.medium ?? 'Disk'),
   },
   {
-    // Compared with what runs, not with the old specification: a wrong version can be taken back
-    // before it has rolled out.
+    // Compares with the running version rather than the old spec, so that a wrong version can be
+    // reverted before it rolls out.
     scope: 'object',
     path: 'spec.version',
     cel: `self.spec.version == oldSelf.spec.version || !has(self.status) || !has(self.status.version) || (int(self.spec.version.split('.')[0]) == int(self.status.version.split('.')[0]) && (${minor('self.spec.version')} - ${minor('self.status.version')} in [0, 1] || (${minor('self.spec.version')} == ${minor('self.status.version')} - 1 && ${minor('self.status.version')} >= 6)))`,

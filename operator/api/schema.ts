@@ -1,5 +1,5 @@
-// Owns structural schemas as data: small constructors that make a field without a description
-// impossible, and the check of a value against a schema, for the operator's own validation.
+// Structural schemas as data: constructors that require a description for every field, and a schema
+// check for the operator's own validation.
 
 export interface CelRule {
   readonly rule: string;
@@ -87,7 +87,7 @@ export const KEY_RULE: CelRule = {
   message: 'keys are names, like example.com/team: letters, digits, "-", "_" and "."',
 };
 
-/** Texts by text, like annotations; key-rules.ts has the operator's own check of the keys. */
+/** A string map, like annotations. key-rules.ts has the operator's own check of the keys. */
 export function stringMap(description: string, value: Extra = { maxLength: 4096 }): Schema {
   return {
     type: 'object',
@@ -98,7 +98,7 @@ export function stringMap(description: string, value: Extra = { maxLength: 4096 
   };
 }
 
-/** What Kubernetes takes as the value of a label. */
+/** A valid Kubernetes label value. */
 export const LABEL_VALUE: { readonly pattern: string; readonly maxLength: number } = {
   pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$',
   maxLength: 63,
@@ -113,7 +113,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** Problems of a value with its schema; none for a value that is not there. */
+/** Validates a value against its schema. An absent value is valid. */
 export function checkSchema(schema: Schema, value: unknown, path: string): readonly Problem[] {
   if (value === undefined || (value === null && schema.nullable === true)) return [];
   switch (schema.type) {
@@ -181,7 +181,7 @@ function checkList(schema: Schema, value: readonly unknown[], path: string): rea
   return [...tooLong, ...repeatedKeys(schema, value, path), ...inner];
 }
 
-/** Items of a keyed list are told apart by their keys. */
+/** Items of a keyed list must have unique keys. */
 function repeatedKeys(schema: Schema, value: readonly unknown[], path: string): readonly Problem[] {
   const keys = schema['x-kubernetes-list-map-keys'] ?? [];
   if (keys.length === 0) return [];
@@ -207,7 +207,7 @@ function checkRecord(schema: Schema, value: object, path: string): readonly Prob
   for (const [name, field] of fields) {
     const inner = schema.properties?.[name] ?? schema.additionalProperties;
     if (inner !== undefined) problems.push(...checkSchema(inner, field, `${path}.${name}`));
-    // An API server drops it without a word, unless it is asked to be strict.
+    // An API server drops unknown fields silently, unless strict validation is requested.
     else if (!isOpen) problems.push({ path: `${path}.${name}`, message: 'unknown field' });
   }
   return problems;

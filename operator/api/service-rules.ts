@@ -1,5 +1,5 @@
-// Owns the rules of spec.service and spec.memberServices: fields that belong to one type of Service
-// are refused with another, where the API server would refuse the Service later on.
+// Validation rules for spec.service and spec.memberServices. They reject fields that do not fit the
+// Service type, which would otherwise make the API server refuse the Service later.
 import { DEFAULTS } from './defaults.ts';
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { PORTS } from './names.ts';
@@ -8,7 +8,7 @@ import type { Rule } from './rule.ts';
 type Place = 'service' | 'memberServices';
 type ServiceSpec = NonNullable<EtcdClusterSpec['service']>;
 
-/** A rule on a field that is there. */
+/** A rule that applies only if the field is set. */
 function fieldRule(
   [place, field]: readonly [Place, keyof ServiceSpec],
   cel: string,

@@ -1,5 +1,5 @@
-// Owns the schemas of spec.service, the Service for clients with the families of addresses of all
-// Services of a cluster, and of spec.memberServices, one Service for each member.
+// The schemas of spec.service (the client Service, and the IP families of all Services) and
+// spec.memberServices (one Service per member).
 
 import { DEFAULTS } from './defaults.ts';
 import { LIST_ITEMS_MAX } from './limits.ts';
@@ -35,7 +35,7 @@ const EXTRA_PORT = record(
   { required: ['name', 'port'] },
 );
 
-/** Fields of every Service that is reached from outside. */
+/** Fields common to externally reachable Services. */
 const FROM_OUTSIDE: Readonly<Record<string, Schema>> = {
   loadBalancerClass: text(
     'Load balancer class, like service.k8s.aws/nlb. Immutable while type is LoadBalancer.',

@@ -1,4 +1,4 @@
-// Owns the schema of EtcdCluster's status: what the operator reports.
+// The schema of EtcdCluster's status.
 
 import { ARCHIVE_STATUS_SCHEMA } from './archive-schema.ts';
 import { GROWN_SCHEMA } from './auto-grow-schema.ts';
@@ -11,8 +11,8 @@ import { flag, keyedList, list, record, type Schema, text, whole } from './schem
 import { ROTATION_PHASES, SURFACES } from './tls.ts';
 
 /**
- * Fencing: the other members are given up, and all Pods end. Forcing: the survivor is started as a
- * cluster of its own. Restarting: it is started as ever.
+ * Fencing: the other members are removed, and all Pods are deleted. Forcing: the survivor starts as
+ * a single-member cluster. Restarting: it restarts normally.
  */
 export const RECOVERY_PHASES = ['Fencing', 'Forcing', 'Restarting', 'Done', 'Failed'] as const;
 

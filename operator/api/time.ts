@@ -1,6 +1,6 @@
-// Owns times as text: RFC 3339 in seconds as Kubernetes writes them, and Go durations. The
-// operator's pure folders count in milliseconds since 1970 and have no Date; the calendar
-// arithmetic is Howard Hinnant's days-from-civil.
+// Formats and parses RFC 3339 times, in seconds as Kubernetes writes them, and Go durations. The
+// operator's pure folders use milliseconds since 1970 and no Date. The calendar arithmetic is
+// Howard Hinnant's days-from-civil.
 import { parseDurationNs } from '../../lib/base/duration.ts';
 
 const SECONDS_PER_DAY = 86_400;
@@ -31,7 +31,7 @@ export function formatTime(timeMs: number): string {
 const RFC3339 =
   /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(?:Z|([+-])(\d\d):(\d\d))$/;
 
-/** Milliseconds since 1970, or undefined for text that is no RFC 3339 time. */
+/** Milliseconds since 1970, or undefined if the text is not an RFC 3339 time. */
 export function parseTime(text: string | undefined): number | undefined {
   const match = text === undefined ? null : RFC3339.exec(text);
   if (match === null) return undefined;
@@ -50,7 +50,7 @@ export function parseTime(text: string | undefined): number | undefined {
   return seconds * 1000 + Math.floor(Number(`0.${match[7] ?? '0'}`) * 1000);
 }
 
-/** What parseDuration takes, for schemas. */
+/** The syntax of parseDuration, for schemas. */
 export const DURATION_PATTERN = '^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$';
 
 const DURATION = new RegExp(DURATION_PATTERN);

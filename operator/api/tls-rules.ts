@@ -1,5 +1,5 @@
-// Owns the rules of spec.tls: one source of certificates for each port, for as long as members use
-// them.
+// Validation rules for spec.tls: each port has exactly one certificate source, which must remain
+// while members use it.
 import type { Rule } from './rule.ts';
 import { openedPorts, SURFACES, type Surface } from './tls.ts';
 
@@ -25,7 +25,7 @@ function hasOneSource(surface: Surface): Rule {
   };
 }
 
-/** Members need their certificates until the last of them speaks plain text. */
+/** Certificates are needed until all members have switched to plain text. */
 function staysInUse(surface: Surface): Rule {
   return {
     scope: 'object',

@@ -1,4 +1,4 @@
-// Owns the schema of spec.tls: for each port of the members, where its certificates come from.
+// The schema of spec.tls: for each port of the members, where its certificates come from.
 import { DEFAULTS } from './defaults.ts';
 import { LIST_ITEMS_MAX } from './limits.ts';
 import { objectName } from './pod-schema.ts';
@@ -35,7 +35,7 @@ const SOURCES: Readonly<Record<string, Schema>> = {
   ),
 };
 
-/** A DNS name, also for all names below one ("*.example.com"), or an address. */
+/** A DNS name, a wildcard ("*.example.com"), or an IP address. */
 const NAME_PATTERN = '^(([*][.])?[-a-zA-Z0-9]+([.][-a-zA-Z0-9]+)*|[0-9a-fA-F:.]+)$';
 
 export const TLS_SCHEMA: Schema = record(

@@ -1,20 +1,20 @@
-// Owns which traffic of a cluster is encrypted, and the names of the Secrets that hold its
-// certificates. Once there is a member status.encrypted says what is spoken; a specification that
-// says otherwise is followed in steps (reconcile/tls/encryption.ts).
+// Determines which traffic of a cluster is encrypted, and names the Secrets with its certificates.
+// Once a member exists, status.encrypted is the actual state, and a differing spec is applied in
+// steps (reconcile/tls/encryption.ts).
 import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from './etcd-cluster.ts';
 
-/** What can be encrypted: the client port, and the port on which members talk to each other. */
+/** The ports that can be encrypted. */
 export const SURFACES = ['client', 'peer'] as const;
 export type Surface = (typeof SURFACES)[number];
 
-/** The steps of replacing an authority; see reconcile/tls/ca-rotation.ts. */
+/** The steps of a CA rotation; see reconcile/tls/ca-rotation.ts. */
 export const ROTATION_PHASES = ['Overlap', 'Reissue', 'Retire'] as const;
 export type RotationPhase = (typeof ROTATION_PHASES)[number];
 
-/** Value of ANNOTATION_ROTATE_CA that goes back to trusting both, the old and the new. */
+/** The value of ANNOTATION_ROTATE_CA that returns to trusting both the old and the new CA. */
 export const ROTATION_ABORTED = 'abort';
 
-/** Secrets that the operator makes, each with one key and its certificate. */
+/** Secrets that the operator creates, each with one key and its certificate. */
 export function tlsSecretNames(cluster: string): Readonly<Record<TlsSecret, string>> {
   return {
     clientCa: `${cluster}-client-ca`,
@@ -35,28 +35,28 @@ export function wantedEncryption({ tls }: EtcdClusterSpec): readonly Surface[] {
   });
 }
 
-/** What members speak, whatever the specification says now. */
+/** The ports on which members actually use TLS, regardless of the current spec. */
 export function encryptionOf({ spec, status }: EtcdCluster): readonly Surface[] {
   return hasStarted(status) ? (status?.encrypted ?? []) : wantedEncryption(spec);
 }
 
-/** Ports that take both, TLS and plain text, while one takes the place of the other. */
+/** Ports that accept both TLS and plain text during a switch. */
 export function openedPorts({ status }: EtcdCluster): readonly Surface[] {
   return status?.opened?.ports ?? [];
 }
 
-/** Members speak something else than they should, or are on their way. */
+/** True if the actual encryption differs from the spec, or a switch is in progress. */
 export function isChangingEncryption(cluster: EtcdCluster): boolean {
   const [is, wanted] = [encryptionOf(cluster), wantedEncryption(cluster.spec)];
   return openedPorts(cluster).length > 0 || is.join(' ') !== wanted.join(' ');
 }
 
-/** There is a member that was started with one or the other. */
+/** True once a member has been created, which fixes the initial encryption. */
 export function hasStarted(status: EtcdClusterStatus | undefined): boolean {
   return status?.clusterID !== undefined || (status?.members?.length ?? 0) > 0;
 }
 
-/** Certificates of cert-manager, and the Secrets that it writes them into: the names are one. */
+/** Names of cert-manager Certificates. Their Secrets have the same names. */
 export function issuedNames(
   cluster: string,
 ): Readonly<Record<'server' | 'client' | 'peer', string>> {
@@ -67,7 +67,7 @@ export function issuedNames(
   };
 }
 
-/** A certificate that is not of the operator's making, and the Secret that it is copied into. */
+/** A certificate that the operator did not issue, and the Secret that it is copied into. */
 export interface CopiedSecret {
   readonly surface: Surface;
   readonly source: string;
@@ -93,7 +93,7 @@ export function copiedSecrets(
   return copies;
 }
 
-/** Names of the Certificates that cert-manager is asked for. */
+/** Names of the Certificates to request from cert-manager. */
 export function requestsOf({ metadata, spec: { tls } }: EtcdCluster): readonly string[] {
   const { server, client, peer } = issuedNames(metadata.name);
   return [
@@ -103,8 +103,8 @@ export function requestsOf({ metadata, spec: { tls } }: EtcdCluster): readonly s
 }
 
 /**
- * All Secrets that the cluster's certificates are in, those of its user included: first where they
- * come from, then what members have.
+ * All Secrets with the cluster's certificates, including user-supplied ones. Sources come before
+ * the Secrets that members mount.
  */
 export function secretsOf({ metadata: { name }, spec }: EtcdCluster): readonly string[] {
   const names = tlsSecretNames(name);
@@ -120,10 +120,10 @@ export function secretsOf({ metadata: { name }, spec }: EtcdCluster): readonly s
   return [...new Set(all)];
 }
 
-/** The Secret with which the operator calls members; undefined while they speak plain text. */
+/** The Secret with the operator's client certificate; undefined while members use plain text. */
 export function callerSecretOf(cluster: EtcdCluster): string | undefined {
   if (!encryptionOf(cluster).includes('client')) return undefined;
   const names = tlsSecretNames(cluster.metadata.name);
-  // A member's own certificate is good for calls, too: Go's etcd needs that for its JSON gateway.
+  // A server certificate also works for clients, since Go etcd needs that for its JSON gateway.
   return cluster.spec.tls?.client?.secretRef === undefined ? names.client : names.server;
 }

@@ -1,4 +1,4 @@
-// Owns the CustomResourceDefinition of EtcdUser as data.
+// The CustomResourceDefinition of EtcdUser as data.
 import { AGE, type CustomResourceDefinition, definition, type PrinterColumn } from './crd.ts';
 import { USER_SCHEMA } from './user-schema.ts';
 

@@ -1,4 +1,4 @@
-// Owns the reasons of the condition of EtcdUser; docs/operator/conditions.md is made of them, too.
+// Condition reasons of EtcdUser. docs/operator/conditions.md is generated from them.
 
 export const USER_CONDITION_MEANINGS = {
   Ready: 'On an EtcdUser: the user matches its spec in etcd, and its Secret exists.',

@@ -1,4 +1,4 @@
-// Owns the structural schema of EtcdUser, and what may change of one.
+// The structural schema of EtcdUser, and its immutable fields.
 
 import { CONDITION_SCHEMA } from './condition-schema.ts';
 import { PERMISSIONS_MAX, USERNAME_LENGTH_MAX } from './limits.ts';
@@ -35,7 +35,7 @@ const PERMISSION = record(
   },
 );
 
-/** Another user would be left behind in etcd, or another Secret with its credentials. */
+/** Changing these would leave the old user in etcd, or the old Secret with its credentials. */
 const FIXED: readonly CelRule[] = ['clusterName', 'username', 'secretName'].map((field) => ({
   rule: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
   message: `${field} cannot be changed: create another EtcdUser`,

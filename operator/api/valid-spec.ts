@@ -1,5 +1,5 @@
-// Chooses the spec that a cluster is run from. A spec that breaks a rule is not applied, and must
-// not stop the healing either: the operator continues with the last valid one, from the status.
+// Chooses the spec that a cluster is run from. An invalid spec is not applied, but must not stop
+// repairs either, so the operator continues with the last valid spec from the status.
 import type { EtcdCluster, EtcdClusterSpec } from './etcd-cluster.ts';
 import { withoutInvalidKeys } from './key-rules.ts';
 import { problemsText, validateCluster } from './validation.ts';
@@ -7,9 +7,9 @@ import { problemsText, validateCluster } from './validation.ts';
 export interface InvalidSpec {
   readonly problems: string;
   /**
-   * What stands in for it. `repaired`: the spec without its invalid map keys, for a cluster that an
-   * older operator left without a last valid spec. Nobody knows what else was changed with these
-   * keys, so no Pod that runs is replaced for it.
+   * The substitute spec. `repaired` is the spec without its invalid map keys, for a cluster that an
+   * older operator left without a last valid spec. Other fields may have changed along with these
+   * keys, so no running Pod is replaced because of it.
    */
   readonly fallback: 'lastValid' | 'repaired' | 'none';
 }
@@ -21,7 +21,7 @@ export interface ValidCluster {
 
 export function withValidSpec(cluster: EtcdCluster): ValidCluster {
   const found = validateCluster(cluster);
-  // A deletion follows the retention that is written now, whatever else is wrong.
+  // A deletion follows the current retention policy, even if the spec is invalid.
   if (found.length === 0 || cluster.metadata.deletionTimestamp !== undefined) return { cluster };
   const problems = problemsText(found);
   const last = lastValidSpec(cluster);
@@ -42,7 +42,7 @@ export function lastValidSpec({ status }: EtcdCluster): EtcdClusterSpec | undefi
   return status?.lastValidSpec;
 }
 
-/** A pause, and the wish to keep volumes, count even in an invalid spec. */
+/** `paused` and volume retention are honored even in an invalid spec. */
 function withSafeguardsOf(written: EtcdClusterSpec, last: EtcdClusterSpec): EtcdClusterSpec {
   const paused = written.paused === true;
   if (written.storage?.retention?.whenScaled !== 'Retain') return { ...last, paused };

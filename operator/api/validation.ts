@@ -1,6 +1,6 @@
-// Owns the operator's own validation: the schema and the rules that the API server also has, for
-// servers that ignore CEL and for objects stored before a rule existed. Says what is wrong and
-// where; never throws.
+// Validates an EtcdCluster with the same schema and rules as the API server, for servers that
+// ignore CEL and for objects stored before a rule existed. Returns each problem with its path, and
+// never throws.
 import { SPEC_SCHEMA } from './cluster-schema.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import { RULES } from './rules.ts';

@@ -1,6 +1,6 @@
-// Owns etcd's version numbers and which step from one to another is allowed: within a minor
-// anything, up by one minor, and down by one after the cluster was told. etcd's own members refuse
-// a data directory of a newer minor, and speak only to their neighbours.
+// Parses etcd versions and decides which changes are allowed: any within a minor version, up by one
+// minor, and down by one after a downgrade is enabled. etcd members refuse a data directory of a
+// newer minor, and interoperate only with adjacent minors.
 
 export interface Version {
   readonly major: number;
@@ -17,7 +17,7 @@ export function parseVersion(text: string): Version | undefined {
   return { major: Number(match[1]), minor: Number(match[2]), patch: Number(match[3]) };
 }
 
-/** Negative when `a` is older. Text that is no version counts as older than any. */
+/** Negative when `a` is older. An unparsable version counts as the oldest. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [parseVersion(a), parseVersion(b)];
   if (left === undefined || right === undefined) {
@@ -26,16 +26,16 @@ export function compareVersions(a: string, b: string): number {
   return left.major - right.major || left.minor - right.minor || left.patch - right.patch;
 }
 
-/** The first minor that can make a cluster ready for the one before it. */
+/** The first minor version that supports downgrades. */
 const DOWNGRADES_SINCE = 6;
 
-/** oneDown: allowed once the cluster was made ready for it. */
+/** oneDown is allowed once the cluster has been prepared for the downgrade. */
 export type VersionStep = 'same' | 'allowed' | 'oneDown' | 'downgrade' | 'tooFar';
 
 /** Whether members running `from` may be replaced by members running `to`. */
 export function versionStep(from: string, to: string): VersionStep {
   const [left, right] = [parseVersion(from), parseVersion(to)];
-  // Someone's own build with its own name: there is nothing to judge it by.
+  // A custom build with its own version format cannot be checked.
   if (left === undefined || right === undefined) return 'allowed';
   if (right.major < left.major) return 'downgrade';
   if (right.major > left.major) return 'tooFar';
@@ -47,7 +47,7 @@ export function versionStep(from: string, to: string): VersionStep {
   return right.minor === left.minor && right.patch === left.patch ? 'same' : 'allowed';
 }
 
-/** By its last part, so that mirrors count. */
+/** Matches the last path component, so that mirrors count. */
 export function isOurRepository(repository: string): boolean {
   return /(?:^|\/)etcd-ts$/.test(repository);
 }
