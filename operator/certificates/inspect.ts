@@ -1,14 +1,14 @@
-// Owns what PEM texts say: what the planner wants to know of a certificate, and why one cannot be
-// used. Whoever brings a Secret reads these words in a condition.
+// Parses PEM data into the certificate facts that the planner needs, or the reason why a
+// certificate is unusable. Users who supply a Secret see that reason in a condition.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { CertificateFacts } from '../model/secrets.ts';
 import { BUNDLE_CERTIFICATES_MAX } from './limits.ts';
 
-/** Texts of a Secret; undefined for what it has not. */
+/** The PEM data of a Secret. Missing entries are undefined. */
 export interface Material {
   readonly certificate: string | undefined;
   readonly key: string | undefined;
-  /** Authorities that are trusted. */
+  /** Trusted CAs. */
   readonly authorities: string | undefined;
 }
 
@@ -35,19 +35,19 @@ export function inspect({ certificate, key, authorities }: Material): Inspected 
   return { certificate: factsOf(leaf, signer), trusted };
 }
 
-/** Of a text with certificates, in their order. */
+/** The fingerprints of a PEM bundle, in order. */
 export function fingerprintsOf(pem: string): readonly string[] {
   return readBundle(pem).map(({ fingerprint256 }) => fingerprintOf(fingerprint256));
 }
 
-/** Those that can be read, in their order. */
+/** The readable certificates of a PEM bundle, in order. */
 export function readBundle(pem: string): readonly X509Certificate[] {
   const texts = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return texts.slice(0, BUNDLE_CERTIFICATES_MAX).flatMap((text) => {
     try {
       return [new X509Certificate(text)];
     } catch {
-      // What is damaged signs nothing.
+      // Skip damaged certificates.
       return [];
     }
   });
@@ -57,12 +57,12 @@ function fits(certificate: X509Certificate, key: string): boolean {
   try {
     return certificate.checkPrivateKey(createPrivateKey(key));
   } catch {
-    // No key, or one with a password: of no use either way.
+    // An invalid or encrypted key is unusable.
     return false;
   }
 }
 
-/** Up the chain that comes with the certificate, until one is signed by an authority. */
+/** Follows the certificate's chain until it reaches a trusted CA. */
 function findSigner(
   leaf: X509Certificate,
   chain: readonly X509Certificate[],

@@ -1,5 +1,4 @@
-// Owns making a key and its certificate (RFC 5280): an authority that signs itself, or what one
-// signs.
+// Generates a key and its certificate (RFC 5280): a self-signed CA, or a certificate signed by one.
 import {
   createHash,
   createPrivateKey,
@@ -26,7 +25,7 @@ const COMMON_NAME = '2.5.4.3';
 
 type Library = typeof Schema & typeof X509;
 
-/** `authority` signs; without one the certificate signs itself. */
+/** Without `authority`, the certificate is self-signed. */
 export async function issueCertificate(
   template: CertificateTemplate,
   authority: KeyPair | undefined,
@@ -160,7 +159,7 @@ function spki(key: KeyObject): Buffer {
   return key.export({ type: 'spki', format: 'der' });
 }
 
-/** By this a certificate is matched with that of its authority. */
+/** The key identifier, which links a certificate to its CA. */
 function keyId(key: KeyObject): Uint8Array {
   return createHash('sha256').update(spki(key)).digest().subarray(0, 20);
 }
@@ -172,7 +171,7 @@ function serialNumber(): ArrayBuffer {
   return bytesOf(bytes);
 }
 
-/** A copy: buffers of Node are parts of larger ones. */
+/** Copies the bytes, because a Node Buffer may be a view of a larger one. */
 function bytesOf(buffer: Buffer): ArrayBuffer {
   return new Uint8Array(buffer).buffer;
 }

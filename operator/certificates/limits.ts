@@ -1,10 +1,10 @@
-// Owns the bounds of certificates, each with its reason.
+// The bounds of certificates, each with its reason.
 
-/** Clocks of nodes differ: what is made now is valid for those that are behind, too. */
+/** Keeps a new certificate valid on nodes whose clocks are behind. */
 export const BACKDATED_MS = 300_000;
 
-/** RFC 5280 allows 20; random, so that no two of an authority are alike. */
+/** RFC 5280 allows 20. Serial numbers are random, so that they are unique within a CA. */
 export const SERIAL_BYTES = 16;
 
-/** Bundles of authorities have a few; one with more is damaged, or somebody's attack. */
+/** CA bundles have a few certificates. A larger one is damaged or malicious. */
 export const BUNDLE_CERTIFICATES_MAX = 100;
