@@ -1,5 +1,5 @@
-// Owns the figures of backups, by cluster. They are read from the objects at each scrape, so that
-// they survive the operator, and go with the last backup of a cluster.
+// Backup metrics per cluster. They are read from the objects at each scrape, so they survive
+// operator restarts and disappear with a cluster's last backup.
 import { findCondition } from '../api/conditions.ts';
 import { type EtcdBackup, type EtcdBackupSchedule, timeoutMsOf } from '../api/etcd-backup.ts';
 import { parseTime } from '../api/time.ts';
@@ -39,8 +39,9 @@ export function backupMetrics(
 }
 
 /**
- * How old the last backup may get: until the next one was due, and has had its timeout. A cluster
- * without any backup counts from the creation of its schedule. Of several the strictest counts.
+ * The last backup is overdue once the next one was due and its timeout has passed. A cluster
+ * without backups counts from the creation of its schedule. With several schedules, the strictest
+ * applies.
  */
 function scheduleMetrics(
   schedules: Iterable<EtcdBackupSchedule>,
@@ -60,7 +61,7 @@ function scheduleMetrics(
     const lastMs = storedMs.get(key) ?? createdMs;
     const fromMs = Math.max(lastMs, createdMs);
     const timetable = readTimetable(schedule, fromMs);
-    // A schedule that cannot be read makes no backups: it is due at once.
+    // An invalid schedule creates no backups, so it is due immediately.
     const dueMs = timetable.kind === 'read' ? timetable.nextMs : fromMs;
     const deadlineMs = (dueMs ?? Number.POSITIVE_INFINITY) + timeoutMsOf(spec.backup);
     if (deadlineMs >= (deadlinesMs.get(key) ?? Number.POSITIVE_INFINITY)) continue;

@@ -1,11 +1,11 @@
-// Owns finding out what the Kubernetes cluster calls itself in DNS: certificates hold full names. A
-// Pod's resolver looks below "svc." and that name.
+// Finds the cluster's DNS domain, which certificates need for fully qualified names. A Pod's
+// resolver has "svc." plus that domain in its search list.
 import { readFileSync } from 'node:fs';
 
 const RESOLVER_FILE = '/etc/resolv.conf';
 const USUAL = 'cluster.local';
 
-/** Outside of a Pod: what most clusters have. */
+/** Falls back to the usual domain outside a Pod. */
 export function findClusterDomain(file: string = RESOLVER_FILE): string {
   try {
     const search =

@@ -1,5 +1,5 @@
-// Owns the command line of the operator: --name=value or --name value, and the environment for what
-// a Pod is told by its specification. What is not known is refused.
+// Parses the operator's command line (--name=value or --name value) and the environment variables
+// that its Pod sets. Unknown flags are refused.
 
 import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { shorten } from '../../lib/base/message-of.ts';
@@ -17,7 +17,7 @@ export interface OperatorConfig {
   readonly leaderElectionNamespace: string | undefined;
   readonly probeAddress: Address;
   readonly metricsAddress: Address;
-  /** The end of all names in cluster DNS; undefined: as the Pod's resolver has it. */
+  /** The cluster DNS domain; if undefined, it is read from the Pod's resolver configuration. */
   readonly clusterDomain: string | undefined;
   /** Image with etcd-ts-backup, for the Pods of backups. */
   readonly agentImage: string;
@@ -27,7 +27,7 @@ export interface OperatorConfig {
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error';
 }
 
-/** `port` 0: any that is free; undefined: do not listen. */
+/** Port 0 picks a free port, and undefined disables the listener. */
 export interface Address {
   readonly host: string;
   readonly port: number | undefined;
@@ -37,7 +37,7 @@ export type ParseOutcome =
   | { readonly kind: 'run'; readonly config: OperatorConfig }
   | { readonly kind: 'exit'; readonly code: number; readonly text: string };
 
-/** The image of members has all programs. */
+/** The member image contains all programs. */
 const AGENT_IMAGE: string = `${DEFAULTS.repository}:v${RELEASE}`;
 
 export const USAGE: string = `etcd-ts-operator: reconciles the EtcdClusters of a Kubernetes cluster.

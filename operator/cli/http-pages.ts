@@ -1,4 +1,4 @@
-// Owns the two small HTTP servers: probes, and figures for Prometheus.
+// The two small HTTP servers for probes and Prometheus metrics.
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Address } from './flags.ts';

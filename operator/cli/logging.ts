@@ -1,4 +1,4 @@
-// Owns where log lines go: JSON to standard error, one line each, written at once.
+// Writes log lines synchronously to standard error, as one JSON object each.
 import { pino } from 'pino';
 import { LogOutput } from '../../lib/process/log-output.ts';
 import type { Log } from '../kube/log.ts';

@@ -1,5 +1,4 @@
-// Owns the entry of the operator: the only reader of process.argv and process.env, and of signals,
-// on its side.
+// The operator's entry point: the only place where it reads process.argv, process.env and signals.
 import { writeError, writeOut } from '../../lib/process/output.ts';
 import { errorText } from '../kube/log.ts';
 import { parseFlags } from './flags.ts';
@@ -16,7 +15,7 @@ async function main(): Promise<void> {
   }
   const log = openLog(outcome.config.logLevel);
   for (const event of ['uncaughtException', 'unhandledRejection']) {
-    // Something is wrong that nobody thought of: a fresh process knows more than this one.
+    // After an unexpected error the process state is unreliable, so exit and restart.
     process.on(event, (error: unknown) => {
       log('error', event, { error: error instanceof Error ? error.stack : String(error) });
       process.exit(1);
@@ -25,8 +24,8 @@ async function main(): Promise<void> {
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stop.abort());
   try {
-    // Loaded only now: --help and a bad flag answer without the Kubernetes client, which takes a
-    // second.
+    // Loaded late, so that --help and flag errors skip the second that the Kubernetes client takes
+    // to load.
     const { runOperator } = await import('./run-operator.ts');
     process.exit(await runOperator(outcome.config, log, stop.signal));
   } catch (error) {

@@ -1,6 +1,6 @@
-// Owns which figures the operator publishes. Those of the loop have controller-runtime's names, so
-// that dashboards made for other operators work; those of clusters begin with etcd_ts_cluster_ and
-// are read from the cache at each scrape, so that those of a cluster that is gone are gone too.
+// The operator's metrics. Loop metrics have controller-runtime's names, so that dashboards for
+// other operators work. Cluster metrics begin with etcd_ts_cluster_ and are read from the cache at
+// each scrape, so they disappear with their cluster.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';

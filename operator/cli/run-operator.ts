@@ -1,6 +1,6 @@
-// Owns putting the operator together, and its end: SIGTERM lets the rounds under way finish, gives
-// the Lease back and exits; a lost Lease ends the acts at once, since somebody else may be acting,
-// and the process when it has told what it did.
+// Assembles the operator and handles its shutdown. SIGTERM lets running rounds finish, releases the
+// Lease and exits. Losing the Lease cancels all actions immediately, since another operator may be
+// active, and exits after flushing events.
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -34,7 +34,7 @@ import { buildUsers, clustersWithUsers } from './user-loop.ts';
 const LEASE_NAME = 'etcd-ts-operator';
 const OK: Page = { status: 200, text: 'ok\n' };
 
-/** Fulfilled with the exit code when the operator has ended. */
+/** Resolves with the exit code when the operator has stopped. */
 export async function runOperator(
   config: OperatorConfig,
   log: Log,
@@ -77,7 +77,7 @@ export async function runOperator(
   const backups = buildBackups({ store, events, log, config });
   const listening = await serve(config, {
     '/healthz': () => OK,
-    // Also of one that waits for the Lease: it has listed everything and can take over at once.
+    // A standby is ready too: its caches are synced, and it can take over immediately.
     '/readyz': () => (store.isSynced ? OK : { status: 503, text: 'not synced\n' }),
     '/metrics': () => ({
       status: 200,
@@ -96,7 +96,7 @@ export async function runOperator(
     identity,
   });
   try {
-    // Told to stop while the API server is away: nothing waits for it.
+    // A stop request does not wait for an unavailable API server.
     await Promise.race([store.start(ended.signal), aborted(stop)]);
     if (stop.aborted) return 0;
     log('info', 'everything is listed', { clusters: store.caches.EtcdCluster.size });
@@ -174,7 +174,7 @@ function buildController(parts: ControllerParts, kube: ClusterObjects): Controll
   });
 }
 
-/** Backups have a loop of their own: what they wait for holds up no member. */
+/** Backups have their own loop, so that their waits do not delay work on members. */
 function buildBackups({
   store,
   events,
@@ -218,8 +218,7 @@ async function lead(parts: Leading): Promise<number> {
   log('info', 'acting');
   metrics.setLeader(true);
   act();
-  // Renewed until the rounds have ended: the Lease is given back only when nothing is done any
-  // more.
+  // Keep renewing until all rounds have ended, and release the Lease only then.
   const renewing = new AbortController();
   const lost = config.leaderElect ? election.hold(renewing.signal) : untilStopped(renewing.signal);
   const isLost = await Promise.race([lost, aborted(stop).then(() => false)]);
@@ -261,7 +260,7 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** The Lease of one that has none is lost when it stops. */
+/** Replaces `hold` when leader election is off: resolves false when the operator stops. */
 async function untilStopped(signal: AbortSignal): Promise<boolean> {
   await aborted(signal);
   return false;

@@ -1,4 +1,4 @@
-// Owns time as it passes, for the controller.
+// The real clock and timers for the controller.
 import type { ControllerClock } from '../controller/ports.ts';
 
 export const SYSTEM_CLOCK: ControllerClock = {

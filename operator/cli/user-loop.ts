@@ -1,5 +1,5 @@
-// Owns putting together the loop of EtcdUsers. It is apart from that of clusters, as backups are:
-// hundreds of users hold up no member.
+// Assembles the EtcdUser loop. Like the backup loop it is separate from the cluster loop, so that
+// hundreds of users do not delay work on members.
 import type { ControllerLog } from '../controller/ports.ts';
 import { RoundLoop } from '../controller/round-loop.ts';
 import { type Look, runUserRound } from '../controller/user-round.ts';
@@ -24,7 +24,7 @@ export function buildUsers(parts: UserLoopParts, log: ControllerLog): RoundLoop 
   );
 }
 
-/** Whose users there are, also of clusters that are gone. */
+/** The clusters that EtcdUsers refer to, including deleted ones. */
 export function clustersWithUsers({ store }: UserObjectsParts): readonly ClusterKey[] {
   return [...store.caches.EtcdUser.all()].map(({ metadata, spec }) => ({
     namespace: metadata.namespace ?? 'default',

@@ -1,4 +1,4 @@
-// Owns the figures of users, read from the objects at each scrape.
+// EtcdUser metrics, read from the objects at each scrape.
 import { findCondition } from '../api/conditions.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
 import { parseTime } from '../api/time.ts';
