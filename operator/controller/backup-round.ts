@@ -1,5 +1,5 @@
-// Owns one round of the backups of one cluster: observe, plan, and for each object its acts, its
-// status and its events. What fails for one object holds up no other.
+// Runs one round for a cluster's backups: observe, plan, then each object's actions, status and
+// events. A failure for one object does not block the others.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import { type EventText, warning } from '../model/action.ts';
 import type { BackupAct, BackupStep, ObservedBackups } from '../model/backups.ts';
@@ -12,11 +12,11 @@ import { refusalOf } from './refusal.ts';
 import type { RoundResult } from './round.ts';
 import { readTimetable } from './timetable.ts';
 
-/** What backups need of Kubernetes; operator/kube has it. */
+/** The Kubernetes operations for backups, implemented in operator/kube. */
 export interface BackupPort {
   observe(key: ClusterKey): Omit<ObservedBackups, 'timetables' | 'agentImage'>;
   perform(namespace: string, act: BackupAct, signal: AbortSignal): Promise<void>;
-  /** Over the version of the object that was seen. */
+  /** Conditional on the observed resource version. */
   writeStatus(object: EtcdBackup | EtcdBackupSchedule, signal: AbortSignal): Promise<void>;
   recordEvent(subject: EtcdBackup | EtcdBackupSchedule, event: EventText): void;
 }
@@ -75,7 +75,7 @@ async function take(
     const nowMs = clock.nowMs();
     const failed = refusal.isFinal ? afterRefusedPod(step, refusal.message, nowMs) : undefined;
     const refused = failed?.changed ?? withRefusal(step.subject, refusal.message, nowMs);
-    // The next round tells what this one could not.
+    // If this write fails, the next round reports the refusal.
     if (refused !== undefined) await backups.writeStatus(refused, signal()).catch(() => undefined);
     for (const event of failed?.events ?? []) backups.recordEvent(step.subject, event);
     throw cause;

@@ -1,4 +1,4 @@
-// Owns the loop that keeps clusters as their specifications ask.
+// The loop that reconciles clusters with their specs.
 import type { RoundPorts } from './execution.ts';
 import { Journal } from './journal.ts';
 import { RollSlots } from './roll-slots.ts';

@@ -1,6 +1,6 @@
-// Owns carrying out the actions of a plan, in order: a failure ends the chain of its action, or all
-// of them when it has none. Each action that was done has its Event, and so has each write that the
-// API server refused; both are noted, for the next plan.
+// Executes the actions of a plan in order. A failure ends the action's chain, or all actions if it
+// has none. Completed actions and refused writes each get an Event, and are recorded for the next
+// plan.
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type Action, type EventText, type MemberAction, warning } from '../model/action.ts';
@@ -18,11 +18,11 @@ export interface RoundPorts {
   readonly clock: ControllerClock;
 }
 
-/** Until when a round may go on. */
+/** The signals that end a round. */
 export interface RoundSignals {
-  /** The controller is to stop: nothing new is asked or begun. */
+  /** The controller is stopping: start no new request or action. */
   readonly stopping: AbortSignal;
-  /** Nothing is waited for any more. */
+  /** Cancels actions in progress. */
   readonly ending: AbortSignal;
 }
 
@@ -69,7 +69,7 @@ export async function execute(ports: RoundPorts, work: Work): Promise<Execution>
       continue;
     }
     acts += 1;
-    // A promotion that the server puts off is no failure, and yet the reason for a wait.
+    // A promotion that the server defers is not a failure, but it explains a wait.
     const error = action.kind === 'memberPromote' ? found : undefined;
     outcomes = withAttempt(outcomes, action, { nowMs: ports.clock.nowMs(), error });
     outcomes = withOutcome(outcomes, action, { nowMs: ports.clock.nowMs() });
@@ -92,7 +92,7 @@ async function perform(
   return await ports.kube.perform(cluster, action, signal);
 }
 
-/** With what was found out: by members, or of an object that was not as it should be. */
+/** Includes the action's result: a member's report, or the repair of a modified object. */
 function eventOf(action: Action, found: string | undefined): EventText {
   if (found === undefined) return action.event;
   if (!isMemberAction(action)) return warning('ObjectRestored', found);
@@ -113,7 +113,7 @@ function isMemberAction(action: Action): action is MemberAction {
   return kinds.includes(action.kind);
 }
 
-/** Changes nothing: what it allows has the event. */
+/** Fences and dry runs change nothing. The action that they guard has the event. */
 function isQuestion(action: Action): boolean {
   return (action.kind === 'patchMember' && action.isFence === true) || action.kind === 'checkPod';
 }

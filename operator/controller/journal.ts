@@ -1,5 +1,5 @@
-// Owns what became of the operator's writes, for each cluster: what a plan must know and no object
-// tells. In memory only.
+// Keeps the outcomes of the operator's writes for each cluster, in memory only. The planner needs
+// them, and no object records them.
 import type { ClusterKey } from '../model/observed.ts';
 import type { Outcomes } from '../model/outcome.ts';
 
@@ -17,7 +17,7 @@ export class Journal {
     this.#entries = new Map();
   }
 
-  /** `uid` is that of the EtcdCluster: another of its name begins anew. */
+  /** `uid` is the EtcdCluster's, so that a new cluster of the same name starts empty. */
   read(key: ClusterKey, uid: string): Outcomes {
     const entry = this.#entries.get(textOf(key));
     return entry?.uid === uid ? entry.outcomes : NOTHING;
@@ -28,7 +28,7 @@ export class Journal {
     else this.#entries.set(textOf(key), { uid, outcomes });
   }
 
-  /** The cluster is gone. */
+  /** Called when the cluster is deleted. */
   forget(key: ClusterKey): void {
     this.#entries.delete(textOf(key));
   }

@@ -1,15 +1,12 @@
-// Owns the bounds of the controller, each with its reason.
+// The bounds of the controller, each with its reason.
 
-/**
- * controller-runtime's numbers: a fault that lasts is tried again soon at first, and rarely in the
- * end.
- */
+/** controller-runtime's exponential backoff. */
 export const BACKOFF_MS_MIN = 5;
 export const BACKOFF_MS_MAX = 1_000_000;
-/** Doublings after which the backoff has reached its end. */
+/** Doublings after which the backoff has reached its maximum. */
 export const BACKOFF_DOUBLINGS_MAX = 18;
 
-/** Clusters reconciled at a time: each waits for the network most of its time. */
+/** Clusters reconciled concurrently. Each mostly waits for the network. */
 export const CONCURRENT_RECONCILES = 4;
 
 /** A member that does not answer must not hold up the round of a cluster. */
@@ -24,33 +21,29 @@ export const KUBE_ACTION_DEADLINE_MS = 90_000;
 export const MEMBER_LIST_DEADLINE_MS = 4_000;
 export const MEMBERSHIP_CHANGE_DEADLINE_MS = 7_000;
 
-/**
- * Rounds of a hundred clusters that were asked for at once are spread by up to this part of their
- * wait.
- */
+/** Spreads simultaneously scheduled rounds by up to this fraction of their delay. */
 export const JITTER_RATIO = 0.1;
 
-/** The status is at most 30 s old, whatever failed: a round is tried at least this often. */
+/** A round is attempted at least this often despite failures, so the status is at most 30 s old. */
 export const STATUS_AGE_MS_MAX = 20_000;
 
-/**
- * Time for the acts under way when the operator stops: what an API server that is busy needs for
- * one.
- */
+/** Time for running actions when the operator stops: enough for one write to a busy API server. */
 export const STOP_GRACE_MS = 5_000;
 
-/** A hash reads all keys: a gigabyte takes seconds, and nobody else is served yet. */
+/** Hashing reads all keys, which takes seconds per gigabyte. The member has no clients yet. */
 export const RESTORED_HASH_DEADLINE_MS = 30_000;
 
 /**
- * Users that are right are looked at again after this time, for what somebody changes by hand: each
- * look is some entries of the log, and the check of a password.
+ * How often a reconciled user is checked for manual changes. Each check costs a few log entries and
+ * a password verification.
  */
 export const USER_LOOK_MS = 300_000;
 
 /** The same for a user with limits or quotas, whose usage people watch in its status. */
 export const LIMITED_USER_LOOK_MS = 60_000;
-/** After a change the next round finds out what became of it. */
+/** The delay before the round that verifies a change. */
 export const USER_RETRY_MS = 1_000;
-/** What a user waits for (a cluster, its username) is told by the caches: this is for the rest. */
+/**
+ * Watches report what a user usually waits for (its cluster or username). This polls for the rest.
+ */
 export const USER_WAIT_MS = 10_000;

@@ -1,7 +1,7 @@
-// Owns when a cluster is asked about the archive of its log, and whom: the leader, who writes it.
+// Queries the state of a cluster's log archive from the leader, which writes it.
 import type { MemberEndpoint, Observed, ObservedArchive } from '../model/observed.ts';
 
-/** Undefined without an archive, and while nobody leads or the leader does not answer. */
+/** Undefined without an archive, or if there is no responding leader. */
 export async function observeArchive(
   { cluster, statuses }: Pick<Observed, 'cluster' | 'statuses'>,
   endpoints: readonly MemberEndpoint[],

@@ -1,11 +1,11 @@
-// Owns when a cluster is asked about its users, and as whom the operator calls its members.
+// Decides when to query a cluster's users, and how the operator authenticates to its members.
 import { adminsOf, callsAsRoot, hasAuth, ROOT } from '../api/auth.ts';
 import { clientUrl, type MemberPlace } from '../api/names.ts';
 import { encryptionOf } from '../api/tls.ts';
 import type { Account, ObservedAuth } from '../model/auth.ts';
 import type { MemberLogin, Observed, ObservedObjects } from '../model/observed.ts';
 
-/** etcd's words to a call that names no user, or not the right one. */
+/** etcd's errors for a call with no user or the wrong one. */
 const REFUSALS: readonly string[] = [
   'user name is empty',
   'permission denied',
@@ -13,8 +13,8 @@ const REFUSALS: readonly string[] = [
 ];
 
 /**
- * Voters give tokens, and answer questions about users. A member is recorded as a voter only after
- * it has answered, for which the operator has to log in: until there is one, all are asked.
+ * Only voters issue tokens and serve user queries. A member is recorded as a voter only after it
+ * has responded, which requires a login, so all members are tried until there is a voter.
  */
 export function loginOf({ cluster, members, pods }: ObservedObjects): MemberLogin {
   const { name, namespace = 'default' } = cluster.metadata;
@@ -37,8 +37,8 @@ export function loginOf({ cluster, members, pods }: ObservedObjects): MemberLogi
 }
 
 /**
- * Clusters with users are asked, and those that refuse the operator for want of one: a refusal
- * alone says little.
+ * Queries clusters with authentication, and clusters that refuse the operator, since a refusal
+ * alone is inconclusive.
  */
 export async function observeAuth(
   seen: Pick<Observed, 'cluster' | 'memberList' | 'statuses'>,

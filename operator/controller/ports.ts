@@ -1,6 +1,5 @@
-// Owns what the controller asks of the world: Kubernetes (operator/kube), members
-// (operator/member), time, and a log. Implementations refuse what is not current: see "What the
-// controller owes" in reconcile/README.md.
+// The controller's ports: Kubernetes (operator/kube), members (operator/member), time, and a log.
+// Implementations reject stale writes; see "Requirements on the controller" in reconcile/README.md.
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import type { EventText, KubeAction, MemberAction } from '../model/action.ts';
 import type { Account, ObservedAuth, SeenAccount } from '../model/auth.ts';
@@ -20,21 +19,21 @@ export interface KubePort {
   /** Undefined when there is no such cluster. */
   observe(key: ClusterKey): ObservedObjects | undefined;
   /**
-   * `seen` with what the caches do not know: Pods and volumes of its members without their labels,
-   * and Secrets. Throws when that cannot be found out.
+   * Adds objects that the caches lack: Secrets, and members' Pods and volumes that lost their
+   * labels. Throws if they cannot be read.
    */
   complete(seen: ObservedObjects, signal: AbortSignal): Promise<ObservedObjects>;
   /**
-   * Does the act; an object that is gone is no failure of a delete. Resolves with what was done
-   * instead, if anything. Throws when it fails, with `isConflict` when what was seen is old,
-   * `isForeign` when the object is somebody else's, `isFinal` when the same would be refused again.
+   * Performs the action. Deleting a missing object succeeds. Resolves with a description if
+   * something else was done instead. Errors have `isConflict` if the observed state was stale,
+   * `isForeign` if the object has another owner, and `isFinal` if a retry would be refused too.
    */
   perform(
     cluster: EtcdCluster,
     action: KubeAction,
     signal: AbortSignal,
   ): Promise<string | undefined>;
-  /** Writes the status over `cluster` as it was seen, and nothing if it is not that any more. */
+  /** Writes the status, unless `cluster` has changed since it was observed. */
   writeStatus(cluster: EtcdCluster, status: EtcdClusterStatus, signal: AbortSignal): Promise<void>;
   /** Never fails the round: an event that cannot be written is logged. */
   recordEvent(cluster: EtcdCluster, event: EventText): void;
@@ -42,7 +41,7 @@ export interface KubePort {
 
 export interface MemberPort {
   status(endpoint: MemberEndpoint, signal: AbortSignal): Promise<StatusResult>;
-  /** How far a member has come that does not serve yet; undefined when it does not say. */
+  /** The applied index of a member that is not serving yet; undefined if it is not reported. */
   appliedIndex(endpoint: MemberEndpoint, signal: AbortSignal): Promise<number | undefined>;
   /** Linearizable, from whichever of the endpoints answers; of `clusterId` if that is known. */
   memberList(
@@ -52,14 +51,12 @@ export interface MemberPort {
   ): Promise<MemberListResult>;
   /** The hash of a member's keys and their history up to a revision (HashKV). */
   hashKv(endpoint: MemberEndpoint, revision: number, signal: AbortSignal): Promise<number>;
-  /**
-   * Undefined when they cannot be read. Costs the cluster a write: asked when a status has alarms.
-   */
+  /** Undefined if unreadable. Costs the cluster a write, so call it only if a status has alarms. */
   alarms(
     endpoints: readonly MemberEndpoint[],
     signal: AbortSignal,
   ): Promise<readonly Alarm[] | undefined>;
-  /** Costs the cluster some writes, now and then: asked where there are users. */
+  /** Occasionally costs the cluster a few writes, so call it only for clusters with users. */
   auth(
     endpoints: readonly MemberEndpoint[],
     accounts: readonly Account[],
@@ -67,22 +64,22 @@ export interface MemberPort {
   ): Promise<ObservedAuth>;
   /** The certificates that a member has in use. */
   loaded(endpoint: MemberEndpoint, signal: AbortSignal): Promise<LoadedCertificates>;
-  /** What a leader tells of the archive of its log; undefined when it writes none. */
+  /** The leader's archive metrics; undefined if it writes no archive. */
   archive(endpoint: MemberEndpoint, signal: AbortSignal): Promise<ArchiveFigures | undefined>;
-  /** Asked of a Pod whose data is being restored; undefined between two phases. */
+  /** Queries a Pod whose data is being restored; undefined between two phases. */
   restoreProgress(
     endpoint: MemberEndpoint,
     signal: AbortSignal,
   ): Promise<RestoreProgress | undefined>;
-  /** One user, as it is now. */
+  /** The current state of one user. */
   account(
     endpoints: readonly MemberEndpoint[],
     account: Account,
     signal: AbortSignal,
   ): Promise<SeenAccount>;
   /**
-   * "Not ready" of a promotion is no failure: it is asked again. Nor is "not found" of a removal.
-   * Resolves with what was found out, for the event.
+   * "Not ready" for a promotion, which is retried later, and "not found" for a removal are not
+   * failures. Resolves with details for the event.
    */
   perform(
     endpoints: readonly MemberEndpoint[],
@@ -94,7 +91,7 @@ export interface MemberPort {
 /** Time, so that tests can step it. */
 export interface ControllerClock {
   nowMs(): number;
-  /** Calls back once; the result cancels. */
+  /** Calls back once. The returned function cancels the call. */
   after(delayMs: number, call: () => void): () => void;
   /** Aborts after the delay. */
   deadline(delayMs: number): AbortSignal;

@@ -1,8 +1,8 @@
-// Owns reading what the API server meant by refusing a write, off errors whose class is the edge's.
+// Classifies the API server's refusal of a write, without importing operator/kube's error class.
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Refusal } from '../model/outcome.ts';
 
-/** Undefined for a conflict: what was seen is old, and the next round sees better. */
+/** Undefined for a conflict: the observed state was stale, and the next round refreshes it. */
 export function refusalOf(cause: unknown): Refusal | undefined {
   const is = (name: string): boolean => cause instanceof Error && Reflect.get(cause, name) === true;
   if (is('isConflict')) return undefined;

@@ -1,5 +1,5 @@
-// Owns asking the first member of a restored cluster how far the restore is, and then for the hash
-// of its keys, until the cluster has started.
+// Queries the first member of a restored cluster for its progress, and then for its key hash, until
+// the cluster has started.
 import type { MemberEndpoint, ObservedObjects } from '../model/observed.ts';
 import { restoredBy } from '../reconcile/backups/report.ts';
 import type { RoundPorts } from './execution.ts';
@@ -25,9 +25,10 @@ export async function observeRestored(
   }
   const signal = AbortSignal.any([stopping, clock.deadline(RESTORED_HASH_DEADLINE_MS)]);
   const hash = await member.hashKv(asked, restored.revision, signal).catch((error: unknown) => {
-    // It has compared well before, and gone on since; the status that said so was lost.
+    // A compaction means that the hash matched earlier and the member has served since, but the
+    // status that recorded this was lost.
     const isCompacted = error instanceof Error && Reflect.get(error, 'code') === 'compacted';
-    // One that does not answer yet is asked again in the next round.
+    // If the member does not respond yet, the next round retries.
     return isCompacted ? restored.hash : undefined;
   });
   return hash === undefined ? {} : { restoring: { ...restoring, hash } };

@@ -1,5 +1,5 @@
-// Remembers between rounds which clusters hold a slot for rolling. The planner's roll-limit.ts
-// decides who gets one.
+// Tracks across rounds which clusters hold a slot for rolling. The planner's roll-limit.ts assigns
+// the slots.
 import type { ClusterKey, Observed } from '../model/observed.ts';
 import type { Plan } from '../reconcile/plan.ts';
 import { planWithinLimit, type RollRecord } from '../reconcile/roll-limit.ts';
@@ -22,7 +22,7 @@ export class RollSlots {
     return plan;
   }
 
-  /** The cluster is gone. */
+  /** Called when the cluster is deleted. */
   forget(key: ClusterKey): void {
     this.#entries.delete(textOf(key));
   }

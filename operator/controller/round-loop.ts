@@ -1,6 +1,6 @@
-// Owns the loop over all clusters, for whatever is done in a round: takes keys off the queue, runs
-// their rounds, a few at a time, and asks for the next one. A round that fails backs off; one that
-// is done says when it wants to look again.
+// The generic loop over all clusters: takes keys from the queue, runs a few rounds concurrently,
+// and schedules the next ones. A failed round backs off, and a successful round returns its requeue
+// delay.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { ClusterKey } from '../model/observed.ts';
@@ -14,9 +14,9 @@ export interface LoopOptions {
   readonly clock: ControllerClock;
   readonly log: ControllerLog;
   readonly concurrency?: number;
-  /** A number in [0, 1), for spreading; Math.random in production. */
+  /** A number in [0, 1), for jitter; Math.random in production. */
   readonly random: () => number;
-  /** Told of each round, for metrics. */
+  /** Hooks for metrics. */
   readonly queueListener?: QueueListener;
   readonly onRound?: (key: ClusterKey, result: RoundResult, durationMs: number) => void;
 }
@@ -44,15 +44,14 @@ export class RoundLoop {
     return this.#queue;
   }
 
-  /** Something about the cluster has changed. */
+  /** Schedules a round because the cluster has changed. */
   enqueue(key: ClusterKey): void {
     this.#queue.add(`${key.namespace}/${key.name}`);
   }
 
   /**
-   * Takes nothing new, cancels what is only asked, and lets the one act that each round may be in
-   * the midst of come to its end, so that it has its event; acts that take too long are cancelled
-   * too.
+   * Starts no new work and cancels reads. Each round may finish its current action, so that the
+   * event is recorded, unless that exceeds the grace period.
    */
   async stop(): Promise<void> {
     this.#stopping.abort();
@@ -62,7 +61,7 @@ export class RoundLoop {
     stopGrace();
   }
 
-  /** Cancels everything at once: somebody else may be acting. */
+  /** Cancels everything immediately, because another operator may be active. */
   abort(): void {
     this.#stopping.abort();
     this.#ending.abort();
@@ -83,7 +82,7 @@ export class RoundLoop {
     }
   }
 
-  /** Never rejects: what a round throws is a failure of that round. */
+  /** Never rejects: an exception counts as a failed round. */
   async #work(text: string): Promise<void> {
     const { clock, log, onRound } = this.#options;
     const [namespace = '', name = ''] = text.split('/');
@@ -109,7 +108,7 @@ export class RoundLoop {
         return;
       case 'failed': {
         const retryMs = this.#queue.addAfterFailure(text);
-        // However long the fault lasts: the status must not get old. The sooner time wins.
+        // Cap the backoff so that the status stays fresh. The earlier time wins.
         this.#queue.addAfter(text, this.#spread(STATUS_AGE_MS_MAX));
         const error = messageOf(result.cause);
         log.error('round failed', { namespace, name, action: result.action, error, retryMs });

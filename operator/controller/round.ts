@@ -1,5 +1,5 @@
-// Owns one round of one cluster: observe, plan, execute, status. It decides nothing; the status is
-// written also when an action failed.
+// Runs one round for one cluster: observe, plan, execute, write the status. It makes no decisions.
+// The status is written even if an action failed.
 import { seedIdOf } from './seed-id.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
@@ -33,7 +33,7 @@ import type { RollSlots } from './roll-slots.ts';
 
 export type RoundResult =
   | { readonly kind: 'gone' }
-  /** Broken off because the controller stops; the next operator goes on. */
+  /** Interrupted because the controller is stopping. The next operator continues. */
   | { readonly kind: 'stopped'; readonly acts: number }
   | { readonly kind: 'done'; readonly requeueAfterMs: number; readonly acts: number }
   | {
@@ -78,7 +78,7 @@ export async function runRound(
     ...(await observeRestored(ports, { objects, first }, signals.stopping)),
   };
   const observed = { ...seen, ...seedIdOf(objects), outcomes: before };
-  // What was not answered for this reason must not count as silence.
+  // Requests canceled by the shutdown must not count as unresponsive members.
   if (signals.stopping.aborted) return { kind: 'stopped', acts: 0 };
   const result = slots.plan(key, observed, ports.clock.nowMs());
   const endpoints = endpointsOf(objects);
@@ -89,7 +89,7 @@ export async function runRound(
   try {
     await writeStatus(ports, { cluster, result, ending: signals.ending });
   } catch (cause) {
-    // The condition that would say so is what could not be written.
+    // Use an event, since no condition can be written.
     const message = `the status was not written: ${messageOf(cause)}`;
     ports.kube.recordEvent(cluster, warning('WriteRefused', message));
     return { kind: 'failed', acts, action: 'writeStatus', cause: failure?.cause ?? cause };
@@ -98,7 +98,7 @@ export async function runRound(
   return { kind: 'done', requeueAfterMs: result.requeueAfterMs, acts };
 }
 
-/** Nothing can be planned, and the status must not look as if all were well. */
+/** Reports that objects could not be read, so that the stale status does not look healthy. */
 async function reportUnread(
   { kube, clock }: RoundPorts,
   cluster: EtcdCluster,
@@ -113,7 +113,7 @@ async function reportUnread(
   await kube.writeStatus(cluster, status, signal).catch(() => undefined);
 }
 
-/** Asks all members at once, each under its deadline. */
+/** Queries all members concurrently, each with its own deadline. */
 async function observeMembers(
   ports: RoundPorts,
   objects: ObservedObjects,
@@ -166,7 +166,7 @@ interface Silence {
   readonly cause: unknown;
 }
 
-/** One whose process runs and does not serve may be replaying its log. */
+/** A member that runs but does not serve may be replaying its log. */
 async function askFurther(
   { member }: RoundPorts,
   { objects, endpoint, cause }: Silence,
@@ -181,7 +181,7 @@ async function askFurther(
   return appliedIndex === undefined ? failed : { ...failed, appliedIndex };
 }
 
-/** Asked for the steps that wait for it alone. */
+/** Queried only during a CA rotation or a TLS switch. */
 async function observeLoaded(
   endpoints: readonly MemberEndpoint[],
   { cluster }: ObservedObjects,
@@ -201,8 +201,8 @@ async function observeLoaded(
 }
 
 /**
- * Asking for the alarms costs an entry of the log, as much as a write does. A member's status says
- * for free whether it knows of any; only then, and of such members alone, is it asked which.
+ * Listing alarms costs a log entry, like a write. A member's status shows for free whether there
+ * are any, so they are listed only then.
  */
 async function observeAlarms(
   endpoints: readonly MemberEndpoint[],
@@ -222,8 +222,8 @@ async function observeAlarms(
 }
 
 /**
- * Members that have a Pod; the others cannot answer. Not one that leaves and whose Pod is deleted:
- * on a dead node that Pod stays, and every round of its replacement would wait for it.
+ * The members that have a Pod. Excludes a leaving member whose Pod is terminating: on a dead node
+ * that Pod remains, and every round of the replacement would wait for it.
  */
 export function endpointsOf(objects: ObservedObjects): readonly MemberEndpoint[] {
   const { cluster, members, pods } = objects;
@@ -265,7 +265,7 @@ async function writeStatus(
 ): Promise<void> {
   if (!result.isStatusChanged) return;
   const isReleased = result.actions.some((action) => action.kind === 'removeFinalizer');
-  // The object may be gone with its finalizer.
+  // Removing the finalizer may have deleted the object.
   if (isReleased) return;
   const signal = AbortSignal.any([ending, clock.deadline(STATUS_WRITE_DEADLINE_MS)]);
   await kube.writeStatus(cluster, result.status, signal);

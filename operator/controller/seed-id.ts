@@ -1,6 +1,6 @@
-// The member ID that the first member gets on an empty volume. The planner tells by it a seed whose
-// peer URL was changed from one that started on other data.
-// etcd: server/etcdserver/api/membership/member.go computeMemberId.
+// The member ID that the first member gets on an empty volume. The planner uses it to distinguish a
+// seed whose peer URL was changed from one that started on other data. etcd:
+// server/etcdserver/api/membership/member.go computeMemberId.
 import { createHash } from 'node:crypto';
 import { clusterToken, peerUrl } from '../api/names.ts';
 import { encryptionOf } from '../api/tls.ts';

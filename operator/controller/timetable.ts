@@ -1,6 +1,5 @@
-// Owns reading the cron expression of a schedule, with its time zone: what was due last, and what
-// comes next. The library knows clocks that are put forward and back; the planner knows neither
-// clocks nor calendars.
+// Evaluates a schedule's cron expression in its time zone, giving the last and the next due time.
+// The library handles daylight saving time, so the planner needs no calendar.
 import { Cron } from 'croner';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdBackupSchedule } from '../api/etcd-backup.ts';
@@ -13,13 +12,13 @@ export function readTimetable(
   nowMs: number,
 ): Timetable {
   const sinceMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? nowMs;
-  // Written by a clock that was ahead, it would suspend the schedule until that time.
+  // A time written by a clock that was ahead would suspend the schedule until then.
   const isAhead = (parseTime(status?.lastScheduleTime) ?? 0) > nowMs + CLOCK_SKEW_MS_MAX;
   const deadlineMs = parseDuration(spec.startingDeadline ?? '30m') ?? 0;
   try {
     const timezone = spec.timeZone ?? 'UTC';
     const cron = new Cron(spec.schedule, { timezone, paused: true, mode: '5-part' });
-    // Both look beyond the given second: this very one may be due.
+    // Both searches exclude the given second, which may itself be due.
     const [last] = cron.previousRuns(1, new Date(nowMs + 1000));
     const lastMs = last?.getTime() ?? 0;
     const nextMs = cron.nextRun(new Date(nowMs))?.getTime();

@@ -1,6 +1,5 @@
-// Owns one round of the EtcdUsers of one cluster: each is judged by what the caches say, and asked
-// about in etcd when it is new, changed, or was not looked at for a while. What fails for one holds
-// up no other.
+// Runs one round for a cluster's EtcdUsers. Each is checked against the caches, and queried in etcd
+// if it is new, changed or not recently checked. A failure for one user does not block the others.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { findCondition } from '../api/conditions.ts';
@@ -27,10 +26,10 @@ import type { ControllerClock, KubePort, MemberPort } from './ports.ts';
 import { refusalOf } from './refusal.ts';
 import { endpointsOf, type RoundResult } from './round.ts';
 
-/** What users need of Kubernetes; operator/kube has it. */
+/** The Kubernetes operations for users, implemented in operator/kube. */
 export interface UserPort {
   observe(key: ClusterKey): { readonly cluster?: EtcdCluster; readonly users: readonly EtcdUser[] };
-  /** Its Secret, by the way in which its programs get in. */
+  /** Reads the user's Secret for the given kind of credentials. */
   secretsOf(
     user: EtcdUser,
     credentials: 'certificate' | 'password',
@@ -41,7 +40,7 @@ export interface UserPort {
     act: Exclude<UserAct, { readonly kind: 'changeAuth' }>,
     signal: AbortSignal,
   ): Promise<void>;
-  /** Over the version of the object that was seen, and nothing if there is another one. */
+  /** Writes the status, unless the object has changed since it was observed. */
   writeStatus(user: EtcdUser, signal: AbortSignal): Promise<void>;
   recordEvent(subject: EtcdUser, event: EventText): void;
 }
@@ -51,11 +50,11 @@ export interface UserRoundPorts {
   readonly kube: Pick<KubePort, 'observe'>;
   readonly member: Pick<MemberPort, 'account' | 'perform'>;
   readonly clock: ControllerClock;
-  /** When each user was last found to be right, by UID. */
+  /** When each user last matched its spec, by UID. */
   readonly looked: Map<string, Look>;
 }
 
-/** Certificates of users follow each step in which an authority is replaced. */
+/** Includes the rotation phase, because user certificates follow each step of a CA rotation. */
 export interface Look {
   readonly atMs: number;
   readonly rotation: string | undefined;
@@ -98,7 +97,7 @@ export async function runUserRound(
   return { kind: 'done', acts, requeueAfterMs: waitMs };
 }
 
-/** Resolves with the number of acts, a new status included. */
+/** Resolves with the number of actions, counting a status write as one. */
 async function lookAfter(ports: UserRoundPorts, work: Work): Promise<number> {
   const { clock, looked } = ports;
   const { known, signals } = work;
@@ -167,7 +166,7 @@ async function tellFailure(ports: UserRoundPorts, work: Work, cause: unknown): P
     ports.users.recordEvent(user, warning('WriteRefused', refusal.message));
   }
   const status = unavailable(user, messageOf(cause), ports.clock.nowMs());
-  // The next round tells what this one could not.
+  // If this write fails, the next round reports the failure.
   await writeStatus(ports, work, { acts: [], status }).catch(() => undefined);
 }
 

@@ -1,7 +1,8 @@
-// Owns which cluster is looked at when: each key is in the queue once and in work once; what is
-// asked for while it is in work is done after. Failures back off for the key that failed alone.
+// Schedules the rounds of clusters. A key is queued at most once and processed by one round at a
+// time. If it is added while being processed, it runs again afterwards. Each key has its own
+// failure backoff.
 //
-//    add -> waiting (soonest time wins) -> due -> in work -> done -> (waiting again, if asked for meanwhile)
+//    add -> waiting (soonest time wins) -> due -> running -> done -> (waiting again, if added meanwhile)
 import { BACKOFF_DOUBLINGS_MAX, BACKOFF_MS_MAX, BACKOFF_MS_MIN } from './limits.ts';
 import type { ControllerClock } from './ports.ts';
 
@@ -10,10 +11,10 @@ interface Waiting {
   readonly cancel: () => void;
 }
 
-/** Told of what happens to keys, for metrics. */
+/** Receives queue events, for metrics. */
 export interface QueueListener {
   readonly added: () => void;
-  /** `waitedMs` from being due. */
+  /** `waitedMs` counts from when the key became due. */
   readonly taken: (waitedMs: number) => void;
   readonly done: (workedMs: number) => void;
   readonly failed: () => void;
@@ -24,9 +25,9 @@ export class WorkQueue {
   readonly #onDue: () => void;
   readonly #listener: QueueListener | undefined;
   readonly #waiting: Map<string, Waiting>;
-  /** In order; the value is since when. */
+  /** Due keys in order, with the time when each became due. */
   readonly #due: Map<string, number>;
-  /** The value is since when. */
+  /** Keys being processed, with their start times. */
   readonly #working: Map<string, number>;
   readonly #askedAgain: Set<string>;
   readonly #failures: Map<string, number>;
@@ -54,7 +55,7 @@ export class WorkQueue {
     return this.#working.size;
   }
 
-  /** When each key that is in work was taken. */
+  /** The start time of each key being processed. */
   workingSinceMs(): readonly number[] {
     return [...this.#working.values()];
   }
@@ -71,7 +72,7 @@ export class WorkQueue {
     this.#onDue();
   }
 
-  /** The sooner of what was asked for before and this wins. */
+  /** If the key is already scheduled, the earlier time wins. */
   addAfter(key: string, delayMs: number): void {
     if (this.#isClosed || this.#due.has(key)) return;
     const dueMs = this.#clock.nowMs() + delayMs;
@@ -85,7 +86,7 @@ export class WorkQueue {
     this.#waiting.set(key, { dueMs, cancel });
   }
 
-  /** Later after each failure in a row. Returns the wait. */
+  /** Schedules a retry with exponential backoff, and returns the delay. */
   addAfterFailure(key: string): number {
     this.#listener?.failed();
     const failures = this.#failures.get(key) ?? 0;
@@ -99,7 +100,7 @@ export class WorkQueue {
     this.#failures.delete(key);
   }
 
-  /** The next key to work on; `done` has to follow. */
+  /** Returns the next key to process. The caller must call `done` afterwards. */
   take(): string | undefined {
     const [entry] = this.#due;
     if (entry === undefined) return undefined;
@@ -119,8 +120,7 @@ export class WorkQueue {
   }
 
   /**
-   * Forgets a key whose object is gone; if it was asked for meanwhile, there is another object of
-   * its name.
+   * Forgets the key of a deleted object. An add in the meantime is kept: it is for a new object.
    */
   drop(key: string): void {
     this.#stopWaiting(key);
