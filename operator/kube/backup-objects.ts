@@ -1,6 +1,5 @@
-// Owns what backups need of Kubernetes: the objects of one cluster's backups as the caches have
-// them, changes to them, their statuses and events. It is the BackupPort that operator/controller
-// declares.
+// Implements the BackupPort of operator/controller: reads a cluster's backup objects from the
+// caches, and writes their changes, statuses and events.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EventText } from '../model/action.ts';
 import type { BackupAct, ObservedBackups } from '../model/backups.ts';
@@ -58,7 +57,7 @@ export class BackupObjects {
   }
 }
 
-/** Names are made of what they are for: the same name is the same work, begun before. */
+/** Names are deterministic, so an existing object means that the same work was already started. */
 function unlessThere(error: unknown): void {
   if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
 }

@@ -1,5 +1,5 @@
-// Owns Certificates of cert-manager: reading and applying them. cert-manager may come and go while
-// the operator runs, so that there is no informer: what is known is asked anew after a while.
+// Reads and applies cert-manager Certificates. cert-manager may be installed or removed while the
+// operator runs, so they are polled instead of watched.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import { requestsOf } from '../api/tls.ts';
@@ -19,7 +19,7 @@ export class CertManager {
     this.#api = api;
   }
 
-  /** Of all Certificates that the specification asks for. Never fails: see `unknown`. */
+  /** Reads all Certificates that the spec requires. Never throws: errors yield `unknown`. */
   async observe(
     cluster: EtcdCluster,
     signal: AbortSignal,
@@ -38,7 +38,7 @@ export class CertManager {
     return new Map(found);
   }
 
-  /** Throws isForeign when the name is somebody else's. */
+  /** Throws isForeign if a Certificate of this name has another owner. */
   async apply(certificate: CertificateRequest, signal: AbortSignal): Promise<void> {
     const { namespace = 'default', name, ownerReferences = [] } = certificate.metadata;
     const place = { ...placeOf(namespace), name };
@@ -55,7 +55,7 @@ export class CertManager {
       return decodeRequest(await this.#api.get(place, signal), ownerUid);
     } catch (error) {
       if (!(error instanceof KubeError && error.isNotFound)) throw error;
-      // The API server says the same of an object and of a whole API, in other words.
+      // The API server returns 404 both for a missing object and for a missing API.
       return (await this.#isInstalled(signal)) ? { kind: 'missing' } : { kind: 'notInstalled' };
     }
   }

@@ -1,5 +1,4 @@
-// Owns the changes that are made to objects, each as one request or few. The shapes are the
-// planner's.
+// Performs the planner's actions on objects, each with one or a few requests.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Pod, PodDisruptionBudget } from '../api/kube-objects.ts';
 import { CLUSTER_FINALIZER, MEMBER_FINALIZER } from '../api/names.ts';
@@ -8,13 +7,13 @@ import type { ObjectRef } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import type { ObjectWriter } from './object-writer.ts';
 
-/** All but what tls-secrets.ts, cert-manager.ts, login-secrets.ts and orphans.ts do. */
+/** All actions except those of tls-secrets.ts, cert-manager.ts, login-secrets.ts and orphans.ts. */
 type ObjectAct = Exclude<
   KubeAct,
   { readonly kind: 'issueCertificate' | 'applyCertificate' | 'createLogin' | 'adoptObject' }
 >;
 
-/** Resolves with what was done instead, if it was not the change itself. */
+/** Resolves with a description if something else was done instead. */
 export async function makeChange(
   writer: ObjectWriter,
   cluster: EtcdCluster,
@@ -65,8 +64,7 @@ async function changeOther(
 }
 
 /**
- * Under another name, since the Pod that is to be followed has its own still. An error names the
- * Pod that was meant.
+ * Runs the dry run under another name, since the old Pod still exists. Errors show the real name.
  */
 async function checkPod(writer: ObjectWriter, pod: Pod): Promise<void> {
   const { name } = pod.metadata;
@@ -127,7 +125,7 @@ async function setFinalizer(
   const { resourceVersion, finalizers = [] } = cluster.metadata;
   const others = finalizers.filter((finalizer) => finalizer !== CLUSTER_FINALIZER);
   const wanted = isWanted ? [...others, CLUSTER_FINALIZER] : others;
-  // The version keeps a finalizer that somebody else has just added.
+  // The resource version protects a finalizer that another writer has just added.
   const metadata = { resourceVersion, finalizers: wanted };
   await writer.patch('EtcdCluster', { namespace, name, uid }, { metadata });
 }
@@ -138,12 +136,12 @@ async function removeAnnotation(
   annotation: string,
 ): Promise<void> {
   const { name, namespace = 'default', uid = '', resourceVersion } = metadata;
-  // The version keeps another request that was made meanwhile.
+  // The resource version protects a newer request.
   const change = { resourceVersion, annotations: { [annotation]: null } };
   await writer.patch('EtcdCluster', { namespace, name, uid }, { metadata: change });
 }
 
-/** The whole status, over exactly the version that was seen. */
+/** Replaces the whole status, conditional on the observed resource version. */
 async function writeMemberStatus(
   writer: ObjectWriter,
   { namespace, name, uid }: ObjectRef,
@@ -159,7 +157,7 @@ async function writeMemberStatus(
   });
 }
 
-/** Deleted first: the finalizer of an object that stays must stay too. */
+/** Deletes the object first, so that a live object never loses its finalizer. */
 async function releaseMember(writer: ObjectWriter, ref: ObjectRef): Promise<void> {
   await writer.delete('EtcdMember', ref);
   const current = await writer.read('EtcdMember', ref);
@@ -170,10 +168,7 @@ async function releaseMember(writer: ObjectWriter, ref: ObjectRef): Promise<void
   await writer.patch('EtcdMember', ref, { metadata: { resourceVersion, finalizers: rest } });
 }
 
-/**
- * An API server before 1.26 does not know unhealthyPodEvictionPolicy, and refuses to apply what it
- * does not know.
- */
+/** An API server before 1.26 rejects unhealthyPodEvictionPolicy as an unknown field. */
 async function applyBudget(writer: ObjectWriter, budget: PodDisruptionBudget): Promise<void> {
   try {
     await writer.apply(budget);

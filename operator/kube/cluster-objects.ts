@@ -1,5 +1,5 @@
-// Owns what the controller asks of Kubernetes: the objects of one cluster as the caches have them,
-// changes to them, its status and its events. It is the KubePort that operator/controller declares.
+// Implements the KubePort of operator/controller: reads a cluster's objects from the caches, and
+// writes their changes, its status and its events.
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
 import { ANNOTATION_RESTORE, LABEL_MEMBER, RESTORE_COMPONENT } from '../api/labels.ts';
 import type { ObjectMeta } from '../api/meta.ts';
@@ -23,7 +23,7 @@ export interface ClusterObjectsParts {
   readonly secrets: TlsSecrets;
   readonly logins: LoginSecrets;
   readonly certManager: CertManager;
-  /** The end of all names of the Kubernetes cluster. */
+  /** The DNS domain of the Kubernetes cluster. */
   readonly clusterDomain: string;
   /** Image with etcd-ts-backup. */
   readonly agentImage: string;
@@ -52,7 +52,8 @@ export class ClusterObjects {
   }
 
   /**
-   * Undefined when there is no such cluster. Members of an earlier one are set apart, and let go.
+   * Undefined if the cluster does not exist. Members of an earlier cluster of this name are listed
+   * separately and released.
    */
   observe({ namespace, name }: ClusterKey): ObservedObjects | undefined {
     const { caches, hasPolicyApi } = this.#store;
@@ -102,7 +103,7 @@ export class ClusterObjects {
     const again = metadata.annotations?.[ANNOTATION_RESTORE] ?? running;
     const { restore } = spec.bootstrap ?? {};
     const isBorn = status?.clusterID !== undefined;
-    // The survivor of a recovery has a container of the same image.
+    // The survivor of a recovery also needs the agent image.
     const isForcing = status?.recovery?.phase === 'Forcing';
     if (again === undefined && !isForcing && (restore === undefined || isBorn)) return {};
     const name = again ?? restore?.backupName ?? '';
@@ -112,14 +113,14 @@ export class ClusterObjects {
   }
 
   /**
-   * Informers follow objects by their label, and people take labels off. What members should have
-   * and the caches do not know is looked for by its name, or a volume would count as lost with its
-   * data. Secrets are read by name always. Throws when the API server does not say.
+   * Informers select objects by label, and users can remove labels. Expected objects that the
+   * caches lack are therefore read by name, or a volume would count as lost with its data. Secrets
+   * are always read by name. Throws if the API server fails to respond.
    */
   async complete(seen: ObservedObjects, signal: AbortSignal): Promise<ObservedObjects> {
     const writer = this.#store.writer(signal);
     const known = new Set([...seen.pods, ...seen.claims].map(({ metadata }) => metadata.name));
-    // One that sleeps has no Pod, for as long as it does.
+    // Hibernating members have no Pod.
     const awake = seen.members.filter(({ status }) => status?.phase !== 'Dormant');
     const hasClaims = (seen.cluster.spec.storage?.medium ?? 'Disk') === 'Disk';
     const pods = awake
@@ -178,10 +179,7 @@ export class ClusterObjects {
     return await makeChange(this.#store.writer(signal), cluster, act);
   }
 
-  /**
-   * Nothing is written when the object is not what the status was made from any more: the next
-   * round does better.
-   */
+  /** Writes nothing if the object has changed since it was observed. The next round retries. */
   async writeStatus(
     cluster: EtcdCluster,
     status: EtcdClusterStatus,
@@ -208,9 +206,7 @@ interface Owned {
   readonly metadata: ObjectMeta;
 }
 
-/**
- * Not what an earlier cluster of the same name left, which the garbage collector is about to take.
- */
+/** Excludes objects of an earlier cluster of the same name that await garbage collection. */
 function isControlledBy(cluster: EtcdCluster, object: Owned): boolean {
   return controllerOf(object) === cluster.metadata.uid;
 }

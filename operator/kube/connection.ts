@@ -1,6 +1,6 @@
-// Owns the way to the API server: address, certificates and credentials, from a kubeconfig or from
-// the service account of a Pod. Credentials are asked for with each request, since tokens are
-// renewed while we run.
+// The connection to the API server: address, certificates and credentials, from a kubeconfig or a
+// Pod's service account. Credentials are fetched for each request, since tokens are renewed at run
+// time.
 import { Agent as HttpAgent, type RequestOptions as HttpOptions } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
@@ -10,12 +10,12 @@ export interface Connection {
   readonly server: URL;
   /** The namespace that the configuration or the service account names. */
   readonly namespace: string | undefined;
-  /** What a request needs to get there and to be let in. */
+  /** The transport options and credentials for a request. */
   readonly requestOptions: () => Promise<RequestOptions>;
   readonly close: () => void;
 }
 
-/** Throws when there is no configuration to be found. The current context when none is named. */
+/** Throws if no configuration is found. Uses the current context by default. */
 export function openConnection(kubeconfig?: string, contextName?: string): Connection {
   const config = new KubeConfig();
   if (kubeconfig === undefined) config.loadFromDefault();
@@ -32,8 +32,7 @@ export function openConnection(kubeconfig?: string, contextName?: string): Conne
     requestOptions: async () => {
       const options: RequestOptions = { headers: {} };
       await config.applyToHTTPSOptions(options);
-      // The library makes a new agent for each request; only one that goes through a proxy is worth
-      // keeping.
+      // The library creates an agent for each request. Use ours instead, unless a proxy is needed.
       return cluster.proxyUrl === undefined ? { ...options, agent } : options;
     },
     close: () => agent.destroy(),

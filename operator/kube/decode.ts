@@ -1,7 +1,6 @@
-// Owns the boundary between what an API server sends and the types of operator/api. An object is
-// checked for what all code relies on (a name, a UID, a specification) and stripped of what nobody
-// reads; the rest of its shape is the API server's word: for our own kinds by the schema we gave
-// it.
+// Converts API server objects to the types of operator/api. Checks the fields that all code relies
+// on (name, UID, spec) and strips unused ones. The rest is trusted, because the API server
+// validates it, for our kinds against our schemas.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
@@ -48,7 +47,7 @@ export function decodeMeta(raw: unknown): ObjectMeta {
   if (typeof metadata['name'] !== 'string' || typeof metadata['uid'] !== 'string') {
     throw new KubeError('an object without name or UID');
   }
-  // The API server's own type, whose two parts that all rely on were just checked.
+  // The API server guarantees the type, and the two essential fields were just checked.
   return metadata as unknown as ObjectMeta;
 }
 
@@ -86,9 +85,7 @@ export function decodeBudget(raw: unknown): PodDisruptionBudget {
   return withManagers(raw, whole<PodDisruptionBudget>(raw, 'policy/v1', 'PodDisruptionBudget'));
 }
 
-/**
- * With who has set which fields: of objects that others may add to, this tells what was changed.
- */
+/** Keeps managedFields, which reveal changes to objects that other writers may add to. */
 function withManagers<T extends { readonly metadata: ObjectMeta }>(raw: unknown, object: T): T {
   const managedFields = listAt(recordAt(raw, 'metadata'), 'managedFields').map(
     (entry): ManagedFields => ({
@@ -131,7 +128,9 @@ function decodePodStatus(status: Json): PodStatus {
 
 const OUT_OF_MEMORY = 'OOMKilled: raise its memory limit';
 
-/** Last words of the container that works on backups, before others or alone. */
+/**
+ * The termination message and exit code of the backup container, which may be an init container.
+ */
 function agentOf(status: Json): Pick<PodStatus, 'report' | 'agentExitCode'> {
   const agent = [
     ...listAt(status, 'initContainerStatuses'),
@@ -146,10 +145,10 @@ function agentOf(status: Json): Pick<PodStatus, 'report' | 'agentExitCode'> {
   };
 }
 
-/** Reasons of a container that is on its way. */
+/** Waiting reasons of a container that is starting normally. */
 const COMING: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 
-/** The first thing that is wrong, in the order in which a Pod starts; of any container. */
+/** The first problem of the Pod or any of its containers, in startup order. */
 function problemOf(status: Json): string | undefined {
   const scheduling = listAt(status, 'conditions').find(
     ({ type, status: value }) => type === 'PodScheduled' && value === 'False',
@@ -180,8 +179,9 @@ function problemOf(status: Json): string | undefined {
 }
 
 /**
- * The same text whether the container has just ended, backs off or runs again. Ours end with one
- * sentence; others may end with any part of their log, which does not belong in a status.
+ * Returns the same text whether the container has just exited, is backing off or runs again. Only
+ * our init containers count: they exit with one sentence, while others may leave arbitrary log
+ * output, which does not belong in a status.
  */
 function ownInitFailure(status: Json): string | undefined {
   const own = listAt(status, 'initContainerStatuses').find(
@@ -227,11 +227,14 @@ function whole<T>(raw: unknown, apiVersion: string, kind: string): T {
     metadata: decodeMeta(raw),
     spec,
   };
-  // See the head of this file: the schema of the API server stands for the fields inside.
+  // The API server's schema guarantees the remaining fields; see the file header.
   return object as unknown as T;
 }
 
-/** The default of the definitions is for deployment tools; written back, it would stay for ever. */
+/**
+ * Removes the CRD's default status, which is for deployment tools. Written back, it would stay
+ * forever.
+ */
 function withoutDefaultStatus(raw: Json): Json {
   const { observedGeneration, ...status } = recordAt(raw, 'status');
   if (observedGeneration !== NOT_OBSERVED) return raw;

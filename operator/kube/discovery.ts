@@ -1,5 +1,5 @@
-// Owns what is known about the API server itself: whether it has policy/v1, which came with 1.21,
-// and the definitions of backups and users, which an upgrade of the operator alone does not bring.
+// Discovers optional APIs: policy/v1, added in Kubernetes 1.21, and the backup and user CRDs, which
+// upgrading the operator alone does not install.
 import { API_VERSION } from '../api/etcd-cluster.ts';
 import { isJson, listAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
@@ -43,7 +43,7 @@ export class Discovery {
   }
 }
 
-/** An API server that has none of our definitions. */
+/** Tolerates an API server that has none of our CRDs. */
 function unlessMissing(error: unknown): undefined {
   if (!(error instanceof KubeError && error.isNotFound)) throw error;
 }

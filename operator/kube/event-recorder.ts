@@ -1,8 +1,7 @@
-// Owns the Events that people see with `kubectl describe`. Writing them never holds up or fails
-// anything: they wait in a bounded queue, and a repeat adds to the count of the Event there is. One
-// that was not written goes to the end of the queue and is tried again, so many times; an answer
-// that will not change is the last. core/v1 and not events.k8s.io/v1: the same storage, and every
-// version has it.
+// Writes the Events that `kubectl describe` shows, without blocking or failing other work. Events
+// wait in a bounded queue, and a repeat increments the count of the existing Event. A failed write
+// is requeued a limited number of times, unless the error is permanent. Uses core/v1, which every
+// version has and which shares its storage with events.k8s.io/v1.
 import { formatTime } from '../api/time.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
@@ -33,10 +32,10 @@ export interface EventNote {
 
 export interface EventRecorderOptions {
   readonly log: Log;
-  /** Which of several operators it is. */
+  /** Identifies this operator replica. */
   readonly instance: string;
   readonly onRecord?: (note: EventNote) => void;
-  /** Ends what is being written. */
+  /** Cancels pending writes. */
   readonly signal: AbortSignal;
 }
 
@@ -49,9 +48,7 @@ interface Series {
 interface Pending extends EventNote {
   readonly subject: Subject;
   readonly atMs: number;
-  /**
-   * The same in each attempt: an Event that is there already was made by one whose answer was lost.
-   */
+  /** Stable across attempts, so that a retry after a lost response creates no duplicate. */
   readonly name: string;
   readonly attempts: number;
 }
@@ -59,7 +56,7 @@ interface Pending extends EventNote {
 type EventApi = Pick<KubeApi, 'create' | 'patch'>;
 
 const EVENTS = { apiVersion: 'v1', plural: 'events' } as const;
-/** Whom its Events name as their source. */
+/** The source component of the operator's Events. */
 export const EVENT_COMPONENT = 'etcd-ts-operator';
 
 export class EventRecorder {
@@ -97,7 +94,7 @@ export class EventRecorder {
     this.#writing ??= this.#drain();
   }
 
-  /** Fulfilled when all that was recorded is written or given up. */
+  /** Resolves when all recorded events are written or dropped. */
   async flush(): Promise<void> {
     await this.#writing;
   }
@@ -126,7 +123,7 @@ export class EventRecorder {
       this.#log('warn', 'failed to write an event', fields);
       return;
     }
-    // Behind the others: it may be the only one that cannot be written.
+    // Requeue it last, since it may be the only event that cannot be written.
     this.#wait({ ...event, attempts });
     await pause(retryWaitMs(attempts, EVENT_RETRY_MS_MAX), this.#signal);
   }

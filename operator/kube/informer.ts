@@ -1,14 +1,13 @@
-// Owns keeping the cache of one kind equal to what the API server has: list, then watch from there,
-// for ever.
+// Keeps the cache of one kind in sync with the API server: lists, then watches indefinitely.
 //
 //   list -> watch -> (ended by the server) -> watch from the last resource version -> ...
 //     ^        |
 //     |        +-- 410 Gone (at once, whatever failed before), or listed long ago
-//     +-- any other failure, and an end at once: wait (doubling, with chance), then go on where it was; the wait ends when
+//     +-- any other failure, or an immediate end: back off with jitter, then resume; the wait ends when
 //         the informer of another kind reaches the server
 //
-// No failure ends it: an informer that stops in silence shows the operator a world that stands
-// still.
+// No failure stops it, because a silently stopped informer would leave the operator with a frozen
+// view.
 import type { ObjectMeta } from '../api/meta.ts';
 import type { KubeApi, Selection } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
@@ -30,7 +29,7 @@ export interface InformerOptions<T extends Stored> {
   readonly cache: ObjectCache<T>;
   readonly log: Log;
   readonly onChange: (object: T) => void;
-  /** One for all informers of a server. */
+  /** Shared by all informers of a server. */
   readonly outage: Outage;
 }
 
@@ -42,9 +41,9 @@ export class Informer<T extends Stored> {
   #resourceVersion: string;
   #listedAtMs: number;
   #failures: number;
-  /** The server has taken the watch that runs, or ran last. */
+  /** The server accepted the current or most recent watch. */
   #isOpen: boolean;
-  /** It failed to since it last did. */
+  /** Opening a watch has failed since the last success. */
   #isCutOff: boolean;
 
   constructor(options: InformerOptions<T>) {
@@ -61,7 +60,7 @@ export class Informer<T extends Stored> {
     this.#isCutOff = false;
   }
 
-  /** Fulfilled once everything was listed for the first time. */
+  /** Resolves after the first complete list. */
   get synced(): Promise<void> {
     return this.#synced;
   }
@@ -120,7 +119,7 @@ export class Informer<T extends Stored> {
     const { items, resourceVersion } = await api.list(resource, selection, signal);
     const uids = new Set(items.map(({ metadata }) => metadata.uid));
     for (const object of [...cache.all()]) {
-      // Not what we wrote after the list was made: that is newer than the list.
+      // The resource version protects objects that the operator wrote after the list was taken.
       if (!uids.has(object.metadata.uid)) this.#deleted(object, resourceVersion);
     }
     for (const object of items) this.#changed(object);
@@ -134,7 +133,7 @@ export class Informer<T extends Stored> {
     const put = this.#options.cache.put(object);
     const before = put === false ? object : put.before;
     const isSame = before?.metadata.resourceVersion === object.metadata.resourceVersion;
-    // Our own write, which the cache had from its answer, or a list of what is known.
+    // Skip versions that are already cached, from the operator's own write or an earlier list.
     if (put !== false && !isSame) this.#options.onChange(object);
   }
 
@@ -144,14 +143,13 @@ export class Informer<T extends Stored> {
 
   async #recover(error: unknown, signal: AbortSignal): Promise<void> {
     const { log, resource, outage } = this.#options;
-    // Not when it was open and ended at once: two informers would end each other's waits without
-    // end.
+    // A watch that opened and then ended does not count, or two informers would keep ending each
+    // other's backoff.
     if (!this.#isOpen) this.#isCutOff = true;
     if (error instanceof KubeError && error.isExpired) {
       log('info', 'listing again: the watch is too old', { kind: resource.plural });
       this.#resourceVersion = '';
-      // It answers: whatever failed before is over. Two of these in a row are a failure of their
-      // own.
+      // The server responds, so relist immediately. Two expiries in quick succession are a failure.
       if (performance.now() - this.#listedAtMs > RETRY_MS_MIN) return;
     }
     this.#failures += 1;

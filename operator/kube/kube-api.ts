@@ -1,6 +1,5 @@
-// Owns the verbs on objects: list, watch, create, apply, patch, replace the status, delete. Nothing
-// here is repeated; who calls decides. All writes are made under one field manager. Each request
-// ends with its signal, and has a deadline of its own.
+// The API verbs: list, watch, create, apply, patch, replace the status, delete. Retries are left to
+// the caller. All writes use one field manager. Each request has a signal and its own deadline.
 import { FIELD_MANAGER } from '../api/names.ts';
 import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
 import { errorOfAnswer, KubeError } from './kube-error.ts';
@@ -22,7 +21,7 @@ export interface Selection {
 export interface WatchStart {
   readonly resourceVersion: string;
   readonly signal: AbortSignal;
-  /** The server has taken the watch. There may be no event for long. */
+  /** Called when the server accepts the watch. The first event may come much later. */
   readonly onOpened?: () => void;
 }
 
@@ -48,9 +47,7 @@ export class KubeApi {
     this.#rest = rest;
   }
 
-  /**
-   * Read from the server's storage, page by page: what it says is not older than anything we wrote.
-   */
+  /** A paginated, consistent read that reflects all earlier writes. */
   async list<T>(
     resource: Resource<T>,
     selection: Selection,
@@ -115,7 +112,7 @@ export class KubeApi {
     return this.#rest.request({ method: 'GET', path: pathOfPlace(place), signal });
   }
 
-  /** What the server has at a path that is no object: /apis, /version. */
+  /** Reads a non-resource path, such as /apis or /version. */
   getPath(path: string, signal: AbortSignal): Promise<unknown> {
     return this.#rest.request({ method: 'GET', path, signal });
   }
@@ -125,18 +122,15 @@ export class KubeApi {
     return this.#rest.request({ method: 'POST', path: pathOfPlace(place), query, body, signal });
   }
 
-  /**
-   * Everything that `create` goes through, defaults, policies and webhooks included; nothing is
-   * kept.
-   */
+  /** A dry run of `create`, including defaults, policies and webhooks. */
   dryCreate(place: Place, body: unknown, signal: AbortSignal): Promise<unknown> {
     const query = { fieldManager: FIELD_MANAGER, dryRun: 'All' };
     return this.#rest.request({ method: 'POST', path: pathOfPlace(place), query, body, signal });
   }
 
   /**
-   * Server-side apply: what is in `body` is ours, what others set beside it stays. With `force`
-   * fields that others have changed are taken back.
+   * Server-side apply: takes ownership of the fields in `body` and keeps other managers' fields.
+   * With `force`, it also reclaims fields that others have changed.
    */
   apply(
     place: Place,
@@ -162,7 +156,7 @@ export class KubeApi {
     return this.#rest.request({ method: 'PUT', path: pathOfPlace(place), query, body, signal });
   }
 
-  /** JSON merge patch. A UID or resource version in `body` is a condition. */
+  /** JSON merge patch. A UID or resource version in `body` is a precondition. */
   patch(place: Place, body: unknown, signal: AbortSignal): Promise<unknown> {
     return this.#rest.request({
       method: 'PATCH',
@@ -175,8 +169,7 @@ export class KubeApi {
   }
 
   /**
-   * Only the object with this UID. The answer is the object while finalizers or a grace period hold
-   * it.
+   * Deletes only the object with this UID. Returns it if finalizers or a grace period retain it.
    */
   delete(place: Place, uid: string, signal: AbortSignal): Promise<unknown> {
     return this.#rest.request({

@@ -1,5 +1,5 @@
-// Owns what a failed request to the API server looks like: its HTTP status and the reason of its
-// metav1.Status. Status 0 means that there was no answer, and that the request may or may not have
+// The error of a failed API server request, with its HTTP status and the reason of its
+// metav1.Status. Status 0 means that there was no response, so the request may or may not have
 // taken effect.
 
 interface KubeErrorOptions {
@@ -9,7 +9,7 @@ interface KubeErrorOptions {
   readonly cause?: unknown;
 }
 
-/** The reason of errors that are not the API server's. */
+/** A reason that the operator sets itself, for objects of another owner. */
 export const FOREIGN = 'Foreign';
 
 export class KubeError extends Error {
@@ -17,7 +17,7 @@ export class KubeError extends Error {
   readonly status: number;
   /** NotFound, AlreadyExists, Conflict, Expired, Invalid, ... */
   readonly reason: string;
-  /** What the API server said, without the request it was said to; else the message. */
+  /** The API server's message without the request; defaults to `message`. */
   readonly words: string;
 
   constructor(message: string, options: KubeErrorOptions = {}) {
@@ -31,17 +31,17 @@ export class KubeError extends Error {
     return this.status === 404;
   }
 
-  /** The object is not what it was taken for: newer, another one, or already there. */
+  /** The object has changed, was replaced, or already exists. */
   get isConflict(): boolean {
     return this.status === 409 && !this.isForeign;
   }
 
-  /** The name is taken by an object that the operator did not create: object-writer.ts says so. */
+  /** The name is taken by an object that the operator did not create; see object-writer.ts. */
   get isForeign(): boolean {
     return this.reason === FOREIGN;
   }
 
-  /** Refused for what was asked: the same again gets the same answer. */
+  /** The request itself was refused, so a retry would fail too. */
   get isFinal(): boolean {
     const { status } = this;
     const passes = status === 409 || status === 429;
@@ -54,7 +54,7 @@ export class KubeError extends Error {
   }
 }
 
-/** The error that the body of an answer describes. */
+/** Builds the error from a response body. */
 export function errorOfAnswer(status: number, body: string, what: string): KubeError {
   let reason = '';
   let message = body.slice(0, 512);

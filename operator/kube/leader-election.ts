@@ -1,10 +1,9 @@
-// Owns which of several operators acts: the holder of a Lease, by client-go's rules. A candidate
-// takes over when the Lease was not renewed for its duration, measured with its own clock from when
-// it saw the last change: clocks of others do not matter. A leader that could not renew within the
-// deadline, which is shorter, stops acting; so there are never two.
+// Elects the active operator with a Lease, by client-go's rules. A candidate takes over when the
+// Lease has not changed for its duration, measured on the candidate's own clock, so clock skew does
+// not matter. A leader stops when it cannot renew within a shorter deadline, so there are never
+// two.
 //
-// Lost leadership ends the process (the composition root sees to that): what was under way dies
-// with it.
+// When leadership is lost, the composition root exits the process, which cancels all pending work.
 import { isJson, recordAt, textAt } from './decode.ts';
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
@@ -21,7 +20,7 @@ export interface ElectionOptions {
   readonly api: KubeApi;
   readonly namespace: string;
   readonly name: string;
-  /** Differs between any two processes. */
+  /** Unique to each process. */
   readonly identity: string;
   readonly log: Log;
   /** For tests. */
@@ -61,7 +60,7 @@ export class LeaderElection {
     return this.#isLeader;
   }
 
-  /** Fulfilled when the Lease is ours, or `signal` is aborted. */
+  /** Resolves when the Lease is acquired or `signal` is aborted. */
   async acquire(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (await this.#attempt()) {
@@ -92,7 +91,7 @@ export class LeaderElection {
     return false;
   }
 
-  /** Lets the next one take over at once. To be called when nothing is done any more. */
+  /** Lets another operator take over immediately. Call it only after all work has stopped. */
   async release(): Promise<void> {
     if (!this.#isLeader || this.#seen === undefined) return;
     this.#isLeader = false;
@@ -156,7 +155,7 @@ export class LeaderElection {
     }
   }
 
-  /** Over the version in `lease`; a new object when undefined. */
+  /** Conditional on the resource version in `lease`. Creates the object if `lease` is undefined. */
   async #write(lease: Lease | undefined, signal: AbortSignal): Promise<void> {
     const { api, namespace, name, identity } = this.#options;
     const now = microTime();

@@ -1,4 +1,4 @@
-// Owns the shape of the log that this folder writes to. The composition root says where lines go.
+// The log interface of this folder. The composition root provides the output.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 
@@ -10,7 +10,7 @@ export type Log = (
   fields?: Readonly<Record<string, unknown>>,
 ) => void;
 
-/** The text of whatever was thrown. */
+/** The message of any thrown value. */
 export function errorText(error: unknown): string {
   return messageOf(error);
 }

@@ -1,6 +1,5 @@
-// Owns the Secrets with passwords: reading them by name, and making those of users that the
-// operator looks after. As with certificates there is no informer, and what is in them goes to
-// operator/member alone.
+// Reads password Secrets by name, and creates those of operator-managed users. As with certificates
+// there is no informer, and passwords are passed only to operator/member.
 import { randomBytes } from 'node:crypto';
 import { adminsOf } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
@@ -18,7 +17,7 @@ export interface Login {
 
 interface Known {
   readonly ownerUid: string | undefined;
-  /** Undefined when there is none that could be used: `problem` says why. */
+  /** Undefined if the password is unusable; `problem` gives the reason. */
   readonly login?: Login;
   readonly problem?: string;
 }
@@ -34,7 +33,7 @@ export class LoginSecrets {
     this.#reader = new SecretReader(api);
   }
 
-  /** Of the users that have every right. Never fails: see `unknown`. */
+  /** Reads the administrators' Secrets. Never throws: errors yield `unknown`. */
   async observe(
     cluster: EtcdCluster,
     signal: AbortSignal,
@@ -49,7 +48,7 @@ export class LoginSecrets {
     return found;
   }
 
-  /** One Secret, which has to be that of `user`. */
+  /** Reads one Secret, and checks that it is for `user`. */
   async look(
     place: { readonly namespace: string; readonly name: string },
     { user, ownerUid }: { readonly user: string; readonly ownerUid: string | undefined },
@@ -67,7 +66,7 @@ export class LoginSecrets {
     return this.#reader.known(secret)?.login;
   }
 
-  /** It was changed in another way. `secret` is "namespace/name". */
+  /** Invalidates a cached Secret that was changed elsewhere. `secret` is "namespace/name". */
   forget(secret: string): void {
     this.#reader.forget(secret);
   }

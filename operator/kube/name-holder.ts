@@ -1,7 +1,6 @@
-// Owns the answer to the question whose an object is that has a name the operator needs. It may
-// have been touched by hand since the operator created it: labels and owner references can be lost,
-// so they are not asked alone. What its owner and the writers of its fields do not show to be the
-// operator's own is somebody else's, and is never written to.
+// Determines the owner of an object whose name the operator needs. Manual edits can remove labels
+// and owner references, so field managers are checked too. Unless its owner or its field managers
+// show an object to be the operator's, it is foreign and never written to.
 import { API_VERSION } from '../api/etcd-cluster.ts';
 import {
   ANNOTATION_APPLIED_HASH,
@@ -14,16 +13,13 @@ import { isJson, type Json, listAt, recordAt, textAt } from './decode.ts';
 import { FOREIGN, KubeError } from './kube-error.ts';
 import type { KubeObject } from './resource.ts';
 
-/**
- * Whether `found` is what the operator created as `wanted`, or for an earlier cluster of the same
- * name that is gone.
- */
+/** Whether the operator created `found`, as `wanted` or for a deleted cluster of the same name. */
 export function isOwn(found: Json, wanted: KubeObject): boolean {
   const owner = controllerOf(found);
   const ours = wanted.metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner !== undefined) {
     if (owner['uid'] === ours?.uid) return true;
-    // There is one cluster of a name: the other one is gone, and this is what it left.
+    // Cluster names are unique, so an owner with the same name and another UID has been deleted.
     const isEarlier =
       ours !== undefined &&
       owner['kind'] === ours.kind &&
@@ -31,23 +27,23 @@ export function isOwn(found: Json, wanted: KubeObject): boolean {
       owner['name'] === ours.name;
     return isEarlier && wrote(found, FIELD_MANAGER);
   }
-  // A backup tool restores objects under its own name, and without their owner.
+  // A backup tool restores objects under its own field manager, and without their owner.
   const isApplied = ANNOTATION_APPLIED_HASH in recordAt(found, 'metadata', 'annotations');
   if (ours !== undefined && isApplied && isOrphanOf(found, ours.name)) return true;
-  // Volumes have no owner, but a cluster.
+  // Volumes have no owner reference, but a cluster UID label.
   const clusterUid = textAt(recordAt(found, 'metadata', 'labels'), LABEL_CLUSTER_UID);
   const isOfOther = clusterUid !== undefined && clusterUid !== clusterUidOf(wanted);
   return !isOfOther && wrote(found, FIELD_MANAGER);
 }
 
-/** It has no owner, and the labels that the operator gives to the objects of this cluster. */
+/** True if the object has no owner, and has the operator's labels for this cluster. */
 export function isOrphanOf(found: Json, cluster: string): boolean {
   const [labels, ours] = [recordAt(found, 'metadata', 'labels'), clusterLabels(cluster, '')];
   const marks = [LABEL_CLUSTER, 'app.kubernetes.io/managed-by'];
   return controllerOf(found) === undefined && marks.every((key) => labels[key] === ours[key]);
 }
 
-/** Who has it, in words, as an error that is no conflict: looking again would not help. */
+/** An error that names the object's owner. It is not a conflict, since a retry would not help. */
 export function foreignError(found: Json, { kind, metadata }: KubeObject): KubeError {
   const owner = controllerOf(found);
   const writer = writersOf(found)[0];
@@ -59,9 +55,7 @@ export function foreignError(found: Json, { kind, metadata }: KubeObject): KubeE
   return new KubeError(message, { status: 409, reason: FOREIGN });
 }
 
-/**
- * What `found` has lost of the labels and the owner it was created with; undefined when nothing.
- */
+/** The labels and owner references that `found` has lost, or undefined if none. */
 export function lostMarks(found: Json, { metadata }: KubeObject): Json | undefined {
   const labels = recordAt(found, 'metadata', 'labels');
   const lost = Object.entries(metadata.labels ?? {}).filter(
@@ -78,8 +72,8 @@ export function lostMarks(found: Json, { metadata }: KubeObject): Json | undefin
 }
 
 /**
- * A merge patch that takes out of `found` what `wanted` has not. For selectors alone: a key that
- * somebody added changes what they select, and an old API server keeps it in an apply.
+ * A merge patch that removes the keys of `found` that `wanted` lacks. Used only for selectors: an
+ * added key changes what they select, and an old API server keeps it during an apply.
  */
 export function surplusOf(wanted: Json, found: Json): Json | undefined {
   const patch: Record<string, unknown> = {};
@@ -103,7 +97,7 @@ function wrote(object: Json, manager: string): boolean {
   return writersOf(object).includes(manager);
 }
 
-/** Who has set fields of the specification. */
+/** The managers that have set fields of the spec. */
 function writersOf(object: Json): readonly string[] {
   return listAt(recordAt(object, 'metadata'), 'managedFields')
     .filter((entry) => 'f:spec' in recordAt(entry, 'fieldsV1'))

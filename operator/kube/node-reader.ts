@@ -1,6 +1,6 @@
 // Reads the Nodes that members run on, by name. There is no informer: a large Kubernetes cluster
-// has thousands of Nodes that change all the time, and an operator may lack the permission to read
-// them. It then gets no answers, and judges by the Pods alone.
+// has thousands of constantly changing Nodes, and the operator may lack permission to read them. In
+// that case it relies on the Pods alone.
 import type { Pod } from '../api/kube-objects.ts';
 import type { ObservedNode } from '../model/observed.ts';
 import { listAt, recordAt, textAt } from './decode.ts';

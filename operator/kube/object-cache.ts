@@ -1,7 +1,6 @@
-// Owns the local copy of the objects of one kind, and its index by cluster. Written by the informer
-// with what the server says, and by us with the answers to our own writes: a plan made right after
-// a write sees it, although the watch has not told of it yet. The newer resource version wins, so
-// an event that comes late does not undo what is known.
+// Caches the objects of one kind, indexed by cluster. Both the informer and the responses to the
+// operator's writes update it, so a plan sees a write before the watch reports it. The newer
+// resource version wins, so a late event cannot revert the cache.
 import type { ObjectMeta } from '../api/meta.ts';
 import { GONE_KNOWN_MAX } from './limits.ts';
 import type { Kind, KindMap } from './resource.ts';
@@ -17,9 +16,9 @@ export class ObjectCache<T extends Stored> {
   readonly #byOwner: Map<string, Set<string>>;
   readonly #ownerOf: (object: T) => string | undefined;
   /**
-   * The versions at which UIDs were seen to go. The answer to a write may arrive after the news
-   * that its object is gone; but one that only lost its label is told as gone too, and comes back
-   * with a newer version when the label is put back.
+   * The resource version at which each UID was deleted. A write's response may arrive after the
+   * deletion event. However, an object that only lost its label is also reported as deleted, and
+   * returns with a newer version when the label is restored.
    */
   readonly #gone: Map<string, string | undefined>;
 
@@ -52,10 +51,7 @@ export class ObjectCache<T extends Stored> {
     return found;
   }
 
-  /**
-   * The object that was there before; false when what is there is newer, or the object is known to
-   * have gone since.
-   */
+  /** Returns the previous object, or false if the cache has a newer version or a later deletion. */
   put(object: T): { readonly before: T | undefined } | false {
     const { uid = '', resourceVersion } = object.metadata;
     const order = compareVersions(resourceVersion, this.#gone.get(uid));
@@ -74,8 +70,8 @@ export class ObjectCache<T extends Stored> {
   }
 
   /**
-   * `goneAt` is the version of the deletion, or of a list that no longer had it. Leaves an object
-   * of the same name alone when it is another one, or the same one and newer: it has come back.
+   * `goneAt` is the version of the deletion, or of a list that lacked the object. Keeps a cached
+   * object of the same name if it has another UID or a newer version.
    */
   remove(object: T, goneAt: string | undefined = object.metadata.resourceVersion): boolean {
     this.#bury(object.metadata.uid ?? '', goneAt);
@@ -88,7 +84,7 @@ export class ObjectCache<T extends Stored> {
     return true;
   }
 
-  /** The name of its cluster. */
+  /** The name of the object's cluster. */
   ownerOf(object: T): string | undefined {
     return this.#ownerOf(object);
   }
@@ -128,8 +124,8 @@ export function isNewer(version: string | undefined, than: string | undefined): 
 }
 
 /**
- * Below 0 when `a` is the older one, above when it is the newer. Undefined where one is no number,
- * as those of every API server are: then nothing is known, and the news counts.
+ * Negative if `a` is older, positive if it is newer. API servers use numeric versions. For any
+ * other, the result is undefined and the incoming update wins.
  */
 function compareVersions(a: string | undefined, b: string | undefined): number | undefined {
   if (a === undefined || b === undefined || !/^\d+$/.test(a) || !/^\d+$/.test(b)) return undefined;

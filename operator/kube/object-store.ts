@@ -1,5 +1,5 @@
-// Owns the operator's view of its objects: a cache with an informer for each kind. Writes go
-// through object-writer.ts.
+// The operator's view of its objects: a cache with an informer for each kind. Writes go through
+// object-writer.ts.
 import { LABEL_CLUSTER } from '../api/labels.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import { Discovery } from './discovery.ts';
@@ -14,7 +14,7 @@ import { Outage } from './outage.ts';
 import { pause } from './pause.ts';
 import { type Kind, type KindMap, type KubeObject, RESOURCES } from './resource.ts';
 
-/** Clusters are managed without them. */
+/** Clusters can be managed without these kinds. */
 const BACKUP_KINDS: readonly Kind[] = ['EtcdBackup', 'EtcdBackupSchedule'];
 
 export interface ObjectStoreOptions {
@@ -22,18 +22,18 @@ export interface ObjectStoreOptions {
   /** All namespaces when undefined. */
   readonly namespace?: string | undefined;
   readonly log: Log;
-  /** Told of each change that is not our own: whose cluster it is. */
+  /** Called with the affected cluster for each change that the operator did not make. */
   readonly onChange: (namespace: string, cluster: string) => void;
 }
 
 export class ObjectStore {
   readonly caches: Caches;
-  /** Undefined for one namespace: no Role can grant Nodes. */
+  /** Undefined when watching one namespace, since a Role cannot grant access to Nodes. */
   readonly nodes: NodeReader | undefined;
   readonly #options: ObjectStoreOptions;
   readonly #discovery: Discovery;
   readonly #outage: Outage;
-  /** Of the kinds that not every server has. */
+  /** The optional kinds that are being watched. */
   readonly #following: Set<Kind>;
   readonly #informers: {
     readonly run: (signal: AbortSignal) => Promise<void>;
@@ -78,7 +78,7 @@ export class ObjectStore {
     return this.#informers.length > 0 && this.#informers.every(({ isSynced }) => isSynced);
   }
 
-  /** Fulfilled once every kind was listed. The informers run until `signal` is aborted. */
+  /** Resolves once every kind is listed. The informers run until `signal` is aborted. */
   async start(signal: AbortSignal): Promise<void> {
     await this.#ask(signal);
     const started = [
@@ -92,7 +92,7 @@ export class ObjectStore {
     void this.#discover(signal);
   }
 
-  /** Whose backups there are, also of clusters that are gone. */
+  /** The clusters that backups and schedules refer to, including deleted ones. */
   clustersWithBackups(): readonly ClusterKey[] {
     const { EtcdBackup: backups, EtcdBackupSchedule: schedules } = this.caches;
     const keys = [
@@ -104,12 +104,12 @@ export class ObjectStore {
     return keys.map(([{ namespace = 'default' }, name]) => ({ namespace, name }));
   }
 
-  /** What writes until `signal` is aborted. */
+  /** A writer whose requests `signal` cancels. */
   writer(signal: AbortSignal): ObjectWriter {
     return new ObjectWriter(this.#options.api, this.caches, signal);
   }
 
-  /** Kinds that not every server has, once it has them. */
+  /** Starts watching optional kinds once the server has them. */
   #followOptional(signal: AbortSignal): readonly Promise<void>[] {
     const { hasPolicyApi, hasBackupApi, hasUserApi } = this.#discovery;
     const there: readonly (readonly [boolean, Kind, string?])[] = [
@@ -124,12 +124,12 @@ export class ObjectStore {
         this.#following.add(kind);
         const listed = this.#follow(kind, signal, label);
         if (!BACKUP_KINDS.includes(kind)) return listed;
-        // An upgrade that brings a new operator alone does not bring the rights on these.
+        // Upgrading the operator alone does not grant permissions on these kinds.
         return Promise.race([listed, pause(BACKUPS_LISTED_MS, signal)]);
       });
   }
 
-  /** The server may be upgraded, and get definitions, while we run. */
+  /** The server may be upgraded, or get new CRDs, while the operator runs. */
   async #discover(signal: AbortSignal): Promise<void> {
     for (;;) {
       await pause(DISCOVERY_AGE_MS, signal);
@@ -143,7 +143,7 @@ export class ObjectStore {
     }
   }
 
-  /** Until the server answers: one that is away when we start is nothing to die of. */
+  /** Retries discovery until the server responds, since an outage at startup is not fatal. */
   async #ask(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {

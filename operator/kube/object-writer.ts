@@ -1,8 +1,7 @@
-// Owns writing single objects, and what the caches learn from the answers: the next round must see
-// what this one did. This is the one place that writes them, so it is here that an object of
-// somebody else is left alone (name-holder.ts): what is created or applied goes by its name,
-// everything else by a UID that was seen to be ours. One is made for each act, and ends with its
-// signal.
+// Writes single objects and caches the responses, so that the next round sees this round's writes.
+// All object writes pass through here, so this is where foreign objects are protected
+// (name-holder.ts): creates and applies address a name, and other writes a UID known to be the
+// operator's. Each action gets its own writer and signal.
 import type { AgentPod } from '../model/backups.ts';
 import { decodeMeta, isJson, type Json, recordAt, textAt } from './decode.ts';
 import type { KubeApi, ObjectRef } from './kube-api.ts';
@@ -28,8 +27,8 @@ export class ObjectWriter {
   }
 
   /**
-   * Throws isForeign when the name is somebody else's. An object of ours that lost its labels or
-   * its owner, and so was not seen, gets them again: resolves with what was done instead.
+   * Throws isForeign if the name belongs to another owner. If the operator's own object exists but
+   * lost its labels or owner, restores them and resolves with a description.
    */
   async create(object: KubeObject): Promise<string | undefined> {
     const { kind, metadata } = object;
@@ -44,8 +43,9 @@ export class ObjectWriter {
   }
 
   /**
-   * A Pod that is no member: nothing of it is put right later. A ResourceQuota may need our default
-   * resources, and a LimitRange may forbid them; the operator has no permission to read either.
+   * Creates an agent Pod, which is never repaired later. A ResourceQuota may require the default
+   * resources and a LimitRange may forbid them. The operator cannot read either, so it tries both
+   * ways.
    */
   async createAgent({ plainContainers, ...pod }: AgentPod): Promise<void> {
     const create = (body: AgentPod): Promise<unknown> =>
@@ -60,7 +60,7 @@ export class ObjectWriter {
     this.#remember('Pod', created);
   }
 
-  /** Fulfilled when the API server would create the object. Throws what it says otherwise. */
+  /** Resolves if the API server would create the object, and throws its error otherwise. */
   async check(object: KubeObject): Promise<void> {
     await this.#api.dryCreate(
       placeOf(object.kind, object.metadata.namespace),
@@ -69,14 +69,15 @@ export class ObjectWriter {
     );
   }
 
-  /** For what others may add to. Throws isForeign when the object is somebody else's. */
+  /**
+   * For objects that other writers may add to. Throws isForeign if the object has another owner.
+   */
   async apply(object: KubeObject): Promise<void> {
     const { kind, metadata, spec } = object;
     const place = { ...placeOf(kind, metadata.namespace), name: metadata.name };
     const found = await this.#get(kind, metadata);
     if (found !== undefined && !isOwn(found, object)) throw foreignError(found, object);
-    // Nothing is forced on an object that may have been created since. Of ours this very one is
-    // meant.
+    // Force only the UID that was just checked, never an object that may have been created since.
     const uid = found === undefined ? undefined : textAt(recordAt(found, 'metadata'), 'uid');
     const body = uid === undefined ? object : { ...object, metadata: { ...metadata, uid } };
     const answer = await this.#api.apply(place, { body, force: uid !== undefined }, this.#signal);
@@ -88,7 +89,7 @@ export class ObjectWriter {
     }
   }
 
-  /** Over exactly this version of the object. */
+  /** Conditional on the object's resource version. */
   async replaceStatus(
     object: KindMap[
       | 'EtcdCluster'
@@ -119,7 +120,7 @@ export class ObjectWriter {
     this.#remember(kind, await this.#api.patch(place, body, this.#signal));
   }
 
-  /** Nothing happens to an object that is gone. */
+  /** Succeeds if the object no longer exists. */
   async delete(kind: Kind, ref: ObjectRef): Promise<void> {
     try {
       const place = { ...placeOf(kind, ref.namespace), name: ref.name };
@@ -129,22 +130,19 @@ export class ObjectWriter {
     }
   }
 
-  /** As the server has it now; undefined when there is none with this UID. */
+  /** Reads the live object; undefined if none has this UID. */
   async read<K extends Kind>(kind: K, ref: ObjectRef): Promise<KindMap[K] | undefined> {
     const object = await this.find(kind, ref);
     return object?.metadata.uid === ref.uid ? object : undefined;
   }
 
-  /** What has this name now, whosever it is. */
+  /** Reads the live object with this name, regardless of its owner. */
   async find<K extends Kind>(kind: K, meta: ObjectName): Promise<KindMap[K] | undefined> {
     const found = await this.#get(kind, meta);
     return found === undefined ? undefined : RESOURCES[kind].decode(found);
   }
 
-  /**
-   * The name is taken: by ours, which the caches did not know or which was touched by hand, or by
-   * somebody else's.
-   */
+  /** Handles a name conflict: the object is the operator's own (uncached or edited) or foreign. */
   async #markAgain(object: KubeObject, conflict: KubeError): Promise<string> {
     const { kind, metadata } = object;
     const found = await this.#get(kind, metadata);
@@ -168,7 +166,7 @@ export class ObjectWriter {
     }
   }
 
-  /** Deletes answer with a Status when the object is gone at once: the watch tells of that. */
+  /** An immediate deletion returns a Status instead of the object, and the watch reports it. */
   #remember<K extends Kind>(kind: K, answer: unknown): void {
     if (!isJson(answer) || answer['kind'] !== kind) return;
     this.caches[kind].put(RESOURCES[kind].decode(answer));

@@ -1,6 +1,6 @@
-// Finds and adopts what an earlier cluster of the same name left, or a backup tool restored without
-// its owner. The planner decides whether (earlier-cluster.ts); here an object is adopted only if
-// it has no owner and carries the labels that the operator gives to this cluster's objects.
+// Finds and adopts objects that an earlier cluster of the same name left, or that a backup tool
+// restored without their owner. The planner decides when (earlier-cluster.ts). An object is adopted
+// only if it has no owner and carries the operator's labels for this cluster.
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
 import type { Pod } from '../api/kube-objects.ts';
 import { LABEL_CLUSTER_UID, LABEL_MEMBER, LABEL_RELEASED } from '../api/labels.ts';
@@ -45,7 +45,7 @@ export async function adoptObject(
   if (objectKind === 'Pod') caches.Pod.put(RESOURCES.Pod.decode(answer));
 }
 
-/** The Pod of a member, of no cluster or of another one with this name. */
+/** True for a member Pod without an owner, or owned by another cluster of this name. */
 export function isStrayPod({ metadata: cluster }: EtcdCluster, { metadata }: Pod): boolean {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
   const isElsewhere =

@@ -1,5 +1,4 @@
-// Owns the waits of all who have lost the same server: who reaches it again ends those of the
-// others.
+// Coordinates the backoff of clients of one server: the first to reconnect wakes the others.
 import { pause } from './pause.ts';
 
 export class Outage {
@@ -9,15 +8,12 @@ export class Outage {
     this.#end = new AbortController();
   }
 
-  /** Fulfilled after the time, when the outage is over, or as soon as `signal` is aborted. */
+  /** Resolves after `waitMs`, when the outage ends, or when `signal` is aborted. */
   async wait(waitMs: number, signal: AbortSignal): Promise<void> {
     await pause(waitMs, AbortSignal.any([signal, this.#end.signal]));
   }
 
-  /**
-   * The server answers again: whoever waits goes on. To be called once by each who had lost it, or
-   * waits are in vain.
-   */
+  /** Wakes all waiters. Call it only once per reconnection, or the backoff has no effect. */
   over(): void {
     const end = this.#end;
     this.#end = new AbortController();

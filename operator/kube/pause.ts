@@ -1,7 +1,7 @@
-// Owns waiting that can be cut short, and how long to wait before another try.
+// An abortable sleep, and retry backoff.
 import { RETRY_MS_MIN } from './limits.ts';
 
-/** Fulfilled after the time, or as soon as `signal` is aborted. */
+/** Resolves after `waitMs`, or as soon as `signal` is aborted. */
 export function pause(waitMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
@@ -18,10 +18,7 @@ export function pause(waitMs: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/**
- * Doubles with the failures in a row, up to `mostMs`; with chance, so that not all come back at
- * once.
- */
+/** Exponential backoff up to `mostMs`, with jitter so that clients do not retry simultaneously. */
 export function retryWaitMs(failures: number, mostMs: number): number {
   const longestMs = Math.min(mostMs, RETRY_MS_MIN * 2 ** (failures - 1));
   return Math.round(longestMs * (0.5 + Math.random() / 2));

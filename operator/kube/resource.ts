@@ -1,4 +1,4 @@
-// Owns which kinds the operator reads and writes, and where the API server keeps them.
+// The kinds that the operator reads and writes, and their API paths.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';

@@ -1,5 +1,5 @@
-// Owns single requests to the API server: JSON in, JSON out, each bounded in time and size; and
-// streams of lines for watches. Knows nothing of objects.
+// Sends single JSON requests to the API server, bounded in time and size, and streams lines for
+// watches. It is independent of object kinds.
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
@@ -19,7 +19,7 @@ export interface RestRequest {
   readonly signal?: AbortSignal;
 }
 
-/** What was sent and counted, for metrics. */
+/** Called for each response, for metrics. */
 export type RequestListener = (method: string, status: number) => void;
 
 export class Rest {
@@ -52,8 +52,8 @@ export class Rest {
   }
 
   /**
-   * The lines of an answer that goes on, until it ends, `signal` is aborted, or the time is over;
-   * `onOpened` is told when the server has taken the request.
+   * Yields the lines of a streaming response until it ends, `signal` is aborted, or it times out.
+   * Calls `onOpened` when the server accepts the request.
    */
   async *lines(
     request: RestRequest,
@@ -70,7 +70,7 @@ export class Rest {
       const failure = new Promise<never>((_resolve, reject) => answer.once('error', reject));
       failure.catch(() => {});
       for await (const line of createInterface({ input: answer, signal: either })) yield line;
-      // readline ends quietly where the connection broke; the next request finds out what is wrong.
+      // readline ends silently on a broken connection. The next request surfaces the error.
     } finally {
       answer.destroy();
     }
@@ -78,7 +78,7 @@ export class Rest {
 
   async #send(request: RestRequest, signal: AbortSignal): Promise<IncomingMessage> {
     const { server, requestOptions } = this.#connection;
-    // Credentials may come from a program of the user's, which may hang.
+    // Credentials may come from an external program, which may hang.
     const options = await orAborted(requestOptions(), signal);
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
     const headers = {
@@ -114,13 +114,13 @@ export class Rest {
   }
 }
 
-/** Node says only that a request was aborted, and not that the caller's time for it was over. */
+/** Node reports only that a request was aborted, even if the cause was the caller's timeout. */
 function causeOf(error: unknown, { reason }: AbortSignal): string {
   const isLate = reason instanceof DOMException && reason.name === 'TimeoutError';
   return isLate ? 'no answer in time' : String(error);
 }
 
-/** Rejects when `signal` is aborted, whatever becomes of the promise. */
+/** Rejects when `signal` is aborted, even if the promise never settles. */
 function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason);

@@ -1,5 +1,5 @@
-// Owns reading Secrets by name, and believing for a while what was read: there is no informer for
-// them. What a Secret means is its reader's, who gives the decoder.
+// Reads Secrets by name and caches them briefly, without an informer. The caller supplies the
+// decoder.
 import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { SECRET_AGE_MS, SECRETS_KNOWN_MAX } from './limits.ts';
@@ -7,7 +7,7 @@ import { errorText } from './log.ts';
 import { keyOf } from './object-cache.ts';
 import type { Place } from './resource.ts';
 
-/** `before` is what was known of this Secret. */
+/** `before` is the previously cached content. */
 export type SecretDecoder<Content> = (raw: unknown, before: Content | undefined) => Content;
 
 export type SecretLook<Content> =
@@ -30,7 +30,7 @@ export class SecretReader<Content> {
     this.#known = new Map();
   }
 
-  /** As it was read last. `secret` is "namespace/name". */
+  /** The cached content. `secret` is "namespace/name". */
   known(secret: string): Content | undefined {
     return this.#known.get(secret)?.content;
   }
@@ -39,7 +39,7 @@ export class SecretReader<Content> {
     this.#known.delete(secret);
   }
 
-  /** Never fails: see `unknown`. */
+  /** Never throws: errors yield `unknown`. */
   async look(
     place: SecretName,
     decode: SecretDecoder<Content>,
@@ -54,12 +54,12 @@ export class SecretReader<Content> {
       return content === undefined ? { kind: 'missing' } : { kind: 'present', content };
     } catch (error) {
       if (known === undefined) return { kind: 'unknown', message: errorText(error) };
-      // What is known of it is as good as it was.
+      // Fall back to the cached content.
       return { kind: 'present', content: known.content };
     }
   }
 
-  /** As it is now; undefined when there is none. */
+  /** Reads the live Secret; undefined if it does not exist. */
   async read(
     place: SecretName,
     decode: SecretDecoder<Content>,
@@ -76,7 +76,7 @@ export class SecretReader<Content> {
     }
   }
 
-  /** For what the API server has answered to a write. */
+  /** Caches a Secret that the API server returned, also after a write. */
   remember({ namespace, name }: SecretName, decode: SecretDecoder<Content>, raw: unknown): Content {
     const key = keyOf(namespace, name);
     const content = decode(raw, this.known(key));
@@ -92,7 +92,7 @@ export function secretsIn(namespace: string): Place {
   return { apiVersion: 'v1', plural: 'secrets', namespace };
 }
 
-/** A value as Secrets have it. */
+/** Encodes a value for a Secret's data. */
 export function secretValue(text: string): string {
   return Buffer.from(text).toString('base64');
 }

@@ -1,6 +1,6 @@
-// Owns letting go of the members that an earlier cluster of the same name left. Its finalizer was
-// taken by hand, while no operator ran; the garbage collector deleted its members, and their
-// finalizers wait for an operator that plans for them. None will: their cluster is gone.
+// Releases EtcdMembers left by an earlier cluster of the same name. If that cluster's finalizer was
+// removed manually while no operator ran, the garbage collector deletes its members, but no plan
+// would ever remove their finalizers.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
 import { MEMBER_FINALIZER } from '../api/names.ts';
@@ -11,7 +11,7 @@ import type { ObjectStore } from './object-store.ts';
 
 export class StrayMembers {
   readonly #store: ObjectStore;
-  /** UIDs of those that are being let go. */
+  /** UIDs of members that are being released. */
   readonly #underWay: Set<string>;
 
   constructor(store: ObjectStore) {
@@ -20,8 +20,8 @@ export class StrayMembers {
   }
 
   /**
-   * Returns at once. What is not Terminating is left to the garbage collector; what fails is tried
-   * again in a later round.
+   * Returns immediately. Members that are not Terminating are left to the garbage collector, and
+   * failures are retried in a later round.
    */
   release(cluster: EtcdCluster, strays: readonly EtcdMember[]): void {
     for (const { metadata } of strays) {
@@ -42,8 +42,7 @@ export class StrayMembers {
     const fields = { namespace, cluster: name, member: member.name };
     const writer = this.#store.writer(AbortSignal.timeout(WRITE_TIMEOUT_MS));
     try {
-      // The cache may be behind: only if this cluster is the one there is now, the member's is
-      // gone.
+      // The cache may be stale. The member's cluster is gone only if this cluster is the live one.
       const current = await writer.read('EtcdCluster', { namespace, name, uid });
       if (current === undefined) return;
       await makeChange(writer, cluster, { kind: 'releaseMember', ...member });

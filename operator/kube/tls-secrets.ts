@@ -1,7 +1,7 @@
-// Owns the Secrets with certificates: reading them by name, and writing those that the operator
-// makes. There is no informer: following Secrets takes the right to list all of them, those of
-// others included, while `get` shows those alone whose names are known. What was read is believed
-// for a while. Keys stay in here: the planner gets facts, and operator/member what a call takes.
+// Reads certificate Secrets by name, and writes those that the operator issues. There is no
+// informer: watching requires permission to list all Secrets, while `get` exposes only those whose
+// names are known. Reads are cached briefly. The planner gets only facts, and keys are passed only
+// to operator/member.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { ANNOTATION_APPLIED_HASH, ANNOTATION_ROTATE_CA, LABEL_CLUSTER } from '../api/labels.ts';
 import { secretsOf } from '../api/tls.ts';
@@ -14,7 +14,7 @@ import type { KubeApi } from './kube-api.ts';
 import { KubeError } from './kube-error.ts';
 import { type SecretLook, SecretReader, secretsIn, secretValue } from './secret-reader.ts';
 
-/** What a call is made with, as PEM texts. */
+/** The PEM data for a TLS client. */
 export interface CallMaterial {
   readonly ca: string;
   readonly cert: string;
@@ -23,7 +23,7 @@ export interface CallMaterial {
 
 type IssueAct = KubeAct & { readonly kind: 'issueCertificate' };
 
-/** Authorities that a Secret has trusted, and may have to trust again. No program reads it. */
+/** Previously trusted CAs that an abort may restore. Members and clients do not read this entry. */
 const FORMER = 'former.crt';
 
 interface Known {
@@ -34,10 +34,10 @@ interface Known {
   readonly former: string;
 }
 
-/** What a certificate is made of, and whom those shall trust who have it. */
+/** The source of a certificate, and the CAs that its holders should trust. */
 interface Origin {
   readonly make: () => Promise<KeyPair>;
-  /** Authorities as PEM texts: those without which nothing works, and others known with them. */
+  /** CAs in PEM: `wanted` holds the required ones, `known` others from the same source. */
   readonly wanted: string;
   readonly known: string;
 }
@@ -51,7 +51,7 @@ export class TlsSecrets {
     this.#reader = new SecretReader(api);
   }
 
-  /** Of all Secrets that the specification names or asks for. Never fails: see `unknown`. */
+  /** Reads all Secrets that the spec names or requires. Never throws: errors yield `unknown`. */
   async observe(
     cluster: EtcdCluster,
     signal: AbortSignal,
@@ -67,7 +67,7 @@ export class TlsSecrets {
     );
   }
 
-  /** One Secret, and whether this is its owner. Never fails: see `unknown`. */
+  /** Reads one Secret and checks its owner. Never throws: errors yield `unknown`. */
   async look(
     place: { readonly namespace: string; readonly name: string },
     ownerUid: string | undefined,
@@ -76,17 +76,17 @@ export class TlsSecrets {
     return factsOf(await this.#reader.look(place, decodeSecret, signal), ownerUid);
   }
 
-  /** The same object for as long as the Secret is the same. `secret` is "namespace/name". */
+  /** Returns the same object until the Secret changes. `secret` is "namespace/name". */
   materialOf(secret: string): CallMaterial | undefined {
     return this.#reader.known(secret)?.material;
   }
 
-  /** It was changed in another way. `secret` is "namespace/name". */
+  /** Invalidates a cached Secret that was changed elsewhere. `secret` is "namespace/name". */
   forget(secret: string): void {
     this.#reader.forget(secret);
   }
 
-  /** Makes the Secret, or writes over the one that was seen and no other. */
+  /** Creates the Secret, or updates it if it still has the observed UID. */
   async issue(act: IssueAct, signal: AbortSignal): Promise<void> {
     const { template, uid, isTrustOnly, others } = act;
     const { namespace = 'default', name } = template.metadata;
@@ -100,7 +100,7 @@ export class TlsSecrets {
         : await this.#issued(namespace, template, signal);
     const isKept = isTrustOnly === true && before !== undefined;
     const pair = isKept ? pairOf(before) : await origin.make();
-    // An authority trusts itself.
+    // A CA trusts itself.
     const wanted = origin.wanted === '' ? pair.certificate : origin.wanted;
     const trustedBefore = before?.material.ca ?? '';
     const former = before?.former ?? '';
@@ -142,7 +142,7 @@ export class TlsSecrets {
     return {
       make: () => issueCertificate(template, pair, Date.now()),
       wanted: pair.certificate,
-      // While one authority takes the place of another, its Secret has both.
+      // During a rotation, the CA's Secret holds both the old and the new CA.
       known: signer.material.ca,
     };
   }
@@ -171,7 +171,7 @@ function factsOf(found: SecretLook<Known>, ownerUid: string | undefined): Observ
   return { ...facts, isOwn: owner === ownerUid };
 }
 
-/** The same object for the same Secret: calls compare what they are made with. */
+/** Returns the same object for an unchanged Secret, because clients compare it by identity. */
 function decodeSecret(raw: unknown, before: Known | undefined): Known {
   const metadata = recordAt(raw, 'metadata');
   const resourceVersion = textAt(metadata, 'resourceVersion') ?? '';
@@ -203,7 +203,7 @@ function decodeSecret(raw: unknown, before: Known | undefined): Known {
   };
 }
 
-/** Those that are wanted first, then the others, but for those that have expired. */
+/** A bundle of the required CAs, followed by the others that have not expired. */
 function joined(wanted: string, others: string): string {
   const known = new Set(fingerprintsOf(wanted));
   const added = readBundle(others).filter((each) => {

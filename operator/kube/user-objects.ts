@@ -1,5 +1,5 @@
-// Owns what EtcdUsers need of Kubernetes: the objects as the caches have them, their Secrets, their
-// finalizer, statuses and events. It is the UserPort that operator/controller declares.
+// Implements the UserPort of operator/controller: reads EtcdUsers from the caches, and manages
+// their Secrets, finalizers, statuses and events.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdUser, USER_FINALIZER, usernameOf, userSecretName } from '../api/etcd-user.ts';
 import { tlsSecretNames } from '../api/tls.ts';
