@@ -1,4 +1,4 @@
-// Finds what a command is about: a cluster by its name, or the only one there is, and its members.
+// Finds the cluster or member that a command refers to.
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdMember } from '../api/etcd-member.ts';
@@ -9,7 +9,7 @@ export async function findClusters(workplace: Workplace): Promise<readonly EtcdC
   return (await workplace.list(workplace.own('etcdclusters'))).map(decodeCluster);
 }
 
-/** Without a name the only one of the namespace. */
+/** Without a name, returns the namespace's only cluster. */
 export async function findCluster(
   workplace: Workplace,
   name: string | undefined,

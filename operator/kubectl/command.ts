@@ -1,5 +1,4 @@
-// What all commands of the plugin share: a connection to the API server, which is closed at the
-// end.
+// Wraps a plugin command with a connection to the API server, which is closed at the end.
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { Workplace } from './workplace.ts';

@@ -1,6 +1,6 @@
-// A local HTTP server in front of a member's console, which presents the client certificate in the
-// browser's place. It lends that identity only to whoever has the token in its URL, so neither
-// other users of the machine nor other web sites get it.
+// A local HTTP proxy for a member's console that presents the client certificate on the browser's
+// behalf. It requires the token from its URL, so neither other users of the machine nor other web
+// sites can use that identity.
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
@@ -58,7 +58,7 @@ function forward(
   const options = { host, port, path: incoming.url, method: incoming.method, headers };
   const outgoing = tls === undefined ? request(options) : secureRequest({ ...options, ...tls });
   outgoing.on('response', (answer) => {
-    // A watch sends its head long before its first event.
+    // A watch sends its headers long before its first event.
     response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
     pipeline(answer, response, () => undefined);
   });

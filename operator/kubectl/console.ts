@@ -85,7 +85,9 @@ function enable(
   return roll(workplace, cluster, { options: { extraArgs } }, flags);
 }
 
-/** The leader has applied the most, and the console reads what its member has applied. */
+/**
+ * Prefers the leader, since the console reads its member's state and the leader is most current.
+ */
 function chooseMember({ status, metadata }: EtcdCluster): string {
   const voters = (status?.members ?? []).filter(
     ({ healthy, role }) => healthy && role !== 'Learner',

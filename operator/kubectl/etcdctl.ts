@@ -1,6 +1,6 @@
-// Runs etcdctl against a cluster, as its root: with the endpoints, the certificates and the
-// password that it needs, in the environment of that process alone. Files with keys lie in a
-// directory that only this user reads, and go when the process has ended.
+// Runs etcdctl as root against a cluster. Endpoints, certificates and password are passed only in
+// that process's environment. Key files are written to a private directory, which is deleted when
+// the process exits.
 
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ import type { Workplace } from './workplace.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
-/** The one that came with this program. */
+/** The etcdctl that ships with this program. */
 const ETCDCTL: string = join(
   import.meta.dirname,
   // The package has this file in dist/bundle, one level above where the sources have it.
@@ -28,7 +28,7 @@ const ETCDCTL: string = join(
   `ctl/etcdctl${extname(import.meta.filename)}`,
 );
 
-/** Where people have etcdctl by this name, and else get ours. */
+/** Provides our etcdctl in the shell, unless the user's PATH already has one. */
 const LAUNCHER = `#!/bin/sh
 exec '${process.execPath}' ${process.execArgv.map((each) => `'${each}'`).join(' ')} '${ETCDCTL}' "$@"
 `;
@@ -73,7 +73,7 @@ export async function runEtcdctl(
   );
 }
 
-/** What etcdctl prints, as JSON. */
+/** Returns etcdctl's JSON output. */
 export async function readEtcdctl(
   workplace: Workplace,
   cluster: EtcdCluster,
@@ -90,8 +90,9 @@ export async function readEtcdctl(
 }
 
 /**
- * For calls that only the leader can answer. A follower would forward them without the identity in
- * the client certificate. The members are asked who leads, since the status may be seconds old.
+ * For calls that only the leader can serve. A follower would forward them without the identity in
+ * the client certificate. The leader is queried from the members, since the status may be seconds
+ * old.
  */
 export async function runEtcdctlAtLeader(
   workplace: Workplace,
@@ -106,7 +107,9 @@ export async function runEtcdctlAtLeader(
   });
 }
 
-/** Undefined when no endpoint leads. etcdctl prints those that answer even if others fail. */
+/**
+ * Undefined if no endpoint is the leader. etcdctl prints responding endpoints even if others fail.
+ */
 async function leaderEndpoint(environment: Environment): Promise<string | undefined> {
   const args = [...process.execArgv, ETCDCTL, 'endpoint', 'status', '--write-out=json'];
   const env = { ...process.env, ...environment };
@@ -129,7 +132,7 @@ async function within(
   use: (environment: Environment, directory: string) => Promise<number>,
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
-  // Node's own end by a signal would leave the directory; the child ends by the same signal.
+  // Survive signals in order to delete the directory. The child exits on the same signal.
   const stay = (): void => {};
   process.on('SIGINT', stay);
   process.on('SIGTERM', stay);
@@ -152,7 +155,7 @@ async function within(
   if (exitCode !== 0) throw new SilentExit(exitCode);
 }
 
-/** In a Pod the members' own addresses do; from elsewhere ports are forwarded. */
+/** Uses the members' own addresses inside a Pod, and port forwarding elsewhere. */
 async function waysTo(
   { kubectlFlags }: Workplace,
   { metadata, status = {} }: EtcdCluster,

@@ -34,7 +34,7 @@ export class Follower {
     this.#deadlineMs = Date.now() + flags.durationMs('timeout');
   }
 
-  /** A request that is never answered is withdrawn: it must not act when nobody expects it. */
+  /** Withdraws a request that times out, so that it cannot take effect unexpectedly later. */
   async answered(annotation: string, value: string): Promise<EtcdCluster> {
     const cluster = await this.#poll(({ metadata }) => {
       const now = metadata.annotations?.[annotation];
@@ -75,7 +75,7 @@ export class Follower {
   }
 }
 
-/** An API server that is away for a moment ends no wait. */
+/** A brief API server outage does not end the wait. */
 function unlessFinal(error: unknown): string {
   if (error instanceof KubeError && error.isFinal) throw error;
   return `the API server does not answer: ${messageOf(error)}`;

@@ -1,4 +1,5 @@
-// Implements `hibernate` and `wake`: a cluster without Pods, that keeps its volumes and its size.
+// Implements `hibernate` and `wake`. A hibernated cluster has no Pods, but keeps its volumes and
+// size.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';

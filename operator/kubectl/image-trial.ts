@@ -10,7 +10,7 @@ import { POLL_MS } from './limits.ts';
 import { podsOf } from './pods.ts';
 import type { Workplace } from './workplace.ts';
 
-/** Resolves with what is wrong, or undefined. */
+/** Resolves with the problem, or undefined. */
 export async function tryImage(
   workplace: Workplace,
   cluster: EtcdCluster,
@@ -57,7 +57,7 @@ function trialPod({ metadata: { name, uid }, spec }: Pod, image: string): Json {
     securityContext: etcd.securityContext,
   };
   return {
-    // After a Ctrl-C it goes with the member's Pod.
+    // After a Ctrl-C, the trial Pod is garbage collected with the member's Pod.
     metadata: {
       generateName: `${name}-trial-`,
       ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid }],

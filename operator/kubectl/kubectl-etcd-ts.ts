@@ -1,4 +1,4 @@
-// The program behind `kubectl etcd-ts`: its commands, and starting it.
+// The entry point and command list of `kubectl etcd-ts`.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { COMPLETE } from '../../lib/command-line/completions.ts';
@@ -47,7 +47,7 @@ const plugin: Command = {
   ],
 };
 
-/** kubectl is the program, for whoever reads a help text. */
+/** Help texts show kubectl as the program. */
 const kubectl: Command = { use: 'kubectl', short: 'Controls Kubernetes.', commands: [plugin] };
 
 const args = process.argv.slice(2);

@@ -1,4 +1,4 @@
-// Implements `kubectl etcd-ts logs`: those of all members, side by side.
+// Implements `kubectl etcd-ts logs`, which interleaves the logs of all members.
 
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';

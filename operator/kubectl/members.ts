@@ -1,5 +1,5 @@
 // The commands for single members: move the leader, promote, replace and remove. The operator and
-// etcd do the work, and refuse what is risky.
+// etcd do the work, and refuse unsafe changes.
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
@@ -65,7 +65,7 @@ export const removeCommand: Command = command(
     if (replicas < 2)
       throw badArgs('cannot remove the last member: hibernate or delete the cluster');
     const path = workplace.own(`etcdclusters/${cluster.metadata.name}`);
-    // Without the pause the operator might choose another member before it is told which.
+    // Without the pause, the operator might remove another member before this one is deleted.
     await workplace.patch(path, { spec: { paused: true, replicas: replicas - 1 } });
     try {
       await deleteMember(workplace, member);

@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { podSelector, selectorText } from '../api/labels.ts';
 
-/** A selector of all its members. */
+/** A label selector for all member Pods. */
 export function podsOf({ metadata }: EtcdCluster): string {
   return selectorText(podSelector(metadata.name));
 }

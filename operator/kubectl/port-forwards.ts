@@ -8,11 +8,11 @@ export interface Ways {
   /** "127.0.0.1:40321", one for each member. */
   readonly addresses: readonly string[];
   readonly close: () => void;
-  /** Fulfilled when one of them has ended, as it does with its Pod. */
+  /** Resolves when any port forward ends, for example because its Pod was deleted. */
   readonly ended: Promise<void>;
 }
 
-/** Throws with kubectl's words when there is no way to one of the members. */
+/** Throws with kubectl's message if a member is unreachable. */
 export async function forwardPorts(
   kubectlFlags: readonly string[],
   members: readonly string[],

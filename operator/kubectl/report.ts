@@ -1,6 +1,6 @@
-// Implements `kubectl etcd-ts report`: what somebody else needs to see what is wrong, as files that
-// can be read before they are sent. Secrets are never asked for; values of environment variables
-// and what other tools note in annotations are left out.
+// Implements `kubectl etcd-ts report`, which writes diagnostics to files that can be reviewed
+// before sharing. Secrets are never read. Values of environment variables, and copies of objects in
+// annotations, are omitted.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ import { logOf, podNames } from './logs.ts';
 import type { Workplace } from './workplace.ts';
 
 const LEFT_OUT = '(left out)';
-/** Has the whole object once more, values included. */
+/** This annotation repeats the whole object, including its values. */
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** Fields of log and audit lines that can hold keys or values of environment variables. */
@@ -55,7 +55,7 @@ export const reportCommand: Command = command(
     const write = (file: string, text: string): void =>
       writeFileSync(join(directory, file), escapeControls(text));
     for (const [file, read] of Object.entries(partsOf(workplace, cluster.metadata.name))) {
-      // One that may not be read is no reason to go without the others.
+      // An unreadable part does not prevent writing the others.
       const found = await read().catch((error: unknown) => ({ error: messageOf(error) }));
       write(`${file}.json`, `${JSON.stringify(withoutValues(found), undefined, 2)}\n`);
     }
@@ -121,7 +121,7 @@ function redactField(name: string, value: unknown): unknown {
   return name === 'environment-variable' ? String(value).replace(/=.*/s, `=${LEFT_OUT}`) : value;
 }
 
-/** Environment variables are where people put passwords. */
+/** Removes the values of environment variables, which often hold passwords. */
 export function withoutValues(value: unknown): unknown {
   if (typeof value === 'string') return withoutUrlPasswords(value);
   if (Array.isArray(value)) {

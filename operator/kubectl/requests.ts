@@ -1,5 +1,5 @@
-// Requests to the operator by an annotation or an object: a backup, a CA rotation. The operator
-// answers with events and conditions, and refuses what is not to be done.
+// Commands that request a backup or a CA rotation through an object or an annotation. The operator
+// responds with events and conditions, and may refuse the request.
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';

@@ -61,7 +61,7 @@ export const restoreCommand: Command = command(
       throw failure(`${result === 'Aborted' ? 'aborted' : 'not restored'}: ${message}`);
     }
     writeOut(`${escapeControls(message)}\n`);
-    // What is aborted may be the rescue of a cluster that had no quorum, and has none now.
+    // An abort may return to a cluster that has no quorum, so do not wait for Ready.
     if (value !== RESTORE_ABORT) await follower.ready();
   },
 );
@@ -147,7 +147,7 @@ async function request(
   return isWaiting ? new Follower(workplace, name, flags) : undefined;
 }
 
-/** Events may be late, or not readable: then the user is told where to look. */
+/** Events may be late or unreadable. The fallback tells the user where to look. */
 async function lastEvent(
   workplace: Workplace,
   { metadata }: EtcdCluster,

@@ -1,4 +1,4 @@
-// `restart`, and waiting for any change of spec that rolls the members.
+// Implements `restart`, and waits for any spec change that rolls the members.
 
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
@@ -14,10 +14,10 @@ import { command } from './command.ts';
 import { Follower, failure, progressOf, WAIT_FLAGS } from './follow.ts';
 import type { Workplace } from './workplace.ts';
 
-/** The one that `kubectl rollout restart` sets, which GitOps tools are used to. */
+/** The annotation that `kubectl rollout restart` sets, which GitOps tools expect. */
 const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
 
-/** Reasons with which a roll does not go on until somebody acts. */
+/** Reasons that stop a roll until the user intervenes. */
 const STOPPED: readonly string[] = [
   'RollHalted',
   'UpgradeHalted',

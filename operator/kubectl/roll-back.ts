@@ -16,7 +16,9 @@ import { tryImage } from './image-trial.ts';
 import { ROLL_FLAGS, roll } from './restart.ts';
 import type { Workplace } from './workplace.ts';
 
-/** It brought store format 3, quotas, the audit log, and an archive that works in the image. */
+/**
+ * The release that added store format 3, quotas, the audit log, and a working archive in the image.
+ */
 const FORMAT_3_SINCE = '0.2.0';
 
 export const rollBackCommand: Command = command(
@@ -93,7 +95,7 @@ async function whyTooNew(
   const { metadata, spec, status } = cluster;
   if (spec.archive !== undefined) return `remove spec.archive, which ${tag} cannot continue`;
   if (spec.audit?.enabled === true) return `turn spec.audit off: ${tag} has no audit log`;
-  // An old member cannot answer the question, and no quota can be set beside it.
+  // An old member cannot list quotas, and none can be set while it is in the cluster.
   if (status?.members?.some(({ image }) => image?.includes(`:${tag}`)) === true) return undefined;
   if ((await readEtcdctl(workplace, cluster, ['quota', 'list'])).trim() === '[]') return undefined;
   const remedy = `kubectl etcd-ts run ${metadata.name} -- quota remove --all`;

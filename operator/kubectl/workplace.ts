@@ -16,7 +16,7 @@ const FIELD_MANAGER = 'kubectl-etcd-ts';
 
 export class Workplace {
   readonly namespace: string;
-  /** For a kubectl that is to work at the same place. */
+  /** Flags that point kubectl at the same server and namespace. */
   readonly kubectlFlags: readonly string[];
   readonly #connection: Connection;
   readonly #rest: Rest;
@@ -75,7 +75,7 @@ export class Workplace {
     await this.#rest.request({ method: 'DELETE', path, body, timeoutMs: QUESTION_MS });
   }
 
-  /** Of an answer that is text, and may go on for long. */
+  /** Yields the lines of a text response, which may stream indefinitely. */
   lines(
     path: string,
     query: Readonly<Record<string, QueryValue>>,
