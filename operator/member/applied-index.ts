@@ -1,9 +1,8 @@
-// Owns reading how far a member has come that does not serve yet. While etcd replays a long log it
-// answers no call, but its metrics, on a port of their own, tell the index of the last applied
-// entry.
+// Reads the applied index of a member that is not serving yet. While etcd replays a long log it
+// serves no calls, but its separate metrics port reports the index.
 import { figureIn, readMetrics } from './metrics-text.ts';
 
-/** Undefined when the member does not say. */
+/** Undefined if the member does not report it. */
 export async function readAppliedIndex(
   clientEndpoint: string,
   signal: AbortSignal,

@@ -1,10 +1,10 @@
-// Owns reading what a leader tells of the archive of its log: some of its metrics. See
-// server/archive/metrics.ts for what they mean.
+// Reads the state of the log archive from the leader's metrics. See server/archive/metrics.ts for
+// their meaning.
 import { ARCHIVE_RANGES_MAX } from '../api/limits.ts';
 import type { ArchiveFigures } from '../model/observed.ts';
 import { figureIn, readMetrics } from './metrics-text.ts';
 
-/** Undefined of a member that writes none. `clientUrl` is where it is called. */
+/** Undefined if the member writes no archive. */
 export async function readArchiveFigures(
   clientUrl: string,
   signal: AbortSignal,

@@ -1,5 +1,6 @@
-// Owns the operator's token for one cluster, which all calls to its members share: a learner would
-// give none. It is fetched when a member asks who calls, with the first password that is accepted.
+// Manages the operator's token for one cluster. Calls to all members share it, since learners issue
+// no tokens. It is fetched when authentication is required, with the first password that is
+// accepted.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { TokenSource } from '../../client/token.ts';
@@ -12,10 +13,10 @@ export interface Password {
   readonly password: string;
 }
 
-/** By "namespace/name" of its Secret; undefined while that cannot be used. */
+/** Looks up a password by its Secret's "namespace/name"; undefined while the Secret is unusable. */
 export type PasswordSource = (secret: string) => Password | undefined;
 
-/** The way to the members of a cluster, as the last round saw it. */
+/** How to reach the members of a cluster, as of the last round. */
 export interface Way {
   readonly login: MemberLogin;
   readonly tls: TlsOptions | undefined;
@@ -25,7 +26,7 @@ export class ClusterTokens implements TokenSource {
   way: Way;
   readonly #passwordOf: PasswordSource;
   #current: Promise<string | undefined> | undefined;
-  /** What `#current` came to. */
+  /** The resolved value of `#current`. */
   #fetched: string | undefined;
 
   constructor(way: Way, passwordOf: PasswordSource) {
@@ -45,7 +46,7 @@ export class ClusterTokens implements TokenSource {
     return true;
   }
 
-  /** Members ask who calls: who was nobody so far has to log in. */
+  /** Called when authentication is enabled, so that an anonymous client logs in. */
   wake(): void {
     const { isCertified } = this.way.login;
     if (this.#fetched === undefined && !isCertified) this.#current = undefined;
@@ -74,7 +75,7 @@ export class ClusterTokens implements TokenSource {
         refusal = error;
       }
     }
-    // Without a password the member says what it thinks of a call that names nobody.
+    // Without any password, call anonymously and let the member decide.
     if (refusal === undefined) return undefined;
     throw refusal;
   }
@@ -95,7 +96,7 @@ export function isRefusal(error: unknown): boolean {
   return ['authFailed', 'noPasswordUser'].includes(codeOf(error));
 }
 
-/** For all members that can do what a client asks for. To be closed. */
+/** A client for all members that serve client requests. The caller must close it. */
 export function clientOf(
   { login, tls }: Way,
   options: Pick<ConstructorParameters<typeof EtcdClient>[0], 'credentials'>,

@@ -1,5 +1,5 @@
-// Owns what the operator asks and changes of users and roles, over etcd's Auth service. Each look
-// and each change is an entry of the log, so users that were right are believed for a while.
+// Reads and changes users and roles through etcd's Auth service. Every read and change costs a log
+// entry, so results are cached for a while.
 
 import type { RolePermission } from '../../client/auth.ts';
 import type { EtcdClient } from '../../client/client.ts';
@@ -27,10 +27,10 @@ import { codeOf } from './error-code.ts';
 import { CLIENTS_KEPT, USERS_AGE_MS } from './limits.ts';
 import { ignoreUnimplemented, observeTenancy } from './tenancy.ts';
 
-/** In the order of etcd's numbers. */
+/** Indexed by etcd's permission type. */
 const ACCESS: readonly Access[] = ['read', 'write', 'readwrite'];
 
-/** Errors that say the change is done already. */
+/** Errors that mean the change is already in effect. */
 const NO_FAILURES: Readonly<Partial<Record<AuthCall['call'], string>>> = {
   userAdd: 'userAlreadyExist',
   userDelete: 'userNotFound',
@@ -42,7 +42,7 @@ const NO_FAILURES: Readonly<Partial<Record<AuthCall['call'], string>>> = {
 
 interface Known {
   readonly tokens: ClusterTokens;
-  /** What was right when it was last looked at, and who was asked about. */
+  /** The last successful observation, and the accounts that it covers. */
   right?: { readonly auth: ObservedAuth; readonly asked: string; readonly atMs: number };
 }
 
@@ -67,7 +67,7 @@ export class ClusterUsers {
     signal: AbortSignal,
   ): Promise<ObservedAuth> {
     const known = this.#know(way);
-    // With the passwords: a new one is tried at once.
+    // The cache key includes the passwords, so that a new one is tried immediately.
     const passwords = accounts.map(({ secret }) => secret && this.#passwordOf(secret));
     const asked = JSON.stringify([accounts, passwords]);
     const { right } = known;
@@ -91,7 +91,7 @@ export class ClusterUsers {
     return auth;
   }
 
-  /** Of a cluster that asks for users; nothing is believed here. */
+  /** Reads one account, uncached, from a cluster with authentication enabled. */
   async look(way: Way, account: Account, signal: AbortSignal): Promise<SeenAccount> {
     return await this.#with(way, async (client) => {
       const seen = await this.#look(client, { way, account, isEnabled: true }, signal);
@@ -225,7 +225,7 @@ export class ClusterUsers {
   }
 }
 
-/** The way to the cluster of these endpoints; undefined where no member can be asked. */
+/** How to reach the cluster of these endpoints; undefined if there is no member to call. */
 export function wayOf(
   endpoints: readonly MemberEndpoint[],
   materialOf: (secret: string) => TlsOptions | undefined,
@@ -237,8 +237,8 @@ export function wayOf(
 }
 
 /**
- * Asked without a user: whoever is refused for want of one knows, too. etcd before 3.7 tells nobody
- * else.
+ * Calls without a user. etcd before 3.7 refuses that call, which also shows that authentication is
+ * enabled.
  */
 async function isAuthEnabled(way: Way, signal: AbortSignal): Promise<boolean> {
   const client = clientOf(way, {});

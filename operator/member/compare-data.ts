@@ -1,12 +1,12 @@
-// Owns the question whether all members have the same data: the hash of all keys and their history
-// up to a revision that every one of them has.
+// Checks that all members have the same data, by hashing keys and history up to a revision that all
+// of them have.
 import type { ReachedMember } from './maintain.ts';
 
 interface NamedMember extends ReachedMember {
   readonly name: string;
 }
 
-/** Throws when the data of one differs. Resolves with what was compared, for the event. */
+/** Throws if the data differs. Resolves with a summary for the event. */
 export async function compareData(
   members: readonly NamedMember[],
   signal: AbortSignal,
@@ -30,7 +30,7 @@ export async function compareData(
     }
     return `equal at revision ${revision}`;
   } catch (error) {
-    // A database of many gigabytes takes longer to hash than a round has time.
+    // Hashing a database of many gigabytes exceeds the round's deadline.
     if (signal.aborted) return 'too large to be compared in time';
     throw error;
   }

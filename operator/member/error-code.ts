@@ -1,6 +1,6 @@
-// Owns reading etcd's errors by their code, without their class.
+// Reads the code of an etcd error without depending on its class.
 
-/** "memberNotFound"; empty for what is no error of etcd's. */
+/** For example "memberNotFound"; empty for errors without a code. */
 export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

@@ -1,10 +1,10 @@
-// Owns what the operator asks of members, over etcd's own API only, so that any etcd will do. It is
-// the MemberPort that operator/controller declares.
+// Implements the MemberPort of operator/controller. Uses only etcd's own API, so that it works with
+// any etcd.
 //
-// Questions about the cluster go to all members at once and the first good answer counts: one that
-// hangs costs nothing. Changes go to one member, the leader if it can be reached; they are not
-// repeated, since an answer may be lost after the change took effect. The next round sees what
-// became of it.
+// Cluster queries are sent to all members concurrently and the first good response wins, so a hung
+// member causes no delay. Changes are sent to one member, preferably the leader. They are not
+// retried, since the response may be lost after the change took effect. The next round observes the
+// result.
 
 import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
@@ -33,7 +33,7 @@ import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
 import { readRestoreProgress } from './restore-progress.ts';
 
-/** etcd's numbers of alarms. */
+/** etcd's alarm type numbers. */
 const ALARM_NUMBERS = { NOSPACE: 1, CORRUPT: 2 } as const;
 
 /**
@@ -42,17 +42,15 @@ const ALARM_NUMBERS = { NOSPACE: 1, CORRUPT: 2 } as const;
  */
 const NOT_AN_ALARM = /^etcdserver: (no leader|the disk is stalled|the store is damaged)/;
 
-/** Users are cluster-users.ts' part. */
+/** cluster-users.ts handles user changes. */
 type Asked = Exclude<MemberAct, { readonly kind: 'changeAuth' }>;
-/** Databases are maintain.ts'. */
+/** maintain.ts handles database maintenance. */
 type Change = Exclude<Asked, { readonly kind: 'maintain' }>;
 
-/**
- * Errors that say the change is done already, or that the server wants more time: the next round
- * sees which.
- */
+/** Errors that mean the change is already done or needs more time. The next round sees which. */
 const NO_FAILURES: Readonly<Record<Change['kind'], readonly string[]>> = {
-  // The ID is made of the URL and the second: asked twice in one, etcd finds the ID before the URL.
+  // The ID derives from the URL and the current second, so a quick repeat conflicts on the ID
+  // first.
   memberAdd: ['peerUrlExist', 'memberExist'],
   memberPromote: ['learnerNotReady', 'memberNotLearner'],
   memberRemove: ['memberNotFound'],
@@ -67,8 +65,8 @@ export class EtcdMembers {
   readonly #materialOf: MaterialSource;
 
   /**
-   * `materialOf` gives the certificates for calls to members that speak TLS, `passwordOf` the
-   * passwords for those that ask who calls.
+   * `materialOf` supplies certificates for members with TLS, and `passwordOf` passwords for members
+   * with authentication.
    */
   constructor(
     materialOf: MaterialSource = () => undefined,
@@ -126,7 +124,7 @@ export class EtcdMembers {
     const asked = endpoints.map(async (endpoint): Promise<MemberList> => {
       const { header, members } = await this.#clients.get(endpoint).cluster.memberList({ signal });
       const entries = members.map(({ id, name, peerUrls, isLearner }) => {
-        // Somebody may have spelled one differently: everything after this compares texts.
+        // Normalize the URLs, since later code compares them as strings.
         return { id: hex(id), name, peerUrls: peerUrls.map(memberAddress), isLearner };
       });
       return { kind: 'known', clusterId: hex(header?.clusterId ?? 0n), entries };
@@ -144,10 +142,7 @@ export class EtcdMembers {
     return (await client.maintenance.hashKv(endpoint.url, revision, { signal })).hash;
   }
 
-  /**
-   * Linearizable, and written to the log by the server: to be asked only when a status tells of
-   * alarms.
-   */
+  /** Linearizable and written to the log, so call it only when a status reports alarms. */
   async alarms(
     endpoints: readonly MemberEndpoint[],
     signal: AbortSignal,
@@ -166,7 +161,7 @@ export class EtcdMembers {
     return raised;
   }
 
-  /** Whether members ask who calls, and what is known of these users. */
+  /** Whether authentication is enabled, and the state of these users. */
   async auth(
     endpoints: readonly MemberEndpoint[],
     accounts: readonly Account[],
@@ -246,9 +241,9 @@ export class EtcdMembers {
   }
 
   /**
-   * The leader, else the first member that can do it. Only the leader can promote, and a follower
-   * that forwards the call passes on a token but not the identity in a client certificate. So a
-   * follower is worth a try only when the leader is out of reach.
+   * Finds the leader, or else the first capable member. Only the leader can promote, and a follower
+   * forwards a token but not the identity in a client certificate. A follower is therefore used
+   * only if the leader is unreachable.
    */
   async #find(
     endpoints: readonly MemberEndpoint[],
@@ -296,7 +291,7 @@ async function readDisk(
   }
 }
 
-/** A learner refuses to change anything; leadership is handed over by the leader alone. */
+/** A learner refuses all changes, and only the leader can transfer leadership. */
 function whyNot(change: Asked, answer: MemberAnswer): string | undefined {
   const { memberId, leaderId, isLearner } = answer;
   if (change.kind === 'maintain' && change.work.kind === 'defragment') {

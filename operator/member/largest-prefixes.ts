@@ -1,12 +1,12 @@
-// Owns finding out what fills a database, over etcd's own API and in a few requests: prefixes are
-// found one after the other by skipping what was seen, their keys are counted by the server, and a
-// few values of each stand for all. The result is an estimate, and says so.
+// Estimates which prefixes fill a database, with a few requests to etcd's own API. It finds each
+// prefix by skipping the previous one, has the server count its keys, and extrapolates from a
+// sample of values.
 import type { EtcdClient } from '../../client/client.ts';
 import { keyRange, toBytes } from '../../client/key-range.ts';
 import { formatBytes } from '../api/quantity.ts';
 import { PREFIX_LENGTH_BARE, PREFIX_SAMPLE, PREFIXES_LOOKED_AT, PREFIXES_TOLD } from './limits.ts';
 
-/** Between the parts of keys; Kubernetes' are /registry/KIND/... */
+/** Separators within keys, as in Kubernetes' /registry/KIND/... */
 const SEPARATORS: ReadonlySet<number> = new Set(toBytes('/:.'));
 /** "/registry/pods/" has this many separators. */
 const PARTS = 3;
@@ -31,7 +31,7 @@ export async function largestPrefixes(client: EtcdClient, signal: AbortSignal): 
     const { count } = await client.kv.get(prefix, { ...options, prefix: true, countOnly: true });
     found.push({ text: new TextDecoder().decode(prefix), bytes: (bytes / sample.length) * count });
     const next = keyRange(prefix, { prefix: true }).rangeEnd;
-    // One zero byte: there is nothing after it.
+    // A single zero byte means the end of the key space.
     from = next.length === 1 && next[0] === 0 ? new Uint8Array(0) : next;
   }
   const largest = found.sort((a, b) => b.bytes - a.bytes).slice(0, PREFIXES_TOLD);
@@ -47,7 +47,7 @@ function prefixOf(key: Uint8Array): Uint8Array {
     count += 1;
     end = at + 1;
   }
-  // A lone separator at the start would be everybody's.
+  // A leading separator alone would match all keys.
   return key.slice(0, end > 1 ? end : PREFIX_LENGTH_BARE);
 }
 

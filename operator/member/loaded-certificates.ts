@@ -1,5 +1,5 @@
-// Owns reading what a member tells of its certificates: lines of its metrics, which it serves
-// without TLS. See server/listen/tls-metrics.ts for what they mean.
+// Reads the certificates that a member has loaded from its metrics, which it serves without TLS.
+// See server/listen/tls-metrics.ts for their meaning.
 import { SURFACES, type Surface } from '../api/tls.ts';
 import type {
   Handshake,
@@ -15,7 +15,7 @@ const LAST_HANDSHAKE = 'etcd_server_tls_last_handshake_timestamp_seconds';
 const LAST_CALL = 'etcd_server_last_connection_timestamp_seconds';
 const USES: readonly LoadedAs[] = ['authority', 'server', 'client'];
 
-/** `clientUrl` is where the member is called. Rejects when it does not answer. */
+/** Rejects if the member does not respond. */
 export async function readLoaded(
   clientUrl: string,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-// Owns the upkeep of databases: compaction, defragmentation, and the question what fills them.
+// Database maintenance: compaction, defragmentation, downgrades, and finding the largest prefixes.
 import type { EtcdClient } from '../../client/client.ts';
 import type { MaintenanceWork } from '../model/maintenance.ts';
 import { largestPrefixes } from './largest-prefixes.ts';
@@ -8,7 +8,7 @@ export interface ReachedMember {
   readonly url: string;
 }
 
-/** Resolves with what was found out, if anything. */
+/** Resolves with details for the event, if any. */
 export async function maintain(
   { client, url }: ReachedMember,
   work: Exclude<MaintenanceWork, { readonly kind: 'compare' }>,
@@ -24,7 +24,7 @@ export async function maintain(
       else await client.maintenance.downgrade('enable', work.version, { signal });
       return undefined;
     case 'survey':
-      // What is told with it matters more.
+      // The event must be recorded even if the survey fails.
       return await largestPrefixes(client, signal).catch(() => undefined);
   }
 }
@@ -36,7 +36,7 @@ async function compact(client: EtcdClient, signal: AbortSignal): Promise<string>
   return `revision ${revision}`;
 }
 
-/** A big database takes minutes, and the member goes on when nobody waits for it any more. */
+/** A large database takes minutes, and the member continues after the call times out. */
 async function defragment(
   { client, url }: ReachedMember,
   signal: AbortSignal,

@@ -1,5 +1,4 @@
-// Owns the clients, one for each member, kept between rounds: a new connection for each question
-// would cost more than the question.
+// Keeps one client per member across rounds, since a new connection costs more than a request.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { TokenSource } from '../../client/token.ts';
@@ -7,7 +6,7 @@ import type { MemberEndpoint } from '../model/observed.ts';
 import type { ClusterUsers } from './cluster-users.ts';
 import { CLIENTS_KEPT, DIAL_TIMEOUT_MS } from './limits.ts';
 
-/** What to call with, by the name of its Secret: another object when it has changed. */
+/** Looks up TLS material by Secret name. Returns a new object when the Secret has changed. */
 export type MaterialSource = (secret: string) => TlsOptions | undefined;
 
 interface Kept {
@@ -31,12 +30,13 @@ export class MemberClients {
   get({ url, secret, login }: MemberEndpoint): EtcdClient {
     const tls = secret === undefined ? undefined : this.#materialOf(secret);
     const tokens = login === undefined ? undefined : this.#users.tokensOf(login, tls);
-    // The port may have been called in the other way, which ends when nobody does so any more.
+    // Close any client with the other scheme, which a member stops accepting only once it is
+    // unused.
     this.forget(url.startsWith('https:') ? `http${url.slice(5)}` : `https${url.slice(4)}`);
     let known = this.#clients.get(url);
     this.#clients.delete(url);
     if (known !== undefined && (known.tls !== tls || known.tokens !== tokens)) {
-      // Its certificate was renewed, or it has users from now on.
+      // The certificate was renewed, or the token source has changed.
       known.client.close();
       known = undefined;
     }
@@ -55,9 +55,9 @@ export class MemberClients {
   }
 
   /**
-   * For a member that is gone or does not answer: the next client looks its name up anew. A Pod
-   * that was made again has another address, which the transport would notice half a minute later
-   * only.
+   * Closes the client of a removed or unresponsive member, so that the next one resolves its name
+   * again. A recreated Pod has a new address, which the transport would notice only after half a
+   * minute.
    */
   forget(url: string, client: EtcdClient | undefined = this.#clients.get(url)?.client): void {
     client?.close();

@@ -1,10 +1,10 @@
-// Owns fetching the metrics of a member, which it serves without TLS. By node:http, as all other
-// calls: names are looked up in one way.
+// Fetches a member's metrics, which it serves without TLS. Uses node:http, so that names resolve as
+// for all other calls.
 import { get } from 'node:http';
 import { PORTS } from '../api/names.ts';
 import { METRICS_BYTES_MAX } from './limits.ts';
 
-/** `clientUrl` is where the member is called. Rejects when it does not answer. */
+/** Rejects if the member does not respond. */
 export function readMetrics(clientUrl: string, signal: AbortSignal): Promise<string> {
   const { hostname } = new URL(clientUrl);
   const url = `http://${hostname}:${PORTS.metrics}/metrics`;
@@ -26,7 +26,7 @@ export function readMetrics(clientUrl: string, signal: AbortSignal): Promise<str
   });
 }
 
-/** The value of a metric without labels; undefined when it is missing or no number. */
+/** The value of a metric without labels; undefined if it is missing or not a number. */
 export function figureIn(metrics: string, name: string): number | undefined {
   const value = Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]);
   return Number.isFinite(value) ? value : undefined;

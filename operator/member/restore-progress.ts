@@ -1,8 +1,8 @@
-// Owns reading how far a restore is: the metrics of ctl/backup/progress-page.ts.
+// Reads the progress of a restore from the metrics of ctl/backup/progress-page.ts.
 import type { RestoreProgress } from '../model/observed.ts';
 import { figureIn, readMetrics } from './metrics-text.ts';
 
-/** Undefined between two phases. `clientUrl` is where the member will be called. */
+/** Undefined between two phases. `clientUrl` is the member's future client URL. */
 export async function readRestoreProgress(
   clientUrl: string,
   signal: AbortSignal,
