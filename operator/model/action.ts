@@ -1,6 +1,5 @@
-// Owns what a plan may ask for. Each action carries the text of its event, so that no act goes
-// without one. Deletes and patches name the UID they mean: an object of the same name that is newer
-// than what was seen is left alone.
+// The actions that a plan may request. Each carries the text of its event, so that none is
+// unreported. Deletes and patches name a UID, so they never affect a newer object of the same name.
 
 import type { EtcdBackup } from '../api/etcd-backup.ts';
 import type { EtcdMember, EtcdMemberStatus } from '../api/etcd-member.ts';
@@ -25,7 +24,7 @@ export interface EventText {
   readonly message: string;
 }
 
-/** The very object that was seen. */
+/** Identifies the exact object that was observed. */
 export interface Named {
   readonly name: string;
   readonly uid: string;
@@ -34,21 +33,20 @@ export interface Named {
 /** An action without its Event. */
 type Act =
   | { readonly kind: 'addFinalizer' | 'removeFinalizer' }
-  /** Takes an annotation off the EtcdCluster: what it asked for is answered by the event. */
+  /** Removes a request annotation from the EtcdCluster. The event is the response. */
   | { readonly kind: 'answerRequest'; readonly annotation: string }
   | { readonly kind: 'createMember'; readonly member: EtcdMember }
   | ({
       readonly kind: 'patchMember';
       readonly resourceVersion: string;
-      /** The whole status: a field that is not in it is to go. */
+      /** The complete status. Omitted fields are removed. */
       readonly status: EtcdMemberStatus;
       /**
-       * Changes nothing: it fails when what was seen is old. Its event is that of the start it
-       * guards.
+       * Changes nothing, but fails if the cache is stale. The start that it guards has the event.
        */
       readonly isFence?: true;
     } & Named)
-  /** Deletes the object and lets its finalizer go. */
+  /** Deletes the object and removes its finalizer. */
   | ({ readonly kind: 'releaseMember' } & Named)
   | { readonly kind: 'createClaim'; readonly claim: PersistentVolumeClaim }
   | ({ readonly kind: 'growClaim'; readonly size: string } & Named)
@@ -60,7 +58,7 @@ type Act =
     } & Named)
   | ({ readonly kind: 'deleteClaim' } & Named)
   | { readonly kind: 'createPod'; readonly pod: Pod }
-  /** Asks the API server whether it would take the Pod, under another name; creates nothing. */
+  /** Creates the Pod in a dry run, under another name. */
   | { readonly kind: 'checkPod'; readonly pod: Pod }
   | ({
       readonly kind: 'patchPod';
@@ -68,48 +66,45 @@ type Act =
       readonly annotations: StringMap;
     } & Named)
   | ({ readonly kind: 'deletePod' } & Named)
-  /** The Pod that fetches a backup for a restore in place; it is no member. */
+  /** The Pod that fetches a backup for a restore in place. It is not a member. */
   | { readonly kind: 'createAgent'; readonly pod: AgentPod }
   | ({ readonly kind: 'deleteAgent' } & Named)
   | { readonly kind: 'applyService'; readonly service: Service }
   | ({ readonly kind: 'deleteService' } & Named)
   | { readonly kind: 'applyBudget'; readonly budget: PodDisruptionBudget }
   | ({ readonly kind: 'deleteBudget' } & Named)
-  /** Writes a Secret with another key and certificate, over the one that was seen. */
+  /** Creates a Secret with a new key and certificate, or updates the observed one. */
   | {
       readonly kind: 'issueCertificate';
       readonly template: CertificateTemplate | CertificateCopy;
       readonly uid?: string;
-      /** The certificate there is stays: only the authorities it trusts change. */
+      /** Keeps the certificate and changes only the trusted CAs. */
       readonly isTrustOnly?: true;
-      /**
-       * What becomes of other authorities that were trusted before: they go, or those that went
-       * last come back. Without it they stay.
-       */
+      /** Drops the other trusted CAs, or restores those dropped last. By default they are kept. */
       readonly others?: 'dropped' | 'restored';
     }
-  /** Makes the cluster the owner of an object that has none, and has its labels. */
+  /** Makes the cluster the owner of an ownerless object that has its labels. */
   | {
       readonly kind: 'adoptObject';
       readonly objectKind: 'Pod' | 'Secret' | 'Certificate';
       readonly name: string;
     }
-  /** Makes a Secret with a user and a new password. */
+  /** Creates a Secret with a username and a new password. */
   | { readonly kind: 'createLogin'; readonly user: string; readonly metadata: ObjectMeta }
   | { readonly kind: 'applyCertificate'; readonly certificate: CertificateRequest }
   | { readonly kind: 'createBackup'; readonly backup: EtcdBackup }
   | { readonly kind: 'memberAdd'; readonly peerUrl: string }
   | { readonly kind: 'memberPromote' | 'memberRemove'; readonly memberId: string }
-  /** Tells all where a member is called from now on. */
+  /** Changes a member's peer URL. */
   | { readonly kind: 'memberUpdate'; readonly memberId: string; readonly peerUrl: string }
-  /** Asked of the leader. */
+  /** Sent to the leader. */
   | { readonly kind: 'moveLeader'; readonly leaderId: string; readonly targetId: string }
   | { readonly kind: 'disarmAlarm'; readonly alarm: Alarm }
   | { readonly kind: 'changeAuth'; readonly change: AuthCall }
   | { readonly kind: 'maintain'; readonly work: MaintenanceWork }
   | { readonly kind: 'recordEvent' };
 
-/** Acts on members; the others are on Kubernetes' objects. */
+/** Actions on etcd members. All others are on Kubernetes objects. */
 export type MemberAct = Extract<
   Act,
   {
@@ -128,14 +123,14 @@ export type KubeAct = Exclude<Act, MemberAct>;
 
 export type Action = Act & {
   readonly event: EventText;
-  /** Told when the API server refuses the act; the reason it gives is put behind the message. */
+  /** Recorded if the API server refuses the action, with the server's reason appended. */
   readonly refusal?: EventText;
   /**
-   * Acts of one chain stand or fall together: the first that fails ends its chain and nothing else.
-   * One without a chain ends the round: what comes after it was decided on what it writes.
+   * A failed action skips the rest of its chain only. A failed action without a chain ends the
+   * round, because later actions depend on its write.
    */
   readonly chain?: string;
-  /** Nothing is missing until it is done: the cluster is as it should be. */
+  /** The cluster counts as converged even while this action is pending. */
   readonly isRoutine?: true;
 };
 export type MemberAction = Extract<Action, MemberAct>;

@@ -1,9 +1,9 @@
-// Owns what is known of etcd's users and roles, and what may be changed of them. Passwords are not
-// here: actions and questions name the Secret that has one, and the edges pass it on.
+// Types for the observed state of etcd's users and roles, and for changes to them. They hold no
+// passwords: actions and queries name a Secret, which operator/kube and operator/member resolve.
 
 export type Access = 'read' | 'write' | 'readwrite';
 
-/** What a role may do with a range of keys. Bytes are hexadecimal; "00" as the end is no end. */
+/** A role's access to a key range. Bytes are hexadecimal, and an end of "00" means unbounded. */
 export interface Permission {
   readonly key: string;
   /** Empty for a single key. */
@@ -11,12 +11,12 @@ export interface Permission {
   readonly access: Access;
 }
 
-/** A user that is asked about. */
+/** A user to query. */
 export interface Account {
   readonly user: string;
   /** "namespace/name" of the Secret with its password, if it is to have one. */
   readonly secret?: string;
-  /** The role that is its own: its permissions are asked for, too. */
+  /** The user's dedicated role, whose permissions are queried too. */
   readonly role?: string;
 }
 
@@ -27,9 +27,9 @@ export type Limits = Readonly<
 export type QuotaSize = Readonly<Record<'maxBytes' | 'maxKeys', number>>;
 
 export interface SeenTenancy {
-  /** Of the user's own role. */
+  /** The limits of the user's dedicated role. */
   readonly limits: Limits;
-  /** All of the cluster, by prefix. */
+  /** All quotas of the cluster, by prefix. */
   readonly quotas: ReadonlyMap<
     string,
     QuotaSize & Readonly<Record<'usedBytes' | 'usedKeys', number>>
@@ -42,9 +42,9 @@ export interface SeenAccount {
   readonly tenancy?: SeenTenancy;
   /** Its roles; undefined when there is no such user. */
   readonly roles?: readonly string[];
-  /** Whether its password lets it in; undefined when that cannot be tried, or it needs none. */
+  /** Whether its password is accepted; undefined if it cannot be tested or none is needed. */
   readonly isLetIn?: boolean;
-  /** Of the role that is its own; undefined when there is none. */
+  /** The permissions of its dedicated role; undefined if the role does not exist. */
   readonly permissions?: readonly Permission[];
 }
 
@@ -53,7 +53,7 @@ export type ObservedAuth =
   | {
       readonly kind: 'known';
       readonly isEnabled: boolean;
-      /** By user; those of whom nothing could be learned are missing. */
+      /** Keyed by user. Users that could not be read are missing. */
       readonly accounts: ReadonlyMap<string, SeenAccount>;
       /** Why they are missing. */
       readonly problem?: string;
@@ -66,7 +66,7 @@ export type ObservedLogin =
   /** `problem`: why its password cannot be used. */
   | { readonly kind: 'present'; readonly isOwn: boolean; readonly problem?: string };
 
-/** One call about users, roles or their keys. What is so already is no failure. */
+/** One change to users, roles or their keys. It succeeds if it is already in effect. */
 export type AuthCall =
   | { readonly call: 'enable' | 'disable' }
   | { readonly call: 'userAdd' | 'userPassword'; readonly user: string; readonly secret?: string }
@@ -79,7 +79,7 @@ export type AuthCall =
   | { readonly call: 'roleAdd' | 'roleDelete'; readonly role: string }
   | { readonly call: 'limitsSet'; readonly role: string; readonly limits: Limits }
   | { readonly call: 'quotaSet'; readonly prefix: string; readonly quota: QuotaSize }
-  /** Of the whole range, whoever wrote them. */
+  /** Deletes all keys in the range, including those that other users wrote. */
   | { readonly call: 'keysDelete'; readonly permission: Permission }
   | {
       readonly call: 'roleGrant' | 'roleRevoke';

@@ -1,5 +1,5 @@
-// Owns what is known about the backups of one cluster, and what may be done about them. They are
-// decided on apart from the cluster: saving changes no member.
+// Types for the observed state of a cluster's backups, and for actions on them. Backups are planned
+// separately from the cluster, since they change no member.
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { PassedOn, Pod } from '../api/kube-objects.ts';
@@ -12,17 +12,17 @@ export interface AgentPod {
   readonly kind: 'Pod';
   readonly metadata: ObjectMeta;
   readonly spec: PassedOn;
-  /** No field of a Pod: the containers without our default resources, in case those are refused. */
+  /** Not a Pod field: the containers without our default resources, in case those are refused. */
   readonly plainContainers?: readonly PassedOn[];
 }
 
-/** What a schedule asks for at a time. */
+/** A schedule, evaluated at one point in time. */
 export type Timetable =
   | {
       readonly kind: 'read';
-      /** The last time that was due, and may still be kept. */
+      /** The latest due time, if its backup may still be started. */
       readonly dueMs?: number;
-      /** A time was due so long ago that nothing is started for it any more. */
+      /** The latest due time is past its starting deadline. */
       readonly isMissed: boolean;
       readonly nextMs?: number;
     }
@@ -48,11 +48,11 @@ export type BackupAct =
   | ({ readonly kind: 'deleteAgent' } & Named)
   | ({ readonly kind: 'deleteBackup' } & Named);
 
-/** What is done about one object, in this order; a failure ends the step, and no other. */
+/** The work on one object, in order. A failure ends only this step. */
 export interface BackupStep {
   readonly subject: EtcdBackup | EtcdBackupSchedule;
   readonly acts: readonly BackupAct[];
-  /** The subject with its new status; undefined when that stays as it is. */
+  /** The subject with its new status; undefined if the status is unchanged. */
   readonly changed?: EtcdBackup | EtcdBackupSchedule;
   readonly events: readonly EventText[];
 }

@@ -1,5 +1,5 @@
-// Owns Certificates of cert-manager (cert-manager.io/v1): what the operator asks it for, and what
-// is known of it. cert-manager answers with a Secret of the Certificate's name.
+// Types for requested and observed cert-manager Certificates (cert-manager.io/v1). cert-manager
+// writes a Secret with the Certificate's name.
 import type { ObjectMeta } from '../api/meta.ts';
 
 export interface IssuerRef {
@@ -15,7 +15,7 @@ export interface CertificateRequest {
   readonly spec: {
     readonly secretName: string;
     readonly issuerRef: IssuerRef;
-    /** Who a client is, where users are; nothing looks at that of a server. */
+    /** The etcd user of a client certificate. Ignored for servers. */
     readonly commonName?: string;
     readonly dnsNames?: readonly string[];
     readonly ipAddresses?: readonly string[];
@@ -41,8 +41,8 @@ export type ObservedRequest =
       readonly kind: 'present';
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** Fingerprint of what was asked for. */
+      /** Fingerprint of the requested spec. */
       readonly template?: string;
-      /** What cert-manager says while it is not done; empty when it is. */
+      /** cert-manager's message while the Certificate is not ready; otherwise empty. */
       readonly problem: string;
     };

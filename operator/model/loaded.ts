@@ -1,9 +1,8 @@
-// Owns what a member tells of the certificates that it has in use, which may be older than those in
-// its Secrets: files take a while to get to it, and etcd's own image reads authorities at its start
-// alone.
+// Types for the certificates that a member reports as loaded. They may be older than its Secrets:
+// files take time to arrive, and etcd's own image reads CAs only at startup.
 import type { Surface } from '../api/tls.ts';
 
-/** To judge others by, to be called with, to call other members with. */
+/** Used to verify others, to serve, or to call other members. */
 export type LoadedAs = 'authority' | 'server' | 'client';
 
 export interface LoadedCertificate {
@@ -13,14 +12,14 @@ export interface LoadedCertificate {
   readonly fingerprint: string;
 }
 
-/** The last connection whose client showed a certificate of this authority. */
+/** The last connection whose client presented a certificate from this CA. */
 export interface Handshake {
   readonly surface: Surface;
   readonly issuer: string;
   readonly atMs: number;
 }
 
-/** When a port was last called, with TLS or without; the present while somebody is connected. */
+/** When a port was last used with or without TLS; the current time while a client is connected. */
 export interface LastCall {
   readonly surface: Surface;
   readonly isSecure: boolean;
@@ -28,10 +27,10 @@ export interface LastCall {
 }
 
 export interface LoadedCertificates {
-  /** False for images that do not tell: etcd's own. */
+  /** False for images that do not report certificates, such as etcd's own. */
   readonly isTold: boolean;
   readonly certificates: readonly LoadedCertificate[];
   readonly handshakes: readonly Handshake[];
-  /** Empty for images that do not tell. */
+  /** Empty for images that do not report connections. */
   readonly lastCalls: readonly LastCall[];
 }

@@ -1,12 +1,12 @@
-// Owns what may be asked of members to keep their databases small.
+// The maintenance operations that can be requested from members.
 
 export type MaintenanceWork =
-  /** Forgets the history of all keys. */
+  /** Discards the history of all keys. */
   | { readonly kind: 'compact' }
   | { readonly kind: 'defragment'; readonly memberId: string }
   /** Fails when the members do not all have the same data. */
   | { readonly kind: 'compare' }
-  /** Makes the cluster ready for members of this older version; without one it stays as it is. */
+  /** Enables a downgrade to this version. Without a version, cancels the downgrade. */
   | { readonly kind: 'downgrade'; readonly version?: string }
-  /** Finds out which prefixes take the most space: told in the event. */
+  /** Finds the largest prefixes, for the event. */
   | { readonly kind: 'survey' };

@@ -1,8 +1,8 @@
-// Owns the type of what the controller saw. Every part says whether it could be seen: the planner
-// never takes silence for an answer. Objects are those of this very cluster: Pods, Services and the
-// budget controlled by its UID, all EtcdMembers that name it, and claims with its label (the
-// planner looks at their UID label itself). Objects may be as old as an informer's cache; the
-// member list is read live, from the leader (linearizable), or is unknown.
+// Types for the state that the controller observed. Each part records whether it could be read, so
+// the planner never mistakes a missing response for a result. It covers Pods, Services and the
+// budget controlled by the cluster's UID, all EtcdMembers that name the cluster, and claims with
+// its label (the planner checks their UID label itself). Objects may be as stale as an informer's
+// cache. The member list is read live from the leader (linearizable), or is unknown.
 
 import type { EtcdBackup, EtcdBackupSchedule } from '../api/etcd-backup.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../api/etcd-cluster.ts';
@@ -26,15 +26,15 @@ export interface ClusterKey {
   readonly name: string;
 }
 
-/** How the operator becomes a user, where members ask for one. */
+/** How the operator logs in to members that require authentication. */
 export interface MemberLogin {
   /** "namespace/name" of the cluster. */
   readonly cluster: string;
-  /** Members that may be asked for a token: learners give none. */
+  /** Members that can issue a token, which excludes learners. */
   readonly urls: readonly string[];
-  /** "namespace/name" of Secrets with a password: the first that is accepted counts. */
+  /** "namespace/name" of password Secrets. The first accepted password is used. */
   readonly secrets: readonly string[];
-  /** The certificate of the call says who calls: a password is tried only if that is refused. */
+  /** The client certificate identifies the caller. A password is tried only if it is refused. */
   readonly isCertified: boolean;
 }
 
@@ -47,7 +47,7 @@ export interface MemberEndpoint {
   readonly login?: MemberLogin;
 }
 
-/** A line of the member list. IDs are hexadecimal, as etcdctl prints them. */
+/** An entry of the member list. IDs are hexadecimal, as etcdctl prints them. */
 export interface ListedMember {
   readonly id: string;
   /** Empty until the member has started. */
@@ -64,7 +64,7 @@ export interface MemberList {
 
 export type MemberListResult = MemberList | { readonly kind: 'unknown'; readonly message: string };
 
-/** What a member says about itself. */
+/** A member's status response. */
 export interface MemberAnswer {
   readonly kind: 'answered';
   readonly memberId: string;
@@ -74,18 +74,18 @@ export interface MemberAnswer {
   readonly isLearner: boolean;
   readonly version: string;
   readonly dbSizeBytes: number;
-  /** Without what a defragmentation would free. */
+  /** Excludes space that a defragmentation would free. */
   readonly dbInUseBytes: number;
-  /** Undefined before etcd 3.6, which does not say. */
+  /** Not reported before etcd 3.6. */
   readonly dbQuotaBytes?: number;
-  /** The version that the cluster is being made ready for: "3.6.0". Before etcd 3.6 never told. */
+  /** The target of an enabled downgrade, like "3.6.0". Not reported before etcd 3.6. */
   readonly downgradeTarget?: string;
-  /** Of the data: a member of this version or a later one can read it. */
+  /** The oldest version that can read the data. */
   readonly storageVersion?: string;
   readonly revision?: number;
   readonly raftTerm: number;
   readonly raftAppliedIndex: number;
-  /** Whether it knows of alarms; which they are, the cluster is asked. */
+  /** Whether the member reports any alarm. Listing them takes a separate call. */
   readonly hasAlarms: boolean;
   /** Undefined for a member that does not report it, such as Go etcd. */
   readonly disk?: DiskReport;
@@ -106,7 +106,7 @@ export type StatusResult =
   | {
       readonly kind: 'failed';
       readonly message: string;
-      /** By its metrics: it runs, and is replaying its log. */
+      /** From the metrics of a member that is running but still replaying its log. */
       readonly appliedIndex?: number;
     };
 
@@ -115,13 +115,13 @@ export interface Alarm {
   readonly type: 'NOSPACE' | 'CORRUPT';
 }
 
-/** What the leader tells of the archive of its log. */
+/** The state of the log archive, as the leader reports it. */
 export interface ArchiveFigures {
   /** Age of the oldest write that may be missing. */
   readonly lagMs: number;
   /** Unix time of the newest base; 0 without one, and then nothing can be restored. */
   readonly baseMs: number;
-  /** Of the newest base that was verified by a restore; 0 without one. */
+  /** Unix time of the newest base that was verified by a restore; 0 without one. */
   readonly verifiedMs: number;
   readonly isVerifyFailing: boolean;
   /** When the log after the newest base was last verified. */
@@ -141,15 +141,15 @@ export interface ObservedArchive {
   readonly figures: ArchiveFigures | undefined;
 }
 
-/** What the container that restores reports while it runs. */
+/** The progress that the restore container reports. */
 export type RestoreProgress = Omit<NonNullable<EtcdClusterStatus['restoreProgress']>, 'time'>;
 
 export interface Restoring {
-  /** The one that the specification names, if it is there. */
+  /** The EtcdBackup to restore from, if it exists. */
   readonly backup?: EtcdBackup;
   /** Image with etcd-ts-backup. */
   readonly agentImage: string;
-  /** Of the keys that the first member has, at the revision that was restored. */
+  /** The first member's key hash at the restored revision. */
   readonly hash?: number;
   readonly progress?: RestoreProgress;
 }
@@ -160,37 +160,37 @@ export interface ObservedNode {
   readonly zone?: string;
 }
 
-/** What comes from the API server, out of informers' caches. */
+/** Objects from the API server, mostly through informer caches. */
 export interface ObservedObjects {
   readonly cluster: EtcdCluster;
-  /** Set when the written spec breaks a rule: `cluster` has the one that stands in for it. */
+  /** Set if the stored spec is invalid. `cluster` then has the fallback spec. */
   readonly invalidSpec?: InvalidSpec;
   readonly members: readonly EtcdMember[];
-  /** Of an earlier cluster of this name, or restored without an owner. */
+  /** Pods of an earlier cluster of this name, or restored without an owner. */
   readonly strayPods?: readonly Pod[];
   readonly strayMembers?: readonly EtcdMember[];
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   readonly headlessService?: Service;
   readonly clientService?: Service;
-  /** One for each member, where the specification wants them or did. */
+  /** Per-member Services, including those that the spec no longer requests. */
   readonly memberServices: readonly Service[];
   readonly budget?: PodDisruptionBudget;
-  /** By name: those that hold the certificates of the cluster. */
+  /** Certificate Secrets, by name. */
   readonly secrets: ReadonlyMap<string, ObservedSecret>;
-  /** By name: those with passwords of users that the operator looks after. */
+  /** Password Secrets of operator-managed users, by name. */
   readonly logins: ReadonlyMap<string, ObservedLogin>;
-  /** By name: what cert-manager was asked for. Undefined until that was looked up. */
+  /** cert-manager Certificates, by name. Undefined until they have been read. */
   readonly requests?: ReadonlyMap<string, ObservedRequest>;
-  /** By name: the Nodes of the Pods, as far as the operator may read them. */
+  /** The Pods' Nodes by name, if the operator may read them. */
   readonly nodes?: ReadonlyMap<string, ObservedNode>;
-  /** The end of all names of the Kubernetes cluster. */
+  /** The DNS domain of the Kubernetes cluster. */
   readonly clusterDomain: string;
-  /** Of a cluster that starts from a backup, until it has started. */
+  /** Set for a cluster that starts from a backup, until it has started. */
   readonly restoring?: Restoring;
   /** Pods that fetch a backup for a restore in place; they are not among `pods`. */
   readonly restorePods?: readonly Pod[];
-  /** Those that name the cluster. */
+  /** The backups and schedules that name this cluster. */
   readonly backups: readonly EtcdBackup[];
   readonly schedules: readonly EtcdBackupSchedule[];
   /** Whether the API server has policy/v1. */
@@ -199,22 +199,19 @@ export interface ObservedObjects {
 
 export interface Observed extends ObservedObjects {
   readonly memberList: MemberListResult;
-  /** Until the cluster has an ID: the one that its first member gets on an empty volume. */
+  /** The member ID that the seed gets on an empty volume. Set until the cluster has an ID. */
   readonly seedId?: string;
-  /** By member name; a member that was not asked is not in it. */
+  /** By member name. Members that were not queried are missing. */
   readonly statuses: ReadonlyMap<string, StatusResult>;
-  /**
-   * By member name; asked while an authority is being replaced. One that did not answer is not in
-   * it.
-   */
+  /** By member name, during a CA rotation or TLS switch. Unresponsive members are missing. */
   readonly loaded?: ReadonlyMap<string, LoadedCertificates>;
   /** Undefined when the alarms could not be read. */
   readonly alarms?: readonly Alarm[];
-  /** Undefined when there was no reason to ask, and when there was no answer. */
+  /** Undefined if the archive was not queried, or there was no response. */
   readonly archive?: ObservedArchive;
-  /** Undefined when there was no reason to ask. */
+  /** Undefined if authentication was not queried. */
   readonly auth?: ObservedAuth;
-  /** What became of the operator's last writes, since it was started. */
+  /** The outcomes of this operator process's recent writes. */
   readonly outcomes: Outcomes;
   /** Other clusters roll first: healthy Pods with an old configuration stay. */
   readonly isRollQueued?: boolean;

@@ -1,17 +1,17 @@
-// Owns the type of what became of the operator's own writes. A plan that knows only objects would
-// ask for the same refused write for ever, and put right for ever what somebody else changes back.
-// Kept in memory: a new operator tries once more.
+// Types for the outcomes of the operator's writes. Without them, the planner would repeat a refused
+// or reverted write forever without backoff. They are kept in memory, so a restarted operator tries
+// again.
 
 /** The last write of one kind to one object. */
 export interface Outcome {
   /** "Service main-client" */
   readonly object: string;
-  /** Fingerprint of what was written: something else to write begins anew. */
+  /** Fingerprint of the written content. Different content resets the count. */
   readonly wanted: string;
-  /** Writes of it in a row: refused, or done and soon needed again. */
+  /** Consecutive writes that were refused, or succeeded and were soon needed again. */
   readonly attempts: number;
   readonly atMs: number;
-  /** Why it was refused, in the API server's words; undefined when it was done. */
+  /** The API server's reason for refusing the write; undefined if it succeeded. */
   readonly refusal?: Refusal;
 }
 
@@ -19,9 +19,9 @@ export interface Refusal {
   readonly message: string;
   /** The name is taken by an object that the operator did not create. */
   readonly isForeign: boolean;
-  /** The same would be refused again for now. Else the server did not answer, or was too busy. */
+  /** True if a retry would be refused too. False if the server was unavailable or busy. */
   readonly isFinal: boolean;
 }
 
-/** By kind of act and name of the object. */
+/** Keyed by action kind and object name. */
 export type Outcomes = ReadonlyMap<string, Outcome>;

@@ -1,15 +1,15 @@
-// Owns what is known about Secrets with certificates, and what a certificate to be made is like. No
-// key and no certificate is here: the edge keeps them to itself.
+// Types for observed certificate Secrets and for certificate templates. They hold no keys or
+// certificates, which stay in operator/kube.
 import type { ObjectMeta } from '../api/meta.ts';
 
 export interface CertificateFacts {
   /** SHA-256 of the certificate, hexadecimal. */
   readonly fingerprint: string;
-  /** Fingerprint of the trusted authority that it leads to. */
+  /** Fingerprint of the trusted CA that it chains to. */
   readonly signer: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** DNS names and addresses it is for. */
+  /** The DNS names and IP addresses that it is valid for. */
   readonly names: readonly string[];
 }
 
@@ -22,30 +22,30 @@ export type ObservedSecret =
       readonly uid: string;
       /** The cluster is its owner. */
       readonly isOwn: boolean;
-      /** The cluster that its label names. Secrets of cert-manager have no owner to tell by. */
+      /** The cluster in its label, since cert-manager's Secrets have no owner reference. */
       readonly cluster?: string;
-      /** Fingerprint of the template it was made from, where the operator made it. */
+      /** Fingerprint of its template, if the operator issued it. */
       readonly template?: string;
-      /** Undefined when there is none that could be used: `problem` says why. */
+      /** Undefined if the certificate is unusable; `problem` gives the reason. */
       readonly certificate?: CertificateFacts;
       readonly problem?: string;
       /** Fingerprints of the authorities that it trusts (ca.crt). */
       readonly trusted: readonly string[];
-      /** Of those that were taken away from it last, and could be trusted again. */
+      /** Fingerprints of the CAs dropped last, which an abort can restore. */
       readonly former: readonly string[];
-      /** What an authority was asked for with (ANNOTATION_ROTATE_CA). */
+      /** The ANNOTATION_ROTATE_CA value that requested this CA. */
       readonly request?: string;
     };
 
 export type PresentSecret = ObservedSecret & { readonly kind: 'present' };
 
-/** What a certificate is good for: to sign others, to answer calls, to make them. */
+/** A certificate's purpose: signing others, server authentication, or client authentication. */
 export type CertificateUse = 'sign' | 'serve' | 'call';
 
 export interface CertificateTemplate {
   /** Name, namespace, labels and owner of the Secret. */
   readonly metadata: ObjectMeta;
-  /** The Secret of the authority that signs it; undefined when it signs itself. */
+  /** The Secret of the signing CA; undefined for a self-signed certificate. */
   readonly authority?: string;
   readonly commonName: string;
   readonly names: readonly string[];
@@ -53,7 +53,7 @@ export interface CertificateTemplate {
   readonly lifetimeMs: number;
 }
 
-/** A certificate that somebody else brings, in a Secret of the operator's own. */
+/** An externally issued certificate, copied into a Secret that the operator owns. */
 export interface CertificateCopy {
   readonly metadata: ObjectMeta;
   /** The Secret that it comes from. */

@@ -1,4 +1,4 @@
-// Owns what is known about an EtcdUser, and what may be done about it. Users are decided on apart
+// Types for the observed state of an EtcdUser, and for actions on it. Users are planned separately
 // from their cluster: they change no member, and there may be hundreds.
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import type { EtcdUser } from '../api/etcd-user.ts';
@@ -7,7 +7,7 @@ import type { Action, ActionKind, EventText } from './action.ts';
 import type { ObservedLogin, SeenAccount } from './auth.ts';
 import type { ObservedSecret } from './secrets.ts';
 
-/** What the caches say. */
+/** The state available from the caches. */
 export interface KnownUser {
   readonly user: EtcdUser;
   /** Undefined when there is no cluster of this name. */
@@ -16,11 +16,11 @@ export interface KnownUser {
   readonly all: readonly EtcdUser[];
 }
 
-/** What has to be asked: the API server for Secrets, and etcd. */
+/** Adds the state that needs requests: Secrets from the API server, and the account from etcd. */
 export interface ObservedUser extends KnownUser {
-  /** Its Secret, where that has a password. */
+  /** The user's password Secret. */
   readonly login?: ObservedLogin;
-  /** Its Secret, where that has a certificate, and the one that the operator calls with. */
+  /** The user's certificate Secret. `example` is the operator's own client certificate. */
   readonly certificate?: ObservedSecret;
   readonly example?: ObservedSecret;
   readonly account: SeenAccount;
@@ -32,7 +32,7 @@ export type UserAct =
 type UserActKind = ActionKind & ('createLogin' | 'issueCertificate' | 'changeAuth');
 
 export interface UserStep {
-  /** In this order; a failure ends them. */
+  /** Executed in order, up to the first failure. */
   readonly acts: readonly UserAct[];
   readonly status: EtcdUserStatus;
 }
