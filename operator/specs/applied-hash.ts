@@ -1,6 +1,6 @@
-// Owns the mark that tells what an object was applied as. An object that holds all that is wanted
-// may hold what was wanted before, too: an annotation that was taken out of the specification. It
-// goes only when the object is applied again.
+// Annotates an object with a hash of its applied form. An object with all desired fields may still
+// have obsolete ones, such as an annotation that was removed from the spec. Only applying it again
+// removes them.
 import { fingerprint } from '../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH } from '../api/labels.ts';
 import type { ObjectMeta } from '../api/meta.ts';

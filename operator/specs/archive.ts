@@ -1,7 +1,6 @@
-// Owns how members learn of the archive of their log: variables of their environment, and Secrets
-// in volumes. No flags: etcd's own image does not start with flags that it does not know, and
-// passes over such variables. Nothing of it holds up a member: Secrets may be missing, and come or
-// change later.
+// Configures the log archive of members through environment variables and mounted Secrets. Flags
+// are avoided because etcd's own image rejects unknown flags but ignores unknown variables. The
+// Secrets are optional and may appear or change later, so they never block a member.
 import type { EnvVar, PassedOn } from '../api/kube-objects.ts';
 import { type Setting, s3Settings, s3Url } from './bucket-access.ts';
 import type { ClusterContext } from './context.ts';

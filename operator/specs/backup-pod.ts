@@ -1,5 +1,5 @@
-// Owns the Pods that save and delete backups: etcd-ts-backup, run once. A Pod and not a Job: what a
-// failure means, and when there is another attempt, is decided with everything else (reconcile).
+// Builds the Pods that run etcd-ts-backup once to save or delete a backup. They are not Jobs,
+// because the planner handles failures and retries (reconcile).
 import { adminsOf } from '../api/auth.ts';
 import { backupFile, type EtcdBackup } from '../api/etcd-backup.ts';
 import { API_VERSION, type EtcdCluster } from '../api/etcd-cluster.ts';
@@ -13,7 +13,7 @@ import type { AgentPod } from '../model/backups.ts';
 import { type AgentSettings, agentSettings, withDefaultResources } from './agent-settings.ts';
 import { type BucketAccess, bucketAccess } from './bucket-access.ts';
 
-/** Where kubelet reads the last words of a container. */
+/** The file from which the kubelet reads a container's termination message. */
 export const REPORT_FILE = '/dev/termination-log';
 const TLS_MOUNT = '/etc/etcd-tls/client';
 
@@ -61,7 +61,7 @@ export function buildSaveAgent({ backup, cluster, attempt, image }: SaveRequest)
   });
 }
 
-/** As whom a snapshot is asked for, where members want to know and no certificate says it. */
+/** The credentials for the snapshot request, if members require a password. */
 function loginOf(cluster: EtcdCluster): readonly PassedOn[] {
   const [admin] = adminsOf(cluster);
   if (admin?.secret === undefined) return [];

@@ -1,5 +1,5 @@
-// Owns how a container gets at the bucket of a backup: flags of etcd-ts-backup, the keys in its
-// environment, and what is mounted. Keys stay in their Secret: kubelet hands them to the container.
+// Gives a container access to a backup's bucket: flags for etcd-ts-backup, keys in its environment,
+// and mounts. Keys stay in their Secret, from which the kubelet injects them.
 import type { BucketSpec } from '../api/etcd-backup.ts';
 import type { PassedOn } from '../api/kube-objects.ts';
 
@@ -35,7 +35,7 @@ export function s3Url({ bucket, prefix }: S3): string {
 }
 
 /**
- * As the flags of etcd-ts-backup have them, and those of members behind "archive-". Without
+ * The S3 flags of etcd-ts-backup. Members have the same flags with the prefix "archive-". Without
  * `keysDirectory` the keys are in the environment.
  */
 export function s3Settings(

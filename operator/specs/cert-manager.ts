@@ -1,5 +1,5 @@
-// Owns what cert-manager is asked for: a certificate for the members at each port, and one for who
-// calls them, with the name `root`.
+// Builds the cert-manager Certificates: one for each member port, and a client certificate for
+// `root`.
 import { DEFAULTS } from '../api/defaults.ts';
 import { fingerprint } from '../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH, clusterLabels } from '../api/labels.ts';
@@ -58,7 +58,7 @@ function request(
     issuerRef: { name: issuerRef.name, kind, group },
     ...subject,
     duration: `${CERTIFICATE_HOURS}h`,
-    // Of the certificate's time two thirds have passed then, as with those of the operator.
+    // Renew after two thirds of the lifetime, like the operator's own certificates.
     renewBefore: `${CERTIFICATE_HOURS / 3}h`,
     privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
     revisionHistoryLimit: REVISIONS_KEPT,

@@ -1,14 +1,14 @@
-// Owns the certificates that the operator makes for a cluster: for each port that has them from it,
-// an authority of its own, and what that signs. All members share one certificate for each port,
-// valid for every name below the headless Service, so that Pods differ in names alone.
+// Builds the templates of operator-issued certificates: for each port, a CA and the certificates
+// that it signs. All members share one certificate per port, valid for every name under the
+// headless Service, so that Pods differ only in names.
 //
-// What a user or cert-manager brings is copied into the Secrets of members, under the same names.
+// Certificates from a user or cert-manager are copied into member Secrets with the same names.
 //
-//    client port   NAME-client-ca signs NAME-server-tls (members) and NAME-client-tls (who calls them)
-//    peer port     NAME-peer-ca signs NAME-peer-tls (who is called) and NAME-peer-client-tls (who calls)
+//    client port   NAME-client-ca signs NAME-server-tls (members) and NAME-client-tls (clients)
+//    peer port     NAME-peer-ca signs NAME-peer-tls (server side) and NAME-peer-client-tls (client side)
 //
-// Who calls shows a certificate without names: etcd would look up those of a peer in DNS, backwards
-// and with the domain of the Kubernetes cluster, which need not be known then. etcd:
+// Client certificates have no DNS names. etcd would verify a peer's names by reverse DNS lookup,
+// which would require knowing the Kubernetes cluster's domain. etcd:
 // client/pkg/transport/listener_tls.go checkCertSAN.
 import { fingerprint } from '../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH, clusterLabels } from '../api/labels.ts';
@@ -19,7 +19,7 @@ import type { CertificateCopy, CertificateTemplate } from '../model/secrets.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
 import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS } from './limits.ts';
 
-/** Authorities first. None for ports whose certificates come from elsewhere. */
+/** CAs come first. Ports with external certificates have no templates. */
 export function buildCertificates(context: ClusterContext): readonly CertificateTemplate[] {
   const { client, peer } = context.spec.tls;
   const secrets = tlsSecretNames(context.name);
@@ -36,7 +36,7 @@ export function buildCertificates(context: ClusterContext): readonly Certificate
           }),
           signed(context, secrets.client, {
             authority: secrets.clientCa,
-            // Where users are, a certificate speaks for the one it names.
+            // With authentication enabled, the common name is the etcd user.
             commonName: 'root',
             names: [],
             uses: ['call'],
@@ -64,8 +64,8 @@ export function buildCertificates(context: ClusterContext): readonly Certificate
 }
 
 /**
- * Certificates that come from elsewhere. Members have copies: what they are shown, and whom they
- * trust, changes step by step then, whatever the source does at once.
+ * Members use copies of external certificates, so that certificates and trusted CAs change in steps
+ * even if the source changes all at once.
  */
 export function buildCopies(context: ClusterContext): readonly CertificateCopy[] {
   return copiedSecrets(context.name, context.spec).map(({ source, name }) => ({
@@ -74,7 +74,7 @@ export function buildCopies(context: ClusterContext): readonly CertificateCopy[]
   }));
 }
 
-/** What any member's certificate must be for: the names under which the others call it. */
+/** The name that every member certificate must cover, since members call each other by it. */
 export function memberWildcard({ name, namespace }: ClusterContext): string {
   return `*.${headlessServiceName(name)}.${namespace}.svc`;
 }
@@ -88,7 +88,7 @@ export function clientNames(context: ClusterContext): readonly string[] {
   const { name, namespace, clusterDomain, spec } = context;
   const service = clientServiceName(name);
   const host = spec.memberServices?.advertisedHost;
-  // One label for all members: only the first may be any.
+  // A wildcard can replace only the first DNS label.
   const outside = host?.replace(/^[^.]*\{member\}[^.]*/, '*');
   return [
     ...memberNames(context),
@@ -119,7 +119,7 @@ function signed(
   return finish(context, secret, { ...given, lifetimeMs: CERTIFICATE_LIFETIME_MS });
 }
 
-/** With a mark of what it was made from: a certificate for other names is made anew. */
+/** Adds a hash of the template, so that the certificate is reissued when its names change. */
 function finish(
   context: ClusterContext,
   secret: string,

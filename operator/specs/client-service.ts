@@ -1,6 +1,6 @@
-// Owns the Service for clients: ready voters only. Learners refuse most requests, and a member is
-// labelled a voter only after the cluster ID is known, so nothing is written to a cluster that
-// might still be started over.
+// Builds the client Service, which selects only ready voters. Learners refuse most requests, and a
+// member is labelled a voter only after the cluster ID is known, so nothing is written to a cluster
+// that might still be started over.
 import type { Service, ServicePort } from '../api/kube-objects.ts';
 import { clusterLabels, voterSelector } from '../api/labels.ts';
 import { clientServiceName, PORTS } from '../api/names.ts';

@@ -1,5 +1,5 @@
-// Owns what every builder needs to know about the cluster, and the owner reference of what is made
-// for it.
+// The cluster context that all builders use, and the owner reference of the objects that they
+// build.
 
 import { RELEASE } from '../../lib/base/release.ts';
 import { DEFAULTS } from '../api/defaults.ts';
@@ -20,11 +20,11 @@ export interface ClusterContext {
   readonly endsStreamsByDefault?: boolean;
   /** The version members are started with: spec.version once it was found to be an allowed step. */
   readonly targetVersion: string;
-  /** Ports at which members are called with TLS. */
+  /** Ports that are advertised with TLS. */
   readonly encrypted: readonly Surface[];
-  /** Ports that take plain text and TLS. */
+  /** Ports that accept both plain text and TLS. */
   readonly opened: readonly Surface[];
-  /** The end of all names of the Kubernetes cluster. */
+  /** The DNS domain of the Kubernetes cluster. */
   readonly clusterDomain: string;
 }
 
@@ -52,7 +52,7 @@ export function placeOf(
   return { cluster: name, namespace, member, encrypted };
 }
 
-/** Everything but volumes goes when the cluster object goes. */
+/** All objects except volumes are garbage collected with the EtcdCluster. */
 export function ownerOf({ name, uid }: ClusterContext): readonly OwnerReference[] {
   return [
     {
@@ -66,7 +66,7 @@ export function ownerOf({ name, uid }: ClusterContext): readonly OwnerReference[
   ];
 }
 
-/** With a digest the tag is for people: container runtimes look at the digest only. */
+/** With a digest the tag is informational, since container runtimes use only the digest. */
 export function imageOf({ spec: { image }, targetVersion }: ClusterContext): string {
   const digest = image.digest === undefined ? '' : `@${image.digest}`;
   return `${image.repository}:${image.tag ?? defaultTag(image, targetVersion)}${digest}`;

@@ -1,4 +1,4 @@
-// Owns the command line of a member. Only flags that etcd 3.5, 3.6 and 3.7 all know.
+// Builds a member's command line, using only flags that etcd 3.5, 3.6 and 3.7 all support.
 // initial-cluster and its state come from the environment (pod.ts).
 import {
   clientUrl,
@@ -16,22 +16,19 @@ import type { ClusterContext } from './context.ts';
 import { outsideUrl } from './member-service.ts';
 import { tlsArgs } from './tls-files.ts';
 
-/**
- * A directory inside of the volume: the volume's root may hold lost+found, which etcd takes for
- * damage.
- */
+/** A subdirectory, because the volume's root may hold lost+found, which etcd treats as damage. */
 export const DATA_DIRECTORY: string = `${DATA_MOUNT}/data`;
 
 export function etcdArgs(context: ClusterContext, place: MemberPlace): readonly string[] {
   const outside = outsideUrl(context, place);
-  // The name inside comes first: it is what the operator asks, and needs nobody's DNS.
+  // The internal name comes first: the operator uses it, and it needs no external DNS.
   const advertised = [clientUrl(place), ...(outside === undefined ? [] : [outside])];
   return [
     `--name=${place.member}`,
     `--data-dir=${DATA_DIRECTORY}`,
     `--listen-client-urls=${listenUrls(context, place, 'client')}`,
     `--listen-peer-urls=${listenUrls(context, place, 'peer')}`,
-    // Probes and scrapers come here, without certificates; clients and their load stay apart.
+    // Probes and scrapers use this port, without certificates and apart from client load.
     `--listen-metrics-urls=http://0.0.0.0:${PORTS.metrics}`,
     `--advertise-client-urls=${advertised.join(',')}`,
     `--initial-advertise-peer-urls=${peerUrl(place)}`,

@@ -1,11 +1,10 @@
-// Owns the Pod that makes a member a cluster of its own, after all others are lost. etcd obeys
-// --force-new-cluster at each start, and at a later one would throw out the members that have
-// joined since. So this Pod's container runs once, whatever happens to it, and another Pod follows
-// it.
+// Builds the Pod that turns a survivor into a single-member cluster. etcd applies
+// --force-new-cluster at every start, so a restart would remove members that have joined since.
+// This Pod's container therefore runs only once, and a normal Pod replaces it.
 import type { Pod } from '../api/kube-objects.ts';
 import { ANNOTATION_CONFIG_HASH, ANNOTATION_IMAGE } from '../api/labels.ts';
 
-/** Of the Pod that the member has otherwise. */
+/** Derives the forced Pod from the member's normal Pod. */
 export function forcedPod({ metadata, spec, ...pod }: Pod): Pod {
   const {
     [ANNOTATION_CONFIG_HASH]: _,
@@ -15,7 +14,7 @@ export function forcedPod({ metadata, spec, ...pod }: Pod): Pod {
   const [etcd] = spec.containers;
   return {
     ...pod,
-    // Built from the specification, but not what a member is to run as.
+    // Without the hash and image annotations, since this is not the member's desired Pod.
     metadata: { ...metadata, annotations },
     spec: {
       ...spec,

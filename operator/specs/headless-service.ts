@@ -1,5 +1,5 @@
-// Owns the headless Service that gives members their names in DNS. It publishes Pods that are not
-// ready: members must find each other before any of them can be.
+// Builds the headless Service that gives members their DNS names. It publishes unready Pods,
+// because members must find each other before any can become ready.
 import type { Service } from '../api/kube-objects.ts';
 import { clusterLabels, podSelector } from '../api/labels.ts';
 import { headlessServiceName, PORTS } from '../api/names.ts';

@@ -1,19 +1,18 @@
-// Owns the values of initial-cluster and initial-cluster-state, and with them the answer to the
-// question which member may start on an empty volume. etcd reads them only when its data directory
-// is empty:
+// Chooses initial-cluster and initial-cluster-state, which determine whether a member may start on
+// an empty volume. etcd reads them only when its data directory is empty:
 //
 //   seed, before the cluster ID is known    new       itself           makes a new cluster
 //   learner, before it has booted           existing  the member list  asks the others and joins
-//   any member that has booted (sealed)     existing  itself           finds nobody to ask and stops
+//   any member that has booted (sealed)     existing  itself           finds no peer and exits
 //
-// The third line is what keeps a blank volume from voting: etcd started under the ID of a voter
-// that has lost its log would vote twice in a term and forget what it acknowledged. With data in
-// the volume all three are ignored.
+// The third case keeps a blank volume from voting: a voter that restarted without its log could
+// vote twice in a term and forget entries that it acknowledged. If the volume has data, the values
+// are ignored.
 //
-// The values are annotations of the Pod, which the container reads into its environment at each
-// start, so that a Pod is sealed once it has booted, and a learner that has not booted gets the
-// current list, without making the Pod again. etcd: server/etcdserver/bootstrap.go
-// (bootstrapExistingClusterNoWALs asks every URL but its own).
+// The values are Pod annotations, which the container reads into its environment at each start. A
+// booted member can thus be sealed, and a learner that has not booted can get the current list,
+// without recreating the Pod. etcd: server/etcdserver/bootstrap.go (bootstrapExistingClusterNoWALs
+// asks every URL but its own).
 import { ANNOTATION_INITIAL_CLUSTER, ANNOTATION_INITIAL_CLUSTER_STATE } from '../api/labels.ts';
 import type { StringMap } from '../api/meta.ts';
 import { type MemberPlace, peerUrl } from '../api/names.ts';
@@ -41,7 +40,7 @@ function selfOf(place: MemberPlace): Peer {
   return { name: place.member, peerUrls: [peerUrl(place)] };
 }
 
-/** In the order of names, so that equal lists are equal text. */
+/** Sorted, so that equal lists produce equal text. */
 function annotations(state: 'new' | 'existing', peers: readonly Peer[]): StringMap {
   const pairs = peers.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`));
   return {

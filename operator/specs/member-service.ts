@@ -1,5 +1,5 @@
-// Owns the Service of one member, for clients outside that talk to each member by a name of its
-// own. It has the member's name, like its Pod, and goes when the member does.
+// Builds the Service of one member, for external clients that address members individually. It has
+// the member's name, like its Pod, and is deleted with the member.
 import type { Service } from '../api/kube-objects.ts';
 import { clusterLabels, LABEL_MEMBER, podSelector } from '../api/labels.ts';
 import type { StringMap } from '../api/meta.ts';
@@ -8,7 +8,7 @@ import { withAppliedHash } from './applied-hash.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
 import { familiesOf, fromOutside } from './service-fields.ts';
 
-/** Undefined when the specification wants none. */
+/** Undefined unless spec.memberServices is set. */
 export function buildMemberService(context: ClusterContext, member: string): Service | undefined {
   const { memberServices } = context.spec;
   if (memberServices === undefined) return undefined;
@@ -42,7 +42,7 @@ function named(annotations: StringMap, member: string): StringMap {
   return Object.fromEntries(entries);
 }
 
-/** Where clients outside reach a member, as far as somebody has said. */
+/** A member's external client URL, if one is configured. */
 export function outsideUrl({ spec }: ClusterContext, place: MemberPlace): string | undefined {
   const { advertisedHost, advertisedPort = PORTS.client } = spec.memberServices ?? {};
   if (advertisedHost === undefined) return undefined;

@@ -1,5 +1,5 @@
-// Owns the EtcdMember object of a member. Its finalizer keeps the record until the member has left
-// the cluster.
+// Builds the EtcdMember of a member. Its finalizer retains the object until the member has left the
+// cluster.
 import { API_VERSION } from '../api/etcd-cluster.ts';
 import type { EtcdMember, EtcdMemberSpec } from '../api/etcd-member.ts';
 import { clusterLabels } from '../api/labels.ts';

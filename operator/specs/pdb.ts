@@ -1,13 +1,13 @@
-// Owns the PodDisruptionBudget over the voters: a drain may take one only while a quorum stays. The
-// floor counts the voters there are or are asked for, whichever is more, so that it does not fall
-// while Pods vanish or members are being added.
+// Builds the PodDisruptionBudget, which lets a drain evict a voter only while a quorum remains.
+// minAvailable is based on the actual or the desired number of voters, whichever is larger, so that
+// it does not drop while Pods are lost or members are being added.
 import type { EvictionPolicy, PodDisruptionBudget } from '../api/kube-objects.ts';
 import { clusterLabels, voterSelector } from '../api/labels.ts';
 import { budgetName } from '../api/names.ts';
 import { withAppliedHash } from './applied-hash.ts';
 import { type ClusterContext, ownerOf } from './context.ts';
 
-/** `voterCount` is that of the live member list. */
+/** `voterCount` comes from the live member list. */
 export function buildBudget(context: ClusterContext, voterCount: number): PodDisruptionBudget {
   const { replicas, singleMemberEvictable } = context.spec;
   const members = Math.max(voterCount, replicas);
@@ -22,8 +22,7 @@ export function buildBudget(context: ClusterContext, voterCount: number): PodDis
       ownerReferences: ownerOf(context),
     },
     spec: {
-      // One member is a quorum of its own, which no drain could ever leave: whether it may, the
-      // user says.
+      // A single member would block every drain, so the user decides whether it may be evicted.
       minAvailable: members <= 1 && singleMemberEvictable ? 0 : quorum,
       selector: { matchLabels: voterSelector(context.name) },
       unhealthyPodEvictionPolicy: evictionPolicy(context),
@@ -32,8 +31,9 @@ export function buildBudget(context: ClusterContext, voterCount: number): PodDis
 }
 
 /**
- * On disks a broken Pod protects nothing and would block its node for ever. Without one it is the
- * data: members that are not ready for want of a quorum must not go one after the other.
+ * With a persistent volume, protecting a broken Pod would only block its node forever. Without one
+ * the Pod holds the data, so members that are unready for lack of a quorum must not be evicted one
+ * after another.
  */
 function evictionPolicy({ spec: { storage } }: ClusterContext): EvictionPolicy {
   return storage.medium !== 'Disk' ? 'IfHealthyBudget' : 'AlwaysAllow';

@@ -1,6 +1,6 @@
-// Owns the Pod of a member: one etcd process, started by flags and environment only, from any image
-// that has an etcd in its PATH. No shell and no hook: etcd hands leadership over by
-// itself when it is told to stop.
+// Builds a member's Pod: one etcd process, configured only by flags and environment, from any image
+// with etcd in its PATH. It needs no shell or hook, since etcd transfers leadership itself on
+// shutdown.
 
 import { fingerprint } from '../api/hash.ts';
 import type { Container, EnvVar, PassedOn, Pod, PodSpec } from '../api/kube-objects.ts';
@@ -35,7 +35,7 @@ import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
 import { tenancyEnv } from './tenancy.ts';
 import { tlsMounts, tlsVolumes } from './tls-files.ts';
 
-/** Fields of a Pod that are its user's alone, under the same names. */
+/** Fields that are copied from spec.pod unchanged. */
 const GIVEN = [
   'tolerations',
   'nodeSelector',
@@ -54,9 +54,9 @@ export interface PodRequest {
   readonly role: MemberRole;
   /** Annotations of initial-cluster.ts. */
   readonly initialCluster: StringMap;
-  /** Fingerprint of whom its files trust; undefined without TLS. */
+  /** Fingerprint of the trusted CAs; undefined without TLS. */
   readonly authorities?: string | undefined;
-  /** In place of the image of the specification. */
+  /** Overrides the image of the spec. */
   readonly image?: string | undefined;
   /** Members that are about to be replaced: they do not count when this one is placed. */
   readonly outgoing?: readonly string[];
@@ -93,11 +93,11 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
 }
 
 /**
- * Fingerprint of what all Pods of the cluster are built from, but for the image: that one rolls
- * later, as an upgrade.
+ * Fingerprint of the configuration of all member Pods. Excludes the image, which rolls later as an
+ * upgrade.
  */
 export function configHash(context: ClusterContext): string {
-  // Where members take both, it does not matter which they are said to be called with.
+  // While a port accepts both schemes, changing the advertised one needs no roll.
   const encrypted = context.encrypted.filter((surface) => !context.opened.includes(surface));
   const place = { ...placeOf(context, 'any'), encrypted };
   const { containers, ...spec } = podSpec(context, place, '');
@@ -110,13 +110,10 @@ export function configHash(context: ClusterContext): string {
   });
 }
 
-/**
- * Those of the fields that are there: one that is undefined would be no field of the Pod either,
- * but is no type's.
- */
+/** Copies the given fields, omitting undefined ones, which the Pod's type does not allow. */
 function pick<T extends object, K extends keyof T>(from: T, keys: readonly K[]): Pick<T, K> {
   const entries = keys.filter((key) => from[key] !== undefined).map((key) => [key, from[key]]);
-  // Object.fromEntries knows no keys.
+  // Object.fromEntries loses the key types.
   return Object.fromEntries(entries) as Pick<T, K>;
 }
 
@@ -137,8 +134,8 @@ function podSpec(context: ClusterContext, place: MemberPlace, etcdImage: string)
     restartPolicy: 'Always',
     terminationGracePeriodSeconds: pod.terminationGracePeriodSeconds ?? TERMINATION_GRACE_SECONDS,
     automountServiceAccountToken: pod.automountServiceAccountToken ?? false,
-    // One variable for each Service of the namespace, some of which begin with ETCD_, which etcd
-    // would read as flags.
+    // Service links add variables for every Service, and etcd would read those that begin with
+    // ETCD_ as flags.
     enableServiceLinks: false,
     securityContext: { ...POD_SECURITY, ...pod.securityContext },
     ...(image.pullSecrets?.length ? { imagePullSecrets: image.pullSecrets } : {}),

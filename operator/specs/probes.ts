@@ -1,9 +1,8 @@
-// Owns the probes of a member, which ask the metrics port: plain HTTP, no certificate, not behind
-// clients' load.
+// A member's probes. They use the metrics port, which needs no certificate and has no client load.
 //
-// Liveness and startup ask /livez, which reads from the local store only: a member without a quorum
-// is alive, and restarting it would not help. Readiness asks /readyz, which needs a linearizable
-// read: a member that has lost the others leaves the Services. etcd:
+// Liveness and startup use /livez, which reads only the local store: a member without a quorum is
+// alive, and restarting it would not help. Readiness uses /readyz, which needs a linearizable read,
+// so an isolated member is removed from the Services. etcd:
 // server/etcdserver/api/etcdhttp/health.go.
 import type { Probe } from '../api/kube-objects.ts';
 
@@ -17,7 +16,7 @@ export const STARTUP_PROBE: Probe = {
   failureThreshold: 360,
 };
 
-/** Two minutes of silence: a stuck disk gets time, a stuck process is ended. */
+/** Two minutes: a stalled disk has time to recover, and a hung process is restarted. */
 export const LIVENESS_PROBE: Probe = {
   httpGet: alive,
   periodSeconds: 15,

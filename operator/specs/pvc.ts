@@ -1,6 +1,6 @@
-// Owns the PersistentVolumeClaim of a member. It has no owner reference: deleting an object, the
-// definition or the whole chart must not take data along; the planner deletes claims, by the
-// retention rules, one at a time.
+// Builds a member's PersistentVolumeClaim. It has no owner reference, because deleting the cluster,
+// the CRD or the whole chart must not delete data. The planner deletes claims according to the
+// retention policy.
 import type { PersistentVolumeClaim } from '../api/kube-objects.ts';
 import { clusterLabels, LABEL_CLUSTER_UID, LABEL_MEMBER } from '../api/labels.ts';
 import { claimName } from '../api/names.ts';
@@ -18,7 +18,7 @@ export function buildClaim(context: ClusterContext, member: string): PersistentV
         ...labels,
         ...clusterLabels(context.name, 'member'),
         [LABEL_MEMBER]: member,
-        // Tells a volume of this cluster from one of an earlier cluster with the same name.
+        // Distinguishes this cluster's volumes from those of an earlier cluster with the same name.
         [LABEL_CLUSTER_UID]: context.uid,
       },
       ...(annotations === undefined ? {} : { annotations }),

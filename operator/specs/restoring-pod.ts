@@ -1,6 +1,6 @@
-// Owns the Pod of a first member that starts from a backup: the usual one, with a container in
-// front that makes the data. Started again, that container leaves what is there as it is. Once the
-// member has booted its next Pod is like all others.
+// Builds the Pod of a first member that starts from a backup: the normal Pod with an init container
+// that restores the data. If restarted, that container leaves existing data unchanged. Once the
+// member has booted, its next Pod is a normal one.
 import { OPERATOR_USER } from '../api/auth.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { BucketSpec } from '../api/etcd-backup.ts';
@@ -24,7 +24,7 @@ export interface RestoreSource {
   readonly toTime?: string;
   readonly sha256?: string;
   readonly bumpRevision: number;
-  /** For a Pod of its own; a member's Pod keeps the member's. */
+  /** Used only for a separate fetch Pod. A member's Pod keeps its own account. */
   readonly serviceAccountName?: string;
 }
 
@@ -144,7 +144,7 @@ function adminEnv(login: string | undefined): readonly PassedOn[] {
 }
 
 export interface RestoreRequest {
-  /** The Secret with the password of the operator's user, whom the restored users are to admit. */
+  /** The Secret with the password of the operator's user, which is added to the restored users. */
   readonly login?: string | undefined;
   readonly place: MemberPlace;
   readonly source: RestoreSource;

@@ -1,6 +1,6 @@
-// Owns where members run: not on a node that has another one, and spread over zones. Preferences
-// by default, so that a cluster on one machine starts too. A user's affinity is added to them; a
-// user's spread constraints replace the one over zones.
+// Places members on separate nodes and spreads them over zones. By default these are preferences,
+// so that a cluster also starts on one machine. A user's affinity is added to them, and a user's
+// spread constraints replace the zone constraint.
 import type { PassedOn, PodSpec } from '../api/kube-objects.ts';
 import { LABEL_MEMBER, podSelector } from '../api/labels.ts';
 import type { ClusterContext } from './context.ts';
@@ -27,8 +27,8 @@ export function schedulingOf(context: ClusterContext, outgoing: readonly string[
 }
 
 /**
- * What the fingerprint of a Pod covers. The preference beside a user's affinity is left out: Pods
- * that run without it are placed already, and are not restarted for it.
+ * The scheduling fields in a Pod's fingerprint. The default preference is omitted if the user sets
+ * an affinity, so that Pods already placed without it are not restarted.
  */
 export function hashedSchedulingOf(context: ClusterContext): Scheduling {
   const { affinity, antiAffinity } = context.spec.pod;

@@ -1,8 +1,7 @@
-// Owns the security contexts of a member: Pod Security Standard "restricted", with a read-only
-// root.
+// The security contexts of a member: Pod Security Standard "restricted", with a read-only root.
 import type { PassedOn } from '../api/kube-objects.ts';
 
-/** The number distroless images use for "nonroot". */
+/** The UID of "nonroot" in distroless images. */
 const USER = 65_532;
 
 export const POD_SECURITY: PassedOn = {

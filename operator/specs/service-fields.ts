@@ -1,6 +1,5 @@
-// Owns the fields that Services of a cluster share. Families of addresses: without a word the API
-// server chooses, the first family of Kubernetes' own; members listen on both always
-// (etcd-flags.ts).
+// Fields shared by a cluster's Services. If no IP family is set, the API server uses Kubernetes'
+// primary one. Members always listen on both (etcd-flags.ts).
 import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
 import type { Service } from '../api/kube-objects.ts';
 import type { ClusterContext } from './context.ts';
@@ -18,7 +17,7 @@ export function familiesOf({
   };
 }
 
-/** What a Service that is reached from outside may have. */
+/** Optional fields of an externally reachable Service. */
 export function fromOutside({
   externalTrafficPolicy,
   loadBalancerClass,

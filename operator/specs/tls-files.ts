@@ -1,6 +1,5 @@
-// Owns the certificates in a member's container: the volumes they come in, and the flags that name
-// their files. Kubelet replaces the files when a Secret changes, and etcd reads them at each
-// handshake.
+// Builds the volumes and flags for a member's certificates. The kubelet replaces the files when a
+// Secret changes, and etcd reads them at each handshake.
 import type { PassedOn } from '../api/kube-objects.ts';
 import { tlsSecretNames } from '../api/tls.ts';
 import { type ClusterContext, takesTls } from './context.ts';
@@ -19,7 +18,7 @@ function filesOf(context: ClusterContext): Readonly<Record<string, string>> {
   };
 }
 
-/** Of ports that speak TLS, or are about to. */
+/** The settings of ports that use TLS, or are about to. */
 function settingsOf(context: ClusterContext): ClusterContext['spec']['tls'] {
   const { client, peer } = context.spec.tls;
   return {
@@ -56,7 +55,7 @@ export function tlsArgs(context: ClusterContext): readonly string[] {
       ? []
       : [
           ...pair('', 'tls-server'),
-          // The file alone makes etcd ask for certificates, whatever the other flag says.
+          // The CA file alone makes etcd require client certificates, regardless of the other flag.
           ...(client.clientCertAuth
             ? [`--trusted-ca-file=${DIRECTORY}/tls-server/ca.crt`, '--client-cert-auth=true']
             : []),

@@ -1,4 +1,4 @@
-// The init container that prepares a member's volume. It is no part of the Pod's fingerprint, so
+// The init container that prepares a member's volume. It is not part of the Pod's fingerprint, so
 // neither adding nor dropping it rolls a cluster.
 import { RELEASE } from '../../lib/base/release.ts';
 import type { Pod } from '../api/kube-objects.ts';
@@ -19,7 +19,10 @@ export function withVolumeCheck(pod: Pod): Pod {
   return canCheckVolume(image) ? withContainer(pod, image, args) : pod;
 }
 
-/** If the Pod has this tag. The tool comes from this release, in the members' own repository. */
+/**
+ * Adds swap-back if the Pod's image has this tag. The tool comes from this release, in the members'
+ * own repository.
+ */
 export function withSwapBack(pod: Pod, oldTag: string): Pod {
   const { repository, tag } = partsOf(pod.spec.containers[0].image);
   const args = ['swap-back', `--data-dir=${DATA_DIRECTORY}`];
@@ -31,7 +34,7 @@ function partsOf(image: string): { readonly repository: string; readonly tag: st
   return { repository, tag };
 }
 
-/** With the member's settings, so that what admits the member admits it. */
+/** Uses the member's settings, so that admission policies that accept the member accept it too. */
 function withContainer(pod: Pod, image: string, args: readonly string[]): Pod {
   const [{ imagePullPolicy, resources, securityContext }] = pod.spec.containers;
   const container = {
@@ -45,7 +48,7 @@ function withContainer(pod: Pod, image: string, args: readonly string[]): Pod {
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext,
   };
-  // Last: one of the user's may have to make the volume writable.
+  // Runs last, since a user's init container may have to make the volume writable.
   const initContainers = [...(pod.spec.initContainers ?? []), container];
   return { ...pod, spec: { ...pod.spec, initContainers } };
 }
