@@ -80,6 +80,15 @@ export const TXN_CHANGES_KEPT = 4096;
  */
 export const WATCH_SLICE_RECORDS = 1000;
 
+/**
+ * Records that a catch-up slice reads even if they are large. etcd sends a short history in one
+ * response, and its tests of fragments expect that of ten values of 1 MB.
+ */
+export const WATCH_SLICE_RECORDS_MIN = 16;
+
+/** The part of the largest response that those may take: one scan at the smallest memory limit. */
+export const WATCH_SLICE_SHARE: number = 1 / 48;
+
 /** The assumed size of an unread value: the default request size limit. */
 export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
 

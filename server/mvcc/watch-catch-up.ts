@@ -13,6 +13,8 @@ import {
   WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
   WATCH_SLICE_RECORDS,
+  WATCH_SLICE_RECORDS_MIN,
+  WATCH_SLICE_SHARE,
   WATCH_SLICE_WATCHERS,
 } from './limits.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
@@ -147,9 +149,9 @@ export class WatchCatchUp {
     const leader = members[0] as Watcher;
     const from = leader.minRevision;
     const limit = this.#recordLimit(members.length);
-    const records = this.#source.backend.scanRevisions(from, 0, this.#source.revision, limit);
+    const { records, hasMore } = this.#read(from, limit);
     const places = this.#sort(members);
-    const isCut = this.#collect(records, places) || isFullScan(records, limit);
+    const isCut = this.#collect(records, places) || hasMore;
     const upTo = isCut ? this.#lastComplete(records) : this.#source.revision;
     if (records[0]?.main === upTo + 1) {
       this.#long = new LongRevision(upTo + 1, places);
@@ -185,6 +187,22 @@ export class WatchCatchUp {
     }
     this.#long = undefined;
     for (const [place, watchers] of members) this.#deliver(place, watchers, main, lists.get(place));
+  }
+
+  /** One scan, and more while large values keep the slice short and memory allows. */
+  #read(from: number, limit: number): { records: RevisionRecord[]; hasMore: boolean } {
+    const { backend, revision, answerBytesMax } = this.#source;
+    const records = backend.scanRevisions(from, 0, revision, limit);
+    let hasMore = isFullScan(records, limit);
+    const scansMax = Math.floor((answerBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
+    for (let i = 1; hasMore && i < scansMax && records.length < WATCH_SLICE_RECORDS_MIN; i++) {
+      const { main, sub } = records[records.length - 1] as RevisionRecord;
+      const wanted = WATCH_SLICE_RECORDS_MIN - records.length;
+      const next = backend.scanRevisions(main, sub + 1, revision, wanted);
+      records.push(...next);
+      hasMore = isFullScan(next, wanted);
+    }
+    return { records, hasMore };
   }
 
   #recordLimit(members: number): number {

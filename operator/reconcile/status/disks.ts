@@ -1,6 +1,7 @@
 // Turns the members' reports on their disks into the DisksHealthy condition and into Events.
 
 import { type ConditionDraft, findCondition } from '../../api/conditions.ts';
+import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, warning } from '../../model/action.ts';
 import { REPAIR_SHOWN_MS } from '../view/limits.ts';
@@ -19,15 +20,22 @@ export function evaluateDisks(view: ClusterView): ConditionDraft | undefined {
   const findings = findingsOf(view);
   const reason = findings[0]?.reason ?? 'NoDiskFaults';
   const status = reason === 'DiskDamaged' || reason === 'DiskStalled' ? 'False' : 'True';
-  return { type, status, reason, message: findings.map(({ message }) => message).join('; ') };
+  return { type, status, reason, message: joined(findings) };
 }
 
 /** An Event for each finding that the stored condition does not have yet. */
 export function noteDisks(view: ClusterView): readonly Action[] {
   const known = findCondition(view.cluster.status?.conditions, type)?.message ?? '';
-  return findingsOf(view)
-    .filter(({ message }) => !known.includes(message))
+  const findings = findingsOf(view);
+  // A long message is stored truncated, without its last findings.
+  if (joined(findings).slice(0, MESSAGE_LENGTH_MAX) === known) return [];
+  return findings
+    .filter(({ message }) => !known.includes(message.slice(0, MESSAGE_LENGTH_MAX)))
     .map(({ reason, message }) => ({ kind: 'recordEvent', event: warning(reason, message) }));
+}
+
+function joined(findings: readonly Finding[]): string {
+  return findings.map(({ message }) => message).join('; ');
 }
 
 function findingsOf({ members, nowMs }: ClusterView): readonly Finding[] {

@@ -24,6 +24,7 @@ import { bootstrapLog, initialCluster } from '../../../server/cluster/bootstrap.
 import { formatId, memberJson } from '../../../server/cluster/member.ts';
 import type { LoneMember } from '../../../server/member/boot/force-new-cluster.ts';
 import { type OpenStorage, openStorage } from '../../../server/member/boot/open-storage.ts';
+import { allRevisions } from '../../support/all-revisions.ts';
 
 const NAMES = ['a', 'b', 'c'];
 const CLUSTER = initialCluster(
@@ -117,7 +118,7 @@ async function expectRefused(reason: RegExp, forced?: LoneMember): Promise<void>
 }
 
 async function expectData(storage: OpenStorage): Promise<void> {
-  const records = storage.backend.scanRevisions(0, 0, Number.MAX_SAFE_INTEGER, 1000);
+  const records = allRevisions(storage.backend);
   expect(records.length).toBe(ENTRY_COUNT);
   expect(utf8Text(records.at(-1)?.value ?? new Uint8Array())).toMatch(/^value /);
   await close(storage);

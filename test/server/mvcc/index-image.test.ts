@@ -11,6 +11,7 @@ import { must } from '../../../lib/base/assert.ts';
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { RestoreJob } from '../../../server/mvcc/restore-job.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
+import { allRevisions } from '../../support/all-revisions.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { MemoryImage } from '../../support/memory-image.ts';
 import { compact, hashKv, openStore, put, range, remove } from '../../support/mvcc-harness.ts';
@@ -232,5 +233,5 @@ describe('index image', () => {
 });
 
 function recordsOf(store: MvccStore): ReturnType<MemoryBackend['scanRevisions']> {
-  return store.backend.scanRevisions(0, 0, Number.MAX_SAFE_INTEGER, 1_000_000);
+  return allRevisions(store.backend);
 }

@@ -92,10 +92,10 @@ function inTexts(result: TxnResult | string | undefined): unknown {
 /** Rows of each load from now on. */
 function spyLoads(): number[] {
   const loads: number[] = [];
-  const { load } = world.store;
-  world.store.load = function counted(columns, from, to, into): void {
+  const { loadSome } = world.store;
+  world.store.loadSome = function counted(columns, from, to, into): number {
     loads.push(to - from);
-    load.call(this, columns, from, to, into);
+    return loadSome.call(this, columns, from, to, into);
   };
   return loads;
 }
@@ -104,9 +104,10 @@ function spyLoads(): number[] {
 function growValues(bytes: number): number[] {
   const loads: number[] = [];
   const kv = new Uint8Array(bytes);
-  world.store.load = (_columns, from, to, into): void => {
+  world.store.loadSome = (_columns, from, to, into): number => {
     loads.push(to - from);
     for (let i = from; i < to; i++) into.push(kv);
+    return to;
   };
   return loads;
 }

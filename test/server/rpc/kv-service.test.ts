@@ -61,7 +61,7 @@ function fill(): void {
 }
 
 function forbidLoads(): void {
-  world.store.load = () => {
+  world.store.loadSome = () => {
     throw new Error('loaded for nobody');
   };
 }

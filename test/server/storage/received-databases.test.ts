@@ -12,6 +12,7 @@ import { BboltStreamWriter } from '../../../server/storage/bbolt/stream-writer.t
 import { ReceivedDatabases } from '../../../server/storage/received-databases.ts';
 import { hashStore } from '../../../server/storage/rocks/bulk/store-hash.ts';
 import { RocksBackend } from '../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../support/all-revisions.ts';
 import { checkBboltFile } from './bbolt/bbolt-check.ts';
 import { contentOf } from './rocks/store-content.ts';
 import { openStore, temporaryDirectory } from './rocks/temporary-store.ts';
@@ -90,7 +91,7 @@ it('returns the sink of the copy that it installs, with all its records', async 
   await receive((await streamed(10)).bytes, sink());
   const { names } = await databases.install(7);
   expect(names).toHaveLength(700);
-  expect(names).toEqual(store.scanRevisions(0, 0, 1e9, 1000).map(nameOf));
+  expect(names).toEqual(allRevisions(store).map(nameOf));
 });
 
 it('leaves nothing of a snapshot whose sink refuses a record', async () => {

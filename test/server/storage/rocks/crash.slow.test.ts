@@ -14,6 +14,7 @@ import { describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import { writePointer } from '../../../../server/storage/rocks/generations/pointer.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 import { contentOf } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
@@ -30,7 +31,7 @@ function startWriter(directory: string, mode: string, limits: string): ChildProc
 /** Every batch up to the counter is whole, nothing is behind it. Returns the counter. */
 function checkPrefix(store: RocksBackend): number {
   const counter = Number(utf8Text(store.get('meta', utf8Bytes('counter')) ?? utf8Bytes('1')));
-  const records = store.scanRevisions(0, 0, Number.MAX_SAFE_INTEGER, 1e9);
+  const records = allRevisions(store);
   expect(records.length).toBe(3 * (counter - 1));
   for (const [i, record] of records.entries()) {
     expect(record.main * 3 + record.sub).toBe(6 + i);

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { writeOut } from '../../../../lib/process/output.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 
 const MB = 1e6;
 const [, , disk = ''] = process.argv;
@@ -31,6 +32,6 @@ const failure = await store.defragment().catch((error: Error) => error.message);
 await write(8);
 await store.close();
 store = await RocksBackend.open(options);
-const recordCount = store.scanRevisions(0, 0, main, main).length;
+const recordCount = allRevisions(store, 0, main).length;
 await store.close();
 writeOut(JSON.stringify({ failure, recordCount }));

@@ -4,6 +4,7 @@
 
 import { utf8Bytes, utf8Text } from '../../../../lib/base/bytes.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 
 const FIRST_MAIN = 2;
 const VALUE_BYTES = 60;
@@ -24,7 +25,7 @@ export function commit(store: RocksBackend, n: number): void {
 /** How many commits a store says that it has. Throws unless it has exactly what these made. */
 export function checkCommits(store: RocksBackend): number {
   const count = Number(utf8Text(store.get('meta', COUNTER_KEY) ?? utf8Bytes('0')));
-  const records = store.scanRevisions(0, 0, Number.MAX_SAFE_INTEGER, 1e9);
+  const records = allRevisions(store);
   let place = 0;
   for (let n = 1; n <= count; n++) {
     for (let sub = 0; sub < 3; sub++) {

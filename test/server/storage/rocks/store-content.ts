@@ -2,11 +2,12 @@
 
 import { type Backend, META_BUCKETS } from '../../../../lib/base/backend.ts';
 import type { BackendView, BucketName } from '../../../../server/storage/rocks/bulk/view.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 
 /** Every record and pair as text, in order. */
 export function contentOf(backend: Backend): string[] {
   const lines: string[] = [];
-  for (const record of backend.scanRevisions(0, 0, Number.MAX_SAFE_INTEGER, 1e9)) {
+  for (const record of allRevisions(backend)) {
     const mark = record.tombstone ? 't' : '';
     lines.push(`key ${record.main}_${record.sub}${mark} ${hex(record.value)}`);
   }

@@ -6,6 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 import { hex } from './store-content.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
@@ -19,7 +20,7 @@ function change(store: RocksBackend, main: number, from: number, to: number): vo
 }
 
 function countOf(store: RocksBackend, main: number): number {
-  return store.scanRevisions(main, 0, main, 10 * CHANGES).length;
+  return allRevisions(store, main, main).length;
 }
 
 describe('a transaction written in parts', () => {
