@@ -76,7 +76,7 @@ function scanAll(store: RocksBackend, toMain: number, isCompaction: boolean): vo
       main = record.main + 1;
     }
     store.commit();
-    if (records.length < 1000) return;
+    if (records.length === 0) return;
   }
 }
 
