@@ -1,5 +1,5 @@
-// Owns the way between bytes and what people read and type. Bytes of a key that are no printable
-// UTF-8 are written as \xNN, in both directions.
+// Converts between bytes and the text that people read and type. Bytes of a key that are not
+// printable UTF-8 are written as \xNN, in both directions.
 import type { Binary } from '../server/console/api.ts';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

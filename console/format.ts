@@ -1,4 +1,4 @@
-// Owns how numbers are written. English and Chinese group digits alike.
+// Formats numbers, sizes and times. English and Chinese group digits alike.
 
 const NUMBERS = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const SIZE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
@@ -7,7 +7,7 @@ export function showNumber(value: number): string {
   return NUMBERS.format(value);
 }
 
-/** In powers of 1000, as etcdctl has it. */
+/** In powers of 1000, like etcdctl. */
 export function showSize(bytes: number): string {
   const power = Math.max(
     0,

@@ -1,4 +1,4 @@
-// Owns the calls of etcd's JSON API that the page makes: read, guarded write, revoke and watch.
+// The page's calls to etcd's JSON API: read, guarded write, revoke and watch.
 import type { Binary, Interval } from '../server/console/api.ts';
 import { END } from '../server/console/intervals.ts';
 import { post, postJson } from './requests.ts';
@@ -9,7 +9,7 @@ export interface KeyValue {
   readonly value: Binary;
   readonly createRevision: number;
   readonly modRevision: number;
-  /** 0 in the event of a deletion. */
+  /** 0 in a delete event. */
   readonly version: number;
   readonly lease: string | undefined;
 }
@@ -66,7 +66,7 @@ export async function readKey(
   return kvs === undefined ? null : keyValueOf(kvs[0]);
 }
 
-/** Rejects unless the key is still as it was seen; null: it did not exist. Keeps its lease. */
+/** Rejects if the key has changed since `seen`, which is null for a new key. Keeps its lease. */
 export function putKey(key: Binary, value: Binary, seen: KeyValue | null): Promise<void> {
   return writeGuarded(guardedPut(key, value, seen), seen === null ? t.keyExists : t.conflict);
 }
@@ -116,7 +116,9 @@ export async function revokeLease(id: string): Promise<void> {
   await postJson('v3/lease/revoke', { ID: id }, { mode: 'write' });
 }
 
-/** Yields the events of each response, none for the first, until it throws why it ended. */
+/**
+ * Yields the events of each response; the first has none. Throws the reason when the watch ends.
+ */
 export async function* watchKeys(
   intervals: readonly Interval[],
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-// Owns the bounds and intervals of the page.
+// The limits and polling intervals of the page.
 
 /** Often enough to feel live, and to count seconds down. */
 export const POLL_MS = 1000;
@@ -27,7 +27,7 @@ export const EVENTS_MAX = 200;
 export const PREVIEW_LENGTH_MAX = 120;
 export const WATCH_DRAW_MS = 200;
 
-/** After this, two values are shown as replaced altogether. */
+/** If a diff takes longer, the value is shown as entirely replaced. */
 export const DIFF_TIMEOUT_MS = 200;
 
 /** Deeper than any Kubernetes object, and far from the end of the stack. */

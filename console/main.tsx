@@ -1,4 +1,4 @@
-// Owns the start of the page: the sign-in form where the member asks for it, else the console.
+// The entry point: shows the sign-in form if the member requires it, and the console otherwise.
 import { render } from 'preact';
 import { POLL_MS } from './limits.ts';
 import { Problem } from './parts/display.tsx';

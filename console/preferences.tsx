@@ -1,4 +1,4 @@
-// Owns theme and language: the browser's, until the user chooses.
+// The theme and language settings, which follow the browser until the user chooses.
 import { chooseLanguage, t } from './texts/language.ts';
 
 function isDark(): boolean {

@@ -1,5 +1,5 @@
-// Owns talking to the member, and the token. It is kept for this tab only and is no cookie, so the
-// browser never sends it by itself.
+// Sends requests to the member, and stores the token. The token is kept for this tab only and is
+// not a cookie, so the browser never sends it automatically.
 import type { Api } from '../server/console/api.ts';
 import { t } from './texts/language.ts';
 

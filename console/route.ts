@@ -1,4 +1,4 @@
-// Owns the address of what is shown, #view?name=value: links can be shared, and Back works.
+// Keeps the current view in the URL, as #view?name=value, so that links and the Back button work.
 import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
 
@@ -11,7 +11,7 @@ export type Params = Readonly<
   >
 >;
 
-/** What every view is given. */
+/** The properties of every view. */
 export interface ViewProps {
   readonly params: Params;
   readonly session: Session;
@@ -45,7 +45,7 @@ export function setParams(changed: Params): void {
   location.hash = linkTo(view, { ...params, ...changed });
 }
 
-/** What a revision did to a key. */
+/** A link to the change that a revision made to a key. */
 export function linkToChange(key: string, revision: number): string {
   return linkTo('compare', { key, from: `${revision - 1}`, to: `${revision}` });
 }

@@ -1,4 +1,4 @@
-// Owns what surrounds every view: navigation, who is signed in, and the switch for editing.
+// The frame around every view: navigation, the signed-in user, and the editing switch.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';

@@ -1,4 +1,4 @@
-// Owns the form for an etcd user's name and password.
+// The sign-in form.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { SignInState } from '../server/console/api.ts';

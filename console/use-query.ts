@@ -1,10 +1,10 @@
-// Owns the life of a component's requests: reads that follow their inputs, and actions.
+// Hooks for a component's requests: queries that reload when their inputs change, and form actions.
 import { useEffect, useState } from 'preact/hooks';
 import type { Api } from '../server/console/api.ts';
 import { ask } from './requests.ts';
 
 interface Outcome<Data> {
-  /** Stays while the next answer loads, and when a repetition fails. */
+  /** Kept while the next response loads, and when a poll fails. */
   readonly data?: Data | undefined;
   readonly error?: unknown;
 }
@@ -57,7 +57,7 @@ export function useApi<Path extends keyof Api>(
   return useQuery([path, request], (signal) => ask(path, request, signal), pauseMs);
 }
 
-/** What a form does when it is submitted. */
+/** Runs a form's action on submit, and tracks its progress and error. */
 export function useSubmit(act: () => Promise<void>) {
   const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false });
   const onSubmit = (event: Event): void => {

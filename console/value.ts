@@ -1,4 +1,4 @@
-// Owns how a value is shown: as a Kubernetes object, as JSON, as text or as a hex dump.
+// Formats a value for display: as a Kubernetes object, JSON, text or a hex dump.
 import type { Binary } from '../server/console/api.ts';
 import { hexOf, maybeText } from './binary.ts';
 import { indentJson, isJson } from './json-text.ts';

@@ -1,5 +1,5 @@
-// Owns the form that creates or changes a key. When someone else changes the key meanwhile, saving
-// fails until the user has looked at that change; what they typed stays.
+// The form that creates or changes a key. If someone else changes the key meanwhile, saving fails
+// until the user has reviewed that change. The typed text is kept.
 
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -17,7 +17,7 @@ import { type Draft, ValueField } from './value-field.tsx';
 
 interface Props {
   readonly name: Binary;
-  /** Null for a new key, of which `name` is the start. */
+  /** Null for a new key; `name` is then its suggested prefix. */
   readonly opened: KeyValue | null;
   readonly latest?: KeyValue | null | undefined;
   readonly onDone: () => void;

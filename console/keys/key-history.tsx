@@ -79,7 +79,7 @@ function Revision({
   // The key as it was at the click guards the write.
   const [replaced, setReplaced] = useState<KeyValue | null>();
   const { data, error } = useQuery(null, async (signal) => {
-    // A value that was written before the compaction can be read only at it.
+    // A value written before the compaction is readable only at the compaction's revision.
     const read = (at: number): Promise<KeyValue | null> =>
       readKey(name, Math.max(at, firstRevision), signal);
     return { before: await read(revision - 1), after: await read(revision) };

@@ -1,4 +1,4 @@
-// Owns one key: its value and revisions, and the way to edit or delete it.
+// Shows one key's value and revisions, with buttons to edit or delete it.
 import { useMemo, useState } from 'preact/hooks';
 import type { Binary, Session } from '../../server/console/api.ts';
 import { contains } from '../../server/console/intervals.ts';

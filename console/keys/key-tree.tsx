@@ -1,5 +1,5 @@
-// Owns the tree of keys on the screen, and its keyboard. Focus stays on the tree, which names its
-// active row: rows come and go as it scrolls.
+// Renders the key tree and handles its keyboard input. Focus stays on the tree, which refers to its
+// active row, because rows are unmounted as it scrolls.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Binary, TreeRow } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';
@@ -91,7 +91,7 @@ export function KeyTree(props: Props) {
   );
 }
 
-/** What a key of the keyboard does: it moves to a row, or acts as a click. */
+/** Maps a key press to the row to move to, or to a click. */
 function stepOf(key: string, pages: RowPages, active: number, screenRows: number) {
   const row = pages.at(active);
   const shape = shapeOf(pages, row);

@@ -1,4 +1,4 @@
-// Owns the rows of one tree at one revision, of which the pages fetched last are kept.
+// Loads the rows of one tree at one revision, and caches the most recently fetched pages.
 import type { Binary, Outline, Tree, TreeRow } from '../../server/console/api.ts';
 import { PAGE_ROWS, PAGES_MAX } from '../limits.ts';
 import { ask } from '../requests.ts';
@@ -13,7 +13,9 @@ export class RowPages {
     this.#outline = outline;
   }
 
-  /** With the pages around a row, so that it replaces the tree before it without a blank frame. */
+  /**
+   * Preloads the pages around a row, so that it replaces the previous tree without a blank frame.
+   */
   static async open(tree: Tree, row: number, signal: AbortSignal): Promise<RowPages> {
     const pages = new RowPages(tree, await ask('outline', tree, signal));
     for (const page of pages.missingNear(row)) await pages.load(page, signal);
@@ -28,7 +30,7 @@ export class RowPages {
     return this.#pages.get(Math.floor(row / PAGE_ROWS))?.[row % PAGE_ROWS];
   }
 
-  /** Of the row's page and its neighbors, the most urgent first. */
+  /** The pages near a row that are not loaded yet, the most urgent first. */
   missingNear(row: number): number[] {
     const own = Math.floor(Math.min(row, this.rowCount - 1) / PAGE_ROWS);
     return [own, own + 1, own - 1].filter(

@@ -1,4 +1,4 @@
-// Owns keeping the pages around the visible rows loaded, one request at a time.
+// Keeps the pages around the visible rows loaded, one request at a time.
 import { useEffect, useState } from 'preact/hooks';
 import { POLL_MS } from '../limits.ts';
 import type { RowPages } from './row-pages.ts';

@@ -1,4 +1,4 @@
-// Owns which tree is shown: its expanded folders, and the revision that it follows or stays at.
+// The state of the key tree: its expanded folders, and the revision that it shows.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Binary, Session } from '../../server/console/api.ts';
 import { folderEnd } from '../../server/console/intervals.ts';

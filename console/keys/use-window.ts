@@ -1,5 +1,5 @@
-// Owns virtual scrolling: which rows of a long list are in view. Beyond the height that browsers
-// allow, a pixel of the scroll bar's track stands for several of the list.
+// Virtual scrolling: computes which rows of a long list are visible. Beyond the maximum height that
+// browsers allow, one pixel of scrolling stands for several pixels of the list.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { TRACK_PIXELS_MAX } from '../limits.ts';
 

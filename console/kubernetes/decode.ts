@@ -1,5 +1,5 @@
-// Owns decoding what an API server stores: "k8s\0", then a runtime.Unknown with the kind and the
-// object. Fields that schemas.ts does not name are shown by number, as "#7".
+// Decodes an object as kube-apiserver stores it: "k8s\0", then a runtime.Unknown with the kind and
+// the object. Fields that schemas.ts does not name are shown by number, as "#7".
 import type { Binary } from '../../server/console/api.ts';
 import { maybeText } from '../binary.ts';
 import { MESSAGE_DEPTH_MAX } from '../limits.ts';

@@ -1,5 +1,5 @@
-// Owns the names of the fields that people look for most in Kubernetes objects. A field keeps its
-// number in every release, so this table can be incomplete but does not go out of date.
+// Names the most commonly inspected fields of Kubernetes objects. A field keeps its number in every
+// release, so this table can be incomplete but does not go out of date.
 
 /** "wrapped" is a message around one string, such as a quantity. */
 export type FieldType = Schema | 'bool' | 'bytes' | 'time' | 'wrapped' | 'intOrString';
@@ -46,7 +46,7 @@ const METADATA: Schema = {
   17: ['managedFields[]', MANAGER],
 };
 
-/** What every kind has. */
+/** The fields common to all kinds. */
 export const OBJECT: Schema = { 1: ['metadata', METADATA] };
 
 const REFERENCE: Schema = {

@@ -1,4 +1,4 @@
-// Owns splitting a protobuf message into its fields, without knowing what they mean.
+// Splits a protobuf message into its fields without a schema.
 import type { Binary } from '../../server/console/api.ts';
 
 export type WireValue = bigint | Binary;

@@ -1,4 +1,4 @@
-// Owns the question before something is changed. The browser's dialog holds and returns focus.
+// The confirmation dialog before a change. The native dialog element traps and restores focus.
 
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';

@@ -1,4 +1,4 @@
-// Owns the small parts that only show something.
+// Small components that only display data.
 import type { ComponentChildren } from 'preact';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { Binary } from '../../server/console/api.ts';

@@ -1,4 +1,4 @@
-// Owns labeled inputs.
+// Labeled input fields.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Binary } from '../../server/console/api.ts';
@@ -30,7 +30,7 @@ function useDraft(value: string, commit: (typed: string) => void) {
   };
 }
 
-/** Bytes that are a parameter of the address. */
+/** An input for bytes that is bound to a parameter of the URL. */
 export function ParamField({ name, value }: { name: 'prefix' | 'separator'; value: Binary }) {
   const draft = useDraft(showKey(value), (typed) => setParams({ [name]: parseKey(typed) }));
   return (

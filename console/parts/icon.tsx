@@ -1,4 +1,4 @@
-// Owns the icons: strokes on a grid of 16. They decorate text, so screen readers skip them.
+// The icons, drawn on a 16 by 16 grid. They are decorative, so screen readers skip them.
 
 const PATHS = {
   members: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.8h1M4.5 11.3h1',

@@ -1,4 +1,4 @@
-// Owns the difference of two values, line by line, as they are shown.
+// Shows a line-by-line diff of two values.
 import { diffLines } from 'diff';
 import { useMemo } from 'preact/hooks';
 import type { Binary } from '../../server/console/api.ts';

@@ -1,4 +1,4 @@
-// Owns the page's texts in Simplified Chinese.
+// The page's texts in Simplified Chinese.
 import type { ENGLISH } from './english.ts';
 
 export const CHINESE: typeof ENGLISH = {

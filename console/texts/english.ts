@@ -1,4 +1,4 @@
-// Owns the page's texts in English, and thereby which texts there are.
+// The page's texts in English. They also define the set of texts that a translation must have.
 
 export const ENGLISH = {
   // The frame

@@ -1,4 +1,4 @@
-// Owns which language the page speaks.
+// Selects the language of the page.
 import { CHINESE } from './chinese.ts';
 import { ENGLISH } from './english.ts';
 

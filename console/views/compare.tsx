@@ -1,4 +1,4 @@
-// Owns the view of two revisions: which keys differ, and how the selected one does.
+// The view that compares two revisions: the keys that differ, and a diff of the selected one.
 import { useState } from 'preact/hooks';
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';

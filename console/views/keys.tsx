@@ -1,4 +1,4 @@
-// Owns the view of keys: the tree at a revision beside the selected key.
+// The view of keys: the tree at a revision, beside the selected key.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TreeRow } from '../../server/console/api.ts';
 import { showNumber } from '../format.ts';

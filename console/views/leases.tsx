@@ -1,4 +1,4 @@
-// Owns the view of leases. Finding them walks the keys, so only their times are polled.
+// The view of leases. Listing them scans the keys, so only their remaining times are polled.
 import { useState } from 'preact/hooks';
 import type { LeaseRow, LeaseTime } from '../../server/console/api.ts';
 import { showLease, showNumber } from '../format.ts';

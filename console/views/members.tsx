@@ -1,4 +1,4 @@
-// Owns the view of the cluster and its members, as the member that serves the page sees them.
+// The view of the cluster and its members, as seen by the member that serves the page.
 import type { MemberRow } from '../../server/console/api.ts';
 import { showMoment, showMs, showNumber, showQuota } from '../format.ts';
 import { POLL_MS } from '../limits.ts';

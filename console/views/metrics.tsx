@@ -1,4 +1,4 @@
-// Owns the charts of the metrics that this member has recorded.
+// Charts of the metrics that this member has recorded.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { MetricPoint } from '../../server/console/api.ts';

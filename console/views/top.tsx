@@ -1,4 +1,4 @@
-// Owns the view of hot keys and of size by prefix. The member counts only while it is open.
+// The view of hot keys and size by prefix. The member counts requests only while it is open.
 
 import type { Binary } from '../../server/console/api.ts';
 import { showKey } from '../binary.ts';

@@ -1,4 +1,4 @@
-// Owns the view of changes as they happen, on the keys of a prefix that the user may read.
+// The view of live changes to the keys of a prefix that the user may read.
 import { useEffect, useState } from 'preact/hooks';
 import type { Interval } from '../../server/console/api.ts';
 import { withPrefix } from '../../server/console/intervals.ts';

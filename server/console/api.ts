@@ -1,10 +1,10 @@
-// Owns the JSON that the page and its member exchange below /api/. Types only. They ship together,
-// so this is no public API.
+// The types of the JSON that the page and its member exchange below /api/. They ship together, so
+// this is not a public API.
 
 /** Bytes as a string with one character for each: strings then compare as keys do. */
 export type Binary = string;
 
-/** The keys from `begin` up to, and without, `end`. "\u0100" is the end of all keys. */
+/** The keys from `begin` up to but excluding `end`. "\u0100" sorts after all keys. */
 export interface Interval {
   readonly begin: Binary;
   readonly end: Binary;
@@ -38,7 +38,7 @@ export interface Health {
   readonly members: readonly MemberRow[];
 }
 
-/** All that is served without a token. The client port's /health says as much. */
+/** The only data served without a token. /health on the client port reveals the same. */
 export interface SignInState {
   readonly hasLeader: boolean;
 }
@@ -68,12 +68,12 @@ export interface MemberRow {
 export interface Cluster {
   readonly id: string;
   readonly term: number;
-  /** From before the members were asked: what a member has applied less is its lag. */
+  /** Read before the members were queried. A member's lag is this minus its applied index. */
   readonly commitIndex: number;
   readonly members: readonly MemberRow[];
 }
 
-/** Which tree is meant. Its rows are numbered as they are shown, from top to bottom. */
+/** Identifies a tree. Its rows are numbered as they are shown, from top to bottom. */
 export interface Tree {
   readonly prefix: Binary;
   /** Empty for a flat list. */

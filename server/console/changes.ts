@@ -1,4 +1,4 @@
-// Owns which keys differ between two revisions. The index knows: no value is read.
+// Finds the keys that differ between two revisions, from the index alone.
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Change, Comparison, Listing } from './api.ts';
 import { END, listed } from './intervals.ts';

@@ -1,4 +1,4 @@
-// Owns checking the fields of requests, those of the page and those of the Top service alike.
+// Validates the fields of requests from the page and to the Top service.
 
 import type { Binary, HotQuery, Mark, SearchQuery, SizeQuery, Tree, TreePage } from './api.ts';
 import {

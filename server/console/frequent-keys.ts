@@ -1,10 +1,10 @@
-// Owns finding the most frequent keys of a stream in bounded memory (Misra and Gries, 1982). Counts
-// are exact until the table is full, and then too low by at most total / HOT_KEYS_MAX.
+// Finds the most frequent keys of a stream in bounded memory (Misra and Gries, 1982). Counts are
+// exact until the table is full, and then too low by at most total / HOT_KEYS_MAX.
 import type { Binary, HotKeys, Traffic } from './api.ts';
 import { HOT_KEYS_MAX } from './limits.ts';
 
 interface Counter extends Traffic {
-  /** The key loses its place at zero. */
+  /** The key is evicted at zero. */
   credit: number;
 }
 
@@ -33,7 +33,7 @@ export class FrequentKeys {
     return { keys: keys.slice(0, limit), ...this.#total };
   }
 
-  /** Each step takes a credit that an `add` gave: constant time for each, on average. */
+  /** Each step uses a credit from an earlier `add`, so the amortized cost is constant. */
   #chargeAll(): void {
     for (const [key, counter] of this.#counters) {
       if (--counter.credit === 0) this.#counters.delete(key);

@@ -1,5 +1,5 @@
-// Owns keeping other web sites out. Without authentication, or with a client certificate that the
-// browser presents by itself, nothing else stands between a page on the internet and the keys.
+// Blocks requests from other websites. Without authentication, or with a client certificate that
+// the browser presents automatically, this is all that protects the keys from a malicious page.
 import { isIP } from 'node:net';
 import type { HttpRequest } from '../http/types.ts';
 

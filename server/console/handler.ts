@@ -1,5 +1,5 @@
-// Owns the HTTP handler of --listen-console-urls: the page, its own API, and the few calls of the
-// JSON gateway that it makes.
+// The HTTP handler of --listen-console-urls. It serves the page, its API, and the calls of the JSON
+// gateway that the page uses.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';

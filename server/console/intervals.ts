@@ -1,4 +1,4 @@
-// Owns keys as binary strings, and sets of them as ascending, disjoint intervals.
+// Keys as binary strings, and sets of keys as ascending, disjoint intervals.
 import type { KeyRanges } from '../auth/key-ranges.ts';
 import type { Binary, Interval } from './api.ts';
 import { LISTED_KEY_BYTES_MAX } from './limits.ts';

@@ -1,5 +1,5 @@
-// Owns counting the keys that requests name. The handlers of the KV service are wrapped while
-// somebody counts and restored afterwards: at other times a request runs no code of this file.
+// Counts requests by key. The handlers of the KV service are wrapped during a count and restored
+// afterwards, so requests pay nothing at other times.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairShare } from '../../lib/base/fair-share.ts';
@@ -34,7 +34,7 @@ function usesOf({ audit, describe }: MethodTraits, message: Uint8Array): Iterabl
 export class KeyTraffic {
   readonly #kv: ServiceTable;
   readonly #scheduler: Scheduler;
-  /** Each has the keys of its own viewer, so that those of others cannot show in its figures. */
+  /** Each count covers only its viewer's keys, so that other keys cannot affect its figures. */
   readonly #counts: Map<FrequentKeys, readonly Interval[]> = new Map();
   readonly #share: FairShare = new FairShare(HOT_COUNTS_MAX);
   readonly #restores: (() => void)[] = [];

@@ -1,5 +1,5 @@
-// Owns keys as the rows of a tree. The member keeps nothing between requests: an outline tells the
-// page how many rows there are and marks some of them, and a page of rows starts at a mark.
+// Presents keys as the rows of a tree. The member keeps no state between requests: an outline gives
+// the number of rows and marks some of them, and each page of rows starts at a mark.
 
 import type { Binary, Mark, Outline, Tree, TreePage, TreeRow } from './api.ts';
 import { END, folderEnd, listed, prefixEnd } from './intervals.ts';

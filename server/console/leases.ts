@@ -1,4 +1,4 @@
-// Owns the leases that a viewer sees: those of the keys they may read, with those keys alone.
+// Lists the leases of the keys that a viewer may read, with only those keys.
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { LeaseAccess } from '../node/lease-access.ts';

@@ -1,4 +1,4 @@
-// Owns the bounds of the console's API and of the Top service.
+// The limits of the console's API and of the Top service.
 
 /** One slice of one scan runs in a turn: this is the most that scans add to a request's latency. */
 export const SCAN_SLICE_MS = 2;
@@ -21,7 +21,7 @@ export const HOT_TXN_OPS_MAX = 1024;
 /** Keys in lists are truncated to this; it is more than Kubernetes' longest. */
 export const LISTED_KEY_BYTES_MAX = 1024;
 
-/** Of any list in one response; with the length above, about a megabyte. */
+/** Rows of any list in one response: about a megabyte with the key length above. */
 export const ROWS_MAX = 1000;
 
 /** Marks of an outline are thinned out beyond either: a million rows get one for every 1024. */

@@ -28,7 +28,7 @@ export class Monitor {
 
   /** Does not wait for members that may never answer: their state is that of the last round. */
   health(): Health {
-    // Whoever waits for the round reports its failure.
+    // The caller that awaits the round reports its failure.
     this.cluster().catch(() => undefined);
     if (this.#deps.hasLeader()) this.#leaderlessSinceMs = undefined;
     else this.#leaderlessSinceMs ??= Date.now();
@@ -39,7 +39,7 @@ export class Monitor {
     };
   }
 
-  /** Viewers share one round of questions to the other members. */
+  /** Viewers share one round of status requests to the other members. */
   cluster(): Promise<Cluster> {
     this.#round ??= this.#ask().finally(() => {
       this.#round = undefined;

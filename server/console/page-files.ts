@@ -1,4 +1,4 @@
-// Owns the files of the page. They are read once, so no request ever names a path on the disk.
+// Loads the page's static files once, so that no request can name a path on the disk.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const FILES = [
 
 /** By path. Throws when the page is not built. */
 export function readPageFiles(): ReadonlyMap<string, HttpResponse> {
-  // By the package's name, which holds for sources, compiled modules and bundles.
+  // Resolved by the package's name, which works for sources, compiled modules and bundles.
   const manifest = createRequire(import.meta.url).resolve('etcd-ts/package.json');
   return new Map(
     FILES.map(([path, file, type]) => {

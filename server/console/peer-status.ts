@@ -1,5 +1,5 @@
-// Owns asking another member how it is. The question goes to its peer port, which this member has
-// a certificate for, so that the browser needs to reach one member only.
+// Fetches another member's status from its peer port, for which this member has a certificate. The
+// browser then needs to reach only one member.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { STATUS_PATH } from '../cluster/transport/member-routes.ts';

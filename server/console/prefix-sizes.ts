@@ -1,5 +1,5 @@
-// Owns the largest prefixes. Keys come in order, so a prefix is complete when the next begins:
-// the sums are exact, and only the largest are kept.
+// Finds the largest prefixes. Keys are visited in order, so a prefix is complete when the next
+// begins. The sums are exact, and only the largest are kept.
 import type { Binary, PrefixSize, PrefixSizes, SizeQuery } from './api.ts';
 import { foundValue } from './found-value.ts';
 import { folderEnd, listed } from './intervals.ts';

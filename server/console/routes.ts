@@ -1,4 +1,4 @@
-// Owns what each path below /api/ answers. All of them only read.
+// The handlers of the paths below /api/. All are read-only.
 
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { TenantReports } from '../rpc/tenants/tenant-reports.ts';

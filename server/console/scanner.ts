@@ -1,5 +1,5 @@
-// Owns walking the key index for a viewer, in slices. Scans take turns, so that many of them hold
-// the event loop no longer than one.
+// Scans the key index for a viewer, in slices. Scans take turns, so that many of them block the
+// event loop no longer than one.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -18,8 +18,8 @@ export interface Scan {
   /** The oldest revision that `visit` looks at. */
   readonly revision: number;
   /**
-   * Is given each key with its row of the index, deleted ones too. Returns a later key to skip to,
-   * END to stop, or nothing for the next. It must not search the index: that would move the walk.
+   * Called with each key and its index row, including deleted keys. Returns a later key to skip to,
+   * END to stop, or nothing to continue. It must not search the index, which would move the cursor.
    */
   readonly visit: (key: Binary, row: number) => Binary | undefined;
 }
@@ -70,7 +70,7 @@ export class Scanner {
     return this.#lastTurn;
   }
 
-  /** Returns where to go on. */
+  /** Returns the key at which to continue. */
   #slice(from: Binary, end: Binary, { revision, visit }: Scan): Binary {
     if (revision < this.store.compactRevision) throw new EtcdError('compacted');
     if (revision > this.store.revision) throw new EtcdError('futureRev');

@@ -1,5 +1,4 @@
-// Owns the gRPC service behind `etcdctl top`, and the scanner and counters that it shares with the
-// page.
+// The gRPC service behind `etcdctl top`, and the scanner and counters that it shares with the page.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
@@ -30,7 +29,7 @@ export interface TopDeps {
   readonly scheduler: Scheduler;
 }
 
-/** Its methods answer the call, or reject with what it is to fail with. */
+/** Each method responds to the call, or rejects with the error to fail it with. */
 export class TopService {
   readonly scanner: Scanner;
   readonly traffic: KeyTraffic;

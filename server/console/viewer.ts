@@ -1,5 +1,5 @@
-// Owns who asks and which keys they may see. Every response of this folder is made inside
-// `asViewer`, of those keys alone.
+// Determines the calling user and the keys that they may see. Every response of this folder is
+// built inside `asViewer`, from those keys only.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
@@ -13,7 +13,7 @@ export interface Viewer extends Permissions {
   /** Empty while authentication is disabled. */
   readonly user: string;
   readonly isAdmin: boolean;
-  /** Aborted when nobody waits for the response any more. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
@@ -45,7 +45,7 @@ function accountOf(auth: AuthStore, identity: Identity | undefined): Omit<Viewer
   return { user: identity.name, isAdmin: permissions === EVERYTHING, ...permissions };
 }
 
-/** What all roles of a user add up to. */
+/** The combined permissions of all roles of a user. */
 export function userPermissions(auth: AuthStore, name: string): Permissions {
   const rights = auth.rightsOf(name);
   if (rights === undefined) throw new EtcdError('userNotFound');
