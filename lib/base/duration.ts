@@ -42,7 +42,7 @@ export function parseDurationNs(
       throw new DurationError(`time: invalid duration "${text}"`);
     }
     if (unit === '') throw new DurationError(`time: missing unit in duration "${text}"`);
-    const unitNs = UNIT_NS[unit];
+    const unitNs = Object.hasOwn(UNIT_NS, unit) ? UNIT_NS[unit] : undefined;
     if (unitNs === undefined) {
       throw new DurationError(`time: unknown unit "${unit}" in duration "${text}"`);
     }

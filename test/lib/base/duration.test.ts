@@ -26,6 +26,7 @@ describe('parseDurationNs', () => {
   it.each([
     ['', 'time: invalid duration ""'],
     ['5', 'time: missing unit in duration "5"'],
+    ['1valueOf', 'time: unknown unit "valueOf" in duration "1valueOf"'],
     ['1d', 'time: unknown unit "d" in duration "1d"'],
     ['s', 'time: invalid duration "s"'],
     ['.s', 'time: invalid duration ".s"'],
