@@ -1,4 +1,4 @@
-// Owns the settings of the archive of the raft log. Beyond etcd.
+// Reads the settings of the Raft log archive. Not in etcd.
 import type { ArchiveConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';

@@ -1,5 +1,5 @@
-// Owns turning flag values into the configuration object: completing, checking in etcd's order, and
-// refusing what is not supported. etcd: server/embed/config.go Validate.
+// Builds the configuration from flag values: fills in defaults, validates in etcd's order and
+// rejects unsupported settings. etcd: server/embed/config.go Validate.
 
 import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base/duration.ts';
 import type { AutoCompaction, FeatureGates, ServerConfig } from './config.ts';
@@ -15,7 +15,7 @@ import { parseFeatureGates } from './feature-gates.ts';
 import { FLAGS, type FlagValues } from './flag-values.ts';
 import * as limits from './limits.ts';
 
-/** The whole configuration, frozen; what it has to say is added to `notes`. Throws ConfigError. */
+/** Returns the frozen configuration and adds log messages to `notes`. Throws ConfigError. */
 export function buildConfig(sources: UrlSources): ServerConfig {
   const { values, notes } = sources;
   refuseUnsupported(values, notes);
@@ -66,7 +66,7 @@ export function buildConfig(sources: UrlSources): ServerConfig {
   return deepFreeze(config);
 }
 
-/** Throws for flags whose behaviour is missing; notes the ones that have no effect. */
+/** Throws for unsupported flags and warns about flags that have no effect. */
 function refuseUnsupported(values: FlagValues, notes: LogNote[]): void {
   if (values.text('discovery-fallback') === 'proxy') {
     throw new ConfigError(
@@ -231,7 +231,7 @@ function readSizes(values: FlagValues, notes: LogNote[]): Sizes {
   };
 }
 
-/** Larger batches would hold up everything else while they are committed, and gain nothing. */
+/** Larger batches gain nothing and would block all other work while they are committed. */
 function readBatchLimit(values: FlagValues, notes: LogNote[]): number {
   const limit = positive(values.count('backend-batch-limit'), limits.BACKEND_BATCH_LIMIT_MAX);
   if (limit <= limits.BACKEND_BATCH_LIMIT_MAX) return limit;

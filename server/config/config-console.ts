@@ -1,5 +1,5 @@
-// Owns the rules of --listen-console-urls. The console is another way to the keys, so it must not
-// get around the TLS of the client port.
+// Validates --listen-console-urls. The console also gives access to the keys, so it must not bypass
+// the TLS of the client port.
 import type { EndpointUrl, TlsConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import { isSecure, isUnix, parseEndpointUrl } from './endpoint-url.ts';

@@ -1,5 +1,5 @@
-// Owns the discovery settings of a configuration and what etcd refuses about them. etcd:
-// server/embed/config.go Validate.
+// Reads the discovery settings and validates them as etcd does. etcd: server/embed/config.go
+// Validate.
 import type { DiscoveryConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';

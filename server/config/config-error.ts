@@ -1,8 +1,8 @@
-// Owns how configuration code reports: a refusal, and lines to be logged once there is a logger.
+// Configuration errors, and log messages that are buffered until a logger exists.
 import type { LogFields } from '../../lib/base/logger.ts';
 
 /**
- * A configuration that is refused. Texts that etcd has are etcd's.
+ * An invalid configuration. The message is etcd's where etcd has the same error.
  * @example
  * ```ts
  * await assert.rejects(startServer({ flags: { 'max-txn-ops': 'many' } }), ConfigError);

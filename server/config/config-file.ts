@@ -1,8 +1,7 @@
-// Owns reading a configuration file, YAML or JSON, into the same values that flags give. Keys it
-// does not know are named in a warning and otherwise ignored, because people keep their files from
-// one release to the next. etcd: server/embed/config.go, where keys are the flags' names but for
-// the TLS, discovery and socket sections, in any case: Go's decoder does not tell capitals from
-// small letters.
+// Parses a YAML or JSON configuration file into flag values. Unknown keys only cause a warning,
+// because users keep their files across releases. etcd: server/embed/config.go. Keys are flag
+// names, except in the TLS, discovery and socket sections, and are case-insensitive as in Go's
+// decoder.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { nearestWords } from '../../lib/base/nearest-word.ts';
 import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
@@ -48,7 +47,7 @@ function unknownNote(keys: readonly string[]): LogNote {
   return warnNote('ignoring unknown keys of the configuration file', { keys, ...suggestion });
 }
 
-/** Of keys that differ in case alone Go takes the last one in the order of their bytes. */
+/** If keys differ only in case, Go uses the last one in byte order. */
 function entriesOf(record: Record<string, unknown>): [string, unknown][] {
   const last = new Map<string, string>();
   for (const key of Object.keys(record)) {
@@ -71,7 +70,7 @@ function topLevel(text: string): [string, unknown][] {
   return entriesOf(content);
 }
 
-/** A section may hold sections, as that of discovery does. */
+/** Sections can be nested, as in the discovery section. */
 function readSection(
   section: string,
   content: Record<string, unknown>,
@@ -85,10 +84,7 @@ function readSection(
   }
 }
 
-/**
- * Reads one key into `values`, or notes it in `unknown`. A key without a value is as good as
- * absent.
- */
+/** Reads one key into `values`, or adds it to `unknown`. A key without a value is ignored. */
 function readKey(
   key: string,
   value: unknown,
@@ -120,7 +116,7 @@ function readKey(
   }
 }
 
-/** The value as it would stand on a command line; undefined when it has the wrong type. */
+/** The value in command-line notation, or undefined if it has the wrong type. */
 function flagText(flag: Flag, value: unknown): string | undefined {
   switch (flag.kind) {
     case 'bool':
@@ -147,22 +143,19 @@ function flagText(flag: Flag, value: unknown): string | undefined {
   }
 }
 
-/** Without an exponent, whatever the size. */
+/** Avoids exponent notation for large values. */
 function integerText(value: number): string {
   return BigInt(value).toString();
 }
 
-/**
- * A list of texts, or one text with commas as on a command line. etcd takes only one of the two, by
- * key.
- */
+/** Accepts a list or a comma-separated string. etcd accepts only one form for each key. */
 function listText(value: unknown): string | undefined {
   if (!Array.isArray(value)) return scalarText(value);
   const items = value.map(scalarText);
   return items.includes(undefined) ? undefined : items.join(',');
 }
 
-/** A text, or a number where a text is wanted. Go's decoder refuses a list there, and so do we. */
+/** Accepts a string or a number. Lists are rejected, as in Go's decoder. */
 function scalarText(value: unknown): string | undefined {
   if (typeof value === 'string') return value;
   return typeof value === 'number' ? String(value) : undefined;

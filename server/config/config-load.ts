@@ -1,6 +1,6 @@
-// Owns the way from a command line, an environment and perhaps a file to a configuration, or to
-// leaving the process: which of the three counts, and the exit codes and outputs etcd has. Touches
-// nothing itself: files and the machine's address are asked for through the sources.
+// Turns the command line, environment and optional file into a configuration or a decision to exit,
+// with etcd's precedence, exit codes and output. It does no I/O: files and the machine's address
+// come from LoadSources.
 
 import { shorten } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
@@ -16,18 +16,18 @@ import { type CommandLine, parseCommandLine } from './flags.ts';
 import { translateOldFlags } from './old-flags.ts';
 import { flagsUsage, SHORT_USAGE } from './usage.ts';
 
-/** Commands that are no member. */
+/** Subcommands that do not start a member. */
 export const PROXY_COMMANDS: readonly string[] = ['gateway', 'grpc-proxy'];
 
 export interface LoadSources {
-  /** The program's name first, as people started it. */
+  /** The command line as typed, starting with the program name. */
   readonly args: readonly string[];
   readonly environment: Environment;
   /** What --version prints. */
   readonly versionText: string;
   /** The text of a file. Throws ConfigError. */
   readFile(path: string): string;
-  /** This machine's address as others see it; undefined when it cannot be told. */
+  /** This machine's external address, or undefined if unknown. */
   defaultHost(): string | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Owns the settings of the log: levels, outputs, and the rotation of a log file. etcd:
-// server/embed/config_logging.go, and lumberjack for the rotation.
+// Reads the log settings: level, outputs and rotation. etcd: server/embed/config_logging.go, and
+// lumberjack for the rotation.
 
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import type { LogConfig, LogLevel, LogRotation } from '../../lib/base/logger.ts';
@@ -112,7 +112,7 @@ function parseRotation(json: string): LogRotation {
   };
 }
 
-/** Names in lower case: Go takes them in any. */
+/** Lowercases the field names, because Go matches them case-insensitively. */
 function parseFields(json: string): ReadonlyMap<string, unknown> {
   let value: unknown;
   try {
@@ -129,7 +129,7 @@ function parseFields(json: string): ReadonlyMap<string, unknown> {
   return new Map(Object.entries(value).map(([name, field]) => [name.toLowerCase(), field]));
 }
 
-/** In Go's words as far as they can be told. */
+/** Follows Go's error message as closely as possible. */
 function jsonProblem(json: string, cause: unknown): string {
   const position = /at position (\d+)/.exec(String(cause))?.[1];
   const character = json[Number(position ?? json.length)];
@@ -143,7 +143,7 @@ function mismatch(name: string, value: unknown, type: string): ConfigError {
   );
 }
 
-/** As Go names what it found. */
+/** Describes the value as Go's JSON errors do. */
 function kindOf(value: unknown): string {
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'boolean') return 'bool';

@@ -1,5 +1,5 @@
-// Owns the security settings of a configuration and what etcd refuses about them before it opens a
-// port. etcd: client/pkg/transport/listener.go, server/embed/etcd.go.
+// Reads the security settings and runs the checks that etcd runs before opening a port. etcd:
+// client/pkg/transport/listener.go, server/embed/etcd.go.
 
 import type { AuthTokenConfig, EndpointUrl, TlsConfig, TlsVersion } from './config.ts';
 import { checkConsoleUrl } from './config-console.ts';

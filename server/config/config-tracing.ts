@@ -1,4 +1,4 @@
-// Owns the settings of tracing. etcd: server/embed/config_tracing.go.
+// Reads the tracing settings. etcd: server/embed/config_tracing.go.
 import type { TracingConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';

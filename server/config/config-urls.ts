@@ -1,5 +1,4 @@
-// Owns the addresses of a configuration: what is listened on, what is advertised, and how one
-// follows from the other when only some are given. etcd: server/embed/config.go
+// Reads the listen and advertise URLs, and derives the missing ones. etcd: server/embed/config.go
 // UpdateDefaultClusterFromName.
 import { addressOf } from '../../lib/base/address.ts';
 import { at } from '../../lib/base/assert.ts';
@@ -29,7 +28,7 @@ export interface UrlSources {
   readonly values: FlagValues;
   /** A file may leave out advertise-client-urls, a command line may not. */
   readonly fromFile: boolean;
-  /** This machine's address as others see it; undefined when it cannot be told. */
+  /** This machine's external address, or undefined if unknown. */
   readonly defaultHost: string | undefined;
   readonly notes: LogNote[];
 }
@@ -81,7 +80,7 @@ export function buildUrls(sources: UrlSources): ConfigUrls {
   };
 }
 
-/** A file that names the default members says nothing; a command line does. */
+/** The default initial-cluster value counts as unset in a file, but not on the command line. */
 function isLeftToDiscovery({ values, fromFile }: UrlSources, isDefault: boolean): boolean {
   if (values.text('discovery-srv') === '' && values.list('discovery-endpoints').length === 0) {
     return false;
@@ -90,8 +89,8 @@ function isLeftToDiscovery({ values, fromFile }: UrlSources, isDefault: boolean)
 }
 
 /**
- * The machine's address in place of localhost, when the default is advertised but every address
- * listened on.
+ * Replaces localhost with the machine's address if the member advertises the default URL but
+ * listens on all addresses.
  */
 function advertise(
   flagName: string,

@@ -1,6 +1,6 @@
-// Owns the shape of a member's configuration: what flags, environment and file come to once they
-// are parsed, completed with defaults and validated. The rest of the server sees this one frozen
-// object and nothing of how it was written. Units are part of the names; addresses are parsed.
+// The types of a member's configuration after parsing, defaulting and validation. The rest of the
+// server sees only this frozen object, not the flags, variables or file. Field names include units,
+// and addresses are parsed.
 
 import type { LogConfig, LogRotation } from '../../lib/base/logger.ts';
 import type { DiskConfig } from './config-disk.ts';
@@ -31,7 +31,7 @@ export interface InitialMember {
 export interface TlsConfig {
   readonly certFile: string;
   readonly keyFile: string;
-  /** Certificate used when this member is the client of others; empty: certFile. */
+  /** Certificate for outgoing connections (default: certFile). */
   readonly clientCertFile: string;
   readonly clientKeyFile: string;
   readonly trustedCaFile: string;
@@ -47,7 +47,7 @@ export interface TlsConfig {
 
 export type TlsVersion = 'TLS1.2' | 'TLS1.3';
 
-/** When old revisions are compacted without being asked. */
+/** The automatic compaction policy. */
 export type AutoCompaction =
   | { readonly kind: 'off' }
   | { readonly kind: 'periodic'; readonly retentionMs: number }
@@ -74,11 +74,11 @@ export interface FeatureGates {
   readonly priorityRequest: boolean;
 }
 
-/** What a learner may become and do beyond etcd. */
+/** Learner features that etcd does not have. */
 export interface LearnersConfig {
-  /** 0: a learner is promoted by a person only. */
+  /** 0 disables automatic promotion. */
   readonly promoteAfterMs: number;
-  /** 0: a failed voter is replaced by a person only. */
+  /** 0 disables automatic replacement of failed voters. */
   readonly replaceAfterMs: number;
   readonly lagEntriesMax: number;
   readonly serveReads: boolean;
@@ -92,17 +92,17 @@ export interface AuditConfig {
   readonly rotation: LogRotation;
 }
 
-/** Where the raft log is archived for restoring the cluster to any moment; beyond etcd. */
+/** The Raft log archive for point-in-time restore. Not in etcd. */
 export interface ArchiveConfig {
   /** file:///FOLDER or s3://BUCKET/PREFIX */
   readonly url: string;
-  /** Absent: as usual at Amazon's. */
+  /** Unset fields use the Amazon S3 defaults. */
   readonly s3: {
     readonly endpoint?: string;
     readonly region?: string;
     readonly pathStyle?: boolean;
     readonly caFile?: string;
-    /** Files named like the variables of AWS's programs. */
+    /** A directory of files named after the AWS environment variables. */
     readonly keysDirectory?: string;
     readonly encryption?: 'AES256' | 'aws:kms';
     readonly kmsKeyId?: string;
@@ -138,14 +138,14 @@ export interface DiscoveryConfig {
   readonly password: string;
 }
 
-/** Where traces go, and how many of them. */
+/** Where traces are sent and how they are sampled. */
 export interface TracingConfig {
   /** host:port of a collector that speaks OTLP over gRPC, or a URL for OTLP over HTTP. */
   readonly address: string;
   readonly serviceName: string;
   /** Empty: none. */
   readonly instanceId: string;
-  /** Of a million calls whose caller has not decided. */
+  /** Applies to calls whose caller made no sampling decision. */
   readonly samplesPerMillion: number;
 }
 
@@ -164,7 +164,7 @@ export interface ServerConfig {
   readonly initialElectionTickAdvance: boolean;
   readonly listenPeerUrls: readonly EndpointUrl[];
   readonly listenClientUrls: readonly EndpointUrl[];
-  /** When not empty, all HTTP leaves listenClientUrls for these. */
+  /** If not empty, HTTP is served on these instead of listenClientUrls. */
   readonly listenClientHttpUrls: readonly EndpointUrl[];
   readonly listenMetricsUrls: readonly EndpointUrl[];
   readonly listenConsoleUrls: readonly EndpointUrl[];
@@ -188,7 +188,7 @@ export interface ServerConfig {
   readonly socketReusePort: boolean;
   readonly socketReuseAddress: boolean;
   readonly enableGrpcGateway: boolean;
-  /** Errors of the gateway look as in etcd 3.5. */
+  /** Formats gateway errors as etcd 3.5 does. */
   readonly grpcGatewayOldErrors: boolean;
   readonly raftReadTimeoutMs: number;
   readonly raftWriteTimeoutMs: number;
@@ -210,7 +210,7 @@ export interface ServerConfig {
   readonly strictReconfigCheck: boolean;
   readonly preVote: boolean;
   readonly maxLearners: number;
-  /** The cluster's version is raised no further; empty: as far as its members allow. */
+  /** Upper bound for the cluster version. If empty, only the members' versions limit it. */
   readonly clusterVersionMax: string;
   readonly learners: LearnersConfig;
   /** Undefined without --archive-url. */
@@ -251,7 +251,7 @@ export interface ServerConfig {
   /** 0: no periodic corruption check. */
   readonly corruptCheckTimeMs: number;
   readonly compactHashCheckTimeMs: number;
-  /** Beyond etcd: members outside of the quorum's data get the leader's. */
+  /** Replaces data that diverges from the quorum with the leader's. Not in etcd. */
   readonly corruptAutoRecover: boolean;
   readonly disk: DiskConfig;
   readonly compactionBatchLimit: number;
@@ -260,7 +260,7 @@ export interface ServerConfig {
   readonly downgradeCheckTimeMs: number;
   /** 0: do not defragment while starting. */
   readonly bootstrapDefragThresholdMegabytes: number;
-  /** Answer GET /v2/members read-only, for very old tools. */
+  /** Serves the v2 API, for legacy clients. */
   readonly enableV2: boolean;
 
   // Unsafe

@@ -1,6 +1,5 @@
-// Owns reading the URLs of flags and files the way etcd reads them: which schemes it takes, which
-// texts it refuses them with, and how it prints them. etcd: client/pkg/types/urls.go,
-// server/embed/config.go.
+// Parses the URLs in flags and files with etcd's schemes, error messages and formatting. etcd:
+// client/pkg/types/urls.go, server/embed/config.go.
 import { isIP } from 'node:net';
 import {
   addressError,
@@ -43,7 +42,7 @@ export function splitHostPort(text: string): { host: string; port: number } | un
   return port > 65535 ? undefined : { host: match[1] ?? match[2] ?? '', port };
 }
 
-/** Refuses what cannot be bound: host names other than localhost. */
+/** Rejects host names other than localhost, which cannot be bound. */
 export function checkBindUrls(urls: readonly EndpointUrl[]): void {
   for (const url of urls) {
     if (isUnix(url) || url.host === 'localhost' || isIP(url.host) !== 0) continue;
@@ -51,7 +50,7 @@ export function checkBindUrls(urls: readonly EndpointUrl[]): void {
   }
 }
 
-/** Refuses what others cannot dial: URLs without a host. */
+/** Rejects URLs without a host, which cannot be dialed. */
 export function checkHostUrls(urls: readonly EndpointUrl[]): void {
   for (const url of urls) {
     if (!isUnix(url) && url.host === '') {
@@ -70,7 +69,7 @@ export function isSecure(url: EndpointUrl): boolean {
   return url.scheme === 'https' || url.scheme === 'unixs';
 }
 
-/** Texts of a list, for log lines. */
+/** The URLs as strings, for logging. */
 export function urlTexts(urls: readonly EndpointUrl[]): readonly string[] {
   return urls.map((url) => url.text);
 }

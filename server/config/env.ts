@@ -1,5 +1,5 @@
-// Owns the environment as a second place to set flags: ETCD_ and the flag's name in capitals. A
-// flag that is set in both places is refused. etcd: pkg/flags/flag.go. Gets the variables as an
+// Reads flags from environment variables: ETCD_ followed by the flag name in upper case. Setting
+// both a flag and its variable is an error. etcd: pkg/flags/flag.go. Gets the variables as an
 // object; only main.ts touches process.env.
 
 import { variableFields } from '../../lib/base/nearest-word.ts';
@@ -64,9 +64,7 @@ export function readEnvironment(
   return { values, notes, error: conflict ?? error };
 }
 
-/**
- * Notes variables that are not flags; the error for one that a flag of the command line shadows.
- */
+/** Warns about unknown variables. Returns an error if a command-line flag shadows a variable. */
 function noteOthers(
   environment: Environment,
   given: ReadonlyMap<string, FlagValue>,

@@ -1,5 +1,5 @@
-// Owns --feature-gates: the names etcd 3.7 knows, which stage they are in, and the text form
-// "A=true,B=false". etcd: server/features/etcd_features.go, pkg/featuregate/feature_gate.go.
+// Parses --feature-gates ("A=true,B=false") and lists etcd 3.7's gates with their stages. etcd:
+// server/features/etcd_features.go, pkg/featuregate/feature_gate.go.
 
 import { maybeGoBool } from '../../lib/base/go-number.ts';
 import type { FeatureGates } from './config.ts';
@@ -12,7 +12,7 @@ interface Gate {
   readonly enabled: boolean;
 }
 
-/** Name on the command line to where it goes. */
+/** The gates by command-line name. */
 export const FEATURE_GATES: Readonly<Record<string, Gate>> = {
   CompactHashCheck: { field: 'compactHashCheck', stage: 'ALPHA', enabled: false },
   FastLeaseKeepAlive: { field: 'fastLeaseKeepAlive', stage: 'BETA', enabled: true },
@@ -29,7 +29,7 @@ export const FEATURE_GATES: Readonly<Record<string, Gate>> = {
   },
 };
 
-/** Names that switch every gate of a stage which is not named itself. */
+/** Groups set all gates of a stage that are not set individually. */
 const GROUPS: Readonly<Record<string, Stage>> = { AllAlpha: 'ALPHA', AllBeta: 'BETA' };
 
 /** Every gate and group under its own name, for the metric that lists them. */
@@ -71,7 +71,10 @@ export function parseFeatureGates(text: string): FeatureGatesResult {
   return { kind: 'gates', gates: resolve(named) };
 }
 
-/** One text for the flag given twice. etcd: a group given again finds its gates set already. */
+/**
+ * Merges the values of a repeated flag. etcd: a repeated group has no effect, because its gates are
+ * already set.
+ */
 export function joinFeatureGates(earlier: string, later: string): string {
   const nameOf = (part: string): string => part.split('=')[0]?.trim() ?? '';
   const settled = earlier

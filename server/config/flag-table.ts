@@ -1,6 +1,6 @@
-// Owns the list of flags: etcd 3.7's names, kinds and defaults, with usage texts of our own.
-// Everything else is derived from it: the environment variable, the key in a configuration file,
-// --help, and what is refused. A table, hence exempt from the size limit.
+// The flag table: etcd 3.7's names, types and defaults, with our own usage text. Environment
+// variables, configuration file keys, --help and validation are derived from it. As a table, it is
+// exempt from the file size limit.
 
 /** How the value of a flag is written and read. */
 export type FlagKind =
@@ -19,23 +19,23 @@ export type FlagKind =
   | 'void';
 
 export interface FlagOptions {
-  /** Where the flag stands in a configuration file, when not under its own name. Empty: nowhere. */
+  /** The configuration file key, if it differs from the name. Empty if a file cannot set it. */
   readonly fileKey?: string;
   /** Accepted, has no effect here; the text is logged when the flag is set. */
   readonly ignored?: string;
-  /** Known to files only, no flag and no environment variable. */
+  /** Can be set only in a file, not by a flag or environment variable. */
   readonly fileOnly?: boolean;
   /** Not shown by --help. */
   readonly hidden?: boolean;
-  /** A list that goes on when the flag is given again, instead of beginning anew. */
+  /** Repeating the flag appends to the list instead of replacing it. */
   readonly appends?: boolean;
-  /** The only values that are taken. */
+  /** The allowed values. */
   readonly choices?: readonly string[];
-  /** etcd: its refusal of another value names that value a second time. */
+  /** etcd: the error for an invalid value repeats the value. */
   readonly repeatsValue?: boolean;
 }
 
-/** Name, kind, default as written on a command line, usage, the rest. */
+/** The default is in command-line notation. */
 export type FlagRow = readonly [
   name: string,
   kind: FlagKind,
@@ -58,7 +58,7 @@ const OBSOLETE: FlagOptions = {
   fileKey: '',
 };
 
-/** What etcd does not have; off by default. docs/operations.md says when to use it. */
+/** Not in etcd, and off by default. See docs/operations.md. */
 const LEARNERS: readonly FlagRow[] = [
   [
     'learner-auto-promote-after',
@@ -161,7 +161,7 @@ const MEMBER: readonly FlagRow[] = [
     '4294967295',
     'Maximum concurrent streams per client connection (4294967295: 10000).',
   ],
-  // Not in etcd, which holds whatever its clients do not read.
+  // Not in etcd, which buffers unread responses without a limit.
   [
     'max-pending-response-bytes',
     'uint',
@@ -550,7 +550,7 @@ const TRACING: readonly FlagRow[] = [
 ];
 
 const FEATURES: readonly FlagRow[] = [
-  // What etcd does not have.
+  // Not in etcd.
   [
     'disk-stall-timeout',
     'duration',
@@ -634,7 +634,7 @@ const FEATURES: readonly FlagRow[] = [
   ['enable-v2', 'bool', 'false', 'Serve the v2 API of etcd 3.5, for legacy clients.'],
 ];
 
-/** What etcd does not have; docs/backup.md, "Point-in-time restore". */
+/** Not in etcd. See docs/backup.md, "Point-in-time restore". */
 const ARCHIVE: readonly FlagRow[] = [
   [
     'archive-url',
@@ -685,7 +685,7 @@ const ARCHIVE: readonly FlagRow[] = [
   ],
 ];
 
-/** What etcd does not have; docs/operations.md says when to use it. */
+/** Not in etcd. See docs/operations.md. */
 const MIGRATION: readonly FlagRow[] = [
   [
     'cluster-version-max',
@@ -760,7 +760,7 @@ function peerTls(key: string): FlagOptions {
   return { fileKey: `${PEER_TLS}.${key}` };
 }
 
-/** etcd: the settings of its client library stand in a section of their own. */
+/** etcd: the client library's settings are in a nested section. */
 function discovery(key: string): FlagOptions {
   return { fileKey: `${DISCOVERY}.client.${key}` };
 }

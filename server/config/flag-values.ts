@@ -1,6 +1,5 @@
-// Owns reading the values of flags from texts: Go's notation of numbers, booleans and durations,
-// and what Go's flag package says about texts it cannot read. Reads defaults from the same table,
-// so both take one path.
+// Parses flag values with Go's syntax for numbers, booleans and durations, and with the error
+// messages of Go's flag package. Defaults go through the same parser.
 
 import { must } from '../../lib/base/assert.ts';
 import { cleanPath } from '../../lib/base/clean-path.ts';
@@ -19,7 +18,7 @@ import { parseEndpointUrls } from './endpoint-url.ts';
 import { parseFeatureGates } from './feature-gates.ts';
 import { FLAG_GROUPS, type FlagKind, type FlagOptions, type FlagRow } from './flag-table.ts';
 
-/** A value that a flag cannot take; the message is the reason Go gives. */
+/** An invalid flag value. The message matches Go's. */
 export class FlagValueError extends Error {
   override readonly name: string = 'FlagValueError';
 }
@@ -53,14 +52,14 @@ export function environmentName(flagName: string): string {
   return `ETCD_${flagName.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** The same as parseFlagValue for what a user wrote, which may have suffered from pasting. */
+/** Like parseFlagValue, but first checks user input for copy-and-paste damage. */
 export function parseGivenValue(flag: Flag, text: string): FlagValue {
   const problem = pastedValueProblem(text, flag.kind === 'path');
   if (problem !== undefined) throw new FlagValueError(`it ${problem}`);
   return parseFlagValue(flag, text);
 }
 
-/** The value that `text` stands for. Throws FlagValueError. */
+/** Throws FlagValueError. */
 export function parseFlagValue(flag: Flag, text: string): FlagValue {
   const { choices, repeatsValue = false } = flag.options;
   if (choices !== undefined && !choices.includes(text)) {

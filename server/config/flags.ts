@@ -1,6 +1,6 @@
-// Owns reading a command line as Go's flag package reads it: one dash or two, "=" or the next
-// argument, booleans alone, and its words for what is wrong. Neither reads the environment nor
-// decides what the values mean.
+// Parses a command line as Go's flag package does, with the same error messages: one or two dashes,
+// the value after "=" or in the next argument, and booleans without a value. It does not read the
+// environment or interpret the values.
 
 import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { flagHint } from '../../lib/base/nearest-word.ts';
@@ -13,11 +13,11 @@ export type CommandLine =
   | {
       readonly kind: 'flags';
       readonly values: ReadonlyMap<string, FlagValue>;
-      /** What follows the flags; etcd takes nothing there. */
+      /** Positional arguments after the flags. etcd accepts none. */
       readonly rest: readonly string[];
     }
   | { readonly kind: 'help' }
-  /** The message goes before the usage. */
+  /** The message is printed before the usage. */
   | { readonly kind: 'error'; readonly message: string };
 
 /**
@@ -86,7 +86,7 @@ function readValue(flag: Flag, text: string): ReadValue {
   }
 }
 
-/** Go's line, and below it the flags that may have been meant. */
+/** Go's error message, followed by suggestions. */
 function unknownFlag(name: string, flags: ReadonlyMap<string, Flag>): string {
   const known = [...flags.keys()].filter((key) => flags.get(key)?.options.hidden !== true);
   const hint = flagHint(name, known);

@@ -1,5 +1,5 @@
-// Owns --initial-cluster: reading it, and the checks of a member that forms or joins a cluster. A
-// member that has data already skips the checks: the membership is in its log. etcd:
+// Parses --initial-cluster and validates it for a member that forms or joins a cluster. A member
+// with existing data skips the checks, because the membership is in its log. etcd:
 // server/config/config.go.
 import { addressOf, urlsWithout } from '../../lib/base/address.ts';
 import { at } from '../../lib/base/assert.ts';
@@ -8,7 +8,7 @@ import type { EndpointUrl, InitialMember, ServerConfig } from './config.ts';
 import { ConfigError } from './config-error.ts';
 import { parseEndpointUrls, urlTexts } from './endpoint-url.ts';
 
-/** Members of "name=url,name=url"; a name may stand several times. Throws ConfigError. */
+/** Parses "name=url,name=url". A name may be repeated. Throws ConfigError. */
 export function parseInitialCluster(text: string): readonly InitialMember[] {
   return [...splitInitialCluster(text)]
     .map(([name, urls]) => ({ name, peerUrls: readPeerUrls(urls) }))
@@ -29,7 +29,7 @@ export function initialClusterOf(name: string, peerUrls: readonly EndpointUrl[])
   return peerUrls.map((url) => `${name}=${url.text}`).join(',');
 }
 
-/** The text etcd prints for a member list: pairs in order of their texts. */
+/** Formats members as etcd does, as sorted name=url pairs. */
 export function printInitialCluster(members: readonly InitialMember[]): string {
   const pairs = members.flatMap((member) =>
     member.peerUrls.map((url) => `${member.name}=${url.text}`),
@@ -37,7 +37,7 @@ export function printInitialCluster(members: readonly InitialMember[]): string {
   return pairs.sort().join(',');
 }
 
-/** Addresses behind a host name, for comparing URLs that are written differently. */
+/** Resolves a host name, so that differently written URLs can be compared. */
 export type ResolveHost = (host: string) => Promise<readonly string[]>;
 
 /** Checks a member that forms a new cluster, before anything is written. Throws ConfigError. */
@@ -95,9 +95,7 @@ function mismatch(
   return `--initial-advertise-peer-urls has ${extra.join(',')} but missing from --initial-cluster=${cluster}`;
 }
 
-/**
- * True when both lists denote the same addresses, by their texts or by what their hosts resolve to.
- */
+/** True if both lists have the same addresses, literally or after resolving their hosts. */
 async function denoteSameAddresses(
   left: readonly EndpointUrl[],
   right: readonly EndpointUrl[],

@@ -1,4 +1,4 @@
-// Owns the limits of configuration. etcd: server/embed/config.go, where a limit is etcd's.
+// Configuration limits. etcd's own limits come from server/embed/config.go.
 
 /**
  * Longest election timeout; above it a cluster without a leader is down for too long. etcd:
@@ -15,7 +15,7 @@ export const ELECTION_HEARTBEATS_MIN = 5;
 /** Quota used for 0. etcd: server/storage/quota.go DefaultQuotaBytes. */
 export const QUOTA_BYTES_DEFAULT: number = 2 * 1024 ** 3;
 
-/** Requests above this are taken but warned about. etcd: recommendedMaxRequestBytes. */
+/** A higher request limit is accepted with a warning. etcd: recommendedMaxRequestBytes. */
 export const REQUEST_BYTES_RECOMMENDED_MAX: number = 10 * 1024 ** 2;
 
 /** bcrypt's own limits; a cost outside of them is replaced. */
@@ -26,7 +26,7 @@ export const BCRYPT_COST_DEFAULT = 10;
 /** Smallest timeouts of connections between members. etcd: rafthttp.DefaultConnReadTimeout. */
 export const RAFT_TIMEOUT_MS_MIN = 5000;
 
-/** What 0 stands for in flags that leave the choice to the server. */
+/** The values used when a flag is 0. */
 export const BACKEND_BATCH_INTERVAL_MS_DEFAULT = 100;
 export const SNAPSHOT_COUNT_DEFAULT = 10_000;
 export const SNAPSHOT_CATCHUP_ENTRIES_DEFAULT = 5000;
@@ -35,19 +35,17 @@ export const COMPACTION_SLEEP_INTERVAL_MS_DEFAULT = 10;
 export const WATCH_PROGRESS_NOTIFY_INTERVAL_MS_DEFAULT = 600_000;
 export const WARNING_UNARY_REQUEST_DURATION_MS_DEFAULT = 300;
 
-/** Shorter ones make more files than log; longer ones lose more than a backup would. */
+/** Shorter intervals create too many tiny files. Longer ones lose more than a backup would. */
 export const ARCHIVE_INTERVAL_MS_MIN = 100;
 export const ARCHIVE_INTERVAL_MS_MAX = 3_600_000;
 
 /** A configuration file is a page or two; a larger one is the wrong file. */
 export const CONFIG_FILE_BYTES_MAX: number = 1024 ** 2;
 
-/**
- * Most entries that share a batch of the store: what server/node takes (COMMIT_ENTRIES_MAX there).
- */
+/** Maximum entries in a store batch. Matches COMMIT_ENTRIES_MAX in server/node. */
 export const BACKEND_BATCH_LIMIT_MAX = 64;
 
-/** Of a log file before it is rotated. etcd: lumberjack's. */
+/** Size at which a log file is rotated. etcd: lumberjack's default. */
 export const LOG_FILE_MEGABYTES_DEFAULT = 100;
 
 /** A shorter --disk-stall-timeout or --scrub-interval is most likely a mistake in the unit. */

@@ -8,7 +8,7 @@ import { FLAGS, type Flag, type FlagValue } from './flag-values.ts';
 
 const EXPERIMENTAL = 'experimental-';
 
-/** Flags of today that had "experimental-" before their name. */
+/** Current flags that used to have the "experimental-" prefix. */
 const RENAMED: readonly string[] = [
   'backend-bbolt-freelist-type',
   'bootstrap-defrag-threshold-megabytes',
@@ -31,7 +31,7 @@ const RENAMED: readonly string[] = [
   'watch-progress-notify-interval',
 ];
 
-/** Old name to the name of today. */
+/** Maps old names to current names. */
 const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
   ...RENAMED.map((name) => [`${EXPERIMENTAL}${name}`, name] as const),
   // etcd: the key of the file is spelled differently from the flag.
@@ -49,8 +49,8 @@ const GATES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Features that are gone, and what replaces them. Ignoring one that is on would make the member
- * found a cluster of its own, or serve other keys.
+ * Removed features and their replacements. Ignoring an enabled one would make the member start its
+ * own cluster or serve different keys.
  */
 const REMOVED: ReadonlyMap<string, string> = new Map([
   ['discovery', 'list the members with --initial-cluster'],
@@ -58,7 +58,7 @@ const REMOVED: ReadonlyMap<string, string> = new Map([
   ['experimental-enable-v2v3', 'read these keys with the v3 API'],
 ]);
 
-/** Values of these that ask for nothing. */
+/** Values that disable a removed feature. */
 const OFF: ReadonlySet<FlagValue> = new Set(['', 'off', 'false']);
 
 /** Settings of the removed features. */
@@ -82,8 +82,8 @@ function oldFlag(name: string, kind: FlagKind): readonly [string, Flag] {
 }
 
 /**
- * The same settings under the names of today; where both are given, today's wins. `show` writes a
- * name as the user did. Throws ConfigError for a removed feature that is on.
+ * Translates settings to their current names, which take precedence if both are given. `show`
+ * formats a name as the user wrote it. Throws ConfigError if a removed feature is enabled.
  */
 export function translateOldFlags(
   given: ReadonlyMap<string, FlagValue>,

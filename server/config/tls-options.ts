@@ -1,18 +1,17 @@
-// Owns checking TLS settings while the configuration is read. They keep Go's names; the listeners
-// translate them.
+// Validates TLS settings. They keep Go's names, which the listeners translate.
 
 import { maybeCipher } from '../../lib/base/cipher-suites.ts';
 import type { TlsVersion } from './config.ts';
 import { ConfigError } from './config-error.ts';
 
-/** `fallback` for the empty text. Throws ConfigError. */
+/** Returns `fallback` for an empty string. Throws ConfigError. */
 function parseTlsVersion(text: string, fallback: TlsVersion): TlsVersion {
   if (text === '') return fallback;
   if (text === 'TLS1.2' || text === 'TLS1.3') return text;
   throw new ConfigError(`unexpected TLS version "${text}" (must be one of: TLS1.2, TLS1.3)`);
 }
 
-/** The names as given, each of them known. Throws ConfigError. */
+/** Returns the names unchanged. Throws ConfigError for an unknown name. */
 function parseCipherSuites(names: readonly string[]): readonly string[] {
   for (const name of names) {
     if (maybeCipher(name) === undefined) {
@@ -28,7 +27,7 @@ export interface TlsRange {
   readonly cipherSuites: readonly string[];
 }
 
-/** Versions and cipher suites as given, when they go together. Throws ConfigError. */
+/** Throws ConfigError if the versions and cipher suites are incompatible. */
 export function parseTlsRange(
   minText: string,
   maxText: string,

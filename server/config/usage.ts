@@ -1,5 +1,5 @@
-// Owns the texts of --help and --version. etcd prints the short usage to stderr for a bad flag, and
-// the list of flags to stdout only when asked for; so do we.
+// The output of --help and --version. As in etcd, a bad flag prints the short usage to stderr, and
+// only --help prints the flag list to stdout.
 import { RELEASE } from '../../lib/base/release.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { featureGateUsage } from './feature-gates.ts';
@@ -49,8 +49,8 @@ export function rowUsage([name, kind, defaultText, usage, options = {}]: FlagRow
 }
 
 /**
- * The four lines of etcd --version, and our own version. Tools read the first; the next are there
- * because they expect them. "Go Version" names what runs us instead.
+ * The four lines of etcd --version, plus our own version. Tools parse the first and expect the
+ * others to exist. "Go Version" shows the Node version.
  */
 export function versionText(platform: string, architecture: string, nodeVersion: string): string {
   const goArchitecture = architecture === 'x64' ? 'amd64' : architecture;

@@ -1,8 +1,7 @@
-// Owns reading YAML the way etcd's reader does (sigs.k8s.io/yaml over go-yaml), which takes files
-// that js-yaml refuses: flow lists and quoted texts whose lines are not indented, as in etcd's own
-// sample, a key given twice (the last one counts), and whatever follows the first document. Numbers
-// are Go's: 010 is eight, 1:30 is a text. Booleans stay texts: only the reader of a key knows
-// whether "on" is one or a name.
+// Parses YAML as etcd does (sigs.k8s.io/yaml over go-yaml). Unlike js-yaml, it accepts unindented
+// lines in flow lists and quoted strings (as in etcd's own sample), duplicate keys (the last wins),
+// and anything after the first document. Numbers follow Go: 010 is eight and 1:30 is a string.
+// Booleans stay strings, because whether "on" is a boolean depends on the key.
 
 import {
   defineScalarTag,
@@ -50,10 +49,7 @@ export function parseYaml(text: string): unknown {
   }
 }
 
-/**
- * Again with the lines indented that may stand anywhere; when that does not help, the first refusal
- * counts.
- */
+/** Retries with continuation lines indented. If that fails too, throws the original error. */
 function loadIndented(document: string, refusal: YAMLException): unknown {
   const indented = indentOpenLines(document);
   if (indented === document) throw refusal;
@@ -78,10 +74,9 @@ function firstDocument(text: string): string {
 }
 
 /**
- * Indents every line that begins inside of brackets or quotes further than the line where those
- * opened. White space
- * there means nothing. Block texts ("|", ">") are not told apart: in these files they hold JSON, where it means nothing
- * either.
+ * Indents each line that starts inside brackets or quotes deeper than the line that opened them.
+ * Whitespace is insignificant there. Block scalars ("|", ">") get no special handling: in these
+ * files they contain JSON, where it is insignificant too.
  */
 function indentOpenLines(document: string): string {
   let indentation = '';
@@ -105,7 +100,7 @@ interface Open {
   readonly depth: number;
 }
 
-/** What is open after a line. A quote or bracket opens only where a value begins. */
+/** The open quote and brackets after a line. They can open only at the start of a value. */
 function scanLine(line: string, open: Open): Open {
   let { quote, depth } = open;
   let before = ' ';
