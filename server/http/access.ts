@@ -1,6 +1,5 @@
-// Owns who may ask over HTTP at all: the host whitelist against DNS rebinding, origins for
-// browsers, and refusing client certificates that the JSON form of the API would ignore. etcd:
-// server/embed/serve.go accessController.
+// HTTP access control: the host whitelist against DNS rebinding, CORS, and rejection of client
+// certificates that the JSON gateway would ignore. etcd: server/embed/serve.go accessController.
 import type { HttpOptions, HttpPorts } from './ports.ts';
 import { errorResponse } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
@@ -22,9 +21,9 @@ export class AccessControl {
     this.#cors = new Map(options.cors.map((origin) => [origin, corsHeadersFor(origin)]));
   }
 
-  /** The refusal of a request; undefined when it may go on. */
+  /** Returns an error response, or undefined if the request is allowed. */
   refuse(request: HttpRequest, path: string): HttpResponse | undefined {
-    // A page of any origin may open a WebSocket: its browser does not ask first.
+    // Browsers send no preflight for WebSockets, so a page of any origin can open one.
     if (request.parts !== undefined && !this.#isKnownOrigin(request)) {
       return errorResponse(403, 'origin not allowed');
     }
@@ -46,16 +45,13 @@ export class AccessControl {
     return undefined;
   }
 
-  /** Programs have none. */
+  /** Clients other than browsers send no origin. */
   #isKnownOrigin({ headers }: HttpRequest): boolean {
     const origin = headers['origin'] ?? '';
     return this.#anyOrigin || origin === '' || this.#options.cors.includes(origin);
   }
 
-  /**
-   * Headers that let a browser read the response, one object for each origin; undefined when its
-   * origin may not.
-   */
+  /** The CORS headers (one shared object per origin), or undefined if the origin is not allowed. */
   corsHeaders(request: HttpRequest): HttpResponse['headers'] | undefined {
     return this.#cors.get(this.#anyOrigin ? '*' : (request.headers['origin'] ?? ''));
   }

@@ -1,4 +1,4 @@
-// Owns GET /debug/vars: what Go's expvar shows, in its layout.
+// Serves GET /debug/vars in the format of Go's expvar.
 import { memoryUsage } from 'node:process';
 import type { HttpPorts } from './ports.ts';
 import { fileDescriptorLimit } from './proc-files.ts';

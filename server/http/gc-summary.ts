@@ -1,10 +1,10 @@
-// Owns the figures of garbage collections: how many, how long, and when the last one was.
+// Tracks garbage collections: their count, their durations and the time of the last one.
 import { PerformanceObserver } from 'node:perf_hooks';
 import { PAUSES_MAX } from './limits.ts';
 
 const QUANTILES: readonly number[] = [0, 0.25, 0.5, 0.75, 1];
 
-/** Watches collections from the moment it is made until `close`. */
+/** Observes collections from construction until `close`. */
 export class GcSummary {
   readonly #observer: PerformanceObserver;
   readonly #pausesMs: number[] = [];

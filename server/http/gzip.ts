@@ -1,11 +1,11 @@
-// Owns compressing an answer for those who ask for it. Done by a thread: a page of metrics takes
-// milliseconds.
+// Compresses responses for clients that accept gzip. It uses the thread pool, because a metrics
+// page takes milliseconds.
 
 import { constants, gzip } from 'node:zlib';
 import type { Respond } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
 
-/** Sends the response, compressed when the request allows it and the body is whole. */
+/** Sends the response, compressed if the request allows it and the body is not streamed. */
 export function respondCompressed(
   request: HttpRequest,
   response: HttpResponse,
@@ -28,7 +28,7 @@ export function respondCompressed(
   });
 }
 
-/** RFC 9110, 12.5.3: a weight of zero says no. */
+/** RFC 9110, 12.5.3: a weight of zero means not acceptable. */
 function acceptsGzip(accepted: string): boolean {
   return accepted.split(',').some((coding) => {
     const [name = '', ...parameters] = coding.split(';').map((part) => part.trim().toLowerCase());

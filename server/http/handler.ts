@@ -1,5 +1,4 @@
-// Owns the routes of the HTTP side. One handler for the client port, a smaller one for metrics
-// URLs. The answers themselves live in the files of their routes.
+// Routes HTTP requests, with one handler for the client port and a smaller one for metrics URLs.
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { AccessControl } from './access.ts';
 import { debugVarsResponse } from './debug-vars.ts';
@@ -19,7 +18,7 @@ import {
 import type { HttpHandler, HttpRequest, HttpResponse } from './types.ts';
 import { withCleanPath } from './url-path.ts';
 
-/** What both handlers answer. */
+/** The routes that both handlers serve. */
 interface HealthRoutes {
   readonly health: HealthRoute;
   readonly live: HealthChecks;
@@ -63,7 +62,7 @@ export function createHttpHandler(ports: HttpPorts, options: HttpOptions): HttpH
   };
 }
 
-/** The handler of --listen-metrics-urls: metrics and health, nothing else, for everybody. */
+/** The handler for --listen-metrics-urls: only metrics and health, without access control. */
 export function createMetricsHandler(ports: HttpPorts): HttpHandler {
   const routes = healthRoutes(ports);
   return (asked, respond) => {
@@ -116,7 +115,7 @@ function otherResponse(ports: HttpPorts, request: HttpRequest): HttpResponse {
   });
 }
 
-/** An API that may be off. */
+/** Responds with 404 if the API is disabled. */
 function answerApi(api: HttpHandler | undefined, request: HttpRequest, respond: Respond): void {
   if (api === undefined) respond(NOT_FOUND);
   else api(request, respond);
@@ -124,7 +123,7 @@ function answerApi(api: HttpHandler | undefined, request: HttpRequest, respond: 
 
 type Headers = HttpResponse['headers'];
 
-/** Few objects meet few others: merged once, they stay few, and their text can be kept. */
+/** There are few header combinations. Merging each once lets its serialized form be cached. */
 const merged: WeakMap<Headers, WeakMap<Headers, Headers>> = new WeakMap();
 
 function withHeaders(respond: Respond, more: Headers): Respond {

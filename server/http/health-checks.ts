@@ -1,5 +1,5 @@
-// Owns /livez and /readyz: named checks that Kubernetes asks for one by one or together. A check is
-// run anew for every request, one after the other. etcd: server/etcdserver/api/etcdhttp/health.go.
+// Serves /livez and /readyz, whose named checks can be requested individually or together. Checks
+// run sequentially and are never cached. etcd: server/etcdserver/api/etcdhttp/health.go.
 import type { Counter, Gauge } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import { errorResponse, METHOD_NOT_ALLOWED, type Respond } from './responses.ts';
@@ -80,7 +80,7 @@ export class HealthChecks {
       return;
     }
     const detail = request.query.has('verbose') ? outcome.text : '';
-    // etcd: the good answer carries the headers of an error text as well.
+    // etcd: a successful response has the same headers as an error.
     respond(errorResponse(200, `${detail}ok`));
   }
 }
@@ -91,7 +91,7 @@ interface Outcome {
   readonly text: string;
 }
 
-/** The process answers as long as it can read what it has. */
+/** The member is live as long as it can read its local data. */
 export function liveChecks(ports: HttpPorts): HealthChecks {
   return new HealthChecks(ports, 'livez', new Map([['serializable_read', readCheck(ports, true)]]));
 }

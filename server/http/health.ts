@@ -1,5 +1,5 @@
-// Owns GET /health: one JSON answer for the whole member. Bodies and reasons are read by probes and
-// tools. etcd: server/etcdserver/api/etcdhttp/health.go.
+// Serves GET /health, a JSON summary of the member's health. Probes and tools parse the bodies and
+// reasons. etcd: server/etcdserver/api/etcdhttp/health.go.
 import type { Counter } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import { errorResponse, METHOD_NOT_ALLOWED, type Respond, textResponse } from './responses.ts';
@@ -40,7 +40,7 @@ export class HealthRoute {
     });
   }
 
-  /** What is wrong, as far as it can be told without reading. */
+  /** Finds problems that can be detected without a read. */
   #reason(excluded: ReadonlySet<string>, serializable: boolean): string | undefined {
     const status = this.#ports.status();
     for (const alarm of status.alarms) {

@@ -1,11 +1,11 @@
-// Owns the limits of the HTTP side.
+// Limits of the HTTP routes.
 
 /**
  * Longest CPU or allocation profile: profiling slows the process, so a forgotten request must end.
  */
 export const PROFILE_SECONDS_MAX = 300;
 
-/** Length of a profile when the request does not say. Go takes 30 s of CPU. */
+/** Default profile duration, the same as for Go's CPU profile. */
 export const PROFILE_SECONDS_DEFAULT = 30;
 
 /**
@@ -14,5 +14,5 @@ export const PROFILE_SECONDS_DEFAULT = 30;
  */
 export const HEAP_SAMPLE_BYTES = 32_768;
 
-/** Latest pauses of the garbage collector that quantiles are taken of; Go keeps 256 as well. */
+/** Number of recent GC pauses used for quantiles. Go also keeps 256. */
 export const PAUSES_MAX = 256;

@@ -1,5 +1,4 @@
-// Owns GET /metrics: the registry as text, and the counters of the route itself that Prometheus's
-// Go handler has.
+// Serves GET /metrics, including the scrape counters of Prometheus's Go handler.
 import type { Counter, Gauge } from '../../lib/base/metrics.ts';
 import type { HttpPorts } from './ports.ts';
 import type { HttpResponse } from './types.ts';
@@ -8,7 +7,7 @@ const HEADERS: Readonly<Record<string, string>> = {
   'content-type': 'text/plain; version=0.0.4; charset=utf-8',
 };
 
-/** Prints all metrics. The computed ones are computed now. */
+/** Refreshes the computed metrics and prints all metrics. */
 export class MetricsRoute {
   readonly #ports: HttpPorts;
   readonly #answered: Counter;

@@ -1,10 +1,9 @@
-// Owns what the HTTP side asks of the rest of the server: plain functions that the composition root
-// supplies. Types only.
+// The dependencies of the HTTP routes, supplied by the composition root. Types only.
 import type { Logger } from '../../lib/base/logger.ts';
 import type { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { HttpHandler } from './types.ts';
 
-/** How the member is doing at this moment. */
+/** The member's current status. */
 export interface HttpStatus {
   readonly hasLeader: boolean;
   readonly isLearner: boolean;
@@ -24,14 +23,13 @@ export interface HttpPorts {
    */
   rangeCheck(serializable: boolean, done: (error: Error | undefined) => void): void;
   isAuthEnabled(): boolean;
-  /** Values of GET /debug/vars beside the ones this folder knows: "cmdline", "raft.status". */
+  /** Additional values for GET /debug/vars: "cmdline" and "raft.status". */
   debugVars(): Readonly<Record<string, unknown>>;
   /** The text of /debug/requests; undefined unless --log-level is debug. */
   readonly recentCalls: (() => string) | undefined;
   readonly metrics: MetricRegistry;
   /**
-   * Brings computed metrics up to date and returns what is printed beside the registry:
-   * ProcessMetrics.collect.
+   * Refreshes computed metrics and returns those outside the registry. See ProcessMetrics.collect.
    */
   collectMetrics(): string;
   readonly logger: Logger;

@@ -1,5 +1,4 @@
-// Owns reading what the kernel says about this process. Everything is optional: elsewhere than on
-// Linux the answers are undefined and the metrics are left out.
+// Reads process statistics from /proc. On systems other than Linux, the results are undefined.
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Open file descriptors. */

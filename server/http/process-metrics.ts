@@ -1,8 +1,7 @@
-// Owns the metrics that hold for the whole process: etcd's static ones, Prometheus's process_*
-// collector and the go_* names that dashboards of etcd use, filled with what Node has that comes
-// nearest. Measured when they are scraped.
+// Process-wide metrics, measured at scrape time: etcd's static metrics, Prometheus's process_*
+// metrics, and the go_* metrics that etcd dashboards use, filled with the closest Node equivalents.
 //
-// What stands for what:
+// The equivalents:
 //   go_goroutines            requests, timers and sockets the event loop waits for
 //   go_memstats_heap_*       V8's heap; alloc and sys count memory outside of it too
 //   go_memstats_alloc_bytes_total   a lower bound: what the heap grew between scrapes
@@ -30,7 +29,7 @@ export interface FeatureState {
   readonly enabled: boolean;
 }
 
-/** Figures of Go's that have no counterpart; dashboards expect the names. */
+/** Go metrics with no equivalent here. Dashboards expect them to exist. */
 const GO_ZEROS: readonly string[] = [
   'go_memstats_buck_hash_sys_bytes',
   'go_memstats_gc_sys_bytes',
@@ -72,10 +71,7 @@ export class ProcessMetrics {
     this.#set('process_start_time_seconds', 'Start of the process, Unix time.', startSeconds);
   }
 
-  /**
-   * Measures everything. Returns the text of what a registry does not hold: the summary of
-   * collections.
-   */
+  /** Updates all metrics. Returns the GC summary as text, because the registry cannot hold it. */
   collect(): string {
     this.#collectProcess();
     this.#collectMemory();
@@ -139,7 +135,7 @@ export class ProcessMetrics {
     this.#metrics.gauge(name, help).set(value);
   }
 
-  /** A counter that somebody else counts. */
+  /** Sets a counter whose value is maintained elsewhere. */
   #count(name: string, help: string, value: number): void {
     this.#metrics.counter(name, help).value = value;
   }

@@ -1,6 +1,6 @@
-// Owns /debug/pprof: the profiles V8 has, under the paths Go has. They are V8's formats, for the
-// developer tools of a browser or "node --prof" viewers, not for go tool pprof; what V8 has not is
-// refused with 501 and a reason.
+// Serves V8 profiles under Go's /debug/pprof paths. They are in V8's formats, for browser developer
+// tools or "node --prof" viewers, not for go tool pprof. Profiles that V8 lacks return 501 with a
+// reason.
 import { Session } from 'node:inspector/promises';
 import { setTimeout } from '../../lib/process/real-timers.ts';
 import { HEAP_SAMPLE_BYTES, PROFILE_SECONDS_DEFAULT, PROFILE_SECONDS_MAX } from './limits.ts';

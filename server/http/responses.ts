@@ -1,4 +1,4 @@
-// Owns the responses that several routes share, byte for byte as Go's net/http writes them.
+// Responses shared by several routes, byte for byte as Go's net/http writes them.
 import type { HttpResponse } from './types.ts';
 
 export type Respond = (response: HttpResponse) => void;
@@ -9,7 +9,7 @@ const PLAIN_ERROR: Readonly<Record<string, string>> = {
   'x-content-type-options': 'nosniff',
 };
 
-/** A plain text that is no error. */
+/** A successful plain-text response. */
 export function textResponse(body: string): HttpResponse {
   return { status: 200, headers: PLAIN, body };
 }

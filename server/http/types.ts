@@ -1,5 +1,5 @@
-// Owns the boundary between the sockets and the HTTP side: one request shape and one handler type,
-// whether the request came over HTTP/1.1 or over HTTP/2 on the gRPC port. Types only.
+// The interface between listeners and HTTP routes. It is the same for HTTP/1.1 and for HTTP/2 on
+// the gRPC port. Types only.
 
 /** A whole request: the body has arrived and is bounded by the listener's limit. */
 export interface HttpRequest {
@@ -21,13 +21,13 @@ export interface HttpRequest {
   readonly clientCommonName?: string;
   /** For handlers whose answer may take long; absent where a test makes its own request. */
   readonly exchange?: HttpExchange;
-  /** What may follow `body`: over a WebSocket only. */
+  /** Further input after `body`. WebSockets only. */
   readonly parts?: HttpBodyParts;
 }
 
-/** The rest of a body that goes on for as long as its connection does. */
+/** The rest of a body that continues until the connection closes. */
 export interface HttpBodyParts {
-  /** Asks for the next part. Asking again changes who is told. */
+  /** Requests the next part. Calling it again replaces the listener. */
   next(listener: HttpPartListener): void;
 }
 
@@ -35,9 +35,9 @@ export interface HttpPartListener {
   onPart(bytes: Uint8Array): void;
 }
 
-/** A request on its way, as its handler may watch it. */
+/** Lets a handler observe a pending request. */
 export interface HttpExchange {
-  /** Called when the peer is gone before it was answered. */
+  /** Called if the peer disconnects before the response. */
   onGone: (() => void) | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface HttpStreamBody {
   start(sink: HttpSink): void;
   /** The peer has read enough after `write` returned false. */
   onDrain(): void;
-  /** The peer is gone; nothing may be written any more. */
+  /** The peer has disconnected. No further writes are allowed. */
   onAborted(): void;
 }
 

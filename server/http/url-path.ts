@@ -1,12 +1,11 @@
-// Owns which path a request means, as Go's ServeMux has it: percent signs are decoded, and a path
-// that is not clean is answered with a redirection to the clean one. Go: net/http/server.go
-// cleanPath.
+// Normalizes request paths as Go's ServeMux does: decodes percent escapes and redirects to the
+// canonical path. Go: net/http/server.go cleanPath.
 
 import { posix } from 'node:path';
 import { errorResponse } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
 
-/** The request with its decoded path, or the answer when there is nothing more to ask. */
+/** Returns the request with its path decoded, or an error or redirect response. */
 export function withCleanPath(request: HttpRequest): HttpRequest | HttpResponse {
   const path = maybeDecode(request.path);
   if (path === undefined) return errorResponse(400, '400 Bad Request');

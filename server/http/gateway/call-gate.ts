@@ -1,13 +1,13 @@
-// Owns when a call of the gateway may begin: not before the member serves, and no more at a time
-// than --max-concurrent-streams allows, which is what etcd's gateway has on its one connection.
+// Queues gateway calls until the member is serving, and limits their concurrency to
+// --max-concurrent-streams. etcd's gateway has the same limit on its single connection.
 
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import { WAITING_CALLS_MAX } from './limits.ts';
 
-/** Logins take no slot: root needs one first, and the queue of passwords bounds them. */
+/** Logins take no slot: root has to log in first, and the password queue already limits them. */
 export const LOGIN_OWNER = 'login';
 
-/** A call that waits for its turn. */
+/** A queued call. */
 export interface WaitingCall {
   readonly owner: Owner;
   begin(): void;
@@ -24,13 +24,13 @@ export class CallGate {
     this.#open = new FairShare(openMax);
   }
 
-  /** Lets calls in, from now on. */
+  /** Starts admitting calls. */
   serve(): void {
     this.#isServing = true;
     this.#admit();
   }
 
-  /** Begins the call now or in its turn; false when too many wait. */
+  /** Starts or queues the call. Returns false if the queue is full. */
   enter(call: WaitingCall): boolean {
     if (this.#isServing && this.#takeSlot(call)) {
       call.begin();
@@ -41,13 +41,13 @@ export class CallGate {
     return true;
   }
 
-  /** Once for each call that has begun. */
+  /** Must be called once for each started call. */
   leave(call: WaitingCall): void {
     if (call.owner !== LOGIN_OWNER) this.#open.release(call.owner);
     if (this.#waiting.size > 0) this.#admit();
   }
 
-  /** True for a call that had not begun, and will not. */
+  /** Removes a call from the queue. Returns false if it was not queued. */
   forget(call: WaitingCall): boolean {
     if (!this.#waiting.delete(call)) return false;
     this.#places.release(call.owner);

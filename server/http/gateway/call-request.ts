@@ -1,5 +1,5 @@
-// Owns what the headers of an HTTP request say about its call: metadata, the deadline, the caller.
-// Go: grpc-gateway's runtime/context.go.
+// Extracts a call's metadata, deadline and peer from an HTTP request. Go: grpc-gateway's
+// runtime/context.go.
 
 import type { HttpRequest } from '../types.ts';
 import type { GatewayPeer } from './types.ts';
@@ -41,7 +41,7 @@ export function timeoutMsOf(headers: HttpRequest['headers']): number {
   const match = /^([+-]?\d{1,18})([HMSmun])$/.exec(text);
   if (match === null) return Number.NaN;
   const timeoutMs = Number(match[1]) * (UNIT_MS[match[2] ?? ''] ?? Number.NaN);
-  // Go takes 0 for none.
+  // Go treats 0 as no timeout.
   return timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
 }
 

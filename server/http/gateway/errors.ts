@@ -1,5 +1,4 @@
-// Owns how the gateway tells of errors: the HTTP status of each gRPC status, and the JSON in the
-// body. Go: grpc-gateway's runtime/errors.go.
+// Converts gRPC errors to HTTP statuses and JSON bodies. Go: grpc-gateway's runtime/errors.go.
 
 import { STATUS_CODES } from 'node:http';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -30,7 +29,7 @@ export const JSON_HEADERS: Readonly<Record<string, string>> = {
   'content-type': 'application/json',
 };
 
-/** How a call has ended, when not well. */
+/** The status of a failed call. */
 export interface GatewayError {
   readonly status: GrpcStatusCode;
   readonly message: string;

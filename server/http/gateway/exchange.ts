@@ -1,5 +1,5 @@
-// Owns what all requests of the gateway go through: their turn, the checks of their headers, the
-// call, and its end whichever side brings it.
+// The lifecycle shared by all gateway requests: queuing, header validation, the call, and
+// termination by either side.
 //
 //   waiting --turn--> begun --answer, error, or the client is gone--> over
 //      +------the client is gone------------------------------------->+
@@ -15,7 +15,7 @@ import { type ErrorForm, JSON_HEADERS } from './errors.ts';
 import type { GatewayRoute } from './routes.ts';
 import type { GatewayCall, GatewayCaller, GatewayPorts } from './types.ts';
 
-/** Less has passed before a call begins. */
+/** A shorter timeout has already expired when the call starts. */
 const TIMEOUT_MS_MIN = 1;
 
 /** etcd's gateway passes on the headers of its own gRPC connection; this one is always there. */
@@ -24,12 +24,12 @@ export const ANSWER_HEADERS: Readonly<Record<string, string>> = {
   'grpc-metadata-content-type': 'application/grpc',
 };
 
-/** What the gateway's requests share. */
+/** State shared by all gateway requests. */
 export interface GatewayContext {
   readonly ports: GatewayPorts;
   readonly gate: CallGate;
   readonly errorForm: ErrorForm;
-  /** One for all: a message is handed on before the next one is read. */
+  /** Can be shared, because each message is delivered before the next is parsed. */
   readonly reader: JsonReader;
 }
 
@@ -57,7 +57,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
     if (request.exchange !== undefined) request.exchange.onGone = () => this.cancel();
   }
 
-  /** Sends what the body holds to the open call, or its only message. */
+  /** Sends the messages in the body, or the single `message`, to the call. */
   protected abstract sendRequests(call: GatewayCall, message: Uint8Array): void;
   abstract onMessage(bytes: Uint8Array): boolean;
   abstract onReadable(): void;
@@ -92,14 +92,14 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
     else this.fail(status, message);
   }
 
-  /** The client is gone. */
+  /** Called when the client disconnects. */
   cancel(): void {
     if (this.#isOver || this.context.gate.forget(this)) return;
     this.#leave();
     this.call?.cancel();
   }
 
-  /** The only message, still without its prefix filled in; undefined after the refusal of it. */
+  /** Parses the single request, leaving its prefix blank. Returns undefined after rejecting it. */
   #readMessage(): Uint8Array | undefined {
     if (this.route.kind === 'bidi') return this.request.body;
     try {

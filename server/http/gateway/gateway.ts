@@ -1,4 +1,4 @@
-// Owns the JSON form of the API: which request becomes which call, and when.
+// The JSON gateway: routes HTTP requests to gRPC calls.
 //
 //   POST /v3/kv/put {"key":...} -> route -> gate -> JSON to bytes -> call on the table of services
 //        200 {"header":...}     <-------- bytes to JSON <--------------+
@@ -35,7 +35,7 @@ export class Gateway {
     };
   }
 
-  /** The member serves: what came before goes on now. */
+  /** Starts the calls that were queued before the member began serving. */
   serve(): void {
     this.#context.gate.serve();
   }

@@ -1,7 +1,7 @@
-// Owns the limits of the JSON gateway.
+// Limits of the JSON gateway.
 
-/** Calls that may wait for their turn, each with its body. */
+/** Maximum queued calls. Each retains its body. */
 export const WAITING_CALLS_MAX = 1000;
 
-/** Messages of one body that a turn of the event loop hands on, at some microseconds each. */
+/** Messages of one body delivered per event loop turn. Each takes a few microseconds. */
 export const MESSAGES_PER_TURN = 500;

@@ -1,5 +1,5 @@
-// Owns the prefix of a gRPC message, which calls inside of the process expect as well: their
-// message then is one view that nobody copies.
+// Writes the gRPC message prefix, which in-process calls expect too. Prefix and message share one
+// view, so nothing is copied.
 
 /** A flag and the length. */
 export const PREFIX_BYTES = 5;

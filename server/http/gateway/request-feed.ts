@@ -1,5 +1,5 @@
-// Owns the requests of a streaming call: JSON values one behind the other in a body, handed on as
-// fast as the handler reads them, some hundred in each turn.
+// Feeds the concatenated JSON values of a body to a streaming call as fast as the handler reads
+// them, up to a few hundred per turn.
 
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { JsonMessage } from '../../../lib/proto/json/descriptor.ts';
@@ -15,9 +15,9 @@ export interface FeedOptions {
   readonly reader: JsonReader;
   readonly type: JsonMessage;
   readonly call: GatewayCall;
-  /** What may follow the body. */
+  /** Further input after the body, if any. */
   readonly parts: HttpBodyParts | undefined;
-  /** A value that is no message: `isFirst` when the handler has got none so far. */
+  /** Called for an invalid message. `isFirst` means that the handler has received none yet. */
   readonly onMalformed: (error: JsonError, isFirst: boolean) => void;
 }
 
@@ -34,7 +34,7 @@ export class RequestFeed implements HttpPartListener {
     this.#options = options;
   }
 
-  /** Hands on what the handler takes; called again when it has read enough. */
+  /** Sends until the handler applies backpressure. Called again when it has caught up. */
   send(): void {
     const { call, parts } = this.#options;
     for (let i = 0; i < MESSAGES_PER_TURN && !this.#isOver; i++) {

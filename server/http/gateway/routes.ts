@@ -1,4 +1,4 @@
-// Owns which path means which method: as the .proto files say, for every method with a path.
+// Maps HTTP paths to gRPC methods, as declared in the .proto files.
 
 import { METHODS } from '../../../lib/proto/gen/json-table.ts';
 import { type JsonMessage, jsonMessage } from '../../../lib/proto/json/descriptor.ts';

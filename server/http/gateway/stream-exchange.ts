@@ -1,5 +1,5 @@
-// Owns the answers of a streaming call: each message is one line, {"result":...}, and an error the
-// last one. Go: grpc-gateway's runtime/handler.go ForwardResponseStream.
+// Writes the responses of a streaming call: one {"result":...} line per message, and any error as
+// the last line. Go: grpc-gateway's runtime/handler.go ForwardResponseStream.
 //
 //   messages --queue--> printer --parts, one in each turn--> sink --full: wait for its drain
 //                                                              +--all sent: the handler goes on
@@ -15,7 +15,7 @@ import { withPrefix } from './message-prefix.ts';
 import { RequestFeed } from './request-feed.ts';
 import type { GatewayCall } from './types.ts';
 
-/** Lines pass through a Go map on their way, and that escapes more. */
+/** In etcd, stream lines are encoded through a Go map, which also escapes HTML characters. */
 const IN_LINES = { escapesHtml: true } as const;
 
 export class StreamExchange extends GatewayExchange implements HttpStreamBody {
@@ -23,7 +23,7 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   #sink: HttpSink | undefined = undefined;
   #queue: Uint8Array[] = [];
   #printer: JsonPrinter | undefined = undefined;
-  /** The sink is full, or the next part has its turn already. */
+  /** The sink is full, or the next part is already scheduled. */
   #isWaiting = false;
   #isEnded = false;
   #error: GatewayError | undefined = undefined;
@@ -78,8 +78,8 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   }
 
   /**
-   * etcd: a value that is no request ends the requests and is told to nobody, so that a watch with
-   * a typing error waits for ever. Ours tells when there was no request before it.
+   * etcd: a malformed request silently ends the request stream, so a watch with a typo waits
+   * forever. We report the error if it is in the first request.
    */
   #refuseRequest(error: JsonError, isFirst: boolean): void {
     if (!isFirst) {

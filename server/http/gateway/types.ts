@@ -1,15 +1,15 @@
-// Owns what the gateway asks of the rest of the server. Types only.
+// The gateway's interfaces to the rest of the server. Types only.
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Owner } from '../../../lib/base/fair-share.ts';
 import type { HttpRequest } from '../types.ts';
 import type { ErrorForm } from './errors.ts';
 
-/** Who calls, as services see it. */
+/** The caller as seen by the services. */
 export interface GatewayPeer {
   readonly remoteAddress: string;
   readonly secure: boolean;
-  /** Always empty: who calls over HTTP is known by a token alone. */
+  /** Always empty, because HTTP callers are identified only by a token. */
   readonly commonName: '';
   readonly isGateway: true;
 }
@@ -23,18 +23,18 @@ export interface GatewayCallRequest {
   readonly timeoutMs: number;
 }
 
-/** What a call tells. */
+/** Receives the events of a call. */
 export interface GatewayCaller {
-  /** One message; false makes the handler wait until it was `taken`. */
+  /** Receives a message. Returning false pauses the handler until `taken` is called. */
   onMessage(bytes: Uint8Array): boolean;
   onEnd(status: GrpcStatusCode, message: string): void;
-  /** The handler has read enough after `send` answered false. */
+  /** The handler has caught up after `send` returned false. */
   onReadable(): void;
 }
 
-/** A call on the table of services, as any client's. */
+/** A call to the same services that gRPC clients use. */
 export interface GatewayCall {
-  /** A message behind its gRPC prefix; the bytes may change afterwards. */
+  /** Sends a message with its gRPC prefix. The buffer may be reused afterwards. */
   send(framed: Uint8Array): boolean;
   end(): void;
   /** All messages given so far are on their way to the client. */
@@ -43,7 +43,7 @@ export interface GatewayCall {
 }
 
 export interface GatewayPorts {
-  /** Whose share of `concurrentCallsMax` a request takes. */
+  /** The owner whose share of `concurrentCallsMax` the request uses. */
   readonly ownerOf?: ((request: HttpRequest) => Owner) | undefined;
   /** Undefined when the call has ended at once. */
   open(request: GatewayCallRequest, caller: GatewayCaller): GatewayCall | undefined;

@@ -1,5 +1,5 @@
-// Owns one request with one answer: JSON in, a call, JSON out. An answer that is too long for one
-// turn of the event loop is printed while it is sent.
+// Handles a unary call in JSON. A response too large to serialize in one event loop turn is
+// serialized while it is sent.
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
@@ -34,7 +34,7 @@ export class UnaryExchange extends GatewayExchange {
   }
 
   protected override succeed(): void {
-    // The answer came before.
+    // The response has already been sent.
   }
 
   protected override fail(status: GrpcStatusCode, message: string): void {
@@ -43,7 +43,7 @@ export class UnaryExchange extends GatewayExchange {
   }
 }
 
-/** The rest of a long answer: one part in each turn, and none while the client does not read. */
+/** Streams a large response, one part per turn, and pauses while the client is not reading. */
 class LongBody implements HttpStreamBody {
   readonly #printer: JsonPrinter;
   readonly #onDone: () => void;

@@ -1,5 +1,5 @@
-// Owns who may do what with the v2 API, once its users are switched on. A request names its user by
-// Basic authentication or by its client certificate; without a name it has the role guest. etcd:
+// Authorizes v2 requests when v2 authentication is enabled. The user comes from Basic
+// authentication or the client certificate. Anonymous requests have the guest role. etcd:
 // server/etcdserver/api/v2http/client_auth.go.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
@@ -12,7 +12,7 @@ import type { V2Ports } from './ports.ts';
 
 const VERIFIED: WeakMap<HttpRequest, string> = new WeakMap();
 
-/** The user that an answered request proved to be, or "". */
+/** The authenticated user of a completed request, or "". */
 export function verifiedV2User(http: HttpRequest): string {
   return VERIFIED.get(http) ?? '';
 }
@@ -26,30 +26,30 @@ export class V2Access {
     this.#ports = ports;
   }
 
-  /** False while users are switched off: everybody may do everything. */
+  /** False while authentication is disabled and all requests are allowed. */
   get isNeeded(): boolean {
     return this.#accounts.isEnabled;
   }
 
-  /** Users, roles and members are changed by those who have the role root. */
+  /** Changing users, roles and members requires the root role. */
   async isRoot(http: HttpRequest): Promise<boolean> {
     if (!this.isNeeded) return true;
     const user = await this.#userOf(http);
     return user?.roles?.includes(ROOT) === true;
   }
 
-  /** Requests that read are open to everybody in some places. */
+  /** Some routes allow reads without authentication. */
   async isRootOrReads(http: HttpRequest): Promise<boolean> {
     return reads(http) || (await this.isRoot(http));
   }
 
-  /** While users are switched on. */
+  /** Call only while authentication is enabled. */
   async mayUse(http: HttpRequest, key: string, isRecursive: boolean): Promise<boolean> {
     const access: KeyAccess = { key, isWrite: !reads(http), isRecursive };
     const user = await this.#userOf(http);
     if (user !== undefined) return (user.roles ?? []).some((name) => this.#allows(name, access));
     if (authorization(http) !== '') return false;
-    // etcd: for guests a pattern without a star is enough, whatever is below the key.
+    // etcd: for guests, a pattern without a wildcard also allows recursive access.
     return this.#allows(GUEST, { ...access, isRecursive: false });
   }
 
@@ -80,7 +80,7 @@ export class V2Access {
     }
   }
 
-  /** Undefined for what is not there or cannot be read. */
+  /** Returns undefined if the record is missing or unreadable. */
   #maybe<Record>(read: () => Record): Record | undefined {
     try {
       return read();
@@ -98,7 +98,7 @@ function authorization({ headers }: HttpRequest): string {
   return headers['authorization'] ?? '';
 }
 
-/** Of Basic authentication; no name for another. */
+/** Parses Basic credentials. Other schemes yield an empty name. */
 function credentialsOf(header: string): { readonly name: string; readonly password: string } {
   const encoded = /^basic (.*)$/i.exec(header)?.[1] ?? '';
   const text = utf8Text(Buffer.from(encoded, 'base64'));

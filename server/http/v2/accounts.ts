@@ -1,6 +1,5 @@
-// Owns the users and roles of the v2 API: keys of its store below /2, which nobody reaches by
-// /v2/keys. They have nothing to do with those of the v3 API. etcd:
-// server/etcdserver/api/v2auth/auth.go.
+// Manages v2 users and roles, which are independent of those of v3. They are stored under /2, which
+// /v2/keys cannot reach. etcd: server/etcdserver/api/v2auth/auth.go.
 
 import { JsonFormatError } from '../../../lib/base/json.ts';
 import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
@@ -24,7 +23,7 @@ import { readAfterAll, writeThroughLog } from './requests.ts';
 
 const PREFIX = '/2';
 
-/** A refusal of the store that users and roles have no words for. */
+/** A store error that has no equivalent auth error. */
 export class RefusalError extends Error {
   override readonly name: string = 'RefusalError';
   readonly refusal: V2Refusal;
@@ -45,7 +44,7 @@ export class Accounts {
     this.#ports = ports;
   }
 
-  /** Whether requests need rights. */
+  /** Whether authentication is enabled. */
   get isEnabled(): boolean {
     return isV2AuthEnabled(this.#ports.store);
   }
@@ -141,7 +140,7 @@ export class Accounts {
     this.#ports.logger.info('delete a new role', { 'role-name': name });
   }
 
-  // ---- the switch
+  // ---- enabling and disabling
 
   async enable(): Promise<void> {
     if (this.isEnabled) throw new V2AuthError(409, 'already enabled');
@@ -205,7 +204,7 @@ export class Accounts {
     }
   }
 
-  /** Before the first write; they are there when others were faster. */
+  /** Runs before the first write. Another request may have created the directories already. */
   async #makeDirectories(): Promise<void> {
     if (this.#hasDirectories) return;
     const paths = ['', '/users', '/roles'].map((path) => ({ path: `${PREFIX}${path}`, dir: true }));
@@ -236,8 +235,8 @@ type Kind = 'users' | 'roles';
 const WORD: Readonly<Record<Kind, string>> = { users: 'User', roles: 'Role' };
 
 /**
- * Where a record is. Names come from certificates and logins too: etcd follows "../../1/key" to a
- * key that anybody may write.
+ * The path of a record. Names also come from certificates and logins, so they are validated: etcd
+ * follows "../../1/key" to a key that anyone can write.
  */
 function pathOf(kind: Kind, name: string): string {
   if (name === '' || name === '.' || name === '..' || name.includes('/')) throw missing(kind, name);

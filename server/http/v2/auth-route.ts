@@ -1,4 +1,4 @@
-// Owns /v2/auth: users, roles and the switch of the v2 API. etcd:
+// Serves /v2/auth: users, roles, and enabling or disabling authentication. etcd:
 // server/etcdserver/api/v2http/client_auth.go.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
@@ -97,7 +97,7 @@ export class AuthRoute {
     return DONE;
   }
 
-  /** `isStrict`: a role that is not there any more is an error. */
+  /** With `isStrict`, a deleted role is an error. */
   #userWithRoles(name: string, isStrict: boolean): string {
     const user = this.#accounts.user(name);
     const known = new Set(this.#accounts.roleNames());
@@ -172,7 +172,7 @@ function readBody<Record>({ body }: HttpRequest, read: (value: unknown) => Recor
   }
 }
 
-/** Passwords stay here. */
+/** Omits the password. */
 function userResponse(status: number, user: Parameters<typeof userJson>[0]): HttpResponse {
   return jsonResponse(status, userJson({ ...user, password: '' }));
 }

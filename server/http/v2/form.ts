@@ -1,10 +1,10 @@
-// Owns reading the fields of a request as Go's net/http does: those of the body first, then those
-// of the URL, the first of a name counting.
+// Parses form fields as Go's net/http does: the body takes precedence over the query, and the first
+// value of a field wins.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import type { HttpRequest } from '../types.ts';
 
-/** A field that is not what it should be. */
+/** A malformed form field. */
 export class FormError extends Error {
   override readonly name: string = 'FormError';
 }
@@ -21,7 +21,7 @@ export class Form {
     this.#query = query;
   }
 
-  /** Throws FormError for a body or a query that is no form. */
+  /** Throws FormError if the body or query is malformed. */
   static of({ method, headers, body, query, rawQuery = '' }: HttpRequest): Form {
     const type = (headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase();
     const text = BODY_METHODS.has(method) && type === BODY_TYPE ? utf8Text(body) : '';
@@ -39,7 +39,7 @@ export class Form {
     return this.#body.get(name) ?? this.#query.get(name) ?? '';
   }
 
-  /** False when it is not given; undefined for another word. Go: strconv.ParseBool. */
+  /** Returns false if missing and undefined if invalid. Go: strconv.ParseBool. */
   flag(name: string): boolean | undefined {
     if (!this.has(name)) return false;
     const text = this.text(name);
@@ -47,7 +47,7 @@ export class Form {
     return /^(?:0|f|F|FALSE|false|False)$/.test(text) ? false : undefined;
   }
 
-  /** 0n when it is not given; undefined for what is no unsigned 64-bit integer. */
+  /** Returns 0n if missing and undefined if not an unsigned 64-bit integer. */
   count(name: string): bigint | undefined {
     if (!this.has(name)) return 0n;
     const text = this.text(name);

@@ -1,5 +1,5 @@
-// Owns what a request of /v2/keys asks for, with every refusal of a field. etcd:
-// server/etcdserver/api/v2http/client.go parseKeyRequest.
+// Parses and validates a /v2/keys request. etcd: server/etcdserver/api/v2http/client.go
+// parseKeyRequest.
 
 import { cleanPath } from '../../../lib/base/clean-path.ts';
 import { createRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
@@ -14,13 +14,13 @@ export const KEYS_PATH = '/v2/keys';
 export interface KeyRequest {
   readonly kind: 'request';
   readonly request: Request;
-  /** Answers a write with its action alone. */
+  /** The response to a write contains only the action. */
   readonly isBrief: boolean;
 }
 
 const NS_PER_SECOND = 1_000_000_000n;
 
-/** `path` is the clean one. */
+/** Expects a normalized path. */
 export function readKeyRequest(http: HttpRequest, nowNs: bigint): KeyRequest | V2Refusal {
   try {
     const form = Form.of(http);
@@ -91,12 +91,12 @@ function readPrevValue(form: Form): string {
   throw new FieldError(V2Code.prevValueRequired, '"prevValue" cannot be empty');
 }
 
-/** An empty time to live is none, and takes away one that there was. */
+/** An empty TTL means no expiry and clears any existing TTL. */
 function readExpiration(form: Form, nowNs: bigint): bigint {
   if (form.text('ttl') === '') return 0n;
   const ttl = form.count('ttl');
   if (ttl === undefined) throw new FieldError(V2Code.ttlNotANumber, 'invalid value for "ttl"');
-  // Go's integers go round, too: what is too long to be a time becomes one of the past.
+  // Wraps around like Go's integers, so an overflowing TTL yields a time in the past.
   return BigInt.asIntN(64, nowNs + BigInt.asIntN(64, ttl * NS_PER_SECOND));
 }
 

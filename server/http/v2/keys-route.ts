@@ -1,5 +1,5 @@
-// Owns /v2/keys: reads of this member's store, writes through the log, and waiting for changes.
-// etcd: server/etcdserver/api/v2http/client.go.
+// Serves /v2/keys: local reads, writes through the Raft log, and watches. etcd:
+// server/etcdserver/api/v2http/client.go.
 
 import { addressOwner, FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Request } from '../../../lib/proto/gen/etcdserver.ts';

@@ -1,7 +1,7 @@
-// Owns the limits of the v2 API's HTTP side.
+// Limits of the v2 HTTP routes.
 
-/** Printing an answer in one go; what is left of it goes on in the next turn. */
+/** Time spent serializing a response per turn. The rest continues in the next turn. */
 export const SLICE_MS = 5;
 
-/** Events that wait for a slow client; etcd's number. With more its stream ends. */
+/** Events buffered for a slow client before its stream is closed. Same as etcd. */
 export const WAITING_EVENTS_MAX = 100;

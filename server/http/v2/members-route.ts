@@ -1,5 +1,5 @@
-// Owns /v2/members and /v2/machines: who the members are, for clients that look for others, and
-// changing them. etcd: server/etcdserver/api/v2http/client.go membersHandler.
+// Serves /v2/members and /v2/machines: endpoint discovery and membership changes. etcd:
+// server/etcdserver/api/v2http/client.go membersHandler.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
@@ -101,7 +101,7 @@ export class MembersRoute {
     else answer(urls);
   }
 
-  /** URLs of another form are thrown. */
+  /** Converts the error thrown for invalid URLs into a 400 response. */
   #try(answer: Respond, act: () => void): void {
     try {
       act();
@@ -121,7 +121,7 @@ function memberJson({ id, name, peerUrls, clientUrls }: V2Member): string {
   );
 }
 
-/** The URLs of {"peerURLs":[...]}, or the answer to a body of another form. */
+/** Parses {"peerURLs":[...]}, or returns an error response. */
 function readPeerUrls({ headers, body }: HttpRequest): string[] | HttpResponse {
   const type = (headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
   if (type !== 'application/json') {
@@ -139,7 +139,7 @@ function maybeId(text: string): bigint | undefined {
   return /^[0-9a-fA-F]{1,16}$/.test(text) ? BigInt(`0x${text}`) : undefined;
 }
 
-/** The cause says what happened in the membership's own words, as etcd does here. */
+/** Reports the underlying membership error, as etcd does. */
 function failure(error: EtcdError, id: string): HttpResponse {
   const reason = error.cause === undefined ? '' : messageOf(error.cause);
   switch (error.code) {

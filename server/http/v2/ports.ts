@@ -1,4 +1,4 @@
-// Owns what the v2 API asks of the rest of the server. Types only.
+// The v2 API's interfaces to the rest of the server. Types only.
 
 import type { EtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -15,7 +15,7 @@ export interface V2Member {
   readonly clientUrls: readonly string[];
 }
 
-/** The membership; URLs that are none are thrown, as EtcdError. */
+/** Membership operations. Invalid URLs throw EtcdError. */
 export interface V2Cluster {
   members(): readonly V2Member[];
   add(
@@ -34,7 +34,7 @@ export interface V2Cluster {
 /** Hashes and checks passwords off the event loop. Both reject when that is not possible. */
 export interface V2Passwords {
   hash(password: string): Promise<string>;
-  /** Those who ask from one address take turns. */
+  /** Requests are queued by client address. */
   verify(password: string, hash: string, address: string): Promise<boolean>;
 }
 
@@ -45,7 +45,7 @@ export interface V2Ports {
   readonly logger: Logger;
   readonly cluster: V2Cluster;
   readonly passwords: V2Passwords;
-  /** Whether the name of a verified client certificate is one of a user. */
+  /** Whether the common name of a verified client certificate identifies a user. */
   readonly clientCertAuth: boolean;
   readonly traffic: V2Traffic;
   readonly memberId: bigint;

@@ -1,4 +1,4 @@
-// Owns putting requests of the v2 API into the log, and reading what the whole cluster agreed on.
+// Proposes v2 writes to the Raft log and performs quorum reads.
 
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import { encodeRequest, type Request } from '../../../lib/proto/gen/etcdserver.ts';
@@ -24,7 +24,7 @@ export function writeThroughLog(
   proposer.submit(proposal, { caller, onOutcome: (outcome) => done(v2Outcome(outcome)) });
 }
 
-/** etcd puts such a read into the log; asking how far the log is gives the same answer. */
+/** etcd sends a quorum read through the log. A read index gives the same result. */
 export function readAfterAll(
   { proposer, store }: Pick<V2Ports, 'proposer' | 'store'>,
   { path, recursive }: Pick<Request, 'path' | 'recursive'>,
@@ -40,7 +40,7 @@ export function raftRefusal(reason: string): V2Refusal {
   return refuse(V2Code.raftInternal, reason, 0);
 }
 
-/** What applying gave, in the API's own form. */
+/** Converts an apply outcome to a v2 outcome. */
 function v2Outcome(outcome: ApplyOutcome): V2Outcome {
   if (isEtcdError(outcome)) return raftRefusal(outcome.message);
   return outcome.kind === 'v2' ? outcome.outcome : raftRefusal('no answer');

@@ -1,4 +1,4 @@
-// Owns the responses that several routes of the v2 API share, byte for byte as etcd writes them.
+// Responses shared by several v2 routes, byte for byte as etcd writes them.
 
 import { goJsonString } from '../../../lib/base/json.ts';
 import { statusOfCode, type V2Refusal } from '../../v2/errors.ts';
@@ -26,7 +26,7 @@ export function messageResponse(status: number, message: string): HttpResponse {
   };
 }
 
-/** A refusal of the store. */
+/** The response for a store error. */
 export function refusalResponse(refusal: V2Refusal, clusterId: string): HttpResponse {
   return {
     status: statusOfCode(refusal.code),
@@ -39,5 +39,5 @@ export function refusalResponse(refusal: V2Refusal, clusterId: string): HttpResp
   };
 }
 
-/** Whoever may not do something hears this, and nothing else. */
+/** The response to any unauthorized request. It reveals no details. */
 export const NO_ACCESS: HttpResponse = messageResponse(401, 'Insufficient credentials');

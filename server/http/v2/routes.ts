@@ -1,5 +1,5 @@
-// Owns the paths of the v2 API, which --enable-v2 switches on. etcd:
-// server/etcdserver/api/v2http/client.go handleV2.
+// Routes the v2 API, which --enable-v2 enables. etcd: server/etcdserver/api/v2http/client.go
+// handleV2.
 
 import { NOT_FOUND } from '../responses.ts';
 import type { HttpHandler } from '../types.ts';

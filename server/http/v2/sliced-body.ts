@@ -1,11 +1,11 @@
-// Owns answers that take longer to print than a turn may take: what is left is printed in slices,
-// as fast as the client reads.
+// Streams responses that take more than one turn to serialize, in slices, as fast as the client
+// reads.
 
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { HttpResponse, HttpSink, HttpStreamBody } from '../types.ts';
 import { SLICE_MS } from './limits.ts';
 
-/** The whole text when it is short enough, and otherwise a body that writes it. */
+/** Returns a string if the response is short, and a streaming body otherwise. */
 export function textBody(pieces: Iterator<string>, scheduler: Scheduler): HttpResponse['body'] {
   const { text, isWhole } = printSlice(pieces);
   return isWhole ? text : new SlicedBody(text, pieces, scheduler);

@@ -1,6 +1,5 @@
-// Owns /v2/stats: what this member counts of requests, and of messages between members. Nobody
-// needs more of them than /metrics has; programs that show them still ask. etcd:
-// server/etcdserver/api/v2stats.
+// Serves /v2/stats: this member's request and peer message counters. /metrics supersedes them, but
+// some programs still query them. etcd: server/etcdserver/api/v2stats.
 
 import { formatDurationNs } from '../../../lib/base/duration.ts';
 import { formatGoTime } from '../../../lib/base/go-time.ts';

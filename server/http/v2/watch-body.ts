@@ -1,5 +1,5 @@
-// Owns the answer to a request that waits: one event, or a stream of them, each on a line. The
-// headers leave at once, so that the client knows from which index on it is told. etcd:
+// The response to a v2 watch: one event, or a stream with one per line. Headers are sent
+// immediately so that the client learns the starting index. etcd:
 // server/etcdserver/api/v2http/client.go handleKeyWatch.
 
 import type { V2Event } from '../../v2/event.ts';
@@ -10,7 +10,7 @@ import { WAITING_EVENTS_MAX } from './limits.ts';
 
 export class WatchBody implements HttpStreamBody, WatchListener {
   readonly #isStream: boolean;
-  /** Events that nobody has read yet. */
+  /** Events not yet sent. */
   #waiting: V2Event[] = [];
   #sink: HttpSink | undefined = undefined;
   #isFull = true;
@@ -21,7 +21,7 @@ export class WatchBody implements HttpStreamBody, WatchListener {
     this.#isStream = isStream;
   }
 
-  /** What there was before, and how to stop what comes. */
+  /** Sets the historical events and the function that cancels the watch. */
   begin(past: readonly V2Event[], cancel: () => void): void {
     this.#waiting = [...past];
     this.#cancel = cancel;
@@ -31,7 +31,7 @@ export class WatchBody implements HttpStreamBody, WatchListener {
 
   onEvent(event: V2Event): void {
     this.#waiting.push(event);
-    // Whoever cannot follow hears that there is more by the end of the stream.
+    // Ending the stream signals to a slow client that it has fallen behind.
     if (this.#waiting.length > WAITING_EVENTS_MAX) this.#end();
     else this.#send();
   }
