@@ -1,5 +1,5 @@
-// Owns the command lines `etcd gateway start` and `etcd grpc-proxy start`: words, flags, help, and
-// how a command that cannot start ends. etcd: server/etcdmain, with Go's cobra.
+// Command-line handling for `etcd gateway start` and `etcd grpc-proxy start`: subcommands, flags,
+// help and startup failures. etcd: server/etcdmain, with Go's cobra.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
@@ -19,7 +19,6 @@ import { rowUsage } from '../config/usage.ts';
 import { connectServiceManager } from '../host/systemd.ts';
 import { type Logging, openLogging } from '../log/logging.ts';
 
-/** What a command gets to work with. */
 export interface ProxyContext {
   readonly values: FlagValues;
   readonly logging: Logging;
@@ -30,13 +29,13 @@ export interface ProxyCommand {
   readonly name: string;
   readonly about: string;
   readonly flags: readonly FlagRow[];
-  /** Turns debug lines on. */
+  /** Whether to enable debug logging. */
   readonly isDebug: (values: FlagValues) => boolean;
-  /** Resolves when clients are served; throws CommandFailure when that cannot be. */
+  /** Resolves once the proxy is serving. Throws CommandFailure if it cannot start. */
   readonly start: (context: ProxyContext) => Promise<void>;
 }
 
-/** A start that failed; the message is etcd's, and goes where etcd prints it. */
+/** A startup failure, with the same message and output stream as in etcd. */
 export class CommandFailure extends Error {
   override readonly name: string = 'CommandFailure';
   readonly output: 'stdout' | 'stderr';
@@ -81,7 +80,7 @@ type CommandLine =
   | { readonly kind: 'help' }
   | { readonly kind: 'error'; readonly message: string };
 
-/** As with cobra, flags may stand before `start` and after it; without any word it is help. */
+/** As in cobra, flags may precede or follow `start`. The default subcommand is help. */
 function readLine(command: ProxyCommand, args: readonly string[]): CommandLine {
   const flags = flagsOf(command.flags);
   const words: string[] = [];

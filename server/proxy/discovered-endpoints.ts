@@ -1,6 +1,6 @@
-// Owns the endpoints that --discovery-srv gives a proxy: those of the domain, and unless
-// --insecure-discovery is set, only those that prove to be of that domain. etcd:
-// server/etcdmain/util.go and client/pkg/transport/tls.go.
+// Finds a proxy's endpoints with --discovery-srv. Unless --insecure-discovery is set, each endpoint
+// must have a valid certificate for the domain. etcd: server/etcdmain/util.go and
+// client/pkg/transport/tls.go.
 import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -15,11 +15,11 @@ export interface EndpointDiscovery {
   readonly domain: string;
   readonly serviceName: string;
   readonly insecure: boolean;
-  /** Who signs the certificates of the endpoints; empty: the system's authorities. */
+  /** The CA that verifies the endpoints (default: the system CAs). */
   readonly caFile: string;
 }
 
-/** None without a domain. Throws CommandFailure when the domain has no records. */
+/** Returns no endpoints without a domain. Throws CommandFailure if it has no records. */
 export async function discoverEndpoints(
   discovery: EndpointDiscovery,
   logger: Logger,
@@ -49,7 +49,7 @@ export async function discoverEndpoints(
   return valid;
 }
 
-/** Why an endpoint is left out; undefined when it is to be trusted. */
+/** Returns the reason to exclude an endpoint, or undefined if it is trusted. */
 async function problemOf(
   { url, record }: ClientEndpoint,
   domain: string,
@@ -75,7 +75,7 @@ async function problemOf(
   } catch (cause) {
     return `"${url}" failed to dial (${messageOf(cause)})`;
   } finally {
-    // What a refused connection says afterwards has no listener any more.
+    // A failed connection may emit more errors, which would otherwise be unhandled.
     socket.on('error', () => undefined);
     socket.destroy();
   }

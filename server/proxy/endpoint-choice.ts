@@ -1,5 +1,5 @@
-// Owns which endpoint the next connection of the gateway goes to: among the active ones those of
-// the lowest priority, by weight where there are weights, in turn otherwise. Pure. etcd:
+// Picks the endpoint for the next gateway connection among the active endpoints with the lowest
+// priority value: by weight if there are weights, otherwise round-robin. Pure. etcd:
 // server/proxy/tcpproxy, RFC 2782.
 
 export interface GatewayEndpoint {
@@ -7,17 +7,17 @@ export interface GatewayEndpoint {
   readonly port: number;
   /** The lowest is used first. */
   readonly priority: number;
-  /** Share of the connections; endpoints without get very few beside others. */
+  /** Share of connections. Weight 0 gets very few if other endpoints have a weight. */
   readonly weight: number;
 }
 
-/** Endpoints with weight 0 get one of so many connections. */
+/** Endpoints with weight 0 get one in this many connections. */
 const UNWEIGHTED_SHARE = 100;
 
 export class EndpointChoice<Endpoint extends GatewayEndpoint> {
   readonly #endpoints: readonly Endpoint[];
   readonly #inactive: Set<Endpoint>;
-  /** From 0 to 1, without 1. */
+  /** Returns a number in [0, 1). */
   readonly #random: () => number;
   #turn: number;
 

@@ -1,5 +1,4 @@
-// Owns `etcd gateway start`: its flags, and what it refuses before it listens. etcd:
-// server/etcdmain/gateway.go.
+// Implements `etcd gateway start`: flags, validation and startup. etcd: server/etcdmain/gateway.go.
 import dns from 'node:dns';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { splitHostPort } from '../config/endpoint-url.ts';
@@ -61,10 +60,10 @@ async function startGateway({ values, logging }: ProxyContext): Promise<void> {
   logger.info('ready to proxy client requests', { endpoints: endpoints.map(addressOf) });
 }
 
-/** etcd: tcpproxy takes this for 0. */
+/** etcd: tcpproxy uses this when the delay is 0. */
 const RETRY_DELAY_MS_DEFAULT = 300_000;
 
-/** A scheme is of no interest: the bytes are passed on as they are. */
+/** The scheme is ignored, because bytes are forwarded unchanged. */
 function parseGatewayEndpoint(text: string): GatewayEndpoint {
   const address = /^[a-z]+:\/\/([^/?#]+)/i.exec(text)?.[1] ?? text;
   const parsed = splitHostPort(address);

@@ -1,4 +1,4 @@
-// Owns `etcd grpc-proxy start`: what it refuses, its client and its listeners. etcd:
+// Implements `etcd grpc-proxy start`: validates flags and creates the client and listeners. etcd:
 // server/etcdmain/grpc_proxy.go.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
@@ -67,7 +67,7 @@ async function startGrpcProxy({ values, logging }: ProxyContext): Promise<void> 
   leasing?.start();
   syncEndpoints(client, values.durationMs('endpoints-auto-sync-interval'), logger);
   stopOnSignal(logger, async () => {
-    // First: clients that look for a proxy are sent elsewhere.
+    // Deregister first, so that clients discover other proxies.
     await registration?.stop();
     await Promise.all(listeners.map((listener) => listener.close(CALLS_GRACE_MS)));
     await leasing?.stop();
@@ -135,7 +135,7 @@ function serverOptions(
   };
 }
 
-/** The default says that nobody chose a limit; then the transport's own holds. */
+/** The flag's default, which selects the transport's own limit. */
 const STREAMS_UNLIMITED = 0xffff_ffff;
 
 async function openListener(
@@ -152,7 +152,7 @@ async function openListener(
   }
 }
 
-/** Follows the members of the cluster, when there is an interval. */
+/** Periodically refreshes the endpoints from the member list, if an interval is set. */
 function syncEndpoints(client: EtcdClient, intervalMs: number, logger: Logger): void {
   if (intervalMs <= 0) return;
   setInterval(async () => {

@@ -1,4 +1,4 @@
-// Owns the flags of `etcd grpc-proxy start`, with etcd's names and defaults.
+// The flags of `etcd grpc-proxy start`, with etcd's names and defaults.
 import type { FlagRow } from '../config/flag-table.ts';
 
 export const GRPC_PROXY_FLAGS: readonly FlagRow[] = [

@@ -1,5 +1,5 @@
-// Owns the certificates of the gRPC proxy: those it shows to the members, and those it shows to
-// clients. etcd: server/etcdmain/grpc_proxy.go newTLS.
+// The gRPC proxy's TLS settings for connections to members and from clients. etcd:
+// server/etcdmain/grpc_proxy.go newTLS.
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
@@ -17,7 +17,7 @@ export function tlsTowardsMembers(values: FlagValues, logger: Logger): TlsOption
   const files = { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
   if (Object.keys(files).length === 0 && !skipVerify) return undefined;
   const tls = readTlsFiles(files);
-  // The members take the common name of a certificate for a user: all clients would be that one.
+  // Members treat the common name as a user name, so all clients would act as that user.
   const name = tls.cert === undefined ? undefined : commonNameOf(tls.cert);
   if (name !== undefined) {
     throw new CommandFailure(`cert has non empty Common Name (${name}): ${cert}`);

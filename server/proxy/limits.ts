@@ -1,49 +1,50 @@
-// Owns the bounds and waits of the proxies, each with its reason.
+// Limits and timeouts of the proxies.
 
 /**
- * A member that accepts no connection within this time is passed over. etcd: the gateway waits for
- * as long as the system does, two minutes in which the client waits too.
+ * A member that does not accept a connection in this time is skipped. etcd: the gateway uses the
+ * system timeout, which blocks the client for two minutes.
  */
 export const DIAL_TIMEOUT_MS = 5_000;
 
-/** etcd: grpcproxy registers again, and looks for others again, once a second. */
+/** etcd: grpcproxy retries registration and discovery once a second. */
 export const REGISTER_RETRY_MS = 1_000;
 
-/** etcd: grpcproxy/cache keeps as many answers. */
+/** etcd: the same size as grpcproxy/cache. */
 export const CACHE_ENTRIES_MAX = 2048;
 
-/** Answers can be long, and a proxy runs beside applications. */
+/** Responses can be large, and a proxy shares its machine with applications. */
 export const CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * How old a serializable answer may be: writes on other ways are seen that much later. Long enough
- * for many readers of the same keys, shorter than an election, in which a member is as far behind.
+ * Maximum age of a cached response, and thus the delay before writes that bypass the proxy are
+ * visible. Long enough to serve many readers, but shorter than an election, during which a member
+ * lags as much.
  */
 export const CACHE_AGE_MS_MAX = 1_000;
 
 /**
- * Bytes that wait for a client which watches; beyond, it leaves the watch it shares with others and
- * begins anew from there when it has read them.
+ * Bytes queued for a watch client. Above this it leaves its shared watches, and resumes from the
+ * same revision once the queue has drained.
  */
 export const WATCH_QUEUE_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** As a member has it. */
+/** The same limit as on a member. */
 export const WATCHERS_PER_STREAM_MAX: number = 1 << 20;
 
-/** etcd: grpcproxy/health.go waits as long for a key and for a watch. */
+/** etcd: the read and watch timeouts of grpcproxy/health.go. */
 export const HEALTH_GET_MS = 1_000;
 export const HEALTH_WATCH_MS = 3_000;
 
 /** Below the ten seconds that Prometheus waits for a target. */
 export const MEMBER_METRICS_MS = 5_000;
 
-/** How long calls in flight may go on when the proxy is told to stop. As a member has it. */
+/** Grace period for in-flight calls at shutdown, the same as on a member. */
 export const CALLS_GRACE_MS = 5_000;
 
-/** etcd: client/v3/concurrency: how long keys of a proxy that vanished cannot be written. */
+/** How long a crashed proxy blocks writes to its keys. etcd: client/v3/concurrency. */
 export const LEASING_TTL_SECONDS = 60;
 
-/** Keys that a proxy answers for: with the size of an answer, 64 MiB at most. */
+/** Maximum leased keys. With the response size limit, they use at most 64 MiB. */
 export const LEASED_KEYS_MAX = 2048;
 export const LEASED_ANSWER_BYTES_MAX: number = 32 * 1024;
 
@@ -52,7 +53,7 @@ export const LEASING_PAUSE_MS = 2_000;
 export const LEASING_PAUSE_KEYS_MAX = 4096;
 
 /**
- * Reads of many keys at the cluster at once. With answers of a few megabytes, as large lists have,
- * they take some hundred megabytes; small ones take their turns within milliseconds.
+ * Maximum concurrent multi-key reads. Large lists of a few megabytes each use a few hundred
+ * megabytes in total. Small reads wait only milliseconds.
  */
 export const RANGES_AT_ONCE_MAX = 64;

@@ -1,4 +1,4 @@
-// Owns which commands of `etcd` are proxies, and loading no more than the one that is asked for.
+// Dispatches the proxy subcommands of `etcd`, loading only the requested one.
 import { runCommand } from './command.ts';
 
 /** Runs `etcd gateway ...` or `etcd grpc-proxy ...`; `args` begin with that word. */

@@ -1,6 +1,5 @@
-// Owns the connections of the gateway: each client's bytes go to one endpoint and back, unread. An
-// endpoint that cannot be reached is left out until it answers again. etcd:
-// server/proxy/tcpproxy/userspace.go.
+// The TCP gateway: pipes each client connection to one endpoint without inspecting it. An
+// unreachable endpoint is skipped until it recovers. etcd: server/proxy/tcpproxy/userspace.go.
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -42,7 +41,7 @@ export class TcpGateway {
   }
 
   async #serve(client: Socket): Promise<void> {
-    // The end of a connection is all there is to do about its errors.
+    // Closing the connection is the only error handling needed.
     client.on('error', () => client.destroy());
     for (;;) {
       const endpoint = this.#choice.pick();
@@ -106,7 +105,7 @@ function dial({ host, port }: GatewayEndpoint): Promise<Socket> {
   });
 }
 
-/** Each side's end is passed on after its bytes; when one is gone, the other one follows. */
+/** Forwards data and half-closes in both directions. When one side closes, closes the other. */
 function splice(client: Socket, member: Socket): void {
   client.pipe(member);
   member.pipe(client);

@@ -1,5 +1,5 @@
-// Owns putting the gRPC proxy together: the services and the HTTP side over one client of the
-// cluster. etcd: server/etcdmain/grpc_proxy.go newGRPCProxyServer.
+// Assembles the gRPC proxy: its services and HTTP routes share one cluster client. etcd:
+// server/etcdmain/grpc_proxy.go newGRPCProxyServer.
 import type { EtcdClient } from '../../../client/client.ts';
 import { KeySpace } from '../../../client/key-space.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
@@ -28,16 +28,16 @@ import { createWatchProxy } from './watch-service.ts';
 
 export interface GrpcProxyOptions {
   readonly client: EtcdClient;
-  /** Towards the members. */
+  /** For connections to members. */
   readonly tls: TlsOptions | undefined;
-  /** Empty: clients that ask for members are told those of the cluster. */
+  /** If empty, MemberList returns the cluster's real members. */
   readonly advertised: string;
-  /** Without a prefix the proxy registers nowhere. */
+  /** An empty prefix disables registration. */
   readonly resolver: { readonly prefix: string; readonly ttlSeconds: number };
   /** Empty: clients see all keys. */
   readonly namespace: string;
   readonly serializableOrdering: boolean;
-  /** Empty: the proxy answers for no keys. */
+  /** An empty prefix disables leasing. */
   readonly leasingPrefix: string;
   readonly enablePprof: boolean;
   readonly server: Pick<GrpcServerOptions, 'connection' | 'keepalive' | 'messageBytesMax'>;

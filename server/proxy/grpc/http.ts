@@ -1,5 +1,5 @@
-// Owns what the proxy answers over HTTP: metrics and health, its own and those of the cluster.
-// etcd: server/proxy/grpcproxy/health.go, metrics.go.
+// Serves metrics and health for both the proxy and the cluster. etcd:
+// server/proxy/grpcproxy/health.go, metrics.go.
 import type { EtcdClient } from '../../../client/client.ts';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
@@ -20,7 +20,7 @@ import { fetchMemberMetrics } from './member-metrics.ts';
 
 export interface ProxyHttpDeps {
   readonly client: EtcdClient;
-  /** Towards the members. */
+  /** For connections to members. */
   readonly tls: TlsOptions | undefined;
   readonly registry: MetricRegistry;
   readonly collectMetrics: () => string;
@@ -79,7 +79,7 @@ function healthResponse(logger: Logger, reason: string | undefined): HttpRespons
   return errorResponse(503, output);
 }
 
-/** Why a key cannot be read, if so. */
+/** Reads a key and returns the reason if that fails. */
 async function readFailure(client: EtcdClient): Promise<string | undefined> {
   try {
     await client.kv.get('a', { timeoutMs: HEALTH_GET_MS });
@@ -96,7 +96,7 @@ async function watchFailure(client: EtcdClient): Promise<string | undefined> {
   try {
     await watcher.whenCreated();
   } catch {
-    // A cluster that refuses the watch has answered.
+    // A rejected watch still shows that the cluster is responding.
     if (signal.aborted) return 'WATCH TIMEOUT';
   } finally {
     await watcher.cancel();
@@ -104,7 +104,7 @@ async function watchFailure(client: EtcdClient): Promise<string | undefined> {
   return undefined;
 }
 
-/** The proxy is nobody to a cluster with users: who is refused was heard. */
+/** The proxy has no credentials, but an auth error shows that the cluster is responding. */
 function isRefusal(failure: CallFailure): boolean {
   return isEtcdError(failure) && ['permissionDenied', 'userEmpty'].includes(failure.code);
 }

@@ -1,6 +1,5 @@
-// Owns the KV service of the proxy: every call is passed on, in the namespace if there is one;
-// serializable ranges may be answered from the cache. Linearizable reads never are. etcd:
-// server/proxy/grpcproxy/kv.go.
+// The proxy's KV service. It forwards calls and applies the namespace, if any. Only serializable
+// ranges may be served from the cache. etcd: server/proxy/grpcproxy/kv.go.
 
 import type { KeySpace } from '../../../client/key-space.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
@@ -50,9 +49,9 @@ export interface KvProxyDeps {
   readonly metrics: ProxyMetrics;
   /** Absent: clients see all keys. */
   readonly keySpace: KeySpace | undefined;
-  /** Present: serializable reads go there instead of to the cache. */
+  /** If set, handles serializable reads instead of the cache. */
   readonly ordered: OrderedReads | undefined;
-  /** Present: keys that are read often are answered for here. */
+  /** If set, frequently read keys are leased and served locally. */
   readonly leasing: Leasing | undefined;
 }
 
@@ -164,13 +163,13 @@ async function txn(deps: KvProxyDeps, call: UnaryCall, given: Uint8Array): Promi
 
 interface Write {
   readonly message: Uint8Array;
-  /** The same as a part of a transaction. */
+  /** The same write as a transaction operation. */
   readonly operation: RequestOp;
-  /** Keys that the cache must not answer for afterwards. */
+  /** The ranges to invalidate in the cache. */
   readonly touched: readonly KeyRange[];
 }
 
-/** A write whose answer is lost may have happened all the same. */
+/** Invalidates on failure too, because a write whose response is lost may have been applied. */
 async function write(
   { cache, leasing, metrics, upstream }: KvProxyDeps,
   call: UnaryCall,
@@ -186,7 +185,7 @@ async function write(
   }
 }
 
-/** The answer to the one operation of a transaction, as if it had been sent alone. */
+/** Unwraps the response to a transaction's only operation. */
 function answerOf({ header, responses: [response] }: TxnResponse): Uint8Array {
   const { responsePut, responseDeleteRange, responseTxn } = response ?? {};
   if (responsePut !== undefined) return encodePutResponse({ ...responsePut, header });
@@ -197,8 +196,8 @@ function answerOf({ header, responses: [response] }: TxnResponse): Uint8Array {
 }
 
 /**
- * What either branch may have written, and what was compared: the comparison may have told the
- * caller of a change that the cache does not know.
+ * The ranges that either branch may write, plus the compared ranges: a comparison may reveal a
+ * change that the cache has not seen.
  */
 function touchedBy(request: TxnRequest): readonly KeyRange[] {
   const { compare, success, failure } = request;

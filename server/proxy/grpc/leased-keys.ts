@@ -1,6 +1,5 @@
-// Owns which keys this proxy may answer for, and what it answers. An answer is kept only when no
-// write began or ended, and nobody asked for the key, since it was asked for. Pure: the time is
-// passed in.
+// Tracks the keys leased by this proxy and their cached responses. A response is cached only if no
+// write started or finished and no revocation arrived during the read. Pure: the time is passed in.
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import {
   LEASED_ANSWER_BYTES_MAX,
@@ -14,11 +13,11 @@ export interface KeyRange {
   readonly rangeEnd: Uint8Array;
 }
 
-/** What the cluster says of a key. */
+/** The cluster's response for a key. */
 export interface LeasedAnswer {
-  /** Of the entry that makes the key ours; 0 when it is not. */
+  /** Revision of our ownership entry, or 0 if we do not own the key. */
   readonly revision: number;
-  /** Whose rights the key was read with. */
+  /** The token that the key was read with. */
   readonly token: string;
   readonly bytes: Uint8Array;
 }
@@ -27,24 +26,24 @@ interface LeasedKey {
   readonly key: Uint8Array;
   readonly revision: number;
   answer: LeasedAnswer | undefined;
-  /** Writes under way. */
+  /** Writes in progress. */
   writeCount: number;
-  /** Writes that began, and writes that ended. */
+  /** Incremented whenever a write starts or finishes. */
   changeCount: number;
 }
 
-/** A read under way that may make a key ours. */
+/** A pending read that may acquire a key. */
 export interface LeaseAttempt {
   readonly id: string;
   readonly changeCount: number;
-  /** Somebody has asked for the key, or removed the entry, meanwhile. */
+  /** The entry was revoked or deleted during the read. */
   isRevoked: boolean;
 }
 
 export class LeasedKeys {
   readonly #keys: Map<string, LeasedKey> = new Map();
   readonly #attempts: Set<LeaseAttempt> = new Set();
-  /** When others asked for keys; the latest is the last one. */
+  /** When other proxies revoked each key, oldest first. */
   readonly #revokedMs: Map<string, number> = new Map();
 
   answer(key: Uint8Array, token: string): Uint8Array | undefined {
@@ -52,7 +51,7 @@ export class LeasedKeys {
     return answer?.token === token ? answer.bytes : undefined;
   }
 
-  /** False for a while after others asked for the key: who writes it often should not have to. */
+  /** False for a while after a revocation, so frequent writers need not revoke every time. */
   mayLease(key: Uint8Array, nowMs: number): boolean {
     const id = idOf(key);
     if (this.#keys.has(id)) return true;
@@ -61,7 +60,7 @@ export class LeasedKeys {
     return !isPaused && this.#keys.size < LEASED_KEYS_MAX;
   }
 
-  /** To be called before the cluster is asked, and to be ended in any case. */
+  /** Call before sending the read, and always follow with `end`. */
   begin(key: Uint8Array): LeaseAttempt {
     const id = idOf(key);
     const changeCount = this.#keys.get(id)?.changeCount ?? 0;
@@ -70,7 +69,7 @@ export class LeasedKeys {
     return attempt;
   }
 
-  /** Without an answer nothing is kept. */
+  /** Caches nothing if the read failed. */
   end(attempt: LeaseAttempt, key: Uint8Array, answer: LeasedAnswer | undefined): void {
     this.#attempts.delete(attempt);
     if (answer === undefined || answer.revision === 0 || attempt.isRevoked) return;
@@ -84,7 +83,7 @@ export class LeasedKeys {
     if (isCurrent && answer.bytes.length <= LEASED_ANSWER_BYTES_MAX) leased.answer = answer;
   }
 
-  /** No key of the ranges is answered for until the result is called. */
+  /** Stops serving the ranges locally until the returned function is called. */
   beginWrite(ranges: readonly KeyRange[]): () => void {
     const touched = ranges.flatMap((range) => this.#within(range));
     for (const leased of touched) {
@@ -100,12 +99,12 @@ export class LeasedKeys {
     };
   }
 
-  /** Of the entry that makes the key ours; 0 when it is not. */
+  /** Revision of our ownership entry, or 0 if we do not own the key. */
   revisionOf(key: Uint8Array): number {
     return this.#keys.get(idOf(key))?.revision ?? 0;
   }
 
-  /** The entry is gone, or about to go, as far as it was made at `revision` or before. */
+  /** Drops the key if its entry, deleted or about to be, was created at or before `revision`. */
   remove(key: Uint8Array, revision: number): void {
     const id = idOf(key);
     for (const attempt of this.#attempts) if (attempt.id === id) attempt.isRevoked = true;
@@ -114,7 +113,7 @@ export class LeasedKeys {
     }
   }
 
-  /** Others want the key. */
+  /** Suspends leasing of a key that another proxy has requested. */
   pause(key: Uint8Array, nowMs: number): void {
     const id = idOf(key);
     this.#revokedMs.delete(id);

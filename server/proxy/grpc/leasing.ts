@@ -1,7 +1,7 @@
-// Owns --experimental-leasing-prefix: this proxy answers linearizable reads of a key by itself
-// while an entry below the prefix says that the key is its own. Who writes the key, through any
-// proxy with the same prefix, has the entry removed first. Entries are those of etcd's proxies,
-// which may stand beside ours. etcd: client/v3/leasing.
+// Implements --experimental-leasing-prefix. The proxy serves linearizable reads of a key locally
+// while an entry under the prefix marks it as the owner. A write through any proxy with the same
+// prefix first revokes that entry. The entries are compatible with etcd's proxies, which can run
+// alongside ours. etcd: client/v3/leasing.
 import { setTimeout as wait } from 'node:timers/promises';
 import type { EtcdClient } from '../../../client/client.ts';
 import {
@@ -40,24 +40,24 @@ export interface LeasingOptions {
   readonly upstream: Upstream;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Of the proxy: keys and entries are both below it. */
+  /** The proxy's namespace, which contains both keys and entries. */
   readonly namespace: Uint8Array;
   readonly prefix: Uint8Array;
 }
 
-/** The lease that all entries of this proxy hang on. */
+/** The lease that all of this proxy's entries are attached to. */
 interface LeasingSession {
   readonly leaseId: bigint;
-  /** Until then the cluster has the entries, whether it can be reached or not. */
+  /** The entries cannot expire before this time, even if the cluster is unreachable. */
   validUntilMs: number;
 }
 
-/** By this value of the entry another proxy asks for the key. */
+/** Another proxy writes this value to an entry to request the key. */
 const REVOKE = 'REVOKE';
 
 export class Leasing {
   readonly #options: LeasingOptions;
-  /** Before the names of all entries. */
+  /** The common prefix of all entries. */
   readonly #entryPrefix: Uint8Array;
   readonly #keys: LeasedKeys = new LeasedKeys();
   readonly #abort: AbortController = new AbortController();
@@ -73,13 +73,13 @@ export class Leasing {
     this.#ended = this.#run();
   }
 
-  /** Others may write the keys at once then, instead of when the lease is over. */
+  /** Releases the keys, so that other proxies can write them without waiting for lease expiry. */
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#ended;
   }
 
-  /** The answer to a linearizable read; undefined when the cluster is to be asked as ever. */
+  /** Serves a linearizable read. Returns undefined if it must be forwarded as usual. */
   async read(call: UnaryCall, request: RangeRequest): Promise<Uint8Array | undefined> {
     const session = this.#session;
     const nowMs = this.#options.clock.monotonicMs();
@@ -96,12 +96,12 @@ export class Leasing {
       answer = await this.#lease(call, request, session);
       return answer.bytes;
     } finally {
-      // An entry of a lease that is over says nothing any more.
+      // An entry is invalid once its session has ended.
       this.#keys.end(attempt, key, session === this.#session ? answer : undefined);
     }
   }
 
-  /** Runs `operation`, which writes to `ranges` alone, once nobody answers for their keys. */
+  /** Runs `operation`, which writes only to `ranges`, once no proxy serves those keys locally. */
   async write(
     call: UnaryCall,
     ranges: readonly KeyRange[],
@@ -127,7 +127,7 @@ export class Leasing {
     }
   }
 
-  /** Reads the key, and makes it this proxy's own if it is nobody's and cannot go by itself. */
+  /** Reads the key, and acquires it if it has no owner and no lease that could expire. */
   async #lease(
     call: UnaryCall,
     request: RangeRequest,
@@ -151,9 +151,7 @@ export class Leasing {
     };
   }
 
-  /**
-   * True at the cluster when no other proxy answers for the keys, and this one knows that it does.
-   */
+  /** A comparison that holds if the keys have no entry other than one this proxy knows it owns. */
   #isFree({ key, rangeEnd }: KeyRange): Compare {
     if (rangeEnd.length === 0) {
       return compareCreate(this.#entryOf(key), '<', this.#keys.revisionOf(key) + 1);
@@ -161,7 +159,7 @@ export class Leasing {
     return compareRange(compareCreate(this.#entryOf(key), '=', 0), this.#entryEnd(rangeEnd));
   }
 
-  /** Has an entry removed, by whoever made it. */
+  /** Makes the owner of an entry delete it. */
   async #free(call: UnaryCall, entry: KeyValue): Promise<void> {
     const { key, createRevision, lease } = entry;
     if (lease === this.#session?.leaseId) {
@@ -208,7 +206,7 @@ export class Leasing {
     }
   }
 
-  /** Holds one lease, and follows what others do to its entries, until either fails. */
+  /** Holds a lease and watches its entries until the lease or the watch fails. */
   async #hold(): Promise<void> {
     const { client, clock } = this.#options;
     const { signal } = this.#abort;
@@ -259,7 +257,7 @@ export class Leasing {
 
   #entryEnd(rangeEnd: Uint8Array): { readonly rangeEnd?: Uint8Array } {
     if (rangeEnd.length === 0) return {};
-    // Without an end, or with that of the namespace, the range goes as far as there are entries.
+    // A range that is open or ends with the namespace extends to the last entry.
     const { namespace } = this.#options;
     const isInside = equalBytes(rangeEnd.subarray(0, namespace.length), namespace);
     const isOpen = !isInside || (rangeEnd.length === 1 && rangeEnd[0] === 0);
@@ -272,12 +270,12 @@ export class Leasing {
   }
 }
 
-/** The cluster counts from its own clock, which others start a moment later: a third is spare. */
+/** The cluster starts counting the TTL before we do, so a third is left as a safety margin. */
 function validMs(ttlSeconds: number): number {
   return (ttlSeconds * 1000 * 2) / 3;
 }
 
-/** A read of one key as it is now, and of all of it. */
+/** True for a read of one key's current value, without filters. */
 function isPlain(request: RangeRequest): boolean {
   const { key, rangeEnd, revision, keysOnly, countOnly } = request;
   const bounds = [

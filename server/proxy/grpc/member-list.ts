@@ -1,6 +1,6 @@
-// Owns what the proxy answers when clients ask for the members: itself and the other proxies, so
-// that clients that look for endpoints stay on this side. With an empty --advertise-client-url it
-// is the cluster's own answer. etcd: server/proxy/grpcproxy/cluster.go.
+// Serves MemberList with the proxies instead of the members, so that clients that sync endpoints
+// keep using proxies. With an empty --advertise-client-url, the call is forwarded. etcd:
+// server/proxy/grpcproxy/cluster.go.
 import { hostname } from 'node:os';
 import {
   createMember,

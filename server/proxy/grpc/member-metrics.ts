@@ -1,4 +1,4 @@
-// Owns fetching the metrics of a member, for those who can only reach the proxy. etcd:
+// Fetches a member's metrics for scrapers that can only reach the proxy. etcd:
 // server/proxy/grpcproxy/metrics.go HandleMetrics.
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
@@ -7,7 +7,7 @@ import { isSecure, parseEndpoint } from '../../../client/endpoint.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import { MEMBER_METRICS_MS } from '../limits.ts';
 
-/** The answer of the member's /metrics. Rejects when there is none. */
+/** Returns the body of the member's /metrics. Rejects if there is no response. */
 export async function fetchMemberMetrics(
   endpointText: string,
   tls: TlsOptions | undefined,

@@ -1,4 +1,4 @@
-// Owns the metrics of the gRPC proxy, with etcd's names. etcd: server/proxy/grpcproxy/metrics.go.
+// The gRPC proxy's metrics, with etcd's names. etcd: server/proxy/grpcproxy/metrics.go.
 import type { Counter, Gauge, MetricRegistry } from '../../../lib/base/metrics.ts';
 
 export interface ProxyMetrics {

@@ -1,6 +1,6 @@
-// Owns --experimental-serializable-ordering: what clients read from one member after another never
-// goes back in time. etcd: client/v3/ordering, which tries other members until one is far enough;
-// here the same range is read linearizably, which is.
+// Implements --experimental-serializable-ordering: revisions never decrease when reads move between
+// members. etcd: client/v3/ordering tries other members until one has caught up. We retry with a
+// linearizable read instead.
 import {
   decodeRangeResponse,
   encodeRangeRequest,

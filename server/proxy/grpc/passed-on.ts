@@ -1,5 +1,5 @@
-// Owns which methods the proxy passes on as they are: all of leases, maintenance, users, locks and
-// elections, and the changes of members. etcd: server/proxy/grpcproxy, one file for each service.
+// The methods that the proxy forwards unchanged: leases, maintenance, auth, locks, elections and
+// membership changes. etcd: server/proxy/grpcproxy, one file for each service.
 
 import type { KeySpace } from '../../../client/key-space.ts';
 import {

@@ -1,8 +1,7 @@
-// Owns the answers to ranges that the proxy keeps for serializable reads. An answer is given only
-// to callers with the token it was read with. It goes when a write through this proxy touches its
-// keys, and after a moment in any case: writes on other ways are not seen here. Pure: the time is
-// passed in. etcd: server/proxy/grpcproxy/cache, which keeps answers until a write, for all
-// callers.
+// Caches range responses for serializable reads, separately for each token. An entry is evicted
+// when a write through this proxy touches its keys. It also expires quickly, because writes may
+// bypass the proxy. Pure: the time is passed in. etcd: server/proxy/grpcproxy/cache, which shares
+// responses between callers and keeps them until a write.
 import { compareBytes } from '../../../lib/base/bytes.ts';
 import type { RangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
@@ -21,23 +20,23 @@ interface KeyRange {
 interface Entry {
   readonly id: string;
   readonly range: KeyRange;
-  /** Answers about a past revision change only by a compaction. */
+  /** Only a compaction can change the response for a past revision. */
   readonly revision: number;
   readonly bytes: Uint8Array;
   readonly storedMs: number;
 }
 
-/** A read under way. */
+/** A pending read. */
 export interface CachedRead {
   readonly id: string;
   readonly request: RangeRequest;
-  /** A write touched its keys meanwhile: nobody knows which of the two was first. */
+  /** A concurrent write touched its keys, and their order is unknown. */
   isStale: boolean;
 }
 
 export class RangeCache {
   readonly #limits: CacheLimits;
-  /** The one used last is the last one. */
+  /** Least recently used first. */
   readonly #entries: Map<string, Entry> = new Map();
   readonly #reads: Set<CachedRead> = new Set();
   #bytes = 0;
@@ -50,7 +49,7 @@ export class RangeCache {
     return this.#entries.size;
   }
 
-  /** The answer to this request, if it is young enough. */
+  /** The cached response, unless it has expired. */
   get(request: RangeRequest, token: string, nowMs: number): Uint8Array | undefined {
     const entry = this.#entries.get(idOf(request, token));
     if (entry === undefined) return undefined;
@@ -63,14 +62,14 @@ export class RangeCache {
     return entry.bytes;
   }
 
-  /** To be called before the cluster is asked, and to be ended in any case. */
+  /** Call before sending the read, and always follow with `end`. */
   begin(request: RangeRequest, token: string): CachedRead {
     const read = { id: idOf(request, token), request, isStale: false };
     this.#reads.add(read);
     return read;
   }
 
-  /** Without an answer nothing is kept. */
+  /** Caches nothing if the read failed. */
   end(read: CachedRead, bytes: Uint8Array | undefined, nowMs: number): void {
     this.#reads.delete(read);
     if (bytes === undefined || read.isStale || bytes.length > this.#limits.bytesMax / 8) return;
@@ -91,7 +90,7 @@ export class RangeCache {
     }
   }
 
-  /** To be called when a write has ended, however it did. */
+  /** Call after every write, whether or not it succeeded. */
   invalidate(written: KeyRange): void {
     for (const { id, range, revision } of this.#entries.values()) {
       if (revision === 0 && overlaps(range, written)) this.#remove(id);
@@ -99,7 +98,7 @@ export class RangeCache {
     for (const read of this.#reads) if (overlaps(read.request, written)) read.isStale = true;
   }
 
-  /** What was compacted is the cluster's to refuse. */
+  /** Evicts compacted revisions, so that the cluster rejects reads of them. */
   compact(revision: number): void {
     for (const entry of this.#entries.values()) {
       if (entry.revision > 0 && entry.revision < revision) this.#remove(entry.id);

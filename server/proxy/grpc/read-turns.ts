@@ -1,6 +1,5 @@
-// Owns how many ranges of keys are on their way through the proxy at once: their answers are in
-// memory as a whole, and may be large. The others wait, also while clients do not read what they
-// have asked for.
+// Limits concurrent range reads, whose responses may be large and are held entirely in memory.
+// Reads also wait while clients are not consuming earlier responses.
 import { EtcdError } from '../../../lib/base/errors.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import { RANGES_AT_ONCE_MAX } from '../limits.ts';
@@ -24,7 +23,7 @@ export class ReadTurns {
   }
 }
 
-/** Never resolves for a call that has ended meanwhile: nobody waits for it. */
+/** Never resolves if the call ends first, since its result is no longer needed. */
 function room(call: UnaryCall): Promise<void> {
   return new Promise((resolve) => {
     call.awaitRoom({

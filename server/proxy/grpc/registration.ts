@@ -1,6 +1,6 @@
-// Owns --resolver-prefix: this proxy's entry in the cluster, which lives as long as the proxy, and
-// the entries of all proxies with the same prefix. They have the form of clientv3's naming
-// (client/v3/naming/endpoints). etcd: server/proxy/grpcproxy/register.go, cluster.go.
+// Implements --resolver-prefix: registers this proxy in the cluster while it runs, and tracks all
+// proxies under the same prefix. Entries use the format of client/v3/naming/endpoints. etcd:
+// server/proxy/grpcproxy/register.go, cluster.go.
 import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { EtcdClient } from '../../../client/client.ts';
@@ -13,7 +13,7 @@ import { REGISTER_RETRY_MS } from '../limits.ts';
 
 export interface RegistrationOptions {
   readonly client: EtcdClient;
-  /** With the namespace before it, if there is one. */
+  /** Includes the namespace, if any. */
   readonly prefix: string;
   readonly address: string;
   readonly ttlSeconds: number;
@@ -45,7 +45,7 @@ export class Registration {
     void this.#repeat('failed to establish endpoint watch', () => this.#follow());
   }
 
-  /** Takes the entry away, so that clients do not come here any more. */
+  /** Deletes the entry, so that clients stop discovering this proxy. */
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#session?.close();
@@ -114,7 +114,7 @@ function printEntry({ name, address }: ProxyEntry): string {
   return JSON.stringify({ Op: 0, Addr: address, Metadata: JSON.stringify({ name }) });
 }
 
-/** Undefined for what is no entry: anybody may write below the prefix. */
+/** Returns undefined for an invalid entry, since any client can write under the prefix. */
 function maybeEntry(text: string): ProxyEntry | undefined {
   const entry = fieldsOf(text);
   const { name } = fieldsOf(entry['Metadata']);

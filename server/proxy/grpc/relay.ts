@@ -1,5 +1,4 @@
-// Owns streams on their way through the proxy: each message goes on as it arrives, no faster than
-// the other side reads.
+// Relays streams through the proxy message by message, with backpressure.
 import type {
   BidiCall,
   BidiListener,
@@ -18,7 +17,7 @@ function unchanged(message: Uint8Array): Uint8Array {
   return message;
 }
 
-/** A method with one request and many answers; both may be rewritten. */
+/** A server-streaming method. The request and the responses can be rewritten. */
 export function streaming(
   upstream: Upstream,
   changeRequest: Change = unchanged,
@@ -33,7 +32,7 @@ export function streaming(
   };
 }
 
-/** A method with messages both ways, which are passed on as they are. */
+/** A bidirectional method whose messages are forwarded unchanged. */
 export function conversing(upstream: Upstream): GrpcMethod {
   return {
     kind: 'bidi',
@@ -45,7 +44,7 @@ export function conversing(upstream: Upstream): GrpcMethod {
   };
 }
 
-/** The answers of one stream. */
+/** Relays the responses of one stream. */
 class Relay implements ServerStreamListener {
   readonly abort: AbortController = new AbortController();
   readonly #call: SendingCall;
@@ -89,7 +88,7 @@ class Relay implements ServerStreamListener {
 class DuplexRelay extends Relay implements BidiListener {
   #target: DuplexStream | undefined = undefined;
 
-  /** What the client sends waits until the cluster takes it. */
+  /** Pauses the client's messages until the upstream stream is ready. */
   async connect(upstream: Upstream, call: BidiCall): Promise<void> {
     call.pause();
     try {

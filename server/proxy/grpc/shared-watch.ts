@@ -1,5 +1,5 @@
-// Owns one watch at the cluster whose events go to many watchers of clients. Events are encoded
-// once for all who see the same. etcd: server/proxy/grpcproxy/watch_broadcast.go.
+// One upstream watch that fans out to many client watchers. Events are encoded once for all
+// watchers that receive the same data. etcd: server/proxy/grpcproxy/watch_broadcast.go.
 import type { EtcdClient } from '../../../client/client.ts';
 import { type CallFailure, toCallFailure } from '../../../client/client-error.ts';
 import type { Watcher } from '../../../client/watch.ts';
@@ -11,7 +11,7 @@ import {
   type WatchResponse,
 } from '../../../lib/proto/gen/rpc.ts';
 
-/** What a shared watch tells; the events are those that clients may see, with their keys. */
+/** One response of a shared watch, with events and keys as clients see them. */
 export class SharedBatch {
   readonly header: ResponseHeader | undefined;
   readonly events: readonly Event[];
@@ -52,16 +52,16 @@ export interface Receiver {
 export interface SharedWatchOptions {
   readonly client: EtcdClient;
   readonly visible: (event: Event) => Event;
-  /** After each answer of the cluster. */
+  /** Called after each upstream response. */
   readonly onDelivered: () => void;
   readonly onFailed: (failure: CallFailure) => void;
 }
 
 export class SharedWatch<Member extends Receiver> {
-  /** For whom the watch was opened; it may have left since. */
+  /** The watcher that opened the watch. It may have left since. */
   readonly first: Member;
   readonly receivers: Set<Member>;
-  /** Resolves when the cluster has answered, in whatever way. */
+  /** Resolves when the cluster has created or rejected the watch. */
   readonly settled: Promise<void>;
   readonly #options: SharedWatchOptions;
   readonly #source: Watcher;
@@ -91,7 +91,7 @@ export class SharedWatch<Member extends Receiver> {
     return this.#isSettled;
   }
 
-  /** True when it has caught up with what happened before it began. */
+  /** True once the watch has caught up on historical events. */
   get isCurrent(): boolean {
     return this.#isCurrent;
   }
@@ -125,7 +125,7 @@ export class SharedWatch<Member extends Receiver> {
       for (const receiver of this.receivers) receiver.created(header, this.#nextRevision);
       if (!this.#isCurrent) this.requestProgress();
     } catch {
-      // The iteration throws the same, and is asked for it.
+      // The iteration in #run throws the same error and handles it.
     }
     this.#isSettled = true;
   }

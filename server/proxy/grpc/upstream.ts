@@ -1,5 +1,5 @@
-// Owns passing calls on to the cluster as they are: with the caller's token, for as long as the
-// caller waits, the answer's bytes unread. etcd: server/proxy/grpcproxy/adapter, util.go.
+// Forwards calls to the cluster with the caller's token and deadline, without decoding the
+// responses. etcd: server/proxy/grpcproxy/adapter, util.go.
 import type { Caller, StreamOptions } from '../../../client/caller.ts';
 import { toCallFailure } from '../../../client/client-error.ts';
 import type { Method } from '../../../client/method.ts';
@@ -8,7 +8,7 @@ import { DecodeError } from '../../../lib/proto/reader.ts';
 import type { GrpcCall, GrpcMethod, ServerStreamCall, UnaryCall } from '../../rpc/grpc/types.ts';
 import { failCall } from '../../rpc/status.ts';
 
-/** A call whose messages are not looked into. */
+/** A method whose messages are not decoded. */
 type RawMethod = Method<Uint8Array, Uint8Array>;
 
 type Opened<Stream extends (...args: never[]) => Promise<{ readonly call: unknown }>> = Awaited<
@@ -18,7 +18,7 @@ type Opened<Stream extends (...args: never[]) => Promise<{ readonly call: unknow
 export type AnswerStream = Opened<typeof Caller.prototype.serverStream<Uint8Array, Uint8Array>>;
 export type DuplexStream = Opened<typeof Caller.prototype.bidiStream<Uint8Array, Uint8Array>>;
 
-/** What is asked of the cluster again, on another member, when its answer is lost. */
+/** Methods that are retried on another member if the response is lost. */
 const REPEATABLE =
   /\/(?:Range|LeaseTimeToLive|LeaseLeases|MemberList|Status|HashKV|Hash|AuthStatus|UserGet|UserList|RoleGet|RoleList|Leader)$/;
 
@@ -62,7 +62,7 @@ export class Upstream {
     return (await this.caller.bidiStream(this.#method(call.path), this.options(call, signal))).call;
   }
 
-  /** What the caller said of its call, for calls made in its place. */
+  /** The caller's deadline and metadata, for calls made on its behalf. */
   options(call: GrpcCall, signal: AbortSignal): StreamOptions {
     return {
       signal,
@@ -81,7 +81,7 @@ export class Upstream {
   }
 }
 
-/** Ends the call as the cluster ended the one behind it. */
+/** Fails the call with the status of the upstream call. */
 export function failFrom(call: GrpcCall, error: unknown): void {
   if (error instanceof DecodeError) {
     failCall(call, error);
@@ -91,7 +91,7 @@ export function failFrom(call: GrpcCall, error: unknown): void {
   call.fail(failure.status, failure.message);
 }
 
-/** A unary method whose answer takes promises; `work` may keep the message. */
+/** A unary method with an async handler. `work` may retain the message. */
 export function answering(
   work: (call: UnaryCall, message: Uint8Array) => Promise<Uint8Array>,
 ): GrpcMethod {

@@ -1,5 +1,5 @@
-// Owns which watchers of clients share a watch at the cluster: those of the same keys, when the
-// cluster lets each of them read these keys, and none would miss an event. etcd:
+// Groups client watchers onto shared upstream watches. Watchers share a watch if they have the same
+// range, each has read permission, and none would miss an event. etcd:
 // server/proxy/grpcproxy/watch_ranges.go, watch_broadcasts.go.
 import type { EtcdClient } from '../../../client/client.ts';
 import type { CallFailure } from '../../../client/client-error.ts';
@@ -9,13 +9,13 @@ import { createRangeRequest, type ResponseHeader } from '../../../lib/proto/gen/
 import type { ProxyMetrics } from './metrics.ts';
 import { type Receiver, SharedWatch } from './shared-watch.ts';
 
-/** A watcher of a client, as far as its place is concerned. */
+/** The parts of a client watcher that grouping needs. */
 export interface PlacedWatcher extends Receiver {
-  /** In the cluster's keys. */
+  /** Includes the namespace. */
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
   readonly token: string;
-  /** The first revision it has not seen; 0 for what comes. */
+  /** The first revision it has not seen, or 0 for future events only. */
   readonly nextRevision: number;
   readonly isClosed: boolean;
   fail(failure: CallFailure): void;
@@ -42,10 +42,10 @@ export class WatchGroups {
     deps.metrics.watchersCoalescing.read = () => this.#places.size - this.#watchCount();
   }
 
-  /** Gives a watcher a watch: one that is there, or its own. */
+  /** Attaches a watcher to an existing watch or opens a new one. */
   async place(watcher: PlacedWatcher): Promise<void> {
     const group = `${watcher.key.length} ${latin1(watcher.key)}${latin1(watcher.rangeEnd)}`;
-    // Watchers that come together wait for the first of them, and join it.
+    // Watchers created concurrently wait for the first one and join its watch.
     const opening = this.#find(group, ({ isSettled }) => !isSettled);
     if (opening !== undefined) await opening.settled;
     const admits = (watch: SharedWatch<PlacedWatcher>): boolean =>
@@ -73,7 +73,7 @@ export class WatchGroups {
     if (place.watch.receivers.size === 0) this.#close(place);
   }
 
-  /** Asks how far the watch of this watcher is; an empty batch tells. */
+  /** Requests the progress of the watcher's watch. It arrives as an empty batch. */
   requestProgress(watcher: PlacedWatcher): void {
     this.#places.get(watcher)?.watch.requestProgress();
   }
@@ -93,8 +93,8 @@ export class WatchGroups {
   }
 
   /**
-   * Reads nothing of the range, as the caller: the cluster refuses it when it would refuse the
-   * watch. A failure says nothing here: the watcher then opens its own, and hears why from there.
+   * Checks permission with a minimal read as the caller, which the cluster rejects if it would
+   * reject the watch. On failure the watcher opens its own watch, which reports the error.
    */
   async #mayRead({ key, rangeEnd, token }: PlacedWatcher): Promise<ResponseHeader | undefined> {
     const request = createRangeRequest({ key, rangeEnd, limit: 1, keysOnly: true });
@@ -125,7 +125,7 @@ export class WatchGroups {
     this.#groups.set(group, watches);
   }
 
-  /** Watches that began apart are one once they have caught up with each other. */
+  /** Merges separate watches once they have caught up with each other. */
   #merge({ watch, group }: Place): void {
     if (!watch.isCurrent || watch.receivers.size === 0) return;
     const other = this.#find(
@@ -144,8 +144,8 @@ export class WatchGroups {
   }
 
   /**
-   * The watch was the first one's, with that one's rights and first revision: it is told. The
-   * others try for themselves.
+   * The watch used the first watcher's token and start revision, so only that watcher gets the
+   * error. The others retry.
    */
   #onFailed(place: Place, failure: CallFailure): void {
     const receivers = [...place.watch.receivers];

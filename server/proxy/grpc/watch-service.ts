@@ -1,5 +1,5 @@
-// Owns the Watch service of the proxy: the watchers of each client stream, with ids of their own,
-// over watches at the cluster that they share. etcd: server/proxy/grpcproxy/watch.go, watcher.go.
+// The proxy's Watch service. Each client stream has its own watchers and IDs, backed by shared
+// upstream watches. etcd: server/proxy/grpcproxy/watch.go, watcher.go.
 import type { CallFailure } from '../../../client/client-error.ts';
 import type { KeySpace } from '../../../client/key-space.ts';
 import { WatchCanceledError } from '../../../client/watch.ts';
@@ -41,7 +41,7 @@ class WatchProxyCall implements BidiListener {
   readonly #groups: WatchGroups;
   readonly #keySpace: KeySpace | undefined;
   readonly #watchers: Map<bigint, ClientWatcher> = new Map();
-  /** Those whose progress the client has asked for and not heard of yet. */
+  /** Watchers with an outstanding progress request. */
   readonly #behind: Set<ClientWatcher> = new Set();
   #nextId = 0n;
   #isHeld = false;
@@ -65,7 +65,7 @@ class WatchProxyCall implements BidiListener {
   }
 
   onHalfClosed(_call: BidiCall): void {
-    // etcd: a client that has no more requests goes on watching until it ends the call.
+    // etcd: watches continue after a half-close until the client ends the call.
   }
 
   onDrain(_call: BidiCall): void {
@@ -82,7 +82,7 @@ class WatchProxyCall implements BidiListener {
     const head = encodeWatchResponse(createWatchResponse(response));
     this.#call.sendBytes(events.length === 0 ? head : concatBytes([head, events]));
     if (this.#isHeld || this.#call.queuedBytes <= WATCH_QUEUE_BYTES_MAX) return;
-    // Others that share a watch do not wait for this client: it goes on by itself where it was.
+    // Detach a slow client so that it cannot delay others. It later resumes where it left off.
     this.#isHeld = true;
     for (const watcher of this.#watchers.values()) this.#groups.leave(watcher);
   }
@@ -162,7 +162,7 @@ class ClientWatcher implements PlacedWatcher {
   readonly rangeEnd: Uint8Array;
   readonly token: string;
   isClosed = false;
-  /** Of the last answer. */
+  /** The header of the last response. */
   header: ResponseHeader | undefined = undefined;
   readonly #stream: WatchProxyCall;
   readonly #request: WatchCreateRequest;
