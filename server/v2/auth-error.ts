@@ -1,4 +1,4 @@
-// Owns the refusals of the v2 API's users and roles: their words and HTTP statuses. etcd:
+// Errors for v2 users and roles, with their HTTP statuses. etcd:
 // server/etcdserver/api/v2auth/auth.go authErr.
 
 export class V2AuthError extends Error {

@@ -1,11 +1,11 @@
-// Owns what a request of the log asks the store for. The requests are etcd's own, so that members
-// of 3.5 apply them alike. etcd: server/etcdserver/apply_v2.go.
+// Applies v2 requests from the Raft log to the store. They use etcd's format, so that 3.5 members
+// apply them identically. etcd: server/etcdserver/apply_v2.go.
 
 import type { Request } from '../../lib/proto/gen/etcdserver.ts';
 import { refuse, V2Code } from './errors.ts';
 import type { Comparison, Content, V2Outcome, V2Store } from './store.ts';
 
-/** Undefined for SYNC, which nobody waits for. */
+/** Returns undefined for SYNC, which has no waiting caller. */
 export function applyV2Request(store: V2Store, request: Request): V2Outcome | undefined {
   switch (request.method) {
     case 'PUT':

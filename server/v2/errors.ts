@@ -1,7 +1,7 @@
-// Owns the refusals of the v2 API: their codes, and their texts, which clients compare. etcd:
+// The v2 error codes and messages. Clients compare the messages. etcd:
 // server/etcdserver/api/v2error/error.go.
 
-/** The codes that this server gives. */
+/** The codes that this server returns. */
 export const V2Code = {
   keyNotFound: 100,
   testFailed: 101,
@@ -24,13 +24,13 @@ export const V2Code = {
 
 export type V2CodeNumber = (typeof V2Code)[keyof typeof V2Code];
 
-/** Why a request changed and found nothing: an outcome like any other. */
+/** A failed request. It is returned as an outcome, not thrown. */
 export interface V2Refusal {
   readonly kind: 'refused';
   readonly code: V2CodeNumber;
   /** The key or the comparison it failed at; empty for none. */
   readonly cause: string;
-  /** Where the store was; 0 for a request that never reached it. */
+  /** The store's index, or 0 if the request never reached the store. */
   readonly index: number;
 }
 

@@ -1,5 +1,5 @@
-// Owns events as clients read them: the JSON of etcd's answers, to the byte. Keys lose the part of
-// their path that only the store knows. etcd: server/etcdserver/api/v2store/node_extern.go.
+// Serializes events to JSON, byte for byte as etcd does. The store's internal prefix is stripped
+// from keys. etcd: server/etcdserver/api/v2store/node_extern.go.
 
 import { formatGoTime } from '../../lib/base/go-time.ts';
 import { goJsonString } from '../../lib/base/json.ts';
@@ -51,7 +51,7 @@ function hasNodes(children: readonly Picture[] | undefined): boolean {
   return children !== undefined && children.length > 0;
 }
 
-/** Seconds that have begun count, and none is left out. */
+/** The TTL is rounded up to whole seconds and omitted if zero. */
 function expirationFields(expirationNs: bigint, timeNs: bigint): string {
   const leftNs = expirationNs - timeNs;
   const seconds = leftNs / NS_PER_SECOND + (leftNs % NS_PER_SECOND > 0n ? 1n : 0n);

@@ -1,7 +1,7 @@
-// Owns what the store tells of its keys: nodes as they were at one moment, and events. Nothing here
-// changes after it was made, so that answers, history and watchers share it.
+// Events and point-in-time views of nodes. They are immutable, so responses, the history and
+// watchers can share them.
 
-/** What a node held from one change to the next. */
+/** A node's state between two changes. */
 export interface NodeRecord {
   /** Index of the change that created the node. */
   readonly createdIndex: number;
@@ -10,13 +10,13 @@ export interface NodeRecord {
   /** Nanoseconds since 1970; 0n: it does not expire. */
   readonly expirationNs: bigint;
   readonly isDirectory: boolean;
-  /** Undefined for a directory, and for the node that a deletion tells of. */
+  /** Undefined for a directory and for the node of a delete event. */
   readonly value: string | undefined;
 }
 
-/** A node and, where asked for, the nodes below it. */
+/** A node and, if requested, its descendants. */
 export interface Picture {
-  /** The whole path at the top, the last part of it below. */
+  /** The full path for the top node, and the last path segment for descendants. */
   readonly name: string;
   readonly record: NodeRecord;
   readonly children: readonly Picture[] | undefined;
@@ -31,7 +31,7 @@ export type V2Action =
   | 'compareAndSwap'
   | 'compareAndDelete'
   | 'expire'
-  /** A change of the membership: it has an index, and nobody watches it. */
+  /** A membership change, which consumes an index but is not sent to watchers. */
   | 'membership';
 
 export interface V2Event {
@@ -39,9 +39,9 @@ export interface V2Event {
   readonly action: V2Action;
   readonly node: Picture;
   readonly previous: Picture | undefined;
-  /** The store's index after it; for a read, at it. */
+  /** The store's index after the change, or at the time of the read. */
   readonly index: number;
-  /** A refreshed time to live: watchers are not told. */
+  /** A TTL refresh, which does not notify watchers. */
   readonly isRefresh: boolean;
   /** When this member applied it, in nanoseconds since 1970: remaining times count from here. */
   readonly timeNs: bigint;
@@ -52,12 +52,12 @@ export function changeIndex(event: V2Event): number {
   return event.node.record.modifiedIndex;
 }
 
-/** Whether it made a key that was not there. */
+/** Whether the event created a new key. */
 export function isCreation({ action, previous }: V2Event): boolean {
   return action === 'create' || (action === 'set' && previous === undefined);
 }
 
-/** Whether it took a directory away, and with it everything below. */
+/** Whether the event deleted a directory and its contents. */
 export function removesDirectory({ action, node }: V2Event): boolean {
   return (action === 'delete' || action === 'expire') && node.record.isDirectory;
 }

@@ -1,18 +1,18 @@
-// Owns the last events, from which a watcher that was away for a moment goes on. Bounded by count
-// and by bytes. etcd: server/etcdserver/api/v2store/event_history.go.
+// Retains recent events so that watchers can resume. Bounded by count and by bytes. etcd:
+// server/etcdserver/api/v2store/event_history.go.
 
 import { changeIndex, type V2Event } from './event.ts';
 import { HISTORY_BYTES_MAX, HISTORY_EVENTS_MAX } from './limits.ts';
 
 export class EventHistory {
-  /** Indexes ascend without a gap; those before `#first` are gone. */
+  /** Indexes are consecutive. Events before `#first` have been evicted. */
   #events: V2Event[] = [];
   #first = 0;
   #sizeBytes = 0;
   /** Index of the first event after a clear. */
   #nextIndex = 1;
 
-  /** Nothing before this index is known any more. */
+  /** The oldest index still available. */
   get startIndex(): number {
     const oldest = this.#events[this.#first];
     return oldest === undefined ? this.#nextIndex : changeIndex(oldest);
@@ -25,7 +25,7 @@ export class EventHistory {
       this.#sizeBytes -= sizeOf(this.#events[this.#first] as V2Event);
       this.#first++;
     }
-    // The array is cut rarely, so that an event costs the same whatever is kept.
+    // Trim the array rarely, to keep the amortized cost per event constant.
     if (this.#first < HISTORY_EVENTS_MAX) return;
     this.#events = this.#events.slice(this.#first);
     this.#first = 0;

@@ -1,5 +1,5 @@
-// Owns reading the store's content out of a raft snapshot, of this server or of etcd 3.5 and 3.6.
-// It comes from a disk or from a peer, so that everything is looked at before it is used.
+// Parses the v2 store from a Raft snapshot written by this server or by etcd 3.5 or 3.6. The data
+// comes from disk or a peer, so all of it is validated.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { parseGoTime } from '../../lib/base/go-time.ts';
@@ -35,7 +35,7 @@ interface OpenPicture extends Picture {
   readonly children: Picture[] | undefined;
 }
 
-/** Deep trees are possible: nothing here calls itself. */
+/** Iterative, because trees can be deep. */
 function readNodes(children: unknown): readonly Picture[] {
   const top: Picture[] = [];
   const waiting: (readonly [unknown, Picture[]])[] = [[children, top]];
@@ -59,7 +59,7 @@ function readRecord(node: Readonly<Record<string, unknown>>, isDirectory: boolea
   return {
     createdIndex: readIndex(node['CreatedIndex'], 'CreatedIndex'),
     modifiedIndex: readIndex(node['ModifiedIndex'], 'ModifiedIndex'),
-    // Go's first year stands for none.
+    // Go's zero time means no expiry.
     expirationNs: expirationNs < 0n ? 0n : expirationNs,
     isDirectory,
     value: isDirectory ? undefined : readString(node['Value'], 'Value'),

@@ -1,6 +1,6 @@
-// Owns the store's content in raft snapshots: the JSON that members of etcd 3.5 read, of which the
-// membership's part is given. WatcherHub and Stats are left out: readers start from a fresh store
-// and keep theirs. etcd: server/etcdserver/api/v2store/store.go Save.
+// Serializes the v2 store for Raft snapshots as the JSON that etcd 3.5 reads. The caller supplies
+// the membership. WatcherHub and Stats are omitted, because readers keep those of a fresh store.
+// etcd: server/etcdserver/api/v2store/store.go Save.
 
 import { formatGoTime, GO_TIME_ZERO } from '../../lib/base/go-time.ts';
 import { goJsonString } from '../../lib/base/json.ts';

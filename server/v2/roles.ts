@@ -1,6 +1,5 @@
-// Owns what a role of the v2 API allows: reading and writing keys by patterns, of which the last
-// letter may be a star. Names the JSON of etcd's records. etcd:
-// server/etcdserver/api/v2auth/auth.go.
+// v2 roles: read and write permissions on key patterns, which may end in "*", and their JSON in
+// etcd's format. etcd: server/etcdserver/api/v2auth/auth.go.
 
 import {
   goJsonString,
@@ -11,7 +10,7 @@ import {
 } from '../../lib/base/json.ts';
 import { V2AuthError } from './auth-error.ts';
 
-/** Null where Go has a slice that was never made; clients see the difference. */
+/** Null represents Go's nil slice, which clients can distinguish from an empty one. */
 export type Names = readonly string[] | null;
 
 export interface KeyPermissions {
@@ -22,7 +21,7 @@ export interface KeyPermissions {
 export interface V2Role {
   readonly name: string;
   readonly permissions: KeyPermissions;
-  /** What a request adds and takes away; absent in records. */
+  /** The permissions that a request grants and revokes. Absent in stored records. */
   readonly grant: KeyPermissions | undefined;
   readonly revoke: KeyPermissions | undefined;
 }
@@ -32,10 +31,10 @@ export const GUEST = 'guest';
 
 const EVERYTHING: KeyPermissions = { read: ['/*'], write: ['/*'] };
 
-/** May do anything, and is kept nowhere. */
+/** Has all permissions and is not stored. */
 export const ROOT_ROLE: V2Role = newRole(ROOT, EVERYTHING);
 
-/** What callers without a name may do until somebody changes it. */
+/** The initial permissions of anonymous callers. */
 export const GUEST_ROLE: V2Role = newRole(GUEST, EVERYTHING);
 
 function newRole(name: string, permissions: KeyPermissions): V2Role {
@@ -99,7 +98,7 @@ export function changedRole(role: V2Role, { grant, revoke }: V2Role): V2Role {
   return newRole(role.name, { read: change('read'), write: change('write') });
 }
 
-/** Sorted; the two callbacks refuse by throwing. */
+/** Returns sorted names. The callbacks can reject a change by throwing. */
 export function changedNames(
   names: Names,
   added: readonly string[],
@@ -118,7 +117,7 @@ export function changedNames(
 export interface KeyAccess {
   readonly key: string;
   readonly isWrite: boolean;
-  /** Everything below the key too: only a pattern with a star allows that. */
+  /** Includes the key's descendants, which requires a wildcard pattern. */
   readonly isRecursive: boolean;
 }
 

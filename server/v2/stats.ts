@@ -1,4 +1,4 @@
-// Owns what GET /v2/stats/store counts: this member's requests by kind and outcome. etcd:
+// Counts this member's requests by action and outcome for GET /v2/stats/store. etcd:
 // server/etcdserver/api/v2store/stats.go.
 
 interface V2Count {
@@ -50,7 +50,7 @@ export class V2Stats {
     this.#expiredCount++;
   }
 
-  /** By the names of the HTTP answer. */
+  /** The counters under their names in the HTTP response. */
   view(watcherCount: number): Readonly<Record<string, number>> {
     const view: Record<string, number> = {};
     for (const action of COUNTED) {

@@ -1,14 +1,13 @@
-// Owns the content of the v2 API: a tree of files and directories, the index of its last change,
-// and who is told of changes. Synchronous and deterministic: the same commands give the same tree
-// and the same indexes on every member, members of etcd 3.5 included.
+// The v2 store: a tree of files and directories, its current index and its watchers. Synchronous
+// and deterministic: the same commands produce the same tree and indexes on every member, including
+// etcd 3.5 members.
 //
 //   set /1/a    index 4    /1/a created 4, modified 4
 //   set /1/a    index 5    /1/a created 5, modified 5: a set makes the file anew
 //   swap /1/a   index 6    /1/a created 5, modified 6
 //
-// Users' keys are below /1, users and roles of the API below /2. What etcd keeps below /0, the
-// membership, is in server/cluster; here it only moves the index on.
-// etcd: server/etcdserver/api/v2store/store.go.
+// Keys are under /1, and users and roles under /2. etcd keeps the membership under /0. Ours is in
+// server/cluster and only advances the index here. etcd: server/etcdserver/api/v2store/store.go.
 
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { refuse, V2Code, type V2Refusal } from './errors.ts';
@@ -27,34 +26,34 @@ import {
 
 export type V2Outcome = V2Event | V2Refusal;
 
-/** What a write gives a key. */
+/** The data that a write stores. */
 export interface Content {
   readonly isDirectory: boolean;
   readonly value: string;
   /** 0n: it does not expire. */
   readonly expirationNs: bigint;
-  /** Only the expiration changes: the value stays, and watchers are not told. */
+  /** Changes only the expiration, without changing the value or notifying watchers. */
   readonly isRefresh: boolean;
 }
 
-/** What must be true for a write; an empty value and index 0 ask for nothing. */
+/** The precondition of a write. An empty value and index 0 match anything. */
 export interface Comparison {
   readonly value: string;
   readonly index: number;
 }
 
-/** A watcher that was taken, and what it missed. */
+/** An accepted watch and its historical events. */
 export interface Watch {
   readonly kind: 'watch';
   /** The store's index when it began. */
   readonly index: number;
-  /** Known events since the index it asked for; without a stream the first one ends it. */
+  /** Retained events since the requested index. A non-streaming watch ends after the first. */
   readonly past: readonly V2Event[];
-  /** Ends it; does nothing when it has ended. */
+  /** Cancels the watch. Idempotent. */
   cancel(): void;
 }
 
-/** All there is, as of one index. */
+/** The store's entire content at one index. */
 export interface V2Image {
   readonly index: number;
   /** The directories at the top. */
@@ -64,7 +63,7 @@ export interface V2Image {
 /** Directories that are always there. */
 const READ_ONLY: ReadonlySet<string> = new Set(['/', '/0', '/1']);
 
-/** The year 2000. etcd: earlier times come from clients that know no other way to say none. */
+/** The year 2000. etcd: some clients send an earlier time to mean no expiry. */
 const EXPIRATION_MIN_NS = 946_684_800_000_000_000n;
 
 /** The comparison that every file passes. */
@@ -81,17 +80,17 @@ export class V2Store {
   #tree: Tree = newTree();
   #index = 0;
 
-  /** The time is only told to clients; what expires is decided by the commands. */
+  /** The clock is used only for responses. Commands decide which keys expire. */
   constructor(nowNs: () => bigint) {
     this.#nowNs = nowNs;
   }
 
-  /** Counts all changes there ever were, those of the membership included. */
+  /** The total number of changes, including membership changes. */
   get index(): number {
     return this.#index;
   }
 
-  /** About what `image` takes as JSON. */
+  /** The approximate JSON size of `image`. */
   get imageBytes(): number {
     return this.#tree.imageBytes;
   }
@@ -100,7 +99,7 @@ export class V2Store {
     return this.#watchers.count;
   }
 
-  /** Whether users keep anything here; the records of users and roles do not count. */
+  /** Whether the store has any keys, not counting user and role records. */
   get hasKeys(): boolean {
     const node = this.#find('/1');
     return !isRefusal(node) && (node.children?.size ?? 0) > 0;
@@ -121,7 +120,7 @@ export class V2Store {
     return this.#event('get', pictureOf(node, key, { depth, hidden: false }), undefined, false);
   }
 
-  /** Refused when the history does not reach back to the index asked for. */
+  /** Fails if the requested index is no longer in the history. */
   watch(request: WatchRequest, listener: WatchListener): Watch | V2Refusal {
     const path = cleanPath(`/${request.path}`);
     const sinceIndex = request.sinceIndex || this.#index + 1;
@@ -152,13 +151,13 @@ export class V2Store {
 
   // ---- writing
 
-  /** Makes a key that must not be there; `isUnique`: one with a name of its own below the path. */
+  /** Creates a key that must not exist. With `isUnique`, generates a name under the path. */
   create(path: string, content: Content, isUnique: boolean): V2Outcome {
     const name = isUnique ? `/${String(this.#index + 1).padStart(20, '0')}` : '';
     return this.#counted('create', this.#make('create', `${path}${name}`, content));
   }
 
-  /** Makes a key, in place of a file with that name. */
+  /** Creates a key, replacing any file with that name. */
   set(path: string, content: Content): V2Outcome {
     const known = this.#find(cleanPath(`/${path}`));
     if (isRefusal(known) && (known.code !== V2Code.keyNotFound || content.isRefresh)) {
@@ -168,7 +167,7 @@ export class V2Store {
     return this.#counted('set', this.#make('set', path, { ...content, value }));
   }
 
-  /** Gives a file another value and expiration. */
+  /** Changes a file's value and expiration. */
   update(path: string, content: Content): V2Outcome {
     return this.#counted('update', this.#change('update', path, content, ANYTHING));
   }
@@ -178,7 +177,7 @@ export class V2Store {
     return this.#counted('compareAndSwap', outcome);
   }
 
-  /** A directory is deleted where that is allowed, and with its content where that is. */
+  /** Deleting a directory requires `isDirectory`, or `isRecursive` if it is not empty. */
   delete(path: string, allowed: { isDirectory: boolean; isRecursive: boolean }): V2Outcome {
     return this.#counted('delete', this.#delete(cleanPath(`/${path}`), allowed));
   }
@@ -191,22 +190,22 @@ export class V2Store {
     return this.#counted('compareAndDelete', outcome);
   }
 
-  /** Ends all keys whose time was up at `cutoffNs`, each by a change of its own. */
+  /** Deletes all keys that have expired by `cutoffNs`, each as a separate change. */
   expire(cutoffNs: bigint): void {
     for (const node of this.#tree.due(cutoffNs)) {
-      // Its directory may have gone just before it.
+      // Its directory may have just expired.
       if (!this.#tree.isExpiring(node)) continue;
       this.#remove('expire', node);
       this.stats.countExpired();
     }
   }
 
-  /** The time to expire keys up to, so that not too many go at once; undefined when none is due. */
+  /** A cutoff time that expires about `limit` keys at most, or undefined if none is due. */
   expiryCutoff(nowNs: bigint, limit: number): bigint | undefined {
     return this.#tree.cutoffOf(nowNs, limit);
   }
 
-  /** The membership changed: in etcd its records are keys of this store, too. */
+  /** Advances the index for a membership change, because etcd stores members in this store. */
   passMembership(count: number): void {
     for (let i = 0; i < count; i++) {
       const record = newDirectoryRecord(this.#index + 1);
@@ -214,14 +213,14 @@ export class V2Store {
     }
   }
 
-  // ---- the whole
+  // ---- snapshots
 
   image(): V2Image {
     const { root } = this.#tree;
     return { index: this.#index, nodes: pictureOf(root, '/', WHOLE).children ?? [] };
   }
 
-  /** Replaces everything. Who waits is told to ask again. */
+  /** Replaces all content and ends all watches, so that clients retry. */
   restore({ index, nodes }: V2Image): void {
     this.#tree = newTree();
     this.#index = index;
@@ -237,7 +236,7 @@ export class V2Store {
     this.#watchers.clear();
   }
 
-  // ---- inside
+  // ---- internals
 
   #find(key: string): TreeNode | V2Refusal {
     let node = this.#tree.root;
@@ -277,7 +276,7 @@ export class V2Store {
     return this.#accept(action, pictureOf(node, key, ALONE), previous, content);
   }
 
-  /** The directory of these names; what is missing of it is made, and never expires. */
+  /** Returns the directory at this path. Missing directories are created without expiry. */
   #makeDirectories(names: readonly string[]): TreeNode | V2Refusal {
     let node = this.#tree.root;
     for (const name of names) {
@@ -300,8 +299,8 @@ export class V2Store {
     if (READ_ONLY.has(key)) return refuse(V2Code.rootReadOnly, '/', this.#index);
     const node = this.#find(key);
     if (isRefusal(node)) return node;
-    // etcd: the time to live of a directory cannot be changed, whatever its documents say, and the
-    // error is one of another kind.
+    // etcd: despite its documentation, a directory's TTL cannot be changed, and the attempt fails
+    // with an internal error.
     if (action === 'update' && node.record.isDirectory && content.value === '') {
       return refuse(V2Code.raftInternal, `nodePath ${key} : Not a file ()`, 0);
     }
@@ -315,7 +314,7 @@ export class V2Store {
     return this.#accept(action, pictureOf(node, key, ALONE), previous, content);
   }
 
-  /** Why a node is not the file that was expected. */
+  /** Returns an error if the node is a directory or fails the comparison. */
   #mismatch(node: TreeNode, key: string, { value, index }: Comparison): V2Refusal | undefined {
     if (node.record.isDirectory) return refuse(V2Code.notFile, key, this.#index);
     const { modifiedIndex } = node.record;
@@ -351,7 +350,7 @@ export class V2Store {
     return this.#accept(action, gone, previous, undefined, node);
   }
 
-  /** The store has changed: moves on to the change's index and tells whoever waits for it. */
+  /** Records a change: advances the index and notifies watchers. */
   #accept(
     action: V2Action,
     node: Picture,

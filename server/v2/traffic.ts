@@ -1,9 +1,9 @@
-// Owns what GET /v2/stats/self and /v2/stats/leader tell: who leads since when, and how many
-// messages with entries of the log went to whom. etcd: server/etcdserver/api/v2stats.
+// Statistics for GET /v2/stats/self and /v2/stats/leader: the current leader, when it took over,
+// and the append messages sent to each follower. etcd: server/etcdserver/api/v2stats.
 
 export interface FollowerTraffic {
   count: number;
-  /** Of handing a message on, in milliseconds; `minMs` is infinite before the first. */
+  /** Send latency in milliseconds. `minMs` is infinite before the first message. */
   lastMs: number;
   sumMs: number;
   squareSumMs: number;

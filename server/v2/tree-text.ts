@@ -1,10 +1,9 @@
-// Owns walking over pictures of nodes while they are written as text, in pieces: a tree may hold
-// more than one turn of the event loop can print.
+// Serializes a tree of nodes in chunks, because it may be too large for one event loop turn.
 
 import type { Picture } from './event.ts';
 import { SLICE_NODES, SORT_RUN_NODES } from './limits.ts';
 
-/** What is written before and after the children of a node. */
+/** The text written before and after a node's children. */
 export interface NodeText {
   before(node: Picture, path: string): string;
   after(node: Picture): string;
@@ -17,12 +16,12 @@ export interface TreeTextOptions {
 
 interface Level {
   readonly nodes: readonly Picture[];
-  /** Path of the directory they are in, with a slash behind it. */
+  /** The path of their directory, with a trailing slash. */
   readonly prefix: string;
   next: number;
 }
 
-/** Nodes of one directory with a comma between them. Each piece takes about as long as another. */
+/** Serializes sibling nodes, separated by commas. Each chunk takes about the same time. */
 export function* treeText(
   nodes: readonly Picture[],
   prefix: string,

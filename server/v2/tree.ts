@@ -1,6 +1,5 @@
-// Owns the nodes of the v2 store: finding, adding and removing them, and which of them expire when.
-// Knows no indexes and no events. Deep trees are possible where members of 3.5 write, so that
-// nothing here calls itself.
+// The node tree of the v2 store and its expiry schedule, without indexes or events. Nothing here is
+// recursive, because etcd 3.5 members can create very deep trees.
 
 import { assert } from '../../lib/base/assert.ts';
 import { DueHeap, type DueItem } from '../../lib/base/due-heap.ts';
@@ -43,7 +42,7 @@ export class Tree {
   readonly #expiring: DueHeap<TreeNode> = new DueHeap();
   #imageBytes = 0;
 
-  /** About what the tree takes as JSON. */
+  /** The approximate JSON size of the tree. */
   get imageBytes(): number {
     return this.#imageBytes;
   }
@@ -61,7 +60,7 @@ export class Tree {
     return node;
   }
 
-  /** Gives a node another content; a directory stays one. */
+  /** Replaces a node's record. It cannot change between file and directory. */
   change(node: TreeNode, record: NodeRecord): void {
     assert(record.isDirectory === node.record.isDirectory, 'a node stays what it is');
     this.#imageBytes -= imageBytesOf(node);
@@ -70,7 +69,7 @@ export class Tree {
     this.#schedule(node);
   }
 
-  /** Takes a node out, with everything below it. */
+  /** Removes a node and its descendants. */
   remove(node: TreeNode): void {
     node.parent?.children?.delete(node.name);
     node.parent = undefined;
@@ -83,8 +82,8 @@ export class Tree {
   }
 
   /**
-   * Nodes that expire up to `cutoffNs`, the soonest first; those of one moment in the order of
-   * their making, on every member. They stay in the tree.
+   * Returns the nodes that expire by `cutoffNs`, earliest first, without removing them. Ties are in
+   * creation order, so that all members agree.
    */
   due(cutoffNs: bigint): readonly TreeNode[] {
     return this.#soonest(cutoffNs, Number.POSITIVE_INFINITY)
@@ -128,15 +127,15 @@ export class Tree {
   }
 }
 
-/** Names, indexes and times of a node in an image. */
+/** Bytes for a node's field names, indexes and times in a snapshot. */
 const NODE_BYTES = 160;
 
-/** The path stands in an image twice at most. */
+/** The path appears at most twice in a snapshot. */
 function imageBytesOf({ pathLength, record }: TreeNode): number {
   return NODE_BYTES + 2 * pathLength + jsonLength(record.value ?? '');
 }
 
-/** At most what a text takes as JSON; a control character takes six bytes. */
+/** An upper bound on a string's JSON size. A control character takes six bytes. */
 export function jsonLength(text: string): number {
   let length = text.length;
   for (let i = 0; i < text.length; i++) {
@@ -155,7 +154,7 @@ function compareDue(a: TreeNode, b: TreeNode): number {
   return a.record.createdIndex - b.record.createdIndex || (a.name < b.name ? -1 : 1);
 }
 
-/** From the root's child to the node, with slashes; "/" for the root. */
+/** The node's absolute path, or "/" for the root. */
 export function pathOf(node: TreeNode): string {
   const names: string[] = [];
   for (let next: TreeNode | undefined = node; next?.parent !== undefined; next = next.parent) {
@@ -164,17 +163,15 @@ export function pathOf(node: TreeNode): string {
   return `/${names.reverse().join('/')}`;
 }
 
-/** How much of a tree a picture shows. */
+/** How much of a tree a Picture includes. */
 export interface PictureOptions {
-  /**
-   * none: the node alone; own: also what is in the directory; all: everything below it.
-   */
+  /** none: only the node; own: also its children; all: all descendants. */
   readonly depth: 'none' | 'own' | 'all';
-  /** Names that begin with "_", which are left out for people. */
+  /** Whether to include names starting with "_", which are hidden from clients. */
   readonly hidden: boolean;
 }
 
-/** A node as it is now, by the name it is to be shown under. */
+/** Copies a node's current state under the given name. */
 export function pictureOf(node: TreeNode, name: string, options: PictureOptions): Picture {
   const top = newPicture(name, node, options.depth !== 'none');
   const waiting: (readonly [TreeNode, Picture[] | undefined])[] = [[node, top.children]];

@@ -1,5 +1,4 @@
-// Owns the records of the v2 API's users, and how a request changes one. etcd:
-// server/etcdserver/api/v2auth/auth.go.
+// v2 user records and how requests change them. etcd: server/etcdserver/api/v2auth/auth.go.
 
 import { goJsonString, readObject, readString } from '../../lib/base/json.ts';
 import { V2AuthError } from './auth-error.ts';
@@ -7,10 +6,10 @@ import { changedNames, type Names, namesJson, ROOT, readNames } from './roles.ts
 
 export interface V2User {
   readonly name: string;
-  /** In a request as it was typed, in a record as bcrypt's text. */
+  /** Plain text in a request, and a bcrypt hash in a stored record. */
   readonly password: string;
   readonly roles: Names;
-  /** Roles that a request adds and takes away; null in records. */
+  /** The roles that a request grants and revokes. Null in stored records. */
   readonly grant: Names;
   readonly revoke: Names;
 }
@@ -43,7 +42,7 @@ export function withRootRole(user: V2User): V2User {
   return { ...user, roles: [...(user.roles ?? []), ROOT] };
 }
 
-/** The record after a request; `hash` is of a new password. Throws V2AuthError. */
+/** Applies a request to a record. `hash` is the new password's hash. Throws V2AuthError. */
 export function changedUser(
   user: V2User,
   { name, grant, revoke }: V2User,

@@ -1,6 +1,5 @@
-// Owns who waits for changes of which key. Watchers hang in a tree of their own, by the path they
-// watch, so that an event finds them on its way down from the root. etcd:
-// server/etcdserver/api/v2store/watcher_hub.go.
+// Tracks v2 watchers in a separate tree keyed by path, so that one walk from the root finds the
+// watchers of an event. etcd: server/etcdserver/api/v2store/watcher_hub.go.
 //
 //   watching  /1/a            /1/a, recursive      event at /1/a/_b/c
 //             told of /1/a    told of /1/a/x       reaches only who watches below /1/a/_b:
@@ -9,22 +8,21 @@
 import { changeIndex, removesDirectory, type V2Event } from './event.ts';
 import type { TreeNode } from './tree.ts';
 
-/** What a watcher asks for. */
 export interface WatchRequest {
-  /** Clean, with a slash in front. */
+  /** Normalized, with a leading slash. */
   readonly path: string;
   /** Also changes below the path. */
   readonly isRecursive: boolean;
-  /** Stays after the first event. */
+  /** Continues after the first event. */
   readonly isStream: boolean;
   /** Index of the first change it wants. */
   readonly sinceIndex: number;
 }
 
-/** Who waits. Must not throw. */
+/** Receives watch events. Must not throw. */
 export interface WatchListener {
   onEvent(event: V2Event): void;
-  /** The store was replaced: what happened in between is unknown, and nothing more comes. */
+  /** The store was replaced. Events may have been missed, and no more will follow. */
   onCleared(): void;
 }
 
@@ -77,7 +75,7 @@ export class Watchers {
     }
   }
 
-  /** Tells whom it concerns. `removed` is the directory that the event takes away, as it was. */
+  /** Notifies the matching watchers. `removed` is the directory that the event deleted. */
   notify(event: V2Event, removed?: TreeNode): void {
     if (this.#count === 0) return;
     const names = namesOf(event.node.name);
@@ -117,7 +115,7 @@ export class Watchers {
   }
 }
 
-/** Watchers of nodes that go with their directory, whatever they asked for. */
+/** Collects the watchers of nodes deleted with their directory, recursive or not. */
 function gatherBelow(at: WatchPoint, removed: TreeNode, told: Watcher[]): void {
   const waiting: [WatchPoint, TreeNode][] = [[at, removed]];
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
@@ -131,7 +129,7 @@ function gatherBelow(at: WatchPoint, removed: TreeNode, told: Watcher[]): void {
   }
 }
 
-/** Whether an event of the past is one that the watcher would have been told of. */
+/** Whether a historical event matches the watch. */
 export function concerns(event: V2Event, { path, isRecursive }: WatchRequest): boolean {
   const key = event.node.name;
   if (event.isRefresh || event.action === 'membership') return false;
