@@ -36,6 +36,11 @@ export class Machine {
     this.#pid = pid;
   }
 
+  /** Its file system, as the test sees it. */
+  get root(): string {
+    return `/proc/${this.#pid}/root`;
+  }
+
   get endpoint(): string {
     return `10.0.0.${this.number}:2379`;
   }

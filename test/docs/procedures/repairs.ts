@@ -1,6 +1,7 @@
 // Changes of the membership, and repairs: docs/operations.md and docs/disks.md.
 import { ok, rejects, strictEqual } from 'node:assert';
 import { until } from '../../kubernetes/until.ts';
+import { flipBit } from '../../support/bad-disk.ts';
 import { block, inline } from '../blocks.ts';
 import { Cluster, ENDPOINTS, SERVICE } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
@@ -167,6 +168,16 @@ async function replaceDamaged(site: Site): Promise<void> {
   const cluster = await Cluster.start(site);
   const [first, second] = cluster.members;
   await first.follow(DISKS.scrub, /(?::2379.*){3}/s);
+  // A start turns RocksDB's log into tables.
+  await cluster.client(first).kv.put('cold', 'COLD-VALUE');
+  await second.sh('etcdctl get cold; systemctl restart etcd');
+  flipBit(`${second.root}/var/lib/etcd`, /\.sst$/, 'COLD-VALUE');
+  await rejects(first.sh(DISKS.scrub.text), /checksum mismatch/);
+  await until('the store is repaired', async () => {
+    const disk = await cluster.client(second).maintenance.diskStatus(second.endpoint);
+    return disk.lastRepairMs > 0;
+  });
+  await cluster.check();
   await second.sh('systemctl stop etcd; rm -r /var/lib/etcd/member/wal');
   await rejects(second.sh('systemctl start etcd'));
   await second.follow(DISKS.replace, async () => {
