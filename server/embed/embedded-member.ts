@@ -1,5 +1,5 @@
-// Owns one life of a member inside another program. Where the etcd command would exit, this member
-// releases its ports, timers and storage, and tells why.
+// Runs a member inside another program, from start to stop. Where the etcd command would exit, it
+// releases its ports, timers and storage and reports the reason.
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -31,7 +31,7 @@ export class EmbeddedMember {
   #failure: Error | undefined = undefined;
   #isOver = false;
 
-  /** Begins to start. */
+  /** Starts the member in the background. */
   constructor({ config, logger, disk, ...host }: EmbeddedOptions) {
     let onListening = nothing;
     this.#listening = new Promise((resolve) => {
@@ -63,17 +63,19 @@ export class EmbeddedMember {
     return this.#isOver ? undefined : this.#parts;
   }
 
-  /** Its ports are open. Throws what ended it before. */
+  /** Resolves when its ports are open. Rejects if it ends first. */
   whenListening(): Promise<void> {
     return this.#unlessOver(this.#listening);
   }
 
-  /** It serves clients, which takes a quorum. Throws what ended it before. */
+  /** Resolves when it serves clients, which requires a quorum. Rejects if it ends first. */
   whenReady(): Promise<void> {
     return this.#unlessOver(this.#started);
   }
 
-  /** Stops in order. A start goes on until its listeners are open: they would stay open after. */
+  /**
+   * Stops gracefully. A start in progress first opens its listeners, which would otherwise leak.
+   */
   async stop(): Promise<void> {
     await Promise.race([this.#listening, this.closed]);
     if (!this.#isOver) {
@@ -85,7 +87,7 @@ export class EmbeddedMember {
     await this.closed;
   }
 
-  /** Ends as a killed process does. */
+  /** Stops abruptly, like a killed process. */
   async kill(): Promise<void> {
     await Promise.race([this.#listening, this.closed]);
     this.#halt();
@@ -111,7 +113,10 @@ export class EmbeddedMember {
     this.server.halt().then(close, close);
   }
 
-  /** A start that fails closes what it opened, but only once the parts are built. */
+  /**
+   * Closes the storage if the start failed before the parts were built. Later failures clean up
+   * themselves.
+   */
   async #abandon(error: unknown): Promise<void> {
     this.#failure ??= asError(error);
     const storage = this.#storage;

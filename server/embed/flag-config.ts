@@ -1,5 +1,5 @@
-// Owns the configuration of an embedded member: etcd's flags as an object, judged as the command
-// judges them. The environment and configuration files are not read.
+// Builds an embedded member's configuration from an object of etcd flags, validated as on the
+// command line. The environment and configuration files are ignored.
 
 import type { Logger } from '../../lib/base/logger.ts';
 import type { ServerConfig } from '../config/config.ts';

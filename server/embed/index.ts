@@ -1,4 +1,4 @@
-// Owns what programs get that embed a member: `import { startServer } from 'etcd-ts/server'`.
+// The public API for embedding a member: `import { startServer } from 'etcd-ts/server'`.
 
 export type { LogFields, Logger } from '../../lib/base/logger.ts';
 export { ConfigError } from '../config/config-error.ts';

@@ -1,5 +1,5 @@
-// Owns what stands for the data directory of a member in memory. It outlives the member: another
-// one that opens it finds what a restart finds on a disk.
+// An in-memory replacement for the data directory. It outlives the member, so reopening it behaves
+// like a restart from disk.
 
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { FoundCluster } from '../member/boot/bootstrap.ts';

@@ -1,5 +1,5 @@
-// Owns the timers of a member that shares its process: they all end with the member, and what a
-// task throws ends the member instead of the process.
+// Scopes the timers of an embedded member. They are canceled when it stops, and an exception in a
+// task stops the member rather than the process.
 import { type Cancel, PROCESS_SCHEDULER, type Scheduler } from '../../lib/process/scheduler.ts';
 
 export class ScopedScheduler implements Scheduler {

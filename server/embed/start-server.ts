@@ -1,4 +1,4 @@
-// Owns starting a member from another program. etcd: server/embed/etcd.go StartEtcd.
+// Starts a member from another program. etcd: server/embed/etcd.go StartEtcd.
 import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { ConfigError } from '../config/config-error.ts';
