@@ -1,5 +1,4 @@
-// The faults that a test puts between clients and the services of one member: calls that fail
-// instead of running, and calls that run late. They hold for gRPC and for the JSON gateway.
+// Injects failures and delays into a member's calls, for both gRPC and the JSON gateway.
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE, GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -79,7 +78,7 @@ export class CallFaults {
     handle: (call: Call) => void,
   ): void {
     if (this.#maybeFail(call)) return;
-    // What the call has is a view that ends with this turn.
+    // The message is a view that is valid only in this turn.
     const message = copyBytes(call.message);
     const proceed = (): void => {
       call.message = message;

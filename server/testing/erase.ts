@@ -1,5 +1,5 @@
-// Deletes everything that clients have stored. It goes through the raft log in root's name, so it
-// needs no password, reaches every member, and leaves connections and watches open.
+// Deletes all client data by proposing as root. This needs no password, reaches every member, and
+// leaves connections and watches open.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import {
@@ -17,7 +17,10 @@ import type { MemberParts } from '../member/parts/member-parts.ts';
 
 type Request = readonly [field: PayloadFieldNumber, raw: Uint8Array];
 
-/** On the leader. False when it has to be tried again: leadership moved, or a lease just ended. */
+/**
+ * Run on the leader. Returns false if a retry is needed, because leadership moved or a lease just
+ * expired.
+ */
 export async function erase(parts: MemberParts): Promise<boolean> {
   const { node, auth } = parts;
   if (await new Promise((onReadable) => node.readIndex({ onReadable }))) return false;
@@ -31,7 +34,7 @@ export async function erase(parts: MemberParts): Promise<boolean> {
 }
 
 function* requestsOf({ auth, alarms, lessor, node }: MemberParts): Generator<Request> {
-  // First: an alarm refuses writes.
+  // Clear alarms first, because they block writes.
   for (const alarm of alarms.list()) {
     yield [PayloadField.alarm, encodeAlarmRequest({ ...alarm, action: AlarmAction.deactivate })];
   }

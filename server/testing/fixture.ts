@@ -12,7 +12,7 @@ export type TestHooks =
  * Gives the tests of a file or suite one etcd, which is reset after each of them.
  *
  * @returns An object to use inside tests and hooks. Reading it before the first hook throws.
- * @throws What `startEtcd` throws, from the first hook.
+ * @throws The errors of `startEtcd`, from the first hook.
  * @example
  * ```ts
  * const etcd = useEtcd({ beforeAll, afterEach, afterAll });

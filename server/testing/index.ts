@@ -1,4 +1,4 @@
-// What tests get: `import { startEtcd } from 'etcd-ts/testing'`.
+// The public API for tests: `import { startEtcd } from 'etcd-ts/testing'`.
 
 export { type TestHooks, useCluster, useEtcd } from './fixture.ts';
 export { startCluster, startEtcd } from './start.ts';

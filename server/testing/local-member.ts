@@ -1,5 +1,5 @@
-// One member of a test in this thread, with what outlives its restarts: data, clock, faults.
-// Arguments and results are plain data, so that another thread or process can give the same orders.
+// A test member in this thread, with the state that survives its restarts: data, clock and faults.
+// Arguments and results are plain data, so another thread or process can control it too.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -11,7 +11,7 @@ import { CallFaults } from './call-faults.ts';
 import { erase } from './erase.ts';
 import type { FailureCode } from './types.ts';
 
-/** What a running member knows of its cluster. Ids are in decimal; "0" is nobody. */
+/** A running member's view of its cluster. IDs are decimal, and "0" means none. */
 export interface MemberView {
   readonly id: string;
   readonly leader: string;
@@ -21,7 +21,7 @@ export interface MemberView {
   readonly appliedIndex: number;
 }
 
-/** A member, wherever it runs. */
+/** Controls a local or remote member. */
 export type MemberControl = Pick<LocalMember, keyof LocalMember>;
 
 export class LocalMember {
@@ -35,14 +35,14 @@ export class LocalMember {
   #aheadMs = 0;
   #unreachable: readonly bigint[] = [];
   #life: EmbeddedMember | undefined = undefined;
-  /** The last start or kill: they take turns, or two members would share the disk. */
+  /** The last start or kill. They are serialized so that two members never share the disk. */
   #change: Promise<void> = Promise.resolve();
 
   constructor(logger: Logger) {
     this.#logger = logger;
   }
 
-  /** Kills what runs, and resolves when the new member's ports are open. */
+  /** Kills any running member, starts a new one, and resolves when its ports are open. */
   start(flags: ServerFlags): Promise<void> {
     this.#change = this.kill().then(() => {
       this.#life = new EmbeddedMember({
@@ -64,7 +64,7 @@ export class LocalMember {
     return this.#change;
   }
 
-  /** The last order. */
+  /** Stops the member permanently. */
   close(): Promise<void> {
     return this.kill();
   }
@@ -73,7 +73,7 @@ export class LocalMember {
     await this.#life?.whenReady();
   }
 
-  /** Undefined while it does not run. */
+  /** Returns undefined if the member is not running. */
   async view(): Promise<MemberView | undefined> {
     const parts = this.#life?.parts;
     if (parts === undefined) return undefined;
@@ -93,13 +93,13 @@ export class LocalMember {
     this.#life?.parts?.node.wake();
   }
 
-  /** Nothing is sent to these members from now on, and everything to all others. */
+  /** Sets the members to which messages are dropped, replacing the previous list. */
   async cutOff(ids: readonly string[]): Promise<void> {
     this.#unreachable = ids.map(BigInt);
   }
 
   async advance(ms: number): Promise<void> {
-    // The countdown of a new lease begins with the first look at it.
+    // A new lease's countdown starts only at the first expiry check.
     this.#life?.parts?.node.expireLeases();
     this.#aheadMs += ms;
   }

@@ -1,5 +1,5 @@
-// What concerns all members of a test together: their first election, who reaches whom, who leads,
-// their clock, and their reset.
+// Coordinates a test's members: the first election, partitions, finding the leader, the clock and
+// resets.
 
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import type { ServerFlags } from '../embed/flag-config.ts';
@@ -30,11 +30,11 @@ export class MemberGroup {
     return seat;
   }
 
-  /** Resolves when all serve. */
+  /** Resolves when all members serve clients. */
   async start(): Promise<void> {
     await this.each(({ control, flags }) => control.start(flags));
     for (const { seat, id } of await this.#running()) seat.id = id;
-    // Alone it leads at once.
+    // A single member becomes leader immediately.
     if (this.seats.length > 1) await this.seats[0]?.control.campaign();
     await this.each(({ control }) => control.whenReady());
   }
@@ -60,7 +60,7 @@ export class MemberGroup {
     await Promise.all(this.seats.map(act));
   }
 
-  /** Gives these members a side of their own; all of them together end every partition. */
+  /** Isolates these members from the rest. Passing all members heals every partition. */
   partition(seats: readonly Seat[]): Promise<void> {
     this.#lastSide++;
     for (const seat of seats) seat.side = this.#lastSide;
@@ -81,7 +81,7 @@ export class MemberGroup {
   async advance(ms: number): Promise<void> {
     if (!(Number.isFinite(ms) && ms >= 0))
       throw new RangeError(`cannot advance the clock by ${ms} ms`);
-    // A new leader starts every countdown over: it has to be there before the time passes.
+    // A new leader restarts all countdowns, so wait for one before advancing the clock.
     await this.leader();
     await this.each(({ control }) => control.advance(ms));
     await this.#atLeader('leases to expire', (control) => control.expireLeases());
@@ -96,7 +96,9 @@ export class MemberGroup {
     await this.#atLeader('the data to be deleted', (control) => control.erase());
   }
 
-  /** Repeats an act until it worked, then waits until serializable reads see that, too. */
+  /**
+   * Retries an action on the leader until it succeeds, then waits until serializable reads see it.
+   */
   async #atLeader(what: string, act: (control: MemberControl) => Promise<boolean>): Promise<void> {
     await until(what, async () => await act((await this.leader()).seat.control));
     const { appliedIndex } = await this.leader();
@@ -130,7 +132,7 @@ export class MemberGroup {
   }
 }
 
-/** A write on a connection that its client still believes in would fail, and is not retried. */
+/** Lets clients notice a closed connection. A write sent on it would fail and is not retried. */
 async function letClientsNotice(): Promise<void> {
   for (let turn = 0; turn < DISCONNECT_TURNS; turn++) {
     await new Promise<void>((resolve) => PROCESS_SCHEDULER.soon(resolve));

@@ -1,6 +1,6 @@
-// Ports for members that start later, and start again. A port that the system chose is given to the
-// next who asks as soon as it is closed; these are below that range, and each is claimed against
-// other tests, in any process, by a UDP socket of the same number.
+// Reserves ports for members that start later or restart. An ephemeral port can be reassigned as
+// soon as it closes, so these come from below that range. A UDP socket with the same number
+// reserves each against tests in other processes too.
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { PORT_ATTEMPTS_MAX, PORT_END, PORT_FIRST } from './limits.ts';
 
 export interface PortClaim {
   readonly port: number;
-  /** Once at most; the end of the process does the same. */
+  /** Call at most once. Process exit also releases the port. */
   release(): void;
 }
 

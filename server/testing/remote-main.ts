@@ -1,5 +1,5 @@
-// The entry of a worker thread or child process that runs one member for a test: it carries out the
-// orders of remote-member.ts, and does not outlive the test's process.
+// The entry point of a worker thread or child process that runs a test member. It executes commands
+// from remote-member.ts and exits with the test's process.
 import { parentPort } from 'node:worker_threads';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';

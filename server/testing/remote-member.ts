@@ -1,5 +1,5 @@
-// A member in a worker thread or a child process, as its test sees it: orders go out as messages to
-// remote-main.ts, results and log lines come back.
+// Controls a member in a worker thread or child process. Sends commands to remote-main.ts and
+// receives results and log lines.
 import { fork } from 'node:child_process';
 import type { EventEmitter } from 'node:events';
 import { extname } from 'node:path';
@@ -24,7 +24,7 @@ export type Report =
       readonly fields: LogFields;
     };
 
-/** What workers and child processes have in common. */
+/** The common interface of workers and child processes. */
 interface Remote {
   readonly events: EventEmitter;
   send(order: Order): void;

@@ -1,4 +1,4 @@
-// Starting an etcd for a test: ports, flags, members and clients, and releasing all of them.
+// Starts an etcd for a test, and manages its ports, flags, members and clients.
 import { EtcdClient } from '../../client/client.ts';
 import { at } from '../../lib/base/assert.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';

@@ -1,4 +1,4 @@
-// What a test sees of its etcd. Types only.
+// The public types of `etcd-ts/testing`.
 import type { ClientOptions, EtcdClient } from '../../client/client.ts';
 import type { EtcdErrorCode, GrpcStatus, GrpcStatusCode } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -77,7 +77,7 @@ export interface TestMember {
   restart(): Promise<void>;
 }
 
-/** What a single member and a cluster both offer. `await using` stops it. */
+/** The API shared by a single member and a cluster. `await using` stops it. */
 export interface TestServer extends AsyncDisposable {
   /** A client of all members, closed by `stop`. */
   readonly client: EtcdClient;

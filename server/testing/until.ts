@@ -1,9 +1,9 @@
-// Waits for a state of the members, in real time and not for ever.
+// Polls for a state of the members, with a real-time timeout.
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { POLL_MS, WAIT_MS_MAX } from './limits.ts';
 
-/** Asks until the answer is neither undefined nor false. `what` completes "waiting for". */
+/** Polls until the result is neither undefined nor false. `what` completes "waiting for". */
 export async function until<T>(
   what: string,
   ask: () => Promise<T | undefined | false>,
