@@ -1,7 +1,7 @@
-// Owns the big ranges in the answer of a transaction that writes. What they find cannot change the
-// store, so they are read after the transaction, in steps beside all other work, as it saw them: at
-// its place among the writes. Equal ranges at one place are read once. etcd reads them while every
-// later write waits.
+// Reads the large ranges in the response of a write transaction. Their results cannot affect the
+// store, so they are read afterwards, in steps, as of their position among the transaction's
+// writes. Identical ranges at one position are read once. etcd blocks all later writes while it
+// reads them.
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { encodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
@@ -13,11 +13,11 @@ import type { ApplyResult, RangeResult } from './result.ts';
 /** Gives each byte a character of its own. */
 const ONE_BYTE_TEXT = new TextDecoder('latin1');
 
-/** What a transaction saw at one of its operations. */
+/** The state visible to one operation of a transaction. */
 export interface ReadPlace {
   /** The revision of the store, own writes included. */
   readonly revision: number;
-  /** So many changes of that revision are seen. */
+  /** How many changes of that revision are visible. */
   readonly changes: number;
   /** Keys of the range. */
   readonly total: number;
@@ -26,7 +26,7 @@ export interface ReadPlace {
 interface LateRange {
   readonly request: RangeRequest;
   readonly place: ReadPlace;
-  /** Puts the result into the answer. */
+  /** Stores the result in the response. */
   readonly fill: (result: RangeResult) => void;
 }
 
@@ -36,7 +36,7 @@ export class AnswerJob {
   readonly #known: Map<string, { readonly result: RangeResult; readonly sizeBytes: number }> =
     new Map();
   #answer: ApplyResult | undefined = undefined;
-  /** Changes of the transaction in all. */
+  /** Total number of changes in the transaction. */
   #changes = 0;
   #next = 0;
   #job: RangeJob | undefined = undefined;
@@ -65,15 +65,15 @@ export class AnswerJob {
     return this.#sizeBytes;
   }
 
-  /** The transaction has ended: this is its answer, but for the ranges. */
+  /** Called when the transaction ends, with the response that still lacks the ranges. */
   begin(answer: ApplyResult, changes: number): void {
     this.#answer = answer;
     this.#changes = changes;
   }
 
   /**
-   * The answer once it is complete. Throws answerTooLarge, or timeout: the transaction is applied
-   * all the same.
+   * Returns the response once it is complete. Throws answerTooLarge or timeout; the transaction
+   * stays applied in both cases.
    */
   step(): ApplyResult | undefined {
     const range = this.#ranges[this.#next];
@@ -94,7 +94,7 @@ export class AnswerJob {
     return undefined;
   }
 
-  /** Nothing more is asked of this job. */
+  /** Releases the job's resources. */
   close(): void {
     this.#job?.close();
     this.#job = undefined;
@@ -113,14 +113,14 @@ export class AnswerJob {
     }
   }
 
-  /** A read behind the last change is one of the whole revision, which the index finds sooner. */
+  /** A read after the last change sees the whole revision, which is faster to look up. */
   #placeAfterAll(place: ReadPlace): ReadPlace {
     if (place.changes < this.#changes) return place;
     return { ...place, changes: ALL_CHANGES };
   }
 }
 
-/** Equal for ranges that find the same. */
+/** A cache key that is equal for ranges with the same result. */
 function textOf({ request, place }: LateRange): string {
   return `${place.revision} ${place.changes} ${ONE_BYTE_TEXT.decode(encodeRangeRequest(request))}`;
 }

@@ -1,10 +1,9 @@
-// Owns turning a committed command into a change of state and an answer. Deterministic: the same
-// command on the same state gives the same state and the same answer on every member, down to
-// revisions and stored bytes.
+// Applies committed commands. It is deterministic: the same command on the same state produces the
+// same state and response on every member, including revisions and stored bytes.
 //
-// The chain a command passes, as in etcd: corrupt alarm > no space > rights > quota > the change
-// itself.
-// etcd: server/etcdserver/apply/uber_applier.go.
+// The order of checks is etcd's: corrupt alarm > no space > permissions > quota > the change
+// itself. etcd: corrupt alarm > no space > rights > quota > the change itself. etcd:
+// server/etcdserver/apply/uber_applier.go.
 
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -51,8 +50,8 @@ export interface MembershipPort {
   setMemberAttributes(request: ClusterMemberAttrSetRequest): void;
   setDowngradeInfo(request: DowngradeInfoSetRequest): void;
   /**
-   * A request of the v2 API: of users' keys, or, from members of 3.5, of the membership. Undefined
-   * where nobody waits for an answer.
+   * Applies a v2 request: a user's key operation, or a membership update from a 3.5 member. Returns
+   * undefined if no response is expected.
    */
   applyV2(request: Request): V2Outcome | undefined;
 }
@@ -67,7 +66,7 @@ export interface ApplierDeps {
   readonly quotaBytes: number;
   /** Whether checkpoints of leases are kept in the store. */
   readonly persistCheckpoints: () => boolean;
-  /** A compaction was scheduled: somebody steps it. */
+  /** Called when a compaction is scheduled. The receiver must run the job. */
   readonly onCompaction: (job: CompactionJob) => void;
   /** A write went over the quota although it passed the check before it was proposed. */
   readonly onNoSpace: () => void;
@@ -78,7 +77,7 @@ export interface ApplierDeps {
 }
 
 export class Applier {
-  /** Also for those who ask before they read, which does not go through the log. */
+  /** Also used to authorize reads, which bypass the log. */
   readonly access: RequestAccess;
   readonly tenants: TenantStore;
   readonly #deps: ApplierDeps;
@@ -96,12 +95,12 @@ export class Applier {
     this.restore();
   }
 
-  /** True while an alarm keeps writes out: proposers refuse early. */
+  /** True while the NOSPACE alarm blocks writes, so that they can be refused before proposal. */
   get hasNoSpace(): boolean {
     return this.#hasNoSpace;
   }
 
-  /** The store was replaced: alarms, limits and quotas are those of the new one. */
+  /** Reloads alarms, limits and quotas after the store was replaced. */
   restore(): void {
     this.tenants.restore();
     this.#readAlarms();
@@ -125,7 +124,7 @@ export class Applier {
     return command.kind !== 'other';
   }
 
-  /** Whether all writes would have to wait too long for a command: such a one is not proposed. */
+  /** Whether a command would block other writes for too long to be proposed. */
   isTooMuch(command: Command): boolean {
     if (command.kind !== 'txn' || isPlainTxn(command.request)) return false;
     return comparisonCost(this.#deps.store, command.request) > COMPARISON_COST_MAX;
@@ -169,8 +168,8 @@ export class Applier {
   }
 
   /**
-   * Applies a command in one go. When nobody waits for the answer, what only it needs is left out.
-   * `identity`: who asked; it counts only while authentication is on.
+   * Applies a command synchronously. Unless `isAnswered`, skips work that only the response needs.
+   * `identity` is the caller, and matters only while authentication is enabled.
    */
   apply(command: Command, isAnswered: boolean = true, identity?: Identity): ApplyOutcome {
     try {
@@ -181,12 +180,10 @@ export class Applier {
     }
   }
 
-  /**
-   * The same in steps, for a command that would take too long in one go; undefined for all others.
-   */
+  /** Returns a job for a command that is too large to apply at once, otherwise undefined. */
   begin(command: Command, isAnswered: boolean, identity?: Identity): ApplyJob | undefined {
     const { store, lessor, auth } = this.#deps;
-    // Rights over a lease are rights over all of its keys.
+    // Permission on a lease requires permission on all of its keys.
     const leaseRows = auth.isEnabled ? this.access.uncheckedKeys(identity, command) : 0;
     if (leaseRows <= APPLY_ROWS_MAX && !this.needsMeasuring(command)) {
       if (command.kind === 'put') return undefined;
@@ -197,7 +194,7 @@ export class Applier {
     return this.inSteps(command, isAnswered, identity);
   }
 
-  /** A job for a put, a transaction, a deletion or the end of a lease, however small. */
+  /** Creates a job for a put, transaction, deletion or lease revocation of any size. */
   inSteps(command: Command, isAnswered: boolean, identity?: Identity): ApplyJob {
     return new ApplyJob(this.#deps.store, this.#applyInSteps(command, isAnswered, identity));
   }
@@ -238,10 +235,7 @@ export class Applier {
     }
   }
 
-  /**
-   * etcd: the write that goes over the quota stays, but its client is told, and the alarm is
-   * raised.
-   */
+  /** etcd: the write that exceeds the quota is kept, but returns an error and raises the alarm. */
   #overQuota(): EtcdError {
     this.#deps.onNoSpace();
     return new EtcdError('noSpace');
@@ -277,7 +271,7 @@ export class Applier {
     }
   }
 
-  /** Its permissions or its quota took the steps. */
+  /** Used when the put's permission or quota check needed steps. */
   *#putInSteps(request: PutRequest): Steps<Applied> {
     yield;
     return { outcome: this.#put(request), answer: undefined };
@@ -336,7 +330,7 @@ export class Applier {
       case 'downgradeVersionTest':
         break;
       default:
-        // Skipping it would let this member's state differ from the others' without a sign.
+        // Skipping it would make this member diverge silently.
         if (!isAuthCommand(command)) broken(`a command this version cannot apply: ${command.kind}`);
         return this.#auth(command);
     }
@@ -422,7 +416,7 @@ export class Applier {
   }
 }
 
-/** What a member with corrupt data must not touch. */
+/** Commands that are refused under the CORRUPT alarm. */
 function isDataCommand(command: Command): boolean {
   switch (command.kind) {
     case 'put':
@@ -438,7 +432,7 @@ function isDataCommand(command: Command): boolean {
   }
 }
 
-/** etcd: capped.go. Without space only what frees some is let through. */
+/** etcd: capped.go. The NOSPACE alarm refuses commands that add data. */
 function isRefusedWithoutSpace(command: Command): boolean {
   if (command.kind === 'put' || command.kind === 'leaseGrant') return true;
   return command.kind === 'txn' && txnCost(command.request) > 0;

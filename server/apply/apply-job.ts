@@ -1,21 +1,18 @@
-// Owns a command that is applied in steps, because it would hold the event loop for too long in one
-// go. Others may read between two steps: they see the store as it was before the command. Nothing
-// else may be applied meanwhile.
+// Applies a command in steps so that it does not block the event loop. Reads between steps see the
+// store as it was before the command. No other command may be applied until it finishes.
 
 import { must } from '../../lib/base/assert.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { AnswerJob } from './answer-job.ts';
 import type { ApplyOutcome } from './result.ts';
 
-/**
- * Work that can be left at each `yield`: what lies between two of them takes about a millisecond.
- */
+/** Work that can pause at each `yield`. A step takes about a millisecond. */
 export type Steps<T> = Generator<undefined, T, undefined>;
 
-/** The command is applied. */
+/** The result of a finished job. */
 export interface Applied {
   readonly outcome: ApplyOutcome;
-  /** Ranges that the outcome lacks: its client gets the answer of this job instead. */
+  /** Reads the ranges missing from the outcome. If set, the client gets this job's response. */
   readonly answer: AnswerJob | undefined;
 }
 
@@ -29,12 +26,12 @@ export class ApplyJob {
     this.#steps = steps;
   }
 
-  /** What came of it; to be asked for once it is done. */
+  /** The result. Valid only after the last step. */
   get applied(): Applied {
     return must(this.#applied, 'the command is applied');
   }
 
-  /** Does a little; true when the command is applied. */
+  /** Runs one step. Returns true once the command is applied. */
   step(): boolean {
     this.#store.resumeWrite();
     const { done, value } = this.#steps.next();

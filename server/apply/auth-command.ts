@@ -1,11 +1,11 @@
-// Owns what the log says about users, roles and authentication: request -> change of the store and
-// answer. Who may ask is judged before. etcd: server/etcdserver/apply/backend.go, auth.go.
+// Applies commands for users, roles and authentication. Permissions were checked earlier. etcd:
+// server/etcdserver/apply/backend.go, auth.go.
 
 import type { AuthStore } from '../auth/auth-store.ts';
 import type { AuthAnswer } from '../auth/types.ts';
 import type { AuthCommand, Command } from './command.ts';
 
-/** Whether only a user with the role root may have this done. */
+/** Whether the command requires the root role. */
 export function isAdminCommand({ kind }: Command): boolean {
   return ADMIN_KINDS.has(kind);
 }
@@ -33,7 +33,7 @@ export function isAuthCommand(command: Command): command is AuthCommand {
 
 const CHANGED: AuthAnswer = { kind: 'changed' };
 
-/** `index`: of the last entry applied before this one. Throws EtcdError when nothing changed. */
+/** `index` is that of the previous applied entry. Throws EtcdError before changing anything. */
 export function applyAuth(auth: AuthStore, command: AuthCommand, index: number): AuthAnswer {
   switch (command.kind) {
     case 'authEnable':

@@ -1,6 +1,6 @@
-// Owns the price of a command: about how many keys applying it visits. The index counts the keys of
-// a range without visiting them, so that this costs next to nothing. Decides what is applied in
-// steps, and what is refused before it is proposed.
+// Estimates how many keys a command visits. This is cheap because the index counts a range without
+// visiting its keys. The estimate decides which commands are applied in steps and which are refused
+// before proposal.
 
 import type {
   Compare,
@@ -22,12 +22,14 @@ import {
   VALUE_COMPARISON_COST,
 } from './limits.ts';
 
-/** What a key counts whose value is loaded: that may be of any size. */
+/** The cost in rows of loading one value, which may have any size. */
 function valueRows(store: MvccStore): number {
   return Math.floor(APPLY_ROWS_MAX / valuesAtOnce(store));
 }
 
-/** Values of unknown size that one go may load. More are read in steps that count their bytes. */
+/**
+ * How many values of unknown size may be loaded at once. More are read in steps that count bytes.
+ */
 export function valuesAtOnce({ answerBytesMax }: MvccStore): number {
   return Math.min(
     READ_SLICE_VALUES,
@@ -35,7 +37,7 @@ export function valuesAtOnce({ answerBytesMax }: MvccStore): number {
   );
 }
 
-/** Most transactions name a few single keys: they cost nothing that is worth counting. */
+/** Most transactions touch a few single keys and need no cost estimate. */
 export function isPlainTxn(request: TxnRequest, opsMax: number = READ_SLICE_VALUES): boolean {
   const { compare, success, failure } = request;
   if (compare.length + success.length + failure.length > opsMax) return false;
@@ -55,7 +57,7 @@ function arePlain(ops: readonly RequestOp[]): boolean {
   return true;
 }
 
-/** Keys that are deleted, compared or, where there is an answer, read. */
+/** Counts the keys that are deleted, compared or, if a response is needed, read. */
 export function commandRows(
   store: MvccStore,
   lessor: Lessor,
@@ -75,8 +77,8 @@ export function commandRows(
 }
 
 /**
- * What the comparisons of ranges cost, on all levels of a transaction: while they are made nothing
- * else can be applied.
+ * The cost of a transaction's range comparisons, including nested ones. They block all other
+ * commands.
  */
 export function comparisonCost(store: MvccStore, request: TxnRequest): number {
   const { compare, success, failure } = request;
@@ -131,7 +133,7 @@ function deletionCost(store: MvccStore, request: DeleteRangeRequest): number {
   return rangeRows(store, key, rangeEnd) * (prevKv ? valueRows(store) : 1);
 }
 
-/** What reading a range of so many rows counts, with the values that it loads. */
+/** The cost of reading `rows` rows, including the values loaded. */
 export function readCost(store: MvccStore, request: RangeRequest, rows: number): number {
   const { limit, keysOnly, countOnly, sortTarget } = request;
   if (sortTarget === SortTarget.value) return rows * valueRows(store);

@@ -1,6 +1,6 @@
-// Owns what an entry of the log asks for: bytes -> one command. The requests of every day are read directly, in one
-// pass and without the forty-field object of InternalRaftRequest; the rest goes through the general
-// decoder. Entries come from disk and from peers, so that malformed bytes end in a DecodeError.
+// Decodes a log entry into a command. Common requests are read in one pass, without creating the
+// forty-field InternalRaftRequest; the rest use the general decoder. Entries come from disk and
+// peers, so malformed bytes throw DecodeError.
 
 import { concatBytes, utf8Text } from '../../lib/base/bytes.ts';
 import { decodeRequest, type Request } from '../../lib/proto/gen/etcdserver.ts';
@@ -61,7 +61,7 @@ export type CommandBody =
   | { readonly kind: 'v2'; readonly request: Request }
   | { readonly kind: 'tenantChange'; readonly request: TenantChange }
   | AuthCommand
-  /** A payload this server does not apply: one of a later version. */
+  /** A payload from a later version, which this server cannot apply. */
   | { readonly kind: 'other'; readonly request: InternalRaftRequest };
 
 /** Users, roles, and authentication itself, by the names of their fields. */
@@ -71,9 +71,7 @@ export type AuthCommand = {
   [K in AuthKind]: { readonly kind: K; readonly request: NonNullable<InternalRaftRequest[K]> };
 }[AuthKind];
 
-/**
- * A command without who asked: that is read only while authentication is on, see `readIdentity`.
- */
+/** Excludes the caller, which `readIdentity` decodes only while authentication is enabled. */
 export type Command = CommandBody;
 
 const TAG_V2 = 18;
@@ -92,7 +90,7 @@ const HOT_TAGS: ReadonlySet<number> = new Set([
   TAG_LEASE_REVOKE,
 ]);
 
-/** What the data of a normal entry asks for. */
+/** Decodes the data of a normal entry. */
 export function decodeCommand(data: Uint8Array): Command {
   const reader = new Reader(data, 0, data.length);
   let command: Command | undefined;
@@ -103,8 +101,7 @@ export function decodeCommand(data: Uint8Array): Command {
       continue;
     }
     const payload = readHotPayload(reader, tag);
-    // Anything else, be it a field of a later version beside a payload known here, is the general
-    // decoder's.
+    // Any other field needs the general decoder, even an unknown field next to a known payload.
     if (payload === undefined) return decodeColdCommand(data);
     if (command !== undefined) throw new DecodeError('entry with two payloads');
     command = payload;
@@ -113,9 +110,7 @@ export function decodeCommand(data: Uint8Array): Command {
   return command;
 }
 
-/**
- * Whether an entry is surely one of keys or leases: those who look for anything else pass over it.
- */
+/** A quick test that an entry is a key or lease operation. It may give false negatives. */
 export function changesOnlyKeys(data: Uint8Array): boolean {
   return HOT_TAGS.has(data[0] ?? 0);
 }
@@ -123,12 +118,12 @@ export function changesOnlyKeys(data: Uint8Array): boolean {
 /** An empty auth_status field. */
 const AUTH_STATUS: Uint8Array = Uint8Array.of(0xaa, 0x3f, 0);
 
-/** Go etcd stops at an entry in which it knows no payload. This adds one that changes nothing. */
+/** Adds a no-op payload, because Go etcd stops on an entry without a payload that it knows. */
 export function withEtcdPayload(data: Uint8Array): Uint8Array {
   return concatBytes([AUTH_STATUS, data]);
 }
 
-/** Who asked, and under which id. Undefined when the entry carries none. */
+/** Returns the entry's header (user and request ID), if it has one. */
 export function readCommandHeader(data: Uint8Array): RequestHeader | undefined {
   const reader = new Reader(data, 0, data.length);
   while (reader.pos < data.length) {
@@ -139,7 +134,7 @@ export function readCommandHeader(data: Uint8Array): RequestHeader | undefined {
   return undefined;
 }
 
-/** In whose name an entry was proposed; undefined when it says nothing of that. */
+/** Returns the user that proposed the entry, or undefined if it has no header. */
 export function readIdentity(data: Uint8Array): Identity | undefined {
   const header = readCommandHeader(data);
   return header && { name: header.username, revision: header.authRevision };
@@ -197,7 +192,7 @@ const KINDS = [
   'clusterMemberAttrSet',
   'downgradeInfoSet',
   'downgradeVersionTest',
-  // Before authStatus, which its entry has too.
+  // Must precede authStatus, because its entry carries both.
   'tenantChange',
   ...AUTH_KINDS,
 ] as const;
@@ -219,8 +214,8 @@ function decodeColdCommand(data: Uint8Array): Command {
 const V2_METHODS: ReadonlySet<string> = new Set(['PUT', 'POST', 'DELETE', 'QGET', 'SYNC']);
 
 /**
- * A bare v2 request has its method where the other form has a nested message, which none of these
- * words is.
+ * A bare v2 request has its method in the field where InternalRaftRequest has a nested message. No
+ * method name is valid as that message.
  */
 function isV2Request(data: Uint8Array): boolean {
   const reader = new Reader(data, 0, data.length);

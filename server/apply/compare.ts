@@ -1,6 +1,5 @@
-// Owns the comparisons of transactions: whether one holds for every key of its range. Most are
-// decided by the index alone; values and leases are read. etcd: server/etcdserver/txn/txn.go
-// applyCompare.
+// Evaluates transaction comparisons over every key in their range. Most need only the index; value
+// and lease comparisons read the records. etcd: server/etcdserver/txn/txn.go applyCompare.
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
@@ -12,15 +11,12 @@ import { READ_SLICE_KEYS, READ_SLICE_VALUES } from './limits.ts';
 
 let columns = new RevisionColumns();
 
-/**
- * Columns that grew beyond this are let go, so that one comparison over a huge range does not hold
- * its memory.
- */
+/** Larger columns are discarded, so that one huge comparison does not retain its memory. */
 const COMPARE_ROWS_KEPT = 4096;
 
 /**
- * True when the comparison holds for every key of its range, or for a key that does not exist when
- * there is none.
+ * Whether the comparison holds for every key in its range. An empty range compares as a missing
+ * key.
  */
 export function holds(store: MvccStore, compare: Compare): boolean {
   if (columns.main.length > COMPARE_ROWS_KEPT) columns = new RevisionColumns();
@@ -29,7 +25,7 @@ export function holds(store: MvccStore, compare: Compare): boolean {
   return columns.count === 0 ? holdsForNothing(compare) : holdsForRows(store, compare, columns);
 }
 
-/** The same over a big range, step by step, at a revision that the store may leave meanwhile. */
+/** Evaluates a comparison over a large range in steps, at a fixed revision. */
 export class CompareJob {
   readonly #store: MvccStore;
   readonly #compare: Compare;
@@ -60,14 +56,14 @@ export class CompareJob {
 }
 
 /**
- * etcd: a value is never compared with one that does not exist, because that has no form on the
- * wire.
+ * etcd: a value comparison fails for a missing key, because the wire format cannot express a
+ * missing value.
  */
 function holdsForNothing(compare: Compare): boolean {
   return compare.target !== CompareTarget.value && accepts(compare.result, orderOfNothing(compare));
 }
 
-/** True where the index does not know what is compared. */
+/** Whether the target is missing from the index and must be read from the record. */
 export function readsRecords(target: number): boolean {
   return target === CompareTarget.value || target === CompareTarget.lease;
 }

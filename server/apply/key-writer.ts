@@ -1,4 +1,4 @@
-// Owns puts and deletions inside a write transaction, with the leases that hang on the keys. etcd:
+// Performs puts and deletions within a write transaction, and updates the keys' leases. etcd:
 // server/etcdserver/txn/put.go, delete.go, and the lease part of
 // server/storage/mvcc/kvstore_txn.go.
 
@@ -67,7 +67,7 @@ export class KeyWriter {
       request.prevKv ? prevKvs : undefined,
     );
     this.#detachDeleted(txn, first);
-    // etcd: the revision moves with the first change of the transaction, whoever made it.
+    // etcd: the revision advances with the transaction's first change, by any operation.
     const revision = txn.count > 0 ? txn.main : txn.main - 1;
     return { kind: 'deleteRange', revision, deleted, prevKvs };
   }
@@ -92,7 +92,7 @@ export class KeyWriter {
     this.#detachDeleted(txn, first);
   }
 
-  /** Deletes the keys of a lease that ended, in their order, in one revision. */
+  /** Deletes the keys of a revoked lease, in order, in one revision. */
   deleteKeys(keys: readonly Uint8Array[]): number {
     const txn = this.#store.beginWrite();
     for (const key of keys) txn.deleteRange(key, NO_END);

@@ -1,5 +1,5 @@
-// Owns very many keys in few objects. A million small arrays that all survive cost each collection
-// of the young generation more than a turn may take.
+// Packs many keys into few objects. A million surviving small arrays would make young-generation
+// collections too slow.
 
 import { concatBytes } from '../../lib/base/bytes.ts';
 import { PACKED_BLOCK_KEYS } from './limits.ts';
@@ -12,7 +12,7 @@ interface Block {
 
 export class PackedKeys {
   readonly #blocks: Block[] = [];
-  /** Those behind the last full block. */
+  /** Keys after the last full block. */
   #loose: Uint8Array[] = [];
 
   get length(): number {

@@ -126,7 +126,7 @@ export class QuotaCheck {
     });
   }
 
-  /** Row 0 stands for no key, and has the size 0. */
+  /** Returns row 0, whose size is 0, for a missing key. */
   #liveRow(key: Uint8Array): number {
     const { index } = this.#store;
     const row = index.find(key);

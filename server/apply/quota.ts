@@ -1,14 +1,14 @@
-// Owns the price of a request against the storage quota. etcd: server/storage/quota.go. An estimate
-// on purpose: the same request must cost the same on every member.
+// Computes a request's cost against the storage quota. It is deliberately an estimate, because it
+// must be equal on every member. etcd: server/storage/quota.go.
 
 import type { PutRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { Command } from './command.ts';
 
-/** etcd: what a key costs beside its bytes and its value's. */
+/** etcd: the overhead per key, in addition to key and value bytes. */
 const KEY_OVERHEAD_BYTES = 256;
 const LEASE_OVERHEAD_BYTES = 64;
 
-/** Bytes a command may add; 0 for one that adds nothing. */
+/** The bytes that a command may add to the store. */
 export function commandCost(command: Command): number {
   switch (command.kind) {
     case 'put':
@@ -26,7 +26,7 @@ function putCost(request: PutRequest): number {
   return KEY_OVERHEAD_BYTES + request.key.length + request.value.length;
 }
 
-/** The dearer of the two branches. */
+/** The cost of the more expensive branch. */
 export function txnCost(request: TxnRequest): number {
   return Math.max(branchCost(request.success), branchCost(request.failure));
 }

@@ -1,7 +1,6 @@
-// Owns reading a big range step by step, for a caller that lets others run between the steps: find
-// the rows and filter them, sort them by the index alone, then load what is answered. Only a sort
-// by value reads all values first. Whatever is written meanwhile, the answer is the one
-// `executeRange` would have given at the start, or an error.
+// Reads a large range in steps: selects and filters rows, sorts them using the index, then loads
+// the values to return. Only a sort by value reads all values first. Despite concurrent writes, the
+// result equals that of `executeRange` at the start, or is an error.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
@@ -53,20 +52,17 @@ export class RangeJob {
   readonly #cursor: SelectCursor;
   readonly #kvs: Uint8Array[] = [];
   #phase: 'select' | 'values' | 'sort' | 'load' = 'select';
-  /** Rows that the filters left. */
+  /** Number of rows that passed the filters. */
   #filteredRows = 0;
   #sort: RowSort | TopRows | undefined = undefined;
   #values: SortValues | undefined = undefined;
-  /** Rows of one step in the order they are answered. */
+  /** The rows of one step, in response order. */
   #piece: RevisionColumns | undefined = undefined;
   #sizeBytes = 0;
   /** Values of the next step; fewer where they are large. */
   #stepValues: number = READ_SLICE_VALUES;
 
-  /**
-   * `now`: what "now" means to this range, unless it is what the store shows. Throws compacted or
-   * futureRev.
-   */
+  /** `now` overrides the store's current revision. Throws compacted or futureRev. */
   constructor(store: MvccStore, request: RangeRequest, now?: RangeNow) {
     this.#store = store;
     this.#request = request;
@@ -80,20 +76,19 @@ export class RangeJob {
     if (isOfNow && now.changes !== undefined) this.#cursor.startWithin(now.changes, now.total);
   }
 
-  /** Bytes of the answer so far. */
+  /** The response size so far. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
 
-  /** Bytes in memory for this read: rows found, values read to sort by them, the answer so far. */
+  /**
+   * Memory held by this read: selected rows, values loaded for sorting, and the response so far.
+   */
   get heldBytes(): number {
     return this.#sizeBytes + (this.#values?.heldBytes ?? 0) + ROW_BYTES * this.#columns.count;
   }
 
-  /**
-   * The answer once it is complete. Throws compacted or answerTooLarge; then there are no further
-   * steps.
-   */
+  /** Returns the result once complete. Throws compacted or answerTooLarge, which ends the job. */
   step(): RangeResult | undefined {
     switch (this.#phase) {
       case 'select':
@@ -110,12 +105,12 @@ export class RangeJob {
     }
   }
 
-  /** Learns the size of the values from one of them, for a read that others must not wait for. */
+  /** Starts with a single value to learn their size, so that the read does not delay others. */
   beginSmall(): void {
     this.#stepValues = 1;
   }
 
-  /** Nothing more is asked of this job. */
+  /** Releases the job's resources. */
   close(): void {
     giveColumns(this.#columns);
     // A transaction keeps the jobs of its finished ranges.
@@ -214,7 +209,7 @@ export class RangeJob {
     else this.#store.loadSome(columns, from, to, this.#kvs);
   }
 
-  /** The rows that are answered at places [from, to): sorted, or from the last key to the first. */
+  /** The rows at response positions [from, to), sorted or in reverse key order. */
   #rows(from: number, to: number): Uint32Array {
     if (this.#sort !== undefined) return this.#sort.order.subarray(from, to);
     const last = this.#columns.count - 1;
@@ -233,8 +228,8 @@ export class RangeJob {
 }
 
 /**
- * Throws when an answer would be too big to be sent. grpc-go names the whole size; here the rest is
- * not even looked at.
+ * Throws if a response is too large to send. grpc-go reports the full size; this reports the size
+ * so far.
  */
 export function checkAnswerSize(store: MvccStore, sizeBytes: number): void {
   const refusal = refusalOfSize(store, sizeBytes);

@@ -1,6 +1,6 @@
-// Owns reading a range the way RangeRequest asks for it: limit, filters, order, keys only, counts.
-// Filters and most orders work on the index alone; values are read for the rows that are answered.
-// etcd: server/etcdserver/txn/range.go.
+// Executes a RangeRequest: limit, filters, sorting, keys only and counts. Filters and most sorts
+// use only the index, so values are read only for returned rows. etcd:
+// server/etcdserver/txn/range.go.
 
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -14,7 +14,7 @@ import type { MvccStore } from '../mvcc/store.ts';
 import { CHUNK_BYTES_MAX, READ_SLICE_VALUES, SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
 import type { RangeResult } from './result.ts';
 
-/** What a range takes from the index before anything is filtered out. */
+/** The index query for a range, before filtering. */
 export function selectOptions(request: RangeRequest, withTotal: boolean): SelectOptions {
   return {
     revision: request.revision,
@@ -25,8 +25,8 @@ export function selectOptions(request: RangeRequest, withTotal: boolean): Select
 }
 
 /**
- * Reads a range in one go. A chunk of a stream is not `isWhole`: it has no total, its values
- * are not cached, and it may end before its limit. Throws EtcdError (compacted, futureRev).
+ * Reads a range synchronously. `isWhole` is false for a stream's chunk, which has no total, does
+ * not cache its values and may end before its limit. Throws EtcdError (compacted, futureRev).
  */
 export function executeRange(
   store: MvccStore,
@@ -60,16 +60,13 @@ export function assembleRange(
   };
 }
 
-/**
- * One row more than asked for tells whether there are more. Custom orders and filters need all
- * rows.
- */
+/** One extra row shows whether there are more. Custom orders and filters need all rows. */
 function selectLimit(request: RangeRequest): number {
   if (request.limit <= 0 || !isIndexOrder(request) || hasRevisionFilters(request)) return 0;
   return request.limit + 1;
 }
 
-/** Leaves out the rows from `from` on that the request does not ask for. */
+/** Applies the request's revision filters to the rows starting at `from`. */
 export function filterRows(request: RangeRequest, columns: RevisionColumns, from: number): void {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   let kept = from;
@@ -94,10 +91,7 @@ export function sortSign(request: RangeRequest): number {
   return sortTarget === SortTarget.key ? 0 : 1;
 }
 
-/**
- * Brings the rows into order. Sorting by value reads all values: then they are returned, in that
- * order.
- */
+/** Sorts the rows. A sort by value reads all values and returns them in order. */
 function sortRows(
   store: MvccStore,
   request: RangeRequest,
@@ -158,7 +152,10 @@ function loadRows(
   return kvs;
 }
 
-/** Up to `count` rows: large values may follow the small ones by which that was chosen. */
+/**
+ * Loads at most `count` rows. The count was estimated from earlier values, and later ones may be
+ * larger.
+ */
 function loadChunk(
   store: MvccStore,
   columns: RevisionColumns,
@@ -199,7 +196,7 @@ export function loadKeys(
   }
 }
 
-/** A stored KeyValue as keys alone are answered where values were read. */
+/** Strips the value from a stored KeyValue, for a keys-only response. */
 export function withoutValue(stored: Uint8Array): Uint8Array {
   const kv = decodeKeyValue(stored);
   return encodeKeyValueParts(
@@ -212,21 +209,18 @@ export function withoutValue(stored: Uint8Array): Uint8Array {
   );
 }
 
-/**
- * Columns are used again: a range inside a transaction must not overwrite an outer one, so there
- * may be several.
- */
+/** A pool, because a range inside a transaction must not overwrite an outer range's columns. */
 const spareColumns: RevisionColumns[] = [];
 
 /**
- * Empty columns, to be given back: their six buffers cost a list of a thousand keys a tenth of its
- * time.
+ * Borrows columns from the pool. Allocating their six buffers takes a tenth of the time of a
+ * 1,000-key list.
  */
 export function takeColumns(): RevisionColumns {
   return spareColumns.pop() ?? new RevisionColumns();
 }
 
-/** The rows in them mean nothing any more. */
+/** Returns columns to the pool, which invalidates their rows. */
 export function giveColumns(columns: RevisionColumns): void {
   if (spareColumns.length < SPARE_COLUMNS_MAX && columns.main.length <= SPARE_ROWS_MAX) {
     spareColumns.push(columns);

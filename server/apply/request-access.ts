@@ -1,6 +1,5 @@
-// Owns whether somebody may have a request done: which keys it touches in the end, and in which
-// order etcd asks. A transaction is judged with all that is in it, whichever branch would run, so
-// that its outcome tells nothing. etcd: server/etcdserver/apply/auth.go.
+// Authorizes requests against all keys they touch, in etcd's order of checks. Both branches of a
+// transaction are checked, so that the result leaks nothing. etcd: server/etcdserver/apply/auth.go.
 
 import { assert } from '../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -20,13 +19,13 @@ import { isAdminCommand } from './auth-command.ts';
 import type { Command } from './command.ts';
 import { OPS_SLICE } from './limits.ts';
 
-/** What is asked before a read, which does not go through the log. */
+/** Permission checks for reads, which bypass the log. */
 export interface ReadRules extends AccessRules {
   checkTxn(identity: Identity | undefined, request: TxnRequest): void;
   checkLease(identity: Identity | undefined, id: bigint, right: 'read' | 'write'): Steps<boolean>;
 }
 
-/** In place of the end of a range, for one key. */
+/** The range end for a single key. */
 const NO_END = EMPTY_BYTES;
 
 export class RequestAccess extends Access implements ReadRules {
@@ -39,7 +38,7 @@ export class RequestAccess extends Access implements ReadRules {
     this.#lessor = lessor;
   }
 
-  /** Throws why a command of the log is not done. To be asked while authentication is on. */
+  /** Throws if the user may not run the command. Call only while authentication is enabled. */
   check(identity: Identity | undefined, command: Command): void {
     if (command.kind === 'put' && command.request.lease === 0n) {
       const { key, prevKv } = command.request;
@@ -64,7 +63,7 @@ export class RequestAccess extends Access implements ReadRules {
       case 'leaseRevoke':
         return yield* this.#lease(identity, command.request.id);
       case 'authUserGet':
-        // Whoever asks about themselves need not be root.
+        // Users may read their own record without the root role.
         if (command.request.name !== (identity?.name ?? '')) this.checkAdmin(identity);
         return undefined;
       case 'authRoleGet':
@@ -153,8 +152,8 @@ export class RequestAccess extends Access implements ReadRules {
   }
 
   /**
-   * Who attaches a key to a lease, or ends it, decides over all keys that hang on it. There is
-   * nothing to ask about a lease that does not exist.
+   * Attaching a key to a lease, or revoking it, requires write permission on all of its keys. A
+   * missing lease passes the check.
    */
   *#lease(identity: Identity | undefined, id: bigint): Steps<void> {
     const isComplete = yield* this.checkLease(identity, id, 'write');

@@ -1,6 +1,5 @@
-// Owns what applying one command gives: the answer for the client that asked, or the error it gets.
-// Results carry stored bytes as they are (an encoded KeyValue is its own wire form), so that
-// answering decodes nothing.
+// The results of applying a command. They carry stored bytes unchanged, because a stored KeyValue
+// is already in wire format.
 
 import type { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthAnswer } from '../auth/types.ts';
@@ -39,9 +38,7 @@ export interface TxnResult {
   readonly responses: readonly OpResult[];
 }
 
-/**
- * An operation that was not given at all has no result: the response keeps an empty place for it.
- */
+/** An empty operation produces an empty entry in the response. */
 export type OpResult = RangeResult | PutResult | DeleteRangeResult | TxnResult | { kind: 'empty' };
 
 export interface CompactionResult {
@@ -69,20 +66,20 @@ export interface AlarmResult {
   readonly revision: number;
 }
 
-/** Of every request about users, roles and authentication. */
+/** The result of any request about users, roles or authentication. */
 export interface AuthResult {
   readonly kind: 'auth';
   readonly answer: AuthAnswer;
   readonly revision: number;
 }
 
-/** The v2 API has errors of its own: a refusal is a result there. */
+/** The v2 API has its own errors, which are returned as results. */
 export interface V2Result {
   readonly kind: 'v2';
   readonly outcome: V2Outcome;
 }
 
-/** Commands without an answer of their own: membership attributes, versions, checkpoints. */
+/** The result of commands without a response: member attributes, versions, lease checkpoints. */
 export interface DoneResult {
   readonly kind: 'done';
 }

@@ -1,5 +1,5 @@
-// Owns ending a lease with very many keys in steps. It does what Lessor.revoke and
-// KeyWriter.deleteKeys do in one go: the keys go in their order, in one revision.
+// Revokes a lease with many keys in steps. Equivalent to Lessor.revoke and KeyWriter.deleteKeys:
+// keys are deleted in order, in one revision.
 
 import { noteRowsSize } from '../../lib/proto/row-bytes.ts';
 import { sizeBytes } from '../../lib/proto/writer.ts';
@@ -26,7 +26,7 @@ export function* revokeInSteps(
     txn.passOn();
     yield;
   }
-  // The lease's own record goes with the end of the transaction, never with a part of it.
+  // The lease record must be deleted with the final part of the transaction.
   txn.passOn();
   lessor.revoke(id);
   txn.end();
@@ -40,16 +40,14 @@ export function* revokeInSteps(
   };
 }
 
-/** Puts the keys of a lease into the list, and answers in which order they are to be taken. */
+/** Collects a lease's keys into `keys` and returns their sort order. */
 function* orderOfKeys(lessor: Lessor, id: bigint, keys: PackedKeys): Steps<Uint32Array> {
   let next = lessor.readKeys(id, undefined, APPLY_ROWS_MAX, keys);
   for (; next !== undefined; next = lessor.readKeys(id, next, APPLY_ROWS_MAX, keys)) yield;
   return yield* orderInSteps(keys);
 }
 
-/**
- * The keys of a lease in their order, for who asks. Throws leaseNotFound when it ends meanwhile.
- */
+/** Returns a lease's keys, sorted. Throws leaseNotFound if it is revoked in the meantime. */
 export function* keysInSteps(lessor: Lessor, id: bigint): Steps<Uint8Array[]> {
   let keys = new PackedKeys();
   if (!(yield* lessor.walkKeys(id, keys))) {

@@ -1,6 +1,6 @@
-// Owns sorting many rows without holding the event loop: a stable merge sort over row numbers that
-// goes on step by step. Numbers decide; where values are sorted, their first bytes are such a
-// number, and only equal ones are compared in full.
+// A stable merge sort of row numbers that runs in steps, so as not to block the event loop. Rows
+// are compared by a number. For values that number is their first bytes, and only ties are compared
+// in full.
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { SORT_RUN_ROWS } from './limits.ts';
@@ -8,12 +8,12 @@ import { SORT_RUN_ROWS } from './limits.ts';
 /** Bytes of a value that fit into a number exactly. */
 const PREFIX_BYTES = 6;
 
-/** What rows are ordered by. */
+/** The sort keys. */
 export interface RowKeys {
   readonly numbers: Float64Array;
   /** 1 for ascending, -1 for descending. */
   readonly sign: number;
-  /** Decide where the numbers are equal. */
+  /** Used to break ties. */
   readonly values: Pick<Uint8Array[], 'at'> | undefined;
 }
 
@@ -119,7 +119,7 @@ export function isRowAfter(keys: RowKeys, a: number, b: number): boolean {
   return compareBytes(values.at(a) as Uint8Array, values.at(b) as Uint8Array) * sign > 0;
 }
 
-/** A number that is smaller for values that sort earlier, or equal where their first bytes are. */
+/** Encodes a value's first bytes as a number that preserves sort order. */
 export function prefixNumber(value: Uint8Array): number {
   let number = 0;
   for (let i = 0; i < PREFIX_BYTES; i++) number = number * 256 + (value[i] ?? 0);

@@ -1,5 +1,5 @@
-// The values of a range that is sorted by value. Those that fit are kept; each of the others is
-// read again when its first bytes do not decide a comparison, and when it is answered.
+// The values of a range that is sorted by value. Values that fit in memory are retained. The others
+// are reread when their prefixes tie, and for the response.
 
 import { at } from '../../lib/base/assert.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';

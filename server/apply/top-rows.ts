@@ -1,5 +1,5 @@
-// Owns finding the first rows of an order without sorting all of them: who asks for one key of a
-// million pays for one pass. What is found is what a RowSort of all rows begins with.
+// Finds the first rows in sort order in one pass, without a full sort. The result equals the
+// beginning of a RowSort.
 
 import { isRowAfter, type RowKeys } from './row-sort.ts';
 
@@ -35,7 +35,7 @@ export class TopRows {
     if (isFull && isRowAfter(this.#keys, row, order[this.#kept - 1] as number)) return;
     let low = 0;
     let high = this.#kept;
-    // Behind its equals: they came before it.
+    // Insert after equal rows to keep the sort stable.
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isRowAfter(this.#keys, order[middle] as number, row)) high = middle;

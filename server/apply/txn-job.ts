@@ -1,6 +1,5 @@
-// Owns reading a big transaction step by step: comparisons first, then the ranges of the branch
-// they chose, one after the other, all at the revision the store had at the start. Its answer is
-// the one `readTxn` would have given then.
+// Runs a large read-only transaction in steps: first the comparisons, then each range of the chosen
+// branch. All reads use the starting revision, so the result equals that of `readTxn` at the start.
 
 import type { TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
@@ -12,7 +11,7 @@ import { checkRangeRevision } from './txn.ts';
 /** The chosen branch. */
 interface Branch {
   readonly succeeded: boolean;
-  /** One per operation; an operation that was not given at all has none. */
+  /** One per operation; undefined for an empty operation. */
   readonly ranges: readonly (RangeJob | undefined)[];
 }
 
@@ -45,7 +44,7 @@ export class TxnJob {
     return heldBytes;
   }
 
-  /** The answer once it is complete. Throws as a RangeJob does, and as the constructor. */
+  /** Returns the result once complete. Throws the errors of RangeJob and of the constructor. */
   step(): TxnResult | undefined {
     if (this.#branch === undefined) {
       this.#decide();
@@ -57,7 +56,7 @@ export class TxnJob {
     return { kind: 'txn', revision: this.#revision, succeeded, responses: this.#responses };
   }
 
-  /** Nothing more is asked of this job. */
+  /** Releases the job's resources. */
   close(): void {
     if (this.#branch === undefined) return;
     for (let i = this.#responses.length; i < this.#branch.ranges.length; i++) {

@@ -1,6 +1,5 @@
-// Owns applying a big transaction in steps. It does what txn.ts does, in the same order:
-// comparisons of all levels, checks, then the operations. The ranges of its answer are left to an
-// AnswerJob where they are big.
+// Applies a large transaction in steps, in the same order as txn.ts: all comparisons, checks, then
+// operations. Large ranges in the response are deferred to an AnswerJob.
 
 import type { EtcdError } from '../../lib/base/errors.ts';
 import {
@@ -39,7 +38,7 @@ export function* applyTxnInSteps(
   return run.end(choice, yield* run.ops(choice));
 }
 
-/** Deletes a big range, in the same form. */
+/** Deletes a large range in steps. */
 export function* deleteRangeInSteps(
   store: MvccStore,
   writer: KeyWriter,
@@ -90,7 +89,7 @@ function isStepOfItsOwn(op: Choice['ops'][number]): boolean {
   return interval === undefined ? op.requestTxn !== undefined : interval.rangeEnd.length > 0;
 }
 
-/** Nothing for a nested transaction, whose operations count by themselves. */
+/** Returns 0 for a nested transaction, whose operations are counted separately. */
 function valueBytesOf(result: OpResult): number {
   if (result.kind === 'range') return sizeRows(result.kvs);
   if (result.kind === 'deleteRange') return sizeRows(result.prevKvs);
@@ -102,7 +101,7 @@ class TxnRun {
   readonly #store: MvccStore;
   readonly #writer: KeyWriter;
   readonly #txn: WriteTxn;
-  /** Undefined when nobody waits for the answer, or it has become too large. */
+  /** Undefined if no response is needed, or it has grown too large. */
   #answer: AnswerJob | undefined;
   #refusal: EtcdError | undefined = undefined;
 
@@ -177,9 +176,7 @@ class TxnRun {
     return result;
   }
 
-  /**
-   * A small range is read here; a big one gets an empty place in the answer, to be filled later.
-   */
+  /** Reads a small range now. A large one gets a placeholder that is filled later. */
   #range(request: RangeRequest, results: OpResult[]): void {
     if (this.#answer === undefined) {
       results.push(EMPTY_RANGE);
@@ -208,7 +205,10 @@ class TxnRun {
       : result;
   }
 
-  /** The transaction goes on when its answer is too large: other members apply it too. */
+  /**
+   * The transaction continues even if its response is too large, because other members apply it
+   * too.
+   */
   #count(result: OpResult): void {
     if (this.#answer === undefined) return;
     this.#refusal = refusalOfSize(this.#store, this.#answer.addBytes(valueBytesOf(result)));

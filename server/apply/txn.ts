@@ -1,6 +1,5 @@
-// Owns transactions: comparisons decided up front for all levels, checks before the first write,
-// then the operations of the branches chosen. A transaction that passed its checks cannot fail.
-// etcd: server/etcdserver/txn/txn.go.
+// Executes transactions: evaluates the comparisons at all levels, validates, then runs the chosen
+// branches. A transaction cannot fail after validation. etcd: server/etcdserver/txn/txn.go.
 
 import { assert } from '../../lib/base/assert.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -20,7 +19,7 @@ export interface Choice {
   readonly nested: readonly Choice[];
 }
 
-/** The place of a range in an answer that nobody waits for, or that is filled later. */
+/** Placeholder for a range result that is not needed or is filled later. */
 export const EMPTY_RANGE: RangeResult = {
   kind: 'range',
   kvs: [],
@@ -30,9 +29,8 @@ export const EMPTY_RANGE: RangeResult = {
 };
 
 /**
- * Applies a transaction that may write. Throws EtcdError before anything changed. When nobody waits
- * for the answer its ranges are not read. etcd: server/etcdserver/server.go
- * removeNeedlessRangeReqs.
+ * Applies a transaction that may write. Throws EtcdError before changing anything. Ranges are
+ * skipped if no response is needed. etcd: server/etcdserver/server.go removeNeedlessRangeReqs.
  */
 export function applyTxn(
   store: MvccStore,
@@ -108,7 +106,7 @@ function checkChoice(store: MvccStore, writer: KeyWriter, choice: Choice): void 
   }
 }
 
-/** Throws when an operation that is no transaction cannot be done. */
+/** Validates an operation other than a nested transaction. */
 export function checkOp(store: MvccStore, writer: KeyWriter, op: RequestOp): void {
   if (op.requestRange !== undefined) checkRangeRevision(store, op.requestRange);
   else if (op.requestPut !== undefined) writer.checkPut(op.requestPut);
@@ -127,7 +125,7 @@ export function checkRangeRevision(
 
 // ---- operations
 
-/** `reader`: the store, unless nobody waits for what ranges find. */
+/** `reader` is the store, or undefined if range results are not needed. */
 function runOps(
   reader: MvccStore | undefined,
   writer: KeyWriter,
