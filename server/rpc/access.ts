@@ -1,6 +1,6 @@
-// Owns what services ask before they let a call do something: who makes it, and what that one may
-// do. Rights to keys that are written are judged when the log is applied, not here. etcd:
-// server/etcdserver/api/v3rpc/auth.go AuthAdmin, v3_server.go requireAuthInfo.
+// Helpers for services to identify and authorize callers. Write permissions on keys are checked
+// during apply instead. etcd: server/etcdserver/api/v3rpc/auth.go AuthAdmin, v3_server.go
+// requireAuthInfo.
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import type { RangeRequest, TxnRequest } from '../../lib/proto/gen/rpc.ts';
@@ -11,13 +11,13 @@ import type { GrpcCall } from './grpc/types.ts';
 export interface CallAccess {
   readonly rules: ReadRules;
   /**
-   * Undefined when the call does not say who makes it, and while authentication is disabled. Throws
+   * Returns undefined for an anonymous call or while authentication is disabled. Throws
    * invalidAuthToken.
    */
   identityOf(call: GrpcCall): Identity | undefined;
 }
 
-/** For calls whose request is judged before the token: the token's error comes as a value. */
+/** Returns a token error instead of throwing it, for calls that validate the request first. */
 export function callerOf(access: CallAccess, call: GrpcCall): Identity | EtcdError | undefined {
   if (!access.rules.isEnabled) return undefined;
   try {
@@ -28,7 +28,10 @@ export function callerOf(access: CallAccess, call: GrpcCall): Identity | EtcdErr
   }
 }
 
-/** Who reads a range, or why they may not. To be asked while authentication is on. */
+/**
+ * Returns the caller if it may read the range, otherwise the error. Call only while authentication
+ * is enabled.
+ */
 export function rangeReaderOf(
   access: CallAccess,
   call: GrpcCall,
@@ -44,7 +47,7 @@ export function rangeReaderOf(
   }
 }
 
-/** The same for a transaction that only reads. */
+/** Like rangeReaderOf, for a read-only transaction. */
 export function txnReaderOf(
   access: CallAccess,
   call: GrpcCall,
@@ -60,7 +63,7 @@ export function txnReaderOf(
   }
 }
 
-/** What was read is not told when rights changed meanwhile. */
+/** Refuses to return a result if permissions changed during the read. */
 export function refusalAfterRead(
   { rules }: CallAccess,
   identity: Identity | undefined,
@@ -69,7 +72,7 @@ export function refusalAfterRead(
   return identity.revision === rules.revision ? undefined : new EtcdError('authOldRevision');
 }
 
-/** Any user may go on. Throws userEmpty or invalidAuthToken. */
+/** Requires an authenticated user. Throws userEmpty or invalidAuthToken. */
 export function requireUser(access: CallAccess, call: GrpcCall): Identity | undefined {
   if (!access.rules.isEnabled) return undefined;
   const identity = access.identityOf(call);
@@ -77,7 +80,7 @@ export function requireUser(access: CallAccess, call: GrpcCall): Identity | unde
   return identity;
 }
 
-/** Users with the role root may go on. */
+/** Requires the root role. */
 export function requireAdmin(access: CallAccess, call: GrpcCall): void {
   if (access.rules.isEnabled)
     access.rules.checkAdmin(unlessOutdated(access, access.identityOf(call)));

@@ -1,6 +1,6 @@
-// Owns writing large answers piece by piece: the rows of a range or of a transaction are copied as
-// the client takes them, so that an answer of a hundred megabytes neither holds the event loop nor
-// is in memory twice. Byte by byte it is what kv-responses.ts writes in one go.
+// Encodes large responses in pieces as the client reads them, so that a 100 MB response neither
+// blocks the event loop nor is held twice in memory. The bytes are identical to those of
+// kv-responses.ts.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import {
@@ -41,7 +41,7 @@ import {
 
 export type Pieces = Generator<Uint8Array, void, undefined>;
 
-/** More than any head or tail takes. */
+/** An upper bound on the size of any head or tail. */
 const HEAD_BYTES_MAX = 128;
 
 /** The piece being filled. */
@@ -49,7 +49,7 @@ class Piece {
   out: Uint8Array = EMPTY_BYTES;
   at = 0;
 
-  /** The filled piece when the next `sizeBytes` do not fit into it any more. */
+  /** If `sizeBytes` do not fit, starts a new piece and returns the filled one. */
   full(sizeBytes: number): Uint8Array | undefined {
     if (this.at + sizeBytes <= this.out.length) return undefined;
     const filled = this.filled;
@@ -63,7 +63,7 @@ class Piece {
   }
 }
 
-/** Whether an answer would hold the event loop for too long if it were written in one go. */
+/** Whether encoding a response at once would block the event loop for too long. */
 export function isLargeAnswer(result: OpResult, sizeBytes: number): boolean {
   return sizeBytes > ANSWER_BYTES_AT_ONCE || rowsOf(result) > ANSWER_ROWS_AT_ONCE;
 }
@@ -113,7 +113,7 @@ interface LeaseList {
   readonly ids: readonly bigint[];
 }
 
-/** Messages one behind the other read as one with all their leases. */
+/** Concatenated protobuf messages decode as one message with all their leases. */
 export const LEASES_ENCODER: MessageEncoder<LeaseList> = {
   sizeBytes: (list) => {
     let sizeBytes = 0;

@@ -1,5 +1,5 @@
-// Owns the Auth service: users, roles and the switch of authentication go through the log, in the
-// caller's name. Logging in is in authenticate.ts. etcd: server/etcdserver/api/v3rpc/auth.go and
+// The Auth service. Requests for users, roles and enabling authentication are proposed with the
+// caller's identity. Login is in authenticate.ts. etcd: server/etcdserver/api/v3rpc/auth.go and
 // v3_server.go.
 
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -34,7 +34,7 @@ import type { GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
 import type { ResponseHeaderFields } from './response-header.ts';
 import { failCall } from './status.ts';
 
-/** Turns the answer of the log into a response. */
+/** Encodes an apply result as a response. */
 type Encode = (header: ResponseHeaderFields, answer: AuthAnswer) => Uint8Array;
 
 export function createAuthService(deps: AuthenticateDeps): ServiceTable {
@@ -138,7 +138,7 @@ function propose(
           failCall(call, outcome);
           return;
         }
-        // The outcome of a request about users or roles is an answer to one.
+        // An auth request always produces an AuthResult.
         const { answer, revision } = outcome as AuthResult;
         call.respondBytes(encode(header.header(revision), answer));
       },
@@ -148,10 +148,7 @@ function propose(
   }
 }
 
-/**
- * The hash is made here, once, so that all members store the same one and no password gets into the
- * log.
- */
+/** Hashes before proposing, so that all members store the same hash and the log has no password. */
 function addUser(deps: AuthenticateDeps, call: UnaryCall): void {
   try {
     const { name, password, options } = decodeAuthUserAddRequest(call.message);
@@ -167,9 +164,7 @@ function addUser(deps: AuthenticateDeps, call: UnaryCall): void {
   }
 }
 
-/**
- * etcd: an empty password changes nothing about the one there is, or stores what the client sent.
- */
+/** etcd: with an empty password, the client's hashedPassword is passed on unchanged. */
 function changePassword(deps: AuthenticateDeps, call: UnaryCall): void {
   try {
     const request = decodeAuthUserChangePasswordRequest(call.message);
@@ -186,9 +181,7 @@ function changePassword(deps: AuthenticateDeps, call: UnaryCall): void {
   }
 }
 
-/**
- * etcd: hashes for everybody, and refuses afterwards; here only for those who may set passwords.
- */
+/** etcd hashes first and checks permission afterwards. We hash only for authorized callers. */
 function hashThen(
   { access, passwords }: AuthenticateDeps,
   call: UnaryCall,

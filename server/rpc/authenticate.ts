@@ -1,4 +1,4 @@
-// Owns logging in: the password is checked here, the token goes through the log so that every
+// Handles logins. The password is verified locally, and the token is replicated so that every
 // member learns it. etcd: server/etcdserver/v3_server.go Authenticate.
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -17,14 +17,14 @@ import { LOGIN_TRIES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall } from './status.ts';
 
-/** Who waits for a password: those with one name share a turn. */
+/** The client of a password job. Clients with the same name share a queue. */
 export interface PasswordClient {
   readonly name: string;
   readonly user?: string;
   readonly finished: boolean;
 }
 
-/** Hashing, off the event loop. The answers come later. */
+/** Asynchronous password hashing, off the event loop. */
 export interface PasswordWork {
   /** Throws for a password that is too long to be set. */
   checkLength(password: string): void;
@@ -37,7 +37,7 @@ export interface PasswordWork {
 }
 
 export interface TokenIssuer {
-  /** What a new token needs in the log. */
+  /** The secret to replicate for a new token. */
   newSecret(): string;
   issue(
     login: { readonly name: string; readonly revision: number; readonly assigned: string },
@@ -106,7 +106,7 @@ class LoginCall {
     failCall(this.#call, error);
   }
 
-  /** Nobody's name is in the header of this entry: the one who logs in has none yet. */
+  /** The entry's header has no user, because the caller is not logged in yet. */
   #propose(stored: StoredPassword): void {
     if (this.#call.finished) return;
     const { proposer, tokens } = this.#deps;
@@ -118,7 +118,7 @@ class LoginCall {
     proposer.submit(proposer.prepare(PayloadField.authenticate, raw), {
       onOutcome: (outcome) => {
         if (outcome instanceof EtcdError) failCall(this.#call, outcome);
-        // The outcome of a login is an answer about users.
+        // A login always produces an AuthResult.
         else this.#onAssigned(stored, outcome as AuthResult);
       },
     });
@@ -147,7 +147,7 @@ class LoginCall {
   }
 }
 
-/** Clients behind one address take turns with those behind others. */
+/** Password jobs are scheduled fairly between client addresses. */
 export function passwordClient(call: UnaryCall, user = ''): PasswordClient {
   return {
     name: addressOwner(call.peer.remoteAddress),

@@ -1,5 +1,5 @@
-// Owns that calls wait for their token: a client that logged in on one member and goes on with
-// another may be faster than the log. Everything else about tokens is asked by the services.
+// Delays a call until this member knows its token. A client that logs in on one member and calls
+// another can outrun replication. The services do all other token checks.
 
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
@@ -7,9 +7,12 @@ import type { GrpcCall, GrpcMethod, ServiceTable } from './grpc/types.ts';
 import { failCall } from './status.ts';
 
 export interface TokenWait {
-  /** The entry of the log that the call's token came with; 0 when it can be judged now. */
+  /** The log index that must be applied before the call's token can be validated, or 0. */
   awaitedIndexOf(call: GrpcCall): number;
-  /** False when there is nothing to wait for, or no room; otherwise `proceed` comes later, once. */
+  /**
+   * Returns false if there is no need to wait or the queue is full. Otherwise calls `proceed` once,
+   * later.
+   */
   add(wait: {
     readonly index: number;
     readonly owner: string;
@@ -18,10 +21,10 @@ export interface TokenWait {
   }): boolean;
 }
 
-/** Who logs in may still send an old token, which is not looked at. */
+/** A login may carry an old token, which is ignored. */
 const LOGIN = '/etcdserverpb.Auth/Authenticate';
 
-/** The same methods, run once this member can judge the tokens of their calls. */
+/** Wraps the methods to run only once the call's token can be validated. */
 export function awaitTokens(table: ServiceTable, wait: TokenWait): ServiceTable {
   return Object.fromEntries(
     Object.entries(table).map(([path, method]) => [
@@ -68,7 +71,7 @@ function handleLater<Call extends GrpcCall & { message: Uint8Array }>(
   handle: (call: Call) => void,
   wait: TokenWait,
 ): boolean {
-  // What the call has is a view that ends with this turn.
+  // The message is a view that is valid only in this turn.
   const message = copyBytes(call.message);
   const proceed = (): void => {
     if (call.finished) return;

@@ -1,5 +1,4 @@
-// Owns the Cluster service: the list of members and its changes. etcd:
-// server/etcdserver/api/v3rpc/member.go.
+// The Cluster service: lists and changes members. etcd: server/etcdserver/api/v3rpc/member.go.
 
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
@@ -24,9 +23,7 @@ import { failCall } from './status.ts';
 
 type Members = readonly Member[];
 
-/**
- * Changes of the membership, checked and through the log. `done` once it is applied, or refused.
- */
+/** Validates and proposes membership changes. Calls `done` when one is applied or refused. */
 export interface ClusterPort {
   /** Sorted by id. */
   members(): Members;
@@ -45,7 +42,7 @@ export interface ClusterPort {
     done: (result: Members | EtcdError) => void,
     caller?: Caller,
   ): void;
-  /** `authorization` is the caller's token, for the leader when the request is passed on. */
+  /** `authorization` is the caller's token, used if the request is forwarded to the leader. */
   promote(id: bigint, authorization: string, done: (result: Members | EtcdError) => void): void;
 }
 
@@ -110,7 +107,7 @@ function list(deps: ClusterServiceDeps, call: UnaryCall): void {
 function add(deps: ClusterServiceDeps, call: UnaryCall): void {
   try {
     const { peerUrls, isLearner } = decodeMemberAddRequest(call.message);
-    // etcd: bad URLs are told to everybody.
+    // etcd: URLs are validated before permissions.
     deps.cluster.checkUrls(peerUrls);
     requireAdmin(deps.access, call);
     const answer: Parameters<ClusterPort['add']>[2] = (result) => {
@@ -128,7 +125,7 @@ function add(deps: ClusterServiceDeps, call: UnaryCall): void {
   }
 }
 
-/** A change that is answered with the members as they are afterwards. */
+/** Runs a change and responds with the resulting member list. */
 function change(
   deps: ClusterServiceDeps,
   call: UnaryCall,

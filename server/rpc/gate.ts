@@ -1,6 +1,5 @@
-// Owns what every call must pass before its handler: a member that may serve it, the client's
-// declared version, and the wish to fail rather than wait when there is no leader. etcd:
-// server/etcdserver/api/v3rpc/interceptor.go.
+// The checks before every handler: whether this member may serve the call, the client's API
+// version, and the require-leader option. etcd: server/etcdserver/api/v3rpc/interceptor.go.
 
 import {
   EtcdError,
@@ -23,19 +22,14 @@ export interface GateDeps {
   readonly isLearner: () => boolean;
   /** Why the member's disk keeps it from serving, if it does. */
   readonly outage?: () => 'stalled' | 'damaged' | undefined;
-  /**
-   * Beyond etcd: a learner also answers reads that ask the leader for a read index, and watches.
-   */
+  /** An extension: a learner also serves linearizable reads and watches. */
   readonly learnerServesReads: boolean;
   readonly registry: MetricRegistry;
 }
 
 export interface Gate {
   readonly interceptor: Interceptor;
-  /**
-   * To be called every election timeout: ends streams that want a leader when there has been none
-   * for a while.
-   */
+  /** Call every election timeout. Ends streams that require a leader after a period without one. */
   checkLeader(): void;
   /** Ends the calls that wait for a lock or an election. */
   stopWaiters(message: string): void;
@@ -106,7 +100,7 @@ function isServedByLearner(call: AnyCall, servesReads: boolean): boolean {
 }
 
 function createRequestCounter(registry: MetricRegistry): CountRequest {
-  // By kind, then by version: one key of both would be a new string to hash for every call.
+  // Separate maps by kind, because a combined key would be a new string to hash on every call.
   const unary = new Map<string, Counter>();
   const stream = new Map<string, Counter>();
   const counterOf = (kind: CountedKind, version: string): Counter => {

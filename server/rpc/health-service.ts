@@ -1,4 +1,4 @@
-// Owns grpc.health.v1: the service name "" is known and serves from the moment the member takes
+// The grpc.health.v1 service. Only the name "" is known, and it is SERVING once the member accepts
 // clients.
 
 import { GrpcStatus } from '../../lib/base/errors.ts';
@@ -10,7 +10,7 @@ import {
 import type { SendingCall, ServerStreamCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { failCall } from './status.ts';
 
-/** What the member says of itself; watchers are told of each change. */
+/** The member's serving status. Watchers are notified of each change. */
 export class HealthState {
   #serving = true;
   readonly #watchers: Set<SendingCall> = new Set();

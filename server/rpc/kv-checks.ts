@@ -1,5 +1,5 @@
-// Owns what makes a key-value request acceptable before it is proposed: the cheap checks that need
-// no store. etcd: server/etcdserver/api/v3rpc/key.go.
+// Validates key-value requests before they are proposed. These checks are cheap and need no store.
+// etcd: server/etcdserver/api/v3rpc/key.go.
 
 import type { EtcdErrorCode } from '../../lib/base/errors.ts';
 import type {
@@ -12,7 +12,7 @@ import type {
 import { SortOrder, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { overlaps } from './txn-overlap.ts';
 
-/** What is wrong with the request, or undefined. */
+/** The validation error, if any. */
 export type Refusal = EtcdErrorCode | undefined;
 
 export function checkRange(request: RangeRequest): Refusal {
@@ -65,7 +65,7 @@ function checkOp(op: RequestOp, opsMax: number): Refusal {
   if (op.requestPut !== undefined) return checkPut(op.requestPut);
   if (op.requestDeleteRange !== undefined) return checkDeleteRange(op.requestDeleteRange);
   if (op.requestTxn !== undefined) return checkTxnOps(op.requestTxn, opsMax);
-  // etcd: an operation without content is answered with this text.
+  // etcd: an empty operation gets this error.
   return 'keyNotFound';
 }
 
@@ -79,9 +79,7 @@ export function isReadOnlyTxn(request: TxnRequest): boolean {
   );
 }
 
-/**
- * True when every read of a read-only transaction may be answered without asking the other members.
- */
+/** Whether all reads of a read-only transaction are serializable. */
 export function isSerializableTxn(request: TxnRequest): boolean {
   const isSerializable = (op: RequestOp): boolean => op.requestRange?.serializable === true;
   return request.success.every(isSerializable) && request.failure.every(isSerializable);

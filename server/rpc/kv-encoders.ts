@@ -1,5 +1,4 @@
-// Owns the encoders of the KV service's answers: in one go, and in pieces where rows make them
-// large.
+// Encoders for KV responses. Large responses are encoded in pieces.
 
 import type { DeleteRangeResult, PutResult, RangeResult, TxnResult } from '../apply/result.ts';
 import { deleteRangePieces, isLargeAnswer, rangePieces, txnPieces } from './answer-pieces.ts';
@@ -15,7 +14,7 @@ import {
 } from './kv-responses.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 
-/** Encoders of the four KV answers under one member's header. */
+/** Encoders for the four KV responses, with this member's header. */
 export interface KvEncoders {
   readonly range: MessageEncoder<RangeResult>;
   readonly put: MessageEncoder<PutResult>;

@@ -1,5 +1,5 @@
-// Owns the answers of the KV service on the wire. Results hold stored KeyValues as they are encoded
-// in the store, so an answer is a few varints around copied bytes. Field numbers: rpc.proto.
+// The wire encoding of KV responses. Results hold KeyValues already encoded, so a response is a few
+// varints around copied bytes. Field numbers are from rpc.proto.
 
 import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import {
@@ -18,13 +18,13 @@ import type {
 } from '../apply/result.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 
-/** The header of a whole answer, the short one inside a transaction, or none at all. */
+/** Encodes a full response header, the short one inside a transaction, or none. */
 export interface HeaderEncoder {
   sizeBytes(revision: number): number;
   write(revision: number, out: Uint8Array, offset: number): number;
 }
 
-/** A range under the header given. */
+/** Creates a range encoder with the given header. */
 export function createRangeEncoder(header: HeaderEncoder): MessageEncoder<RangeResult> {
   return {
     sizeBytes: (result) => sizeRange(header, result),
@@ -32,7 +32,7 @@ export function createRangeEncoder(header: HeaderEncoder): MessageEncoder<RangeR
   };
 }
 
-/** etcd: an answer inside a transaction has a header with nothing but the revision. */
+/** etcd: a response inside a transaction has a header with only the revision. */
 export const INNER_HEADER: HeaderEncoder = {
   sizeBytes: (revision) => 2 + (revision === 0 ? 0 : 1 + sizeInt64(revision)),
   write: (revision, out, offset) => {
@@ -47,7 +47,7 @@ export const INNER_HEADER: HeaderEncoder = {
   },
 };
 
-/** etcd: the header of a nested transaction is there, and empty. */
+/** etcd: a nested transaction's header is present but empty. */
 export const EMPTY_HEADER: HeaderEncoder = {
   sizeBytes: () => 2,
   write: (_revision, out, offset) => {
@@ -90,7 +90,7 @@ export function writeRange(
   return writeRangeTail(result, out, o);
 }
 
-/** What comes before the rows. */
+/** Writes the fields before the rows. */
 export function writeRangeHead(
   header: HeaderEncoder,
   result: RangeResult,
@@ -100,7 +100,7 @@ export function writeRangeHead(
   return header.write(result.revision, out, offset);
 }
 
-/** What comes after them. */
+/** Writes the fields after the rows. */
 export function writeRangeTail(result: RangeResult, out: Uint8Array, offset: number): number {
   let o = offset;
   if (result.more) {
@@ -147,7 +147,7 @@ export function writeDeleteRange(
   return o;
 }
 
-/** What comes before the rows. */
+/** Writes the fields before the rows. */
 export function writeDeleteRangeHead(
   header: HeaderEncoder,
   result: DeleteRangeResult,
@@ -178,7 +178,7 @@ export function writeTxn(
   return o;
 }
 
-/** What comes before the operations. */
+/** Writes the fields before the operations. */
 export function writeTxnHead(
   header: HeaderEncoder,
   result: TxnResult,
@@ -216,7 +216,7 @@ export function writeOp(
   return writeUint32(sizeBytes, out, offset + 1);
 }
 
-/** Tags and lengths of the field and of what is in it. */
+/** Writes the tags and lengths of the operation and its body. */
 export function writeOpHead(
   result: OpBody,
   sizeBytes: number,

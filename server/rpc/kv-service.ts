@@ -1,5 +1,5 @@
-// Owns the KV service: check, hand to the node, answer. One small object per waiting call, no
-// promises. etcd: server/etcdserver/api/v3rpc/key.go and v3_server.go.
+// The KV service: validates requests, passes them to the node and responds. A pending call is one
+// small object, without promises. etcd: server/etcdserver/api/v3rpc/key.go and v3_server.go.
 
 import type { RoomWaiter } from '../../lib/base/answer-room.ts';
 import { broken } from '../../lib/base/assert.ts';
@@ -49,8 +49,8 @@ import { hasMoreOps } from './txn-size.ts';
 /** Reads of the store as it is now. */
 export interface KvReader {
   /**
-   * Calls back at once for a small range, later for one that is read in slices: as long as its
-   * caller is not finished. `askedMs`: since when it waited.
+   * Calls back synchronously for a small range. A large one is read in slices, unless its caller
+   * finishes first. `askedMs` is when the request began waiting.
    */
   range(
     request: RangeRequest,
@@ -58,9 +58,9 @@ export interface KvReader {
     askedMs?: number,
     caller?: ReadCaller,
   ): void;
-  /** A range whose read index did not come is only counted. */
+  /** Records a range whose read index failed. */
   unreadable(askedMs: number): void;
-  /** The same for a transaction that only reads. */
+  /** Like `range`, for a read-only transaction. */
   txn(
     request: TxnRequest,
     done: (result: TxnResult | EtcdError) => void,
@@ -68,11 +68,11 @@ export interface KvReader {
   ): void;
   /** Reads a small part of a range, without a total. */
   chunk(request: RangeRequest): RangeResult | EtcdError;
-  /** Runs `read` when large reads have their turn. */
+  /** Schedules `read` with the other large reads. */
   inTurn(read: () => void, caller?: ReadCaller): void;
 }
 
-/** Called back when a compaction asked for physically has deleted everything. */
+/** Calls back when a physical compaction has finished. */
 export type CompactionWaiter = (done: () => void) => void;
 
 export interface KvServiceDeps {
@@ -186,9 +186,7 @@ function propose<R extends ApplyResult>(
   }
 }
 
-/**
- * A range that waits for its read index, and for room when the clients have much to read already.
- */
+/** A range that waits for its read index and, if many responses are unread, for memory. */
 class RangeCall implements ReadListener, RoomWaiter, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
@@ -196,7 +194,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
   #result: RangeResult | undefined = undefined;
   #askedMs: number | undefined = undefined;
   #hasRoom = false;
-  /** Who reads, while authentication is on. */
+  /** The caller, while authentication is enabled. */
   #identity: Identity | undefined = undefined;
 
   constructor(deps: KvServiceDeps, call: UnaryCall, request: RangeRequest) {
@@ -220,7 +218,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
     failCall(this.#call, error);
   }
 
-  /** A single key is small as a rule, and is answered whatever waits. */
+  /** A single key is usually small, so it is read without waiting for memory. */
   read(): void {
     const { rangeEnd, countOnly } = this.#request;
     if (rangeEnd.length === 0 || countOnly || this.#call.hasRoom) this.#read();
@@ -232,15 +230,13 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
     this.#read();
   }
 
-  /** How long a range waits for its client's other answers is no duration of a range. */
+  /** Time spent waiting for the client to read is excluded from the range's duration. */
   #awaitRoom(): void {
     this.#askedMs = undefined;
     this.#call.awaitRoom(this);
   }
 
-  /**
-   * Rights are asked for as late as this: a read also waits for the changes of rights before it.
-   */
+  /** Permissions are checked after the read index, so that earlier permission changes apply. */
   #read(): void {
     const { access, reader } = this.#deps;
     if (access.rules.isEnabled) {
@@ -262,7 +258,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
       return;
     }
     if (this.#isTooLarge(result)) {
-      // It is read again once there is room, and not kept until then.
+      // Discard the result and read it again once there is room.
       this.#awaitRoom();
       return;
     }
@@ -270,7 +266,10 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
     this.#call.respond(this.#deps.encoders.range, result);
   }
 
-  /** True for a single value that is not small after all and came without waiting for its turn. */
+  /**
+   * True for a single value that skipped the wait but turned out too large for the available
+   * memory.
+   */
   #isTooLarge(result: RangeResult): boolean {
     if (this.#hasRoom || this.#request.rangeEnd.length > 0) return false;
     const sizeBytes = result.kvs[0]?.length ?? 0;
@@ -286,7 +285,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
 
 function range(deps: KvServiceDeps, call: UnaryCall): void {
   try {
-    // Copied: the request outlives the read buffer its bytes are in.
+    // Copied, because the request outlives the read buffer.
     const request = decodeRangeRequest(copyToSlab(call.message));
     const refusal = checkRange(request);
     if (refusal !== undefined) {
@@ -322,7 +321,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
   }
 }
 
-/** A transaction that only reads, and waits as a range does. */
+/** A read-only transaction, which waits like a range. */
 class ReadTxnCall implements ReadListener, RoomWaiter, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
@@ -398,8 +397,7 @@ function compact(deps: KvServiceDeps, call: UnaryCall): void {
           if (outcome instanceof EtcdError) failCall(call, outcome);
           else respondCompacted(deps, call);
         };
-        // etcd: who asks again for a compaction that goes on hears that it was made once it is
-        // done.
+        // etcd: repeating a running physical compaction returns "compacted" only after it finishes.
         const waits = !(outcome instanceof EtcdError) || outcome.code === 'compacted';
         if (physical && waits) deps.waitCompaction(answer);
         else answer();
@@ -411,7 +409,7 @@ function compact(deps: KvServiceDeps, call: UnaryCall): void {
 }
 
 /**
- * A compaction is answered like a put without a previous value: a header with the revision of now.
+ * A compaction's response is encoded like that of a put without a previous value: only a header.
  */
 function respondCompacted(deps: KvServiceDeps, call: UnaryCall): void {
   call.respond(deps.encoders.put, {

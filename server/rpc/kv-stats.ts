@@ -1,6 +1,5 @@
-// Owns what the log line of a slow call says about a key-value request and its answer; asked for
-// only once a call was slow. etcd: server/etcdserver/api/v3rpc/interceptor.go logUnaryRequestStats,
-// whose odd counts are kept.
+// Computes the details logged for a slow key-value call, on demand. etcd:
+// server/etcdserver/api/v3rpc/interceptor.go logUnaryRequestStats, whose odd counts are kept.
 
 import {
   type RequestOp,

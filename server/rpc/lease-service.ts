@@ -1,5 +1,5 @@
-// Owns the Lease service: grants and revocations go through the log, keep-alives and looks stay
-// with the lessor. etcd: server/etcdserver/api/v3rpc/lease.go.
+// The Lease service. Grants and revocations are replicated; keep-alives and queries use the lessor
+// directly. etcd: server/etcdserver/api/v3rpc/lease.go.
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import {
@@ -34,14 +34,16 @@ export interface LeaseLook {
 /** The member's view of leases; on a follower the node asks the leader. */
 export interface LeaseKeeping {
   nextLeaseId(): bigint;
-  /** The new time to live in seconds, or an error; leaseNotFound for one that is gone. */
+  /** Yields the new TTL in seconds, or an error such as leaseNotFound. */
   renew(id: bigint, done: (result: number | EtcdError) => void): void;
   timeToLive(id: bigint, withKeys: boolean, done: (result: LeaseLook | EtcdError) => void): void;
   /** Sorted by the time they have left. */
   list(done: (ids: readonly bigint[] | EtcdError) => void): void;
 }
 
-/** Rights to all keys of leases; calls back with why they are missing, perhaps at once. */
+/**
+ * Checks permission on all keys of the leases. Calls back, possibly synchronously, with any denial.
+ */
 export interface LeaseRightsCheck {
   check(
     identity: Identity | undefined,
@@ -88,7 +90,7 @@ function grant(deps: LeaseServiceDeps, call: UnaryCall): void {
       caller: call,
       onOutcome: (outcome) => {
         if (outcome instanceof EtcdError) failCall(call, outcome);
-        // A grant's outcome is a grant.
+        // A grant always produces a LeaseGrantResult.
         else call.respondBytes(grantResponse(deps, outcome as LeaseGrantResult));
       },
     });
@@ -139,7 +141,7 @@ function timeToLive(deps: LeaseServiceDeps, call: UnaryCall): void {
         const isOld = keys && rules.isEnabled && rules.revision !== revision;
         answerTimeToLive(deps, call, id, isOld ? new EtcdError('authOldRevision') : result);
       });
-    // Its keys are told to those who may read them; how long it lives, to every user.
+    // Any user may see the TTL, but listing the keys requires read permission on them.
     if (!rules.isEnabled || !keys) look();
     else deps.rights.check(identity, [id], 'read', (refusal) => goOn(call, refusal, look));
   } catch (error) {
@@ -159,7 +161,7 @@ function answerTimeToLive(
   }
   const header = deps.header.header(deps.revision());
   const response = isEtcdError(result)
-    ? // etcd: a lease that does not exist is an answer, not an error.
+    ? // etcd: a lease that does not exist gets TTL -1, not an error.
       createLeaseTimeToLiveResponse({ header, id, ttl: -1 })
     : createLeaseTimeToLiveResponse({
         header,
@@ -176,7 +178,7 @@ function goOn(call: GrpcCall, refusal: EtcdError | undefined, act: () => void): 
   else if (!call.finished) act();
 }
 
-/** etcd: one key that the caller may not read keeps the whole list from them. */
+/** etcd: a single key that the caller cannot read denies the whole list. */
 function listLeases(deps: LeaseServiceDeps, call: UnaryCall): void {
   const identity = unlessOutdated(deps.access, requireUser(deps.access, call));
   deps.leases.list((ids) => {
@@ -191,10 +193,7 @@ function listLeases(deps: LeaseServiceDeps, call: UnaryCall): void {
   });
 }
 
-/**
- * Keep-alives of one client, each answered when its result is there. A lease that is gone is
- * answered with TTL 0.
- */
+/** A client's keep-alive stream. Each response is sent when ready; a missing lease gets TTL 0. */
 class KeepAliveStream implements BidiListener {
   readonly #deps: LeaseServiceDeps;
   #waiting = 0;
@@ -230,7 +229,7 @@ class KeepAliveStream implements BidiListener {
   }
 
   onCancelled(): void {
-    // Nothing is held: late answers go nowhere.
+    // Nothing to release. Late responses are discarded.
   }
 
   #renew(call: BidiCall, id: bigint): void {
@@ -243,7 +242,7 @@ class KeepAliveStream implements BidiListener {
     });
   }
 
-  /** Who may write all keys of the lease keeps it alive. */
+  /** Renewal requires write permission on all keys of the lease. */
   #renewPermitted(call: BidiCall, id: bigint): void {
     const { access, rights } = this.#deps;
     try {

@@ -1,40 +1,41 @@
-// Owns the numbers of the services, each with its reason. Those of the gRPC protocol are in
-// grpc/limits.ts.
+// Limits of the services. Those of the gRPC protocol are in grpc/limits.ts.
 
 /**
- * A client that takes nothing of its snapshot for so long is given up: its file is one of a few,
- * and others wait. Backups that are piped into a slow store stand still for seconds, a load
- * balancer's dead connection for ever.
+ * A snapshot download without progress for this long is aborted, because only a few can run and
+ * others may be waiting. A slow backup target stalls for seconds; a load balancer's dead connection
+ * stalls forever.
  */
 export const SNAPSHOT_STALL_MS: number = 3 * 60 * 1000;
 
 /**
- * A single value up to this size is answered at once, however much waits for clients: less than a
- * read costs by itself.
+ * A single value up to this size is returned regardless of the response budget, since it costs less
+ * than the read itself.
  */
 export const SMALL_ANSWER_BYTES: number = 64 * 1024;
 
-/** Bytes of a large answer that are written in one go: the largest frame that is sent. */
+/** The size of one piece of a large response, equal to the largest frame sent. */
 export const ANSWER_PIECE_BYTES: number = 64 * 1024;
 
 /**
- * Answers with more rows, at up to 0.5 us each, or more bytes, at up to 1 ms a megabyte of new
- * memory, are written in pieces.
+ * Responses with more rows (up to 0.5 us each) or bytes (up to 1 ms per newly allocated megabyte)
+ * are encoded in pieces.
  */
 export const ANSWER_ROWS_AT_ONCE = 10_000;
 export const ANSWER_BYTES_AT_ONCE: number = 4 * 1024 * 1024;
 
-/** Events of a large watch response that are written in one go, at up to 0.5 us each. */
+/** Events per piece of a large watch response, at up to 0.5 us each. */
 export const EVENTS_PER_PIECE = 2000;
 
 /**
- * Operations and comparisons of a transaction with all that are nested in it, where --max-txn-ops
- * does not allow more: etcd bounds them level by level, and so lets a hundred thousand through,
- * which take seconds to check alone.
+ * Total operations and comparisons in a transaction, including nested ones, unless --max-txn-ops is
+ * higher. etcd's per-level limit admits a hundred thousand, which take seconds just to validate.
  */
 export const TXN_OPS_IN_ALL_MAX = 10_000;
 
-/** etcd: client/v3/concurrency/session.go. Of a lease that a lock or candidate did not bring. */
+/**
+ * The TTL of the lease granted for a lock or campaign without one. etcd:
+ * client/v3/concurrency/session.go.
+ */
 export const SESSION_TTL_SECONDS = 60;
 
 /**
@@ -49,12 +50,11 @@ export const QUEUED_CALLS_MAX = 100_000;
  */
 export const RECENT_CALLS_KEPT = 10;
 
-/** A store that a snapshot takes the place of is asked again after this. */
+/** Delay before retrying a read while a snapshot replaces the store. */
 export const STORE_RETRY_MS = 50;
 
 /**
- * Client versions counted one by one; more than these are counted together, since the label comes
- * from clients.
+ * Distinct client versions in the metrics. Further ones share a label, since clients control it.
  */
 export const COUNTED_VERSIONS_MAX = 32;
 
@@ -84,22 +84,20 @@ export const SNAPSHOT_PIECE_BYTES: number = 32 * 1024;
  */
 export const SNAPSHOT_READ_BYTES: number = 8 * SNAPSHOT_PIECE_BYTES;
 
-/**
- * Times that a password is checked because users changed meanwhile; each takes a tenth of a second.
- */
+/** Maximum password checks per login when users keep changing. Each takes 0.1 s. */
 export const LOGIN_TRIES_MAX = 10;
 
 /** A watch response up to this size is kept for the next watcher; a larger one pins too much. */
 export const SHARED_EVENTS_BYTES_MAX: number = 256 * 1024;
 
 /**
- * Answers to requests that a full watch stream still gets; further requests are not read until its
- * client reads. etcd: v3rpc/watch.go ctrlStreamBufLen.
+ * Control responses queued on a full watch stream before it stops reading requests. etcd:
+ * v3rpc/watch.go ctrlStreamBufLen.
  */
 export const WATCH_ANSWERS_UNREAD_MAX = 128;
 
-/** Leases of a long list that are written in one go, at up to 1 us each. */
+/** Leases per piece of a long list, at up to 1 us each. */
 export const LEASES_PER_PIECE = 2000;
 
-/** A longer client version is no version, and does not become a label. */
+/** A longer client version is not used as a label. */
 export const VERSION_LENGTH_MAX = 64;

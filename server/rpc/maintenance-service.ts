@@ -1,5 +1,5 @@
-// Owns the Maintenance service: status, alarms, defragmentation, hashes and leadership moves. The
-// snapshot stream is in snapshot-stream.ts. etcd: server/etcdserver/api/v3rpc/maintenance.go.
+// The Maintenance service: status, alarms, defragmentation, hashes and leadership transfer.
+// Snapshots are in snapshot-stream.ts. etcd: server/etcdserver/api/v3rpc/maintenance.go.
 
 import { assert } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -40,7 +40,7 @@ export interface HashKvLook {
   readonly currentRevision: number;
 }
 
-/** What only the member itself knows or can do. */
+/** The member operations that the service calls. */
 export interface MaintenancePort {
   status(): Omit<StatusResponse, 'header'>;
   revision(): number;
@@ -48,7 +48,7 @@ export interface MaintenancePort {
   hash(done: (result: number | Error) => void): void;
   hashKv(revision: number, done: (result: HashKvLook | Error) => void): void;
   moveLeader(targetId: bigint, done: (error?: EtcdError) => void): void;
-  /** Answers the cluster's version. */
+  /** Passes the cluster version to `done`. */
   downgrade(request: DowngradeRequest, done: (result: string | Error) => void): void;
   readonly openSnapshot: SnapshotOpener;
   /** "3.7.0", the version of the storage layout. */
@@ -121,7 +121,7 @@ function alarm(deps: MaintenanceServiceDeps, call: UnaryCall): void {
           failCall(call, outcome);
           return;
         }
-        // An alarm's outcome is an alarm.
+        // An alarm request always produces an AlarmResult.
         const { alarms, revision } = outcome as AlarmResult;
         const header = deps.header.header(revision);
         call.respondBytes(encodeAlarmResponse({ header, alarms: [...alarms] }));
@@ -140,7 +140,7 @@ function status(deps: MaintenanceServiceDeps, call: UnaryCall): void {
 function defragment(deps: MaintenanceServiceDeps, call: UnaryCall): void {
   deps.port.defragment((error) => {
     if (error !== undefined) failCall(call, error);
-    // etcd: this answer has no header at all.
+    // etcd: this response has no header.
     else call.respondBytes(encodeDefragmentResponse({ header: undefined }));
   });
 }
@@ -182,7 +182,7 @@ function moveLeader(deps: MaintenanceServiceDeps, call: UnaryCall): void {
     requireAdmin(deps.access, call);
     deps.port.moveLeader(targetId, (error) => {
       if (error !== undefined) failCall(call, error);
-      // etcd: this answer has no header either.
+      // etcd: this response has no header.
       else call.respondBytes(encodeMoveLeaderResponse({ header: undefined }));
     });
   } catch (error) {

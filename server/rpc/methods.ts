@@ -19,7 +19,7 @@ export interface MethodTraits {
    * flag if the request is. etcd: v3rpc/util.go isRPCSupportedForLearner.
    */
   readonly learner?: 'always' | 'reads' | 'serializable';
-  /** Served by a member that refuses clients. What needs the log cannot be served in a stall. */
+  /** Whether it is served during a disk outage. Methods that need the log cannot run in a stall. */
   readonly inOutage?: 'always' | 'damaged';
   /** By default a response begins with etcd's header; `lease` also names a new lease. */
   readonly response?: 'headerless' | 'lease';

@@ -1,5 +1,5 @@
-// Owns KV.RangeStream: a range in chunks of about one message size, all at the revision of the
-// first. Concatenated, the chunks are the answer Range would give. etcd:
+// KV.RangeStream: sends a range in chunks of about the maximum message size, all at the first
+// chunk's revision. Concatenated, they equal the Range response. etcd:
 // server/etcdserver/v3_server.go rangeStream.
 
 import type { RoomWaiter } from '../../lib/base/answer-room.ts';
@@ -109,9 +109,9 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
   #chunkKeys = FIRST_CHUNK_KEYS;
   #sentKeys = 0;
   #headerRevision = 0;
-  /** For room, or for its turn. */
+  /** Waiting for memory or for the read scheduler. */
   #isWaiting = false;
-  /** Who reads, while authentication is on. */
+  /** The caller, while authentication is enabled. */
   #identity: Identity | undefined = undefined;
 
   constructor(deps: RangeStreamDeps, call: ServerStreamCall, request: RangeRequest) {
@@ -133,12 +133,12 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
 
   onRoom(): void {
     this.#isWaiting = false;
-    // Sending may have drained the call, which has asked for the next turn then.
+    // Sending may have triggered onDrain, which already scheduled the next chunk.
     if (this.#sendChunk() && !this.#isWaiting) this.next();
   }
 
   onCancelled(): void {
-    // Nothing is held: the next chunk is simply not asked for.
+    // Nothing to release. The next chunk is never read.
   }
 
   begin(): void {
@@ -154,7 +154,7 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
     this.next();
   }
 
-  /** Sends a chunk a turn: a client that takes them at once must not hold the event loop. */
+  /** Sends one chunk per turn, so that a fast client cannot block the event loop. */
   next(): void {
     if (this.#request.countOnly) {
       this.#count();
@@ -170,7 +170,7 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
 
   /** False when nothing more is to be sent now. */
   #sendChunk(): boolean {
-    // etcd: says so at the end, after the rows that the caller may not read any more.
+    // etcd checks this only at the end, after sending rows that the caller may no longer read.
     const result = refusalAfterRead(this.#deps.access, this.#identity) ?? this.#read();
     if (!isEtcdError(result)) return this.#send(result);
     failCall(this.#call, result);
@@ -209,7 +209,7 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
     return this.#call.send(middleEncoder, { ...result, more: false, count: 0 });
   }
 
-  /** The last chunk has the count of the whole interval, also of the keys that a limit kept out. */
+  /** The last chunk carries the count of the whole range, including keys beyond the limit. */
   #finish(result: RangeResult): void {
     if (!result.more) {
       this.#sendLast(result, this.#sentKeys, this.#headerRevision);

@@ -1,7 +1,7 @@
-// Owns what /debug/requests tells: calls under way, and the last ones that ended, by method and by
-// how long they took, so that a slow one is not driven out by a thousand fast ones. Nothing of what
-// was asked or answered, nor by which user: the page is for everybody who reaches the port. etcd:
-// golang.org/x/net/trace, whose page had passwords in it once (CVE-2021-28235).
+// Records active and recent calls for /debug/requests, by method and duration so that fast calls do
+// not displace slow ones. It omits requests, responses and user names because the page is
+// unauthenticated. etcd: golang.org/x/net/trace, whose page once exposed passwords
+// (CVE-2021-28235).
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
@@ -9,7 +9,7 @@ import { CODE_NAMES } from './grpc/grpc-metrics.ts';
 import type { AnyCall, FinishObserver, Interceptor } from './grpc/types.ts';
 import { RECENT_CALLS_KEPT } from './limits.ts';
 
-/** Seconds from which on a call belongs to the next class; those of x/net/trace. */
+/** The duration buckets in seconds, from x/net/trace. */
 const CLASS_BOUNDS: readonly number[] = [0.05, 0.1, 0.2, 0.5, 1, 10, 100];
 
 interface EndedCall {

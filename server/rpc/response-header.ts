@@ -1,6 +1,5 @@
-// Owns the header every answer starts with: cluster, member, revision and term. The ids never
-// change and the same revision is written many times under read load, so the encoded header is kept
-// until revision or term move.
+// Encodes the response header: cluster ID, member ID, revision and term. The encoding is cached
+// until the revision or term changes, since many reads share it.
 
 import {
   sizeUint32,
@@ -10,7 +9,7 @@ import {
   writeUint64,
 } from '../../lib/proto/writer.ts';
 
-/** Two ids of at most 11 bytes with their tags, revision and term the same. */
+/** Four fields of at most 11 bytes each, including tags. */
 const HEADER_BYTES_MAX = 48;
 
 /** Encodes ResponseHeader as field 1 of a response. */

@@ -1,6 +1,6 @@
-// Owns Maintenance.Snapshot: the database file in pieces of 32 KiB, then the SHA-256 of all of it.
-// Reads a few pieces ahead of the client, no more, and lets go of the file as soon as the client
-// has: left, or taken nothing for long. etcd: server/etcdserver/api/v3rpc/maintenance.go Snapshot.
+// Maintenance.Snapshot: sends the database in 32 KiB pieces, followed by its SHA-256. Reads only a
+// few pieces ahead, and releases the file when the client disconnects or stalls. etcd:
+// server/etcdserver/api/v3rpc/maintenance.go Snapshot.
 
 import { createHash, type Hash } from 'node:crypto';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -24,16 +24,14 @@ import { failCall, failWith } from './status.ts';
 /** A finished snapshot file. */
 export interface SnapshotSource {
   readonly totalBytes: number;
-  /**
-   * The next bytes, up to `sizeBytes` of them, none at the end. They are valid until the next read.
-   */
+  /** Reads up to `sizeBytes`, or nothing at the end. The bytes are valid until the next read. */
   read(sizeBytes: number, done: (result: Uint8Array | Error) => void): void;
   /** The SHA-256 of all that was read, where the source computes it off the event loop. */
   readonly digest?: (() => Promise<Uint8Array>) | undefined;
   close(): void;
 }
 
-/** `done` comes once, perhaps at once. The result ends the work that nobody waits for any more. */
+/** Calls `done` once, possibly synchronously. Returns a function that cancels the work. */
 export type SnapshotOpener = (done: (result: SnapshotSource | Error) => void) => Cancel;
 
 const ENCODER: MessageEncoder<SnapshotResponse> = {
@@ -140,7 +138,7 @@ export class SnapshotStream implements ServerStreamListener {
     failCall(this.#call, error);
   }
 
-  /** False when the client has enough for now. */
+  /** Returns false on backpressure. */
   #sendPiece({ totalBytes }: SnapshotSource): boolean {
     const piece = this.#unsent.subarray(0, SNAPSHOT_PIECE_BYTES);
     this.#unsent = this.#unsent.subarray(piece.length);

@@ -1,18 +1,17 @@
-// Owns the one way an error becomes the status of a call.
+// Converts errors to gRPC statuses.
 
 import { EtcdError, type EtcdErrorCode, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { DecodeError } from '../../lib/proto/reader.ts';
 import type { GrpcCall, GrpcMethod, UnaryCall } from './grpc/types.ts';
 
-/** Ends the call with an error of the table. */
+/** Fails the call with an error from the error table. */
 export function failWith(call: GrpcCall, code: EtcdErrorCode): void {
   failCall(call, new EtcdError(code));
 }
 
 /**
- * Ends the call with whatever went wrong; what is not in the table is Unknown with its own text, as
- * in etcd.
+ * Fails the call with any error. As in etcd, an unrecognized one becomes Unknown with its own text.
  */
 export function failCall(call: GrpcCall, error: unknown): void {
   if (isEtcdError(error)) {
@@ -25,8 +24,8 @@ export function failCall(call: GrpcCall, error: unknown): void {
 }
 
 /**
- * etcd: Lock and Election ask the store as a client does, whose errors have their text and no code.
- * Limits and quotas, which etcd does not have, keep theirs.
+ * etcd: Lock and Election use an internal client, so their errors keep the text but lose the code.
+ * Limit and quota errors, which etcd lacks, keep both.
  */
 export function failAsClient(call: GrpcCall, error: unknown): void {
   const isOfEtcd =
@@ -35,15 +34,15 @@ export function failAsClient(call: GrpcCall, error: unknown): void {
   else failCall(call, error);
 }
 
-/** etcd: an error as Go prints it, where one is told inside of a message. */
+/** etcd: formats an error as Go does when it is embedded in a message. */
 export function goStatusText({ status, message }: EtcdError): string {
   const [name = ''] = Object.entries(GrpcStatus).find(([, code]) => code === status) ?? [];
   return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${message}`;
 }
 
 /**
- * A handler for requests in which there is nothing to read. They are decoded all the same, because
- * bytes that are no message mean that the two sides do not speak of the same call.
+ * Wraps the handler of a request without fields. It is still decoded, because malformed bytes
+ * indicate a protocol mismatch.
  */
 export function withEmptyRequest(
   decode: (message: Uint8Array) => unknown,

@@ -1,14 +1,10 @@
-// Owns the rule that a transaction writes no key twice. Only the keys are compared as texts, to
-// number them once; the rest is counting over those numbers, so that n writes cost O(n log n)
-// comparisons however wide and deep they are nested. etcd: server/etcdserver/api/v3rpc/key.go
-// checkIntervals, which keeps interval trees.
+// Checks that a transaction writes no key twice. Keys are compared only to number them, and the
+// rest works on those numbers, so n writes take O(n log n) comparisons at any nesting. etcd:
+// server/etcdserver/api/v3rpc/key.go checkIntervals, which keeps interval trees.
 
 import type { DeleteRangeRequest, RequestOp } from '../../lib/proto/gen/rpc.ts';
 
-/**
- * True when operations that may run together put a key twice, or put one that others of them
- * delete.
- */
+/** Whether operations that can run together put a key twice, or both put and delete it. */
 export function overlaps(ops: readonly RequestOp[]): boolean {
   return isTooSmall(ops) ? false : new OverlapCheck(ops).overlaps();
 }
@@ -23,10 +19,10 @@ function isTooSmall(ops: readonly RequestOp[]): boolean {
   return writeCount <= 1;
 }
 
-/** The writes of a list of operations, as places in the order in which etcd looks at them. */
+/** A branch's writes, as positions in etcd's checking order. */
 interface Branch {
   readonly start: number;
-  /** The list's own deletes are before this, whatever their place in the list. */
+  /** The end of the branch's own deletes, which come first regardless of request order. */
   readonly deletesEnd: number;
   readonly nested: readonly NestedTxn[];
   /** Its own puts come last. */
@@ -40,26 +36,26 @@ interface NestedTxn {
 }
 
 /**
- * A put is refused for the deletes and puts before it in that order, but for those of the other
- * branch of a transaction around it, of which only one runs. etcd: hence a put may be followed by a
- * nested delete of its key.
+ * A put conflicts with earlier deletes and puts in that order, except those in the opposite branch
+ * of an enclosing transaction. As in etcd, a put may therefore be followed by a nested delete of
+ * its key.
  */
 export class OverlapCheck {
-  /** Comparisons of keys and changes of counters so far; tests hold it to its bound. */
+  /** Key comparisons and counter updates so far. Tests check the complexity bound with it. */
   steps = 0;
   /** Keys as texts, one character per byte. */
   readonly #keys: string[] = [];
-  /** Where a delete ends, in the place of its key; undefined for a put. */
+  /** By position: the end of a delete's range, or undefined for a put. */
   readonly #ends: (string | undefined)[] = [];
   readonly #root: Branch;
   #deleteCount = 0;
-  /** By place: the number of a put's key, or of the first key put that a delete takes. */
+  /** By position: the number of a put's key, or of the first put key that a delete covers. */
   #lows: Uint32Array = NO_NUMBERS;
-  /** By place: the number of the first key put that a delete does not reach. */
+  /** By position: the number of the first put key after a delete's range. */
   #highs: Uint32Array = NO_NUMBERS;
-  /** By number of a key: puts of it that count now. */
+  /** By key number: the count of active puts. */
   #puts: Int32Array = NO_COUNTS;
-  /** Fenwick tree over the numbers of keys: deletes that count now and take a key. */
+  /** A Fenwick tree by key number: the count of active deletes that cover the key. */
   #deletes: Int32Array = NO_COUNTS;
 
   constructor(ops: readonly RequestOp[]) {
@@ -92,10 +88,7 @@ export class OverlapCheck {
     return { start, deletesEnd, nested, putsStart, end: this.#keys.length };
   }
 
-  /**
-   * etcd: an interval up to "\0" (every key from here on) ends before it starts, and meets no key
-   * in this check.
-   */
+  /** etcd: a range ending at "\0" (unbounded) is treated as empty in this check. */
   #addDelete(request: DeleteRangeRequest): void {
     const key = keyText(request.key);
     this.#keys.push(key);
@@ -104,8 +97,8 @@ export class OverlapCheck {
   }
 
   /**
-   * Numbers the keys put, in their order if there are deletes, and finds which numbers each delete
-   * takes.
+   * Numbers the put keys, in sorted order if there are deletes, and finds each delete's range of
+   * numbers.
    */
   #numberKeys(): void {
     const count = this.#keys.length;
@@ -154,12 +147,11 @@ export class OverlapCheck {
     return a < b ? -1 : 1;
   }
 
-  /** Counts a branch in; true as soon as something meets what counts already. */
+  /** Activates a branch's writes. Returns true at the first conflict. */
   #visit(branch: Branch): boolean {
     this.#countAll(branch.start, branch.deletesEnd, 1);
     for (const { success, failure } of branch.nested) {
-      // Which of them is first does not matter. The smaller one is counted twice, hence each write
-      // at most log n times.
+      // Either order works. Recounting the smaller branch visits each write at most log n times.
       const isSmaller = success.end - success.start < failure.end - failure.start;
       const first = isSmaller ? success : failure;
       if (this.#visit(first)) return true;

@@ -1,9 +1,9 @@
-// Owns how many operations a transaction has, told from its bytes: one that has far too many is
-// refused for a hundredth of what it costs to decode it.
+// Counts a transaction's operations from its bytes, so that an oversized one is refused at a
+// hundredth of the cost of decoding it.
 
 import { Reader } from '../../lib/proto/reader.ts';
 
-/** Of a field of length 0. */
+/** The size of an empty field. */
 const FIELD_BYTES_MIN = 2;
 
 /** Tags of fields in etcd's rpc.proto, with their wire type. */
@@ -13,8 +13,8 @@ const FAILURE = 26;
 const REQUEST_TXN = 34;
 
 /**
- * True when a TxnRequest has more comparisons and operations than `countMax`, with all that are
- * nested in it. Throws a DecodeError where the bytes are none.
+ * Whether a TxnRequest has more than `countMax` comparisons and operations, including nested ones.
+ * Throws DecodeError for malformed bytes.
  */
 export function hasMoreOps(message: Uint8Array, countMax: number): boolean {
   if (message.length <= countMax * FIELD_BYTES_MIN) return false;
@@ -37,7 +37,7 @@ function countTxn(reader: Reader, end: number, countMax: number): number {
   return count;
 }
 
-/** Operations nested in one. */
+/** Counts the operations nested in one operation. */
 function countOp(reader: Reader, end: number, countMax: number): number {
   let count = 0;
   while (reader.pos < end && count <= countMax) {

@@ -1,6 +1,6 @@
-// Owns the wire form of responses with events. Work is shared at three levels: an event is encoded
-// once, a list of events is measured once, and consecutive watchers with the same list and watch id
-// are sent the very same bytes.
+// Encodes watch responses with events. Work is shared at three levels: each event is encoded once,
+// each list is measured once, and consecutive watchers with the same list and watch ID get the same
+// bytes.
 
 import { allocateBytes } from '../../lib/base/slab.ts';
 import {
@@ -16,8 +16,8 @@ import { ANSWER_ROWS_AT_ONCE, EVENTS_PER_PIECE, SHARED_EVENTS_BYTES_MAX } from '
 import type { ResponseHeaderWriter } from './response-header.ts';
 
 /**
- * What a response holds beside its events, at most: a header of 48 bytes, the watch id, the
- * fragment mark.
+ * The maximum size of a response without events: a 48-byte header, the watch ID and the fragment
+ * flag.
  */
 const RESPONSE_OVERHEAD_BYTES = 64;
 
@@ -79,7 +79,7 @@ export class EventSender {
     this.#fragmentBytes = fragmentBytes - RESPONSE_OVERHEAD_BYTES;
   }
 
-  /** Encodes what is new in a growing list, so that sending it takes no pass over its events. */
+  /** Encodes the new events of a growing list, so that sending it needs no further pass. */
   prepare(events: readonly WatchEvent[]): void {
     this.#prepared.set(events, this.#listOf(events));
   }
@@ -147,7 +147,7 @@ function createEventsEncoder(header: ResponseHeaderWriter): MessageEncoder<Event
       message.eventsBytes,
     write: (message, out, offset) =>
       writeWatchResult(message, out, header.write(message.revision, out, offset)),
-    // By the whole list, or all fragments of a long one would be written in one turn.
+    // Decide by the whole list. Otherwise all fragments of a long one would be encoded in one turn.
     pieces: (message) =>
       message.events.length > ANSWER_ROWS_AT_ONCE ? eventPieces(header, message) : undefined,
   };

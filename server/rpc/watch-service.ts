@@ -1,5 +1,5 @@
-// Owns the Watch service: client messages to the watch hub, the hub's responses to the wire; those
-// with events through watch-events.ts. etcd: server/etcdserver/api/v3rpc/watch.go.
+// The Watch service: passes client requests to the watch hub and sends its responses.
+// watch-events.ts encodes those with events. etcd: server/etcdserver/api/v3rpc/watch.go.
 
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
@@ -25,7 +25,7 @@ export interface WatchServiceDeps {
   readonly hub: WatchHub;
   /** Counts a stream's watchers for its user. */
   readonly openShare?: (call: BidiCall, stream: WatchStream) => WatchShare;
-  /** Told of each request for a watcher and why it is denied, if it is. May refuse it, too. */
+  /** Called for each create request, with its denial if any. May also refuse it. */
   readonly onCreate?: (
     call: BidiCall,
     request: WatchCreateRequest,
@@ -33,11 +33,11 @@ export interface WatchServiceDeps {
   ) => EtcdError | undefined;
   readonly access: CallAccess;
   readonly header: ResponseHeaderWriter;
-  /** Events the hub handed out and the streams have taken; counted down here. */
+  /** Counts the hub's pending events. Decremented here on delivery. */
   readonly stats: { pendingEvents: number };
   /** From this size on a response is split for clients that asked for fragments. */
   readonly fragmentBytes: number;
-  /** Calls back again and again, about every progress interval; answers how to stop. */
+  /** Runs `task` about every progress interval. Returns a function that stops it. */
   readonly everyProgressInterval: (task: () => void) => () => void;
 }
 
@@ -52,7 +52,7 @@ export function createWatchService(deps: WatchServiceDeps): ServiceTable {
   };
 }
 
-/** etcd: what an empty key stands for. */
+/** etcd: an empty key means the smallest key. */
 const SMALLEST_KEY: Uint8Array = new Uint8Array(1);
 
 /** One client stream. */
@@ -65,9 +65,9 @@ class WatchCall implements BidiListener, WatchSink {
   #share: WatchShare | undefined = undefined;
   #isFull = false;
   #awaitsRoom = false;
-  /** Answers to requests that were sent since the call is full. */
+  /** Control responses sent since the call became full. */
   #unreadCount = 0;
-  /** What waits because a test holds this stream. */
+  /** Responses delayed by a failpoint. */
   #held: WatchResponse[] | undefined = undefined;
 
   constructor(deps: WatchServiceDeps, sender: EventSender, call: BidiCall) {
@@ -95,7 +95,7 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   onHalfClosed(_call: BidiCall): void {
-    // etcd: a client that has no more requests goes on watching until it ends the call.
+    // etcd: watches continue after a half-close, until the client ends the call.
   }
 
   onDrain(call: BidiCall): void {
@@ -136,7 +136,7 @@ class WatchCall implements BidiListener, WatchSink {
     else this.#sendNow(response);
   }
 
-  /** A test may hold this stream while all others go on: what comes meanwhile waits behind it. */
+  /** A failpoint can delay this stream alone. Later responses queue up in order. */
   #hold(response: WatchResponse): void {
     if (this.#held !== undefined) {
       this.#held.push(response);
@@ -182,8 +182,8 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   /**
-   * etcd: rights are asked for once; a watch that runs goes on when they are revoked. What is wrong
-   * with the revision is told before.
+   * etcd: permissions are checked only at creation, so a watch survives their revocation. An
+   * invalid revision is reported first.
    */
   #refusalOf({ key, rangeEnd, startRevision }: WatchCreateRequest): EtcdError | undefined {
     if (startRevision < 0) return undefined;

@@ -1,4 +1,4 @@
-// What the audit log knows of a request, and its form as JSON.
+// The audited fields of a request, and their JSON encoding.
 
 import { maybeUtf8Text } from '../../../lib/base/bytes.ts';
 import { escapeControls } from '../../../lib/base/safe-text.ts';
@@ -20,7 +20,7 @@ export interface AuditRange {
   readonly prevKv?: boolean;
 }
 
-/** What a request is about. It has no place for a value or a password. */
+/** The subject of a request. It has no field for a value or password. */
 export interface AuditSubject {
   readonly kind: AuditKind;
   readonly ranges: readonly AuditRange[];
@@ -52,7 +52,7 @@ export function subjectJson({ ranges, target }: AuditSubject): string {
   return `${rangesJson(ranges)},"target":{${fields.join(',')}}`;
 }
 
-/** The key of a subject that has nothing else, if JSON can take it as it is. */
+/** Returns the key if the subject is a single key that needs no JSON escaping. */
 export function plainKeyOf({ ranges, target }: AuditSubject): Uint8Array | undefined {
   const first = ranges[0];
   if (first === undefined || first.op !== undefined || target !== undefined) return undefined;

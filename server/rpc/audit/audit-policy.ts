@@ -39,7 +39,7 @@ export class AuditPolicy {
     this.bounds = [EMPTY_BYTES, ...prefixes, ...prefixes.map(prefixRangeEnd)].sort(compareBytes);
   }
 
-  /** False when requests of this kind need not be looked at. */
+  /** False if no rule logs requests of this kind. */
   maySelect(kind: AuditKind): boolean {
     return this.#rules.some(({ log, kinds }) => log && kinds?.includes(kind) !== false);
   }
@@ -59,7 +59,7 @@ export class AuditPolicy {
     for (const { log, kinds, users, prefixes } of this.#rules) {
       if (kinds?.includes(kind) === false || users?.includes(user) === false) continue;
       if (prefixes === undefined) return log;
-      // One key of a range selects it, but only all of its keys exclude it.
+      // A range is selected if any of its keys match, but excluded only if all do.
       const matches = log ? touches : isWithin;
       if (range !== undefined && prefixes.some((prefix) => matches(range, prefix))) return log;
     }
@@ -119,7 +119,7 @@ function fieldsOf(
   );
 }
 
-/** An empty list is no condition, as in Kubernetes' audit policy. */
+/** An empty list matches everything, as in Kubernetes' audit policy. */
 function textsOf(value: unknown, place: string): readonly string[] | undefined {
   if (value === undefined) return undefined;
   if (!Array.isArray(value) || !value.every((item) => typeof item === 'string')) {

@@ -44,7 +44,9 @@ export class Auditor {
     );
   }
 
-  /** With `whenFull: refuse`, the error for a request that could not be logged. Root gets in. */
+  /**
+   * With `whenFull: refuse`, returns the error for a request that cannot be logged. Root is exempt.
+   */
   refusal(user: string, subject: AuditSubject): EtcdError | undefined {
     const { policy, sink, isRoot } = this.#deps;
     if (

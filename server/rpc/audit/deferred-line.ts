@@ -45,7 +45,7 @@ export class DeferredLine implements CallRecord {
       if (!this.#policy.selects(this.user, { kind, ranges: [], selectAs: refined })) return;
     }
     if (ranges.length > AUDIT_RANGES_MAX) {
-      // The line is cut, and has to keep what the policy asks for.
+      // The line will be truncated, so put the ranges that the policy selects first.
       const isSelected = (range: AuditRange): boolean =>
         this.#policy.selectsRange(this.user, kind, range);
       ranges = [...ranges.filter(isSelected), ...ranges.filter((range) => !isSelected(range))];

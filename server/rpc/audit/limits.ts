@@ -9,5 +9,5 @@ export const AUDIT_RANGES_MAX = 256;
 /** Every request is compared with the rules in order. */
 export const AUDIT_RULES_MAX = 100;
 
-/** Of the largest safe integer. */
+/** Digits of the largest safe integer. */
 export const REVISION_DIGITS_MAX = 16;

@@ -24,7 +24,7 @@ export function describeTxn(message: Uint8Array, opsMax: number): Partial<AuditS
   };
 }
 
-/** Those that ran, or without a result those of all branches. Writes come first. */
+/** Lists the operations that ran, or those of all branches without a result. Writes come first. */
 function operationsOf(request: TxnRequest, outcome: TxnResult | undefined): AuditRange[] {
   const writes: AuditRange[] = [];
   const reads: AuditRange[] = [];

@@ -1,5 +1,5 @@
-// The audit line of a request, from its start to its end. What most lines consist of is kept and
-// written as bytes: joining and encoding strings would take a tenth of a put's time.
+// The audit line of a request in progress. Common parts are kept as bytes, because joining and
+// encoding strings would take a tenth of a put's time.
 
 import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -26,7 +26,7 @@ const KEY_FIELD = ',"key":"';
 const REVISION_AFTER_KEY: Uint8Array = utf8Bytes('","revision":');
 const ENDINGS: readonly Uint8Array[] = CODE_NAMES.map(endingOf);
 
-/** What the lines of one caller and method have in common. */
+/** The prefix shared by the lines of one caller and method. */
 export class LineHead {
   readonly user: string;
   readonly response: MethodTraits['response'];

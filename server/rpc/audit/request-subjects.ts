@@ -1,5 +1,5 @@
-// Reads from each gRPC request what the audit log may say of it. Fields are picked by name, so a
-// value or a password cannot get in.
+// Extracts the audited fields of each gRPC request. Fields are selected by name, so values and
+// passwords cannot leak into the log.
 
 import { EMPTY_BYTES, prefixRangeEnd } from '../../../lib/base/bytes.ts';
 import {
@@ -190,7 +190,7 @@ export function hexId(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);
 }
 
-/** Skips the value, for speed. Of several the last counts, as it does for the handler. */
+/** Skips the value, for speed. If a field repeats, the last one wins, as in the handler. */
 function describePut(message: Uint8Array): AuditSubject {
   const reader = new Reader(message, 0, message.length);
   let key = EMPTY_BYTES;

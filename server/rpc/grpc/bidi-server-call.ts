@@ -1,5 +1,5 @@
-// Owns bidirectional calls: messages to the listener as they arrive, held back while the handler
-// has paused.
+// A bidirectional call. Delivers messages to the listener as they arrive, and buffers them while
+// paused.
 
 import { ByteQueue } from '../../../lib/base/byte-queue.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -14,9 +14,9 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   #listener: BidiListener | undefined = undefined;
   #paused = false;
   #delivering = false;
-  /** Plain bytes of the messages that were handed on in one go. */
+  /** Uncompressed bytes delivered in the current batch. */
   #deliveredBytes = 0;
-  /** Body bytes that arrived while paused: at most one receive window, which is not given back. */
+  /** Bytes received while paused. At most one receive window, since the window is not released. */
   readonly #held: ByteQueue = new ByteQueue();
   #halfClosed = false;
   #halfCloseTold = false;
@@ -24,7 +24,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   /** Runs the interceptor and the handler; once, before any event. */
   start(): void {
     try {
-      // The session makes this class for methods of this kind only.
+      // The session creates this class only for bidi methods.
       if (this.host.admit(this)) this.#listener = (this.entry.method as BidiMethod).open(this);
     } catch (error) {
       this.failFrom(error);
@@ -67,7 +67,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   }
 
   protected override finish(status: GrpcStatusCode): void {
-    // The engine gives the window of a closed stream back by itself.
+    // The engine releases a closed stream's window itself.
     this.#held.clear();
     super.finish(status);
   }
@@ -122,7 +122,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     else setImmediate(() => this.#deliverHeld());
   }
 
-  /** Hands on what has just arrived; what a pause or the turn's share leaves is held. */
+  /** Delivers newly received bytes, and buffers any left by a pause or the per-turn limit. */
   #receive(bytes: Uint8Array): void {
     const readBytes = this.#deliver(bytes);
     if (readBytes === bytes.length) return;
@@ -131,8 +131,9 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   }
 
   /**
-   * Hands on a turn's share: few bytes may be very many messages, or large compressed ones. Answers
-   * how many bytes were read, and gives their window back; all of them after the end.
+   * Delivers messages up to the per-turn limit, since a few bytes can hold many messages or large
+   * compressed ones. Returns the bytes consumed, or all if the call has ended, and releases their
+   * window.
    */
   #deliver(bytes: Uint8Array): number {
     this.#deliveredBytes = 0;

@@ -1,14 +1,13 @@
-// Owns the deadlines of all calls in flight: a hashed wheel of doubly linked lists through the
-// calls themselves, so that starting and ending a call with a deadline costs a few pointer writes
-// and no timer.
+// Tracks call deadlines in a hashed timing wheel of intrusive doubly linked lists. Adding or
+// removing a call takes a few pointer writes and no timer.
 //
-//   slot 0   -> call -> call          due in this turn or in a later one: a visit looks at the deadline
+//   slot 0   -> call -> call          due in this rotation or a later one, so deadlines are checked
 //   slot 1   -> (empty)
 //   ...         one slot per DEADLINE_TICK_MS, DEADLINE_SLOTS slots, then around again
 
 import { DEADLINE_SLOTS, DEADLINE_TICK_MS, DEADLINES_PER_TICK } from './limits.ts';
 
-/** What the wheel needs of a call; the wheel alone writes the three wheel fields. */
+/** A call with a deadline. Only the wheel writes the three wheel fields. */
 export interface TimedCall {
   readonly deadlineMs: number;
   wheelSlot: number;
@@ -68,8 +67,8 @@ export class DeadlineWheel {
   }
 
   /**
-   * Ends the calls whose deadline has passed at `nowMs`, the oldest first and so many at most: a
-   * client may let all its calls run out in one moment.
+   * Ends expired calls, oldest first. The number per tick is limited because a client's calls may
+   * all expire at once.
    */
   advance(nowMs: number): void {
     const target = Math.floor(nowMs / DEADLINE_TICK_MS);

@@ -1,17 +1,18 @@
-// Owns when compressed requests are opened. A kilobyte may become two megabytes, so one read of a
-// socket can hold seconds of work: a turn has its share, and clients take turns at the rest.
+// Schedules the decompression of requests. A kilobyte can expand to two megabytes, so one socket
+// read can hold seconds of work. Each turn has a budget, and the rest is queued fairly between
+// clients.
 
 import { FairQueue } from '../../../lib/base/fair-queue.ts';
 import type { Owner } from '../../../lib/base/fair-share.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { MESSAGE_BYTES_PER_TURN } from './limits.ts';
 
-/** Opens a request and runs it; answers the plain bytes that this took. */
+/** Decompresses and runs a request. Returns its uncompressed size. */
 export type Opening = () => number;
 
 export class DecompressQueue {
   readonly #waiting: FairQueue<Opening> = new FairQueue();
-  /** In this turn; while there are any, the turn's end is awaited. */
+  /** Bytes decompressed in this turn. If nonzero, a reset is scheduled. */
   #openedBytes = 0;
 
   add(opening: Opening, owner?: Owner): void {

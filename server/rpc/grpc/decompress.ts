@@ -1,6 +1,5 @@
-// Owns the message encodings: identity and gzip. Decompression is synchronous, because a message is
-// at most a few MiB and the order of a stream's messages must hold; the output is bounded, so a
-// bomb stops at the limit.
+// Decodes the identity and gzip message encodings. Decompression is synchronous, because messages
+// are at most a few MiB and must stay in order. Output is bounded against decompression bombs.
 
 import { gunzipSync } from 'node:zlib';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -14,13 +13,13 @@ export interface MessageRefusal {
   readonly message: string;
 }
 
-/** True for encodings `openMessage` can undo. */
+/** Whether `openMessage` supports the encoding. */
 export function isKnownEncoding(encoding: string): boolean {
   return encoding === '' || encoding === 'identity' || encoding === 'gzip';
 }
 
 /**
- * The plain bytes of a message whose flag byte is not 0, or why not; texts are grpc-go's
+ * Decompresses a message with a nonzero flag byte, or returns a refusal with grpc-go's text
  * (rpc_util.go).
  */
 export function openMessage(
@@ -62,7 +61,7 @@ function refusal(status: GrpcStatusCode, message: string): MessageRefusal {
   return { status, message };
 }
 
-/** Tells the two answers of `openMessage` apart. */
+/** Distinguishes the two results of `openMessage`. */
 export function isRefusal(opened: Uint8Array | MessageRefusal): opened is MessageRefusal {
   return !(opened instanceof Uint8Array);
 }

@@ -1,6 +1,6 @@
-// Owns the grpc_server_* series and the byte counters of the client port. Counters are looked up
-// when a method is registered; a call then only adds to fields. etcd initialises every code of
-// every method, so that rates start at zero; so do we.
+// The grpc_server_* metrics and the client port's byte counters. Counters are resolved at
+// registration, so a call only increments fields. As in etcd, every code of every method is
+// initialised so that rates start at zero.
 
 import type { Counter, Histogram, MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { GrpcMethod } from './types.ts';

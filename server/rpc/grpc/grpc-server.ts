@@ -1,6 +1,5 @@
-// Owns the gRPC server: the method table, the options all connections share, the deadline wheel and
-// the stop. It knows neither sockets nor services; server/listen opens a session per connection and
-// calls `tick`.
+// The gRPC server: the method table, shared options, deadlines and shutdown. It is independent of
+// sockets and services; server/listen opens a session per connection and calls `tick`.
 
 import { AnswerRoom, type ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import { assert } from '../../../lib/base/assert.ts';
@@ -41,13 +40,13 @@ import {
 export interface GrpcServerOptions {
   readonly clock: Clock;
   readonly logger?: Logger;
-  /** Where the counters go; without it they are kept but printed nowhere. */
+  /** Without a registry, metrics are counted but not exposed. */
   readonly registry?: MetricRegistry;
   /** True adds grpc_server_handling_seconds (--metrics extensive). */
   readonly extensiveMetrics?: boolean;
   /** Largest request message: --max-request-bytes + GRPC_OVERHEAD_BYTES. */
   readonly messageBytesMax?: number;
-  /** Bytes of answers that may wait for their clients, all connections together. */
+  /** The budget for unread responses across all connections. */
   readonly answerBytesMax?: number;
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
@@ -71,7 +70,7 @@ export class GrpcServer implements SessionServer {
   readonly keepalive: KeepaliveOptions;
   readonly connectionOptions: ConnectionOptions;
   readonly tables: MethodTables;
-  /** Calls without a connection. */
+  /** In-process calls. */
   readonly local: LocalCalls;
   readonly #methods: Map<string, MethodEntry> = new Map();
   readonly #services: Set<string> = new Set();
@@ -120,14 +119,14 @@ export class GrpcServer implements SessionServer {
     return this.#sessions.size;
   }
 
-  /** Calls not answered yet, on all connections and on none. */
+  /** Unfinished calls, including in-process ones. */
   get callCount(): number {
     let count = this.local.count;
     for (const session of this.#sessions) count += session.callCount;
     return count;
   }
 
-  /** Adds the methods of a table; before the first connection, and each path once. */
+  /** Registers methods. Call before the first connection, once per path. */
   register(table: ServiceTable): void {
     for (const [path, method] of Object.entries(table)) {
       const slash = path.lastIndexOf('/');
@@ -141,7 +140,7 @@ export class GrpcServer implements SessionServer {
     }
   }
 
-  /** The gRPC side of a new connection, with the room its answers are counted in. */
+  /** Creates the session of a new connection. Its responses are charged to `room`. */
   openSession(peer: GrpcPeer, connection: SessionConnection, room: ConnectionRoom): GrpcSession {
     const session = new GrpcSession(this, peer, connection, room);
     this.#sessions.add(session);
@@ -159,7 +158,7 @@ export class GrpcServer implements SessionServer {
     for (const session of this.#sessions) session.tickKeepalive(nowMs);
   }
 
-  /** Ends the streaming calls, which would never end by themselves, for a stop. */
+  /** Ends the streaming calls for shutdown, since they would otherwise run forever. */
   stopStreams(status: GrpcStatusCode, message: string): void {
     for (const session of this.#sessions) session.stopStreams(status, message);
     this.local.stopStreams(status, message);
@@ -175,7 +174,7 @@ export class GrpcServer implements SessionServer {
       entry.metrics.handlingSeconds.observe(spanMs / 1000);
     }
     if (this.#onFinished !== undefined) this.#onFinished(call, status);
-    // The last tick tells well enough who may be slow; only for them the clock is looked at.
+    // Use the last tick as an estimate, and read the clock only for calls that may be slow.
     const isSuspect = this.#tickedMs + DEADLINE_TICK_MS - call.startedMs > this.#slowCallMs;
     if (isSuspect && call.kind === 'unary') this.#warnSlowCall(call);
   }

@@ -1,6 +1,5 @@
-// Owns the gRPC side of one HTTP/2 connection: makes a call of every gRPC request, keeps the
-// keepalive rules and knows the calls in flight. The connection itself is the socket side's, which
-// hands its requests on.
+// The gRPC side of one HTTP/2 connection. Creates a call for each request, enforces keepalive and
+// tracks calls in flight. The socket layer manages the connection and forwards its requests.
 
 import type { ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -24,7 +23,7 @@ import { CONTENT_TYPE_FIELD, type ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
 import type { AnyCall, GrpcPeer } from './types.ts';
 
-/** Receives what follows a request that was refused or is done with. */
+/** Discards the events of a refused or finished request. */
 const IGNORED: StreamEvents = {
   onData: () => undefined,
   onEnd: () => undefined,
@@ -44,7 +43,7 @@ export class GrpcSession implements CallHost {
   readonly #server: SessionServer;
   readonly #connection: SessionConnection;
   readonly #keepalive: Keepalive;
-  /** Unanswered streaming calls, which a stop of the server must end. */
+  /** Open streaming calls, which shutdown must end. */
   readonly #streams: Set<ServerCall> = new Set();
   #unaryCount = 0;
   #lastHead: RequestHead | undefined = undefined;
@@ -78,13 +77,13 @@ export class GrpcSession implements CallHost {
     return this.#unaryCount + this.#streams.size;
   }
 
-  /** The peer has sent something, which is handled next. */
+  /** Called before received data is processed. */
   onReceived(): void {
     this.nowMs = this.#server.clock.monotonicMs();
     this.#keepalive.onReceived(this.nowMs);
   }
 
-  /** The peer was sent something: there may be room for reads that wait. */
+  /** Called after data is sent, which may free memory for waiting reads. */
   onSent(): void {
     if (this.room.isWanted) this.#server.room.admit();
   }
@@ -107,7 +106,7 @@ export class GrpcSession implements CallHost {
       this.#connection.goAwayNow(ErrorCode.noError, 'keepalive ping not acked within timeout');
   }
 
-  /** A request, gRPC or not: what is not is refused. */
+  /** Starts a call, or refuses a request that is not valid gRPC. */
   onRequest(stream: ServerStream, head: RequestHead, endStream: boolean): StreamEvents {
     let judged = this.#lastJudged;
     if (judged === undefined || head !== this.#lastHead) {

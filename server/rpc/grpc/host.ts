@@ -1,5 +1,4 @@
-// Owns the ports inside this folder: what a call asks of its session, a session of its server and
-// of its connection.
+// The internal interfaces between calls, sessions, the server and connections.
 
 import type { AnswerRoom, ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import type { HeldBody } from '../../../lib/base/body-budget.ts';
@@ -18,7 +17,7 @@ import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
 /** Puts a call's unfinished request into the budget of its caller. */
 export type BodyOpener = (call: GrpcCall, evict: () => void) => HeldBody;
 
-/** What a call asks of its connection. */
+/** A call's interface to its connection. */
 export interface CallHost {
   readonly peer: GrpcPeer;
   readonly logger: Logger;
@@ -30,14 +29,14 @@ export interface CallHost {
   readonly openBody: BodyOpener;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;
-  /** True once the connection is gone, so that an abort is not taken for the client's cancel. */
+  /** True once the connection is lost, to distinguish that from a cancellation by the client. */
   readonly disconnected: boolean;
   /** Runs the interceptor; false when it has ended the call. */
   admit(call: AnyCall): boolean;
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void;
 }
 
-/** What a session asks of the server that made it. */
+/** A session's interface to its server. */
 export interface SessionServer {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -54,7 +53,7 @@ export interface SessionServer {
   onSessionClosed(session: object): void;
 }
 
-/** What a session asks of its connection, which belongs to the socket side. */
+/** A session's interface to its connection, which the socket layer manages. */
 export type SessionConnection = Pick<
   ServerConnection,
   'activeStreams' | 'closed' | 'goAwayNow' | 'ping' | 'responseFrameCount'

@@ -1,11 +1,10 @@
-// Owns the keepalive rules of one connection, as grpc-go applies them
-// (internal/transport/http2_server.go): how often a client may ping, and when a silent client is
-// asked and then given up.
+// Enforces keepalive on a connection as grpc-go does (internal/transport/http2_server.go): limits
+// client pings, and pings and then disconnects a silent client.
 
 import { IDLE_PING_SPAN_MS, PING_STRIKES_MAX } from './limits.ts';
 
 export interface KeepaliveOptions {
-  /** Least span between two pings of a client with open streams. */
+  /** Minimum interval between pings from a client with open streams. */
   readonly minTimeMs: number;
   /** True allows minTimeMs also without open streams. */
   readonly permitWithoutStream: boolean;
@@ -15,14 +14,16 @@ export interface KeepaliveOptions {
   readonly timeoutMs: number;
 }
 
-/** What the connection must do now. */
+/** The action that the connection must take. */
 export type KeepaliveAction = 'none' | 'ping' | 'close';
 
 export class Keepalive {
   readonly #options: KeepaliveOptions;
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #strikes = 0;
-  /** Frames we had answered with at the last ping: a client that gets answers may ping. */
+  /**
+   * The response frame count at the last ping. A client that receives responses may ping freely.
+   */
   #answeredFrames = 0;
   #lastReadMs: number;
   /** When our ping went out; NaN while none is outstanding. */
@@ -33,14 +34,14 @@ export class Keepalive {
     this.#lastReadMs = nowMs;
   }
 
-  /** Anything at all arrived. */
+  /** Called when any data arrives. */
   onReceived(nowMs: number): void {
     this.#lastReadMs = nowMs;
   }
 
   /**
-   * A ping that is no acknowledgement arrived; `answeredFrames` counts the response frames sent so
-   * far. False when the client has pinged too often.
+   * Handles a ping from the client. `answeredFrames` counts the response frames sent so far.
+   * Returns false if the client has pinged too often.
    */
   onPing(nowMs: number, activeStreams: number, answeredFrames: number): boolean {
     const previousMs = this.#lastPingMs;

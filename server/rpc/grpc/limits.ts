@@ -1,4 +1,4 @@
-// Owns the numbers of the gRPC layer, each with its reason.
+// Limits and defaults of the gRPC layer.
 
 /**
  * etcd: server/etcdserver/api/v3rpc/grpc.go grpcOverheadBytes: room above --max-request-bytes for
@@ -9,9 +9,7 @@ export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 /** --max-request-bytes default (1.5 MiB) plus the overhead. */
 export const DEFAULT_MESSAGE_BYTES_MAX: number = 1.5 * 1024 * 1024 + GRPC_OVERHEAD_BYTES;
 
-/**
- * etcd: v3rpc/grpc.go maxSendBytes, math.MaxInt32. One Buffer can hold it, which ends above 4 GiB.
- */
+/** etcd: v3rpc/grpc.go maxSendBytes, math.MaxInt32. It fits in one Buffer, which can hold 4 GiB. */
 export const SENT_MESSAGE_BYTES_MAX: number = 0x7fffffff;
 
 /** Flag byte and 32-bit length before every message. */
@@ -24,8 +22,8 @@ export const MESSAGE_PREFIX_BYTES: number = 5;
 export const ASSEMBLY_START_BYTES: number = 16 * 1024;
 
 /**
- * Deadlines are checked this often. Clients keep their own exact timer; ours only frees what they
- * left.
+ * Interval between deadline checks. Clients have their own exact timers; ours only frees abandoned
+ * calls.
  */
 export const DEADLINE_TICK_MS: number = 20;
 
@@ -63,28 +61,28 @@ export const TIMEOUT_DIGITS_MAX: number = 8;
 export const DEADLINES_PER_TICK = 1000;
 
 /**
- * Responses that may wait for their clients: some of the largest ranges people ask for, a quarter
- * of them on one connection, within the 2 GiB of memory that small members have.
+ * The budget for unread responses; one connection may use a quarter. It fits a few of the largest
+ * common ranges within the 2 GiB of a small member.
  */
 export const DEFAULT_ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
 
-/** Smaller answers are written in one go, however many rows they have: 2 ms. */
+/** Smaller responses are encoded at once, whatever their row count: 2 ms. */
 export const PIECED_ANSWER_BYTES_MIN: number = 256 * 1024;
 
 /**
- * Calls inside of the process: messages from this size on count among the answers that wait for
- * their clients, since they are held until all of them was printed.
+ * For in-process calls, messages of this size or more count towards the response budget, because
+ * they are held until fully written out.
  */
 export const LOCAL_HELD_BYTES_MIN: number = 64 * 1024;
 
-/** The same calls: requests that a stream's handler may leave unread, as a receive window does. */
+/** For in-process streams, the unread request bytes allowed, like a receive window. */
 export const LOCAL_UNREAD_BYTES_MAX: number = 64 * 1024;
 
-/**
- * Messages of a stream that are handed on in one turn: some 5 ms. One window has room for 200,000
- * without a byte.
- */
+/** Stream messages delivered per turn: about 5 ms. One window can hold 200,000 empty messages. */
 export const MESSAGES_PER_TURN = 16_384;
 
-/** Their bytes, and those of compressed requests, once plain: up to 30 ns each to decode. */
+/**
+ * Uncompressed bytes per turn, for stream messages and compressed requests. Decoding takes up to 30
+ * ns a byte.
+ */
 export const MESSAGE_BYTES_PER_TURN: number = 256 * 1024;

@@ -1,6 +1,5 @@
-// Owns one call that begins inside of the process, for the JSON gateway: the same call objects,
-// interceptors, deadlines, counters and limits as a call over a connection, with the caller where
-// the HTTP/2 stream would be.
+// An in-process call, for the JSON gateway. It uses the same call objects, interceptors, deadlines,
+// metrics and limits as a network call, with the caller in place of the HTTP/2 stream.
 //
 //   caller --send, end, cancel--> LocalCall --onData, onEnd, onAborted--> ServerCall --> handler
 //   caller <--onMessage, onEnd--- LocalCall <-----as a ServerStream------ ServerCall <-----+
@@ -22,7 +21,7 @@ import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcPeer, LocalCaller } from './types.ts';
 
-/** Which calls are open, for those who stop or count them. */
+/** Tracks open calls, for shutdown and counting. */
 export interface LocalCallKeeper {
   onLocalFinished(call: ServerCall): void;
 }
@@ -38,13 +37,13 @@ export class LocalCall implements ServerStream, CallHost {
   readonly #caller: LocalCaller;
   #call: ServerCall | undefined = undefined;
   #room: ConnectionRoom | undefined = undefined;
-  /** Bytes of large messages that the caller still works on. */
+  /** Bytes of large messages that the caller is still processing. */
   #heldBytes = 0;
   #isBlocked = false;
   /** Bytes of requests that the handler has not read. */
   #unreadBytes = 0;
   #isWaitedFor = false;
-  /** A message that comes in pieces. */
+  /** Reassembles a message that is sent in pieces. */
   #gathered: Uint8Array = EMPTY_BYTES;
   #gatheredBytes = 0;
   #gatheredHeldBytes = 0;
@@ -59,13 +58,13 @@ export class LocalCall implements ServerStream, CallHost {
 
   // ---- the caller's side
 
-  /** For LocalCalls alone: the other half. */
+  /** Attaches the server side of the call. For LocalCalls only. */
   start(call: ServerCall): void {
     this.#call = call;
   }
 
   /**
-   * Sends a message with its gRPC prefix; the bytes may change afterwards. False asks to wait for
+   * Sends a message with its gRPC prefix. The bytes may be reused afterwards. On false, wait for
    * `onReadable`.
    */
   send(framed: Uint8Array): boolean {
@@ -80,7 +79,7 @@ export class LocalCall implements ServerStream, CallHost {
     this.#call?.onEnd();
   }
 
-  /** The caller is gone: nothing is told to it any more. */
+  /** Cancels the call. The caller gets no further events. */
   cancel(): void {
     if (this.closed) return;
     this.closed = true;
@@ -102,7 +101,7 @@ export class LocalCall implements ServerStream, CallHost {
     this.#call?.onDrain();
   }
 
-  // ---- what the call asks of its stream
+  // ---- ServerStream
 
   get queuedBytes(): number {
     return this.#heldBytes;
@@ -169,7 +168,7 @@ export class LocalCall implements ServerStream, CallHost {
     this.#finish(GrpcStatus.internal, 'stream terminated by RST_STREAM');
   }
 
-  // ---- what the call asks of its connection
+  // ---- CallHost
 
   get logger(): Logger {
     return this.#server.logger;
@@ -191,7 +190,7 @@ export class LocalCall implements ServerStream, CallHost {
     return this.#server.messageBytesMax;
   }
 
-  /** Few calls need it: small answers wait for nobody. */
+  /** Created lazily, because small responses do not need it. */
   get room(): ConnectionRoom {
     this.#room ??= this.#server.room.open();
     return this.#room;
@@ -208,7 +207,7 @@ export class LocalCall implements ServerStream, CallHost {
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void {
     this.#keeper.onLocalFinished(call);
     this.#server.onCallFinished(call.asCall(), entry, status);
-    // It refers to the rows of its answer, which the caller may take long to send.
+    // Release the call, which references the response's rows while the caller may be slow to send.
     if (call.kind === 'unary') this.#call = undefined;
   }
 
@@ -243,7 +242,7 @@ export class LocalCall implements ServerStream, CallHost {
     if (this.closed) this.#server.room.admit();
   }
 
-  /** One piece in each turn, as a connection takes them. */
+  /** Takes one piece per turn, as a connection would. */
   #takePiece(pieces: Iterator<Uint8Array, void>): void {
     if (this.closed) return;
     const { value } = pieces.next();

@@ -1,5 +1,4 @@
-// Owns the calls that begin inside of the process: starting them on the method table that
-// connections use, and ending them for a stop.
+// Starts in-process calls on the server's method table, and ends them at shutdown.
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { BidiServerCall } from './bidi-server-call.ts';
@@ -12,7 +11,7 @@ import type { LocalCaller, LocalRequest } from './types.ts';
 
 export class LocalCalls implements LocalCallKeeper {
   readonly #server: SessionServer;
-  /** Unanswered streaming calls, which a stop of the server must end. */
+  /** Open streaming calls, which shutdown must end. */
   readonly #streams: Set<ServerCall> = new Set();
   #unaryCount = 0;
 
@@ -26,8 +25,8 @@ export class LocalCalls implements LocalCallKeeper {
   }
 
   /**
-   * Begins a call; its requests follow by `send` and `end`. A method that is not served ends at
-   * once, and then there is no call.
+   * Starts a call; use `send` and `end` for its requests. An unknown method ends immediately and
+   * returns undefined.
    */
   open(request: LocalRequest, caller: LocalCaller): LocalCall | undefined {
     const { path, peer, metadata, timeoutMs } = request;

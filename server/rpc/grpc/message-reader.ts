@@ -1,6 +1,6 @@
-// Owns cutting a request body into length-prefixed messages, over any split of the body into
-// frames. A message that lies whole in one frame is handed out as a view; any other is gathered in
-// a buffer that grows as bytes arrive, never to the announced length at once.
+// Splits a request body into length-prefixed messages, regardless of frame boundaries. A message
+// within one frame is returned as a view. Others are collected in a buffer that grows with the
+// bytes received, not with the announced length.
 //
 //   body:  | flag 1 | length 4, big-endian | message | flag | length | message ...
 
@@ -8,7 +8,7 @@ import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { ASSEMBLY_START_BYTES, MESSAGE_PREFIX_BYTES } from './limits.ts';
 
-/** What one call of `next` came to. */
+/** The result of `next`. */
 export type ReadStep = 'message' | 'incomplete' | 'tooLarge';
 
 export class MessageReader {

@@ -1,5 +1,5 @@
-// Owns calls whose request is exactly one message, unary and server-streaming: gather it, run the
-// handler once. The common case, one DATA frame in and one answer out, copies no request byte.
+// Unary and server-streaming calls, which read one request message and run the handler once. A
+// request in a single DATA frame is not copied.
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -67,7 +67,7 @@ abstract class OneMessageCall extends ServerCall {
       return;
     }
     this.#handled = true;
-    // The bytes of a frame are only lent.
+    // The frame's bytes are borrowed.
     reader.message = new Uint8Array(reader.message);
     this.holdBody(reader.message.length);
     this.#openLater();
@@ -79,7 +79,7 @@ abstract class OneMessageCall extends ServerCall {
     this.host.compressed.add(open, this.body?.owner);
   }
 
-  /** Answers the plain bytes; a message that is refused may have had as many as are allowed. */
+  /** Returns the uncompressed size. A refused message is charged the maximum. */
   #open(reader: MessageReader): number {
     const message = this.openRead(reader);
     if (message === undefined) return this.host.messageBytesMax;
@@ -97,7 +97,7 @@ abstract class OneMessageCall extends ServerCall {
     } catch (error) {
       this.failFrom(error);
     }
-    // The view is over: a handler that kept the call must not find another request's bytes here.
+    // Clear the view, so that a handler that kept the call cannot see another request's bytes.
     this.message = EMPTY_BYTES;
   }
 
@@ -123,7 +123,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   override readonly kind = 'unary' as const;
   listener: CancelListener | undefined = undefined;
   content: CallContent | undefined = undefined;
-  /** Bytes that a read has gathered for the answer, as the connection's room counts them. */
+  /** Bytes read so far for the response, as charged to the connection's budget. */
   gatheredBytes = 0;
 
   mayGrow(gatheredBytes: number): boolean {
@@ -147,8 +147,8 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   }
 
   /**
-   * The whole answer is the connection's now, which asks for pieces, and drops it when its client
-   * does not read.
+   * Hands the response to the connection, which pulls the pieces and drops it if the client does
+   * not read.
    */
   protected override sendPieces(pieces: Iterator<Uint8Array, void>, sizeBytes: number): void {
     this.countSent(sizeBytes);
@@ -159,7 +159,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
 
   #end(): void {
     this.headersSent = true;
-    // The answer may have been the one too many that its connection was told to drop.
+    // Sending may have exceeded a limit and already aborted the call.
     if (!this.finished) this.finish(GrpcStatus.ok);
   }
 
@@ -169,11 +169,11 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   }
 
   override onDrain(): void {
-    // One answer: nobody waits to send more.
+    // A unary call has nothing more to send.
   }
 
   protected override runHandler(): void {
-    // The session makes this class for methods of this kind only.
+    // The session creates this class only for unary methods.
     (this.entry.method as UnaryMethod).handle(this);
   }
 

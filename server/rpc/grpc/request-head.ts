@@ -1,6 +1,6 @@
-// Owns judging a request head: is it gRPC, which method, which deadline, which encoding, or which
-// refusal. The texts and their order are grpc-go's (server.go handleStream,
-// internal/transport/http2_server.go operateHeaders).
+// Validates a gRPC request head and extracts its method, deadline and encoding. Error texts and
+// their order are grpc-go's (server.go handleStream, internal/transport/http2_server.go
+// operateHeaders).
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { RequestHead } from '../../http2/types.ts';
@@ -25,7 +25,7 @@ export interface HeadRefusal {
   readonly acceptEncoding: string;
 }
 
-/** The judgement of one head; heads that are the same object share it. */
+/** The result of validating a head, cached by object identity. */
 export type JudgedHead =
   | { readonly kind: 'refused'; readonly refusal: HeadRefusal }
   | {
@@ -39,13 +39,13 @@ export type JudgedHead =
 
 const GRPC_CONTENT_TYPE = 'application/grpc';
 
-/** What the two tables of the server answer. */
+/** The server's registered methods and services. */
 export interface MethodTables {
   readonly methods: ReadonlyMap<string, MethodEntry>;
   readonly services: ReadonlySet<string>;
 }
 
-/** Judges a head. */
+/** Validates a request head. */
 export function judgeHead(head: RequestHead, tables: MethodTables): JudgedHead {
   let contentType = '';
   let timeout = '';
@@ -95,7 +95,7 @@ export function maybeField(head: RequestHead, name: string): string | undefined 
   return undefined;
 }
 
-/** Bytes of a -bin value (base64, padded or not); undefined when it is none. */
+/** Decodes a -bin value (base64, padded or not). Returns undefined if it is invalid. */
 export function decodeBinaryValue(value: string): Uint8Array | undefined {
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(value)) return undefined;
   const unpadded = value.replace(/=+$/, '');

@@ -1,5 +1,5 @@
-// Owns what unary and streaming calls have in common: one object per call, which is at once the
-// stream's event receiver, the handler's call object and the node of the deadline wheel.
+// The base class of unary and streaming calls. One object per call serves as the stream's event
+// receiver, the handler's call object and the deadline wheel's node.
 //
 //   open --(status sent)--> finished
 //   open --(RST_STREAM, deadline, connection lost)--> finished + cancelled, the listener is told once
@@ -34,7 +34,7 @@ import type {
   ServerStreamListener,
 } from './types.ts';
 
-/** Values of the call that the head's judgement gives. */
+/** The call's parameters from the request head. */
 export interface CallStart {
   readonly entry: MethodEntry;
   readonly timeoutMs: number;
@@ -52,7 +52,7 @@ export const OK_TRAILERS: readonly HeaderField[] = constantFields([OK_FIELD]);
 
 export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   abstract readonly kind: GrpcCall['kind'];
-  /** Itself, under the type its kind tells. */
+  /** Returns this call with the type of its kind. */
   abstract asCall(): AnyCall;
   protected abstract listenerOf(): CancelListener | ServerStreamListener | undefined;
 
@@ -77,9 +77,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected reader: MessageReader | undefined = undefined;
   protected headersSent = false;
   protected extra: HeaderField[] | undefined = undefined;
-  /** What is left of a large message. */
+  /** The unsent pieces of a large message. */
   #pieces: Iterator<Uint8Array, void> | undefined = undefined;
-  /** What waits behind it. */
+  /** Operations queued after it. */
   #later: (() => unknown)[] | undefined = undefined;
 
   constructor(host: CallHost, stream: ServerStream, head: RequestHead, start: CallStart) {
@@ -157,8 +157,8 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   /**
-   * Runs a handler: an error of the table becomes its status, anything else Unknown, our own bugs
-   * go on.
+   * Fails the call with a handler's error. An EtcdError keeps its status, others become Unknown,
+   * and failed assertions are rethrown.
    */
   failFrom(error: unknown): void {
     if (error instanceof AssertionError) throw error;
@@ -187,7 +187,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     listener?.onCancelled(this, 'deadline');
   }
 
-  /** The server stops and this call is not waited for. */
+  /** Ends the call from outside its handler, as at shutdown. */
   stop(status: GrpcStatusCode, message: string): void {
     if (this.finished) return;
     const listener = this.listenerOf();
@@ -204,7 +204,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     listener?.onCancelled(this, reason);
   }
 
-  /** Accounts for the end; everything was sent already. */
+  /** Records the end of the call, after everything was sent. */
   protected finish(status: GrpcStatusCode): void {
     this.finished = true;
     this.#pieces = undefined;
@@ -218,7 +218,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.host.onCallFinished(this, this.entry, status);
   }
 
-  /** The message the reader holds, plain; undefined after the call was failed because of it. */
+  /** Returns the reader's message, decompressed. On error, fails the call and returns undefined. */
   protected openRead(reader: MessageReader): Uint8Array | undefined {
     let message = reader.message;
     if (reader.flag !== 0) {
@@ -250,9 +250,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   /**
-   * The bytes of an answer; undefined after the call was failed because of it. Whoever answers may
-   * run in a turn of the node's, where an exception would end the process: an answer that finds no
-   * memory ends its own call only.
+   * Encodes a response. Returns undefined if the call failed or the response is sent in pieces.
+   * This may run inside the node's loop, where an exception is fatal, so a failed allocation ends
+   * only this call.
    */
   protected encode<T>(encoder: MessageEncoder<T>, value: T): Uint8Array | undefined {
     try {
@@ -276,8 +276,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   /**
-   * Begins a large message. The next piece is made when the one before it is on its way, in another
-   * turn of the event loop; what is sent meanwhile waits.
+   * Starts sending a large message, one piece per turn. Messages sent in the meantime are queued.
    */
   protected sendPieces(pieces: Iterator<Uint8Array, void>, sizeBytes: number): void {
     this.countSent(sizeBytes);
@@ -288,7 +287,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.sendPiece();
   }
 
-  /** For `sendPieceOf` alone. */
+  /** For `sendPieceOf` only. */
   sendPiece(): void {
     if (this.finished || this.#pieces === undefined) return;
     const { value } = this.#pieces.next();
@@ -300,19 +299,16 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     }
   }
 
-  /**
-   * The large message is on its way. Streams go on with what waited, and then hear that there is
-   * room.
-   */
+  /** After a large message, runs the queued operations and then signals drain. */
   protected onPiecesSent(): void {
     const later = this.#later ?? [];
     this.#later = undefined;
-    // One of them may be large, too: then the others wait again.
+    // If one of them is large too, the rest are queued again.
     for (let i = 0; i < later.length; i++) (later[i] as () => unknown)();
     if (this.#pieces === undefined) this.onDrain();
   }
 
-  /** True when the room that the stream has now is for the rest of a large message. */
+  /** Resumes a partly sent large message. Returns false if there is none. */
   protected goesOn(): boolean {
     if (this.#pieces === undefined) return false;
     setImmediate(sendPieceOf, this);
@@ -327,7 +323,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     if (sizeBytes <= SENT_MESSAGE_BYTES_MAX) return true;
     const who = this.kind === 'unary' ? 'grpc: ' : '';
     const text = `${who}trying to send message larger than max`;
-    // A stream's handler hears of it, because it goes on otherwise.
+    // Use `stop` to notify a stream's handler, which would otherwise continue.
     this.stop(GrpcStatus.resourceExhausted, `${text} (${sizeBytes} vs. ${SENT_MESSAGE_BYTES_MAX})`);
     return false;
   }
@@ -337,7 +333,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return this.stream.queuedBytes;
   }
 
-  /** Streams only: one message. */
+  /** Streams only: encodes and sends a message. */
   send<T>(encoder: MessageEncoder<T>, value: T): boolean {
     if (this.finished) return false;
     if (this.#pieces !== undefined) return this.#sendLater(() => this.send(encoder, value));
@@ -345,7 +341,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return bytes !== undefined && this.sendBytes(bytes);
   }
 
-  /** Streams only: one ready message. */
+  /** Streams only: sends an encoded message. */
   sendBytes(bytes: Uint8Array): boolean {
     if (this.finished || !this.isSendable(bytes.length)) return false;
     if (this.#pieces !== undefined) return this.#sendLater(() => this.sendBytes(bytes));
@@ -363,7 +359,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return false;
   }
 
-  /** Streams only: the end with OK. */
+  /** Streams only: ends the call with OK. */
   end(): void {
     if (this.finished) return;
     if (this.#pieces !== undefined) {
@@ -379,9 +375,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return new MessageReader(this.host.messageBytesMax);
   }
 
-  /**
-   * Headers of an answer with messages; what is added to the metadata later goes into the trailers.
-   */
+  /** Returns the response headers. Metadata added afterwards is sent in the trailers. */
   protected responseHeaders(): readonly HeaderField[] {
     if (this.extra === undefined) return PLAIN_HEADERS;
     const fields = [...PLAIN_HEADERS, ...this.extra];
@@ -396,7 +390,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 }
 
-/** One function for all calls: they do not pay for what few of them need. */
+/** A shared function avoids a closure per call, which few calls would use. */
 function sendPieceOf(call: ServerCall): void {
   call.sendPiece();
 }
@@ -414,7 +408,7 @@ export function encodeMessage<T>(
 }
 
 const borrowed = Buffer.alloc(BORROWED_BODY_BYTES_MAX);
-/** By their length: a new view costs as much as encoding the response to a put. */
+/** Cached by length, because creating a view costs as much as encoding a put response. */
 const borrowedViews = new Array<Uint8Array | undefined>(BORROWED_BODY_BYTES_MAX + 1);
 
 /** The bytes of one short message; valid until the next call. */

@@ -1,4 +1,4 @@
-// Owns the grpc-message header: text as percent-encoded UTF-8, printable ASCII left as it is.
+// Encodes the grpc-message header as percent-encoded UTF-8, leaving printable ASCII unchanged.
 
 import { utf8Bytes } from '../../../lib/base/bytes.ts';
 

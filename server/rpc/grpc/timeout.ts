@@ -1,4 +1,4 @@
-// Owns reading the grpc-timeout header: up to eight digits and a unit letter.
+// Parses the grpc-timeout header: up to eight digits and a unit letter.
 
 import { TIMEOUT_DIGITS_MAX } from './limits.ts';
 
@@ -35,7 +35,7 @@ export function parseGrpcTimeoutMs(text: string): number {
   }
 }
 
-/** Why `parseGrpcTimeoutMs` answered NaN, in grpc-go's words. */
+/** Returns grpc-go's error text for a value that `parseGrpcTimeoutMs` rejected. */
 export function explainMalformedTimeout(text: string): string {
   const quoted = JSON.stringify(text);
   if (text.length < 2)

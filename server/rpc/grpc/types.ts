@@ -1,23 +1,23 @@
-// Owns what a gRPC service sees: the service table and the call objects. No service and no
-// transport in here. A call is one object and tells its handler things through methods of a
-// listener the handler owns, so that neither side makes a closure or a promise per call.
+// The types that gRPC services use: the service table and the call objects. A call is one object
+// that notifies its handler through a listener, so neither side needs a closure or promise per
+// call.
 
 import type { Holdings, RoomWaiter } from '../../../lib/base/answer-room.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 
-/** Who is at the other end of the connection. One object per connection. */
+/** The remote end of a connection. One object per connection. */
 export interface GrpcPeer {
   /** ip:port, "@" for a unix socket. */
   readonly remoteAddress: string;
   readonly secure: boolean;
   /**
-   * Common name of the verified client certificate, "" without one and for every call of the JSON
-   * gateway: who calls over HTTP is known by a token alone.
+   * The common name of the verified client certificate, or "". Always "" for the JSON gateway,
+   * whose callers are identified only by token.
    */
   readonly commonName: string;
   /** Set for calls of the JSON gateway (/v3/...), which reach the same handlers in the process. */
   readonly isGateway?: true;
-  /** Set, too, for those that the console makes. */
+  /** Also set for calls from the console. */
   readonly isConsole?: true;
 }
 
@@ -27,16 +27,16 @@ export interface GrpcPeer {
  */
 export interface MessageEncoder<T> {
   sizeBytes(value: T): number;
-  /** Answers the offset after the last byte. */
+  /** Returns the offset after the last byte. */
   write(value: T, out: Uint8Array, offset: number): number;
   /**
-   * The same bytes in several pieces, for a message that would take too long in one go; undefined
-   * for all others.
+   * Yields the same bytes in pieces if the message is too large to encode at once. Otherwise
+   * returns undefined.
    */
   pieces?(value: T, sizeBytes: number): Iterator<Uint8Array, void> | undefined;
 }
 
-/** Why a call ended without the handler's doing. */
+/** Why a call ended before its handler finished it. */
 export type CancelReason = 'cancelled' | 'deadline' | 'disconnected' | 'stopping';
 
 /** The user, or the address before login, that a call is charged to. */
@@ -58,7 +58,7 @@ export interface CallRecord {
   onEnd(status: GrpcStatusCode): void;
 }
 
-/** What every kind of call offers. */
+/** The members common to all kinds of call. */
 export interface GrpcCall {
   /** "/etcdserverpb.KV/Put". */
   readonly path: string;
@@ -73,18 +73,20 @@ export interface GrpcCall {
   /** True when the peer, the deadline or the connection ended the call before the handler did. */
   readonly cancelled: boolean;
   /**
-   * True when a large answer may be made now. When not, `awaitRoom` calls back once clients have
-   * read enough; reads that have not begun cost nothing meanwhile.
+   * True if a large response may be built now. Otherwise `awaitRoom` calls back once clients have
+   * read enough. Reads that have not started use no memory while they wait.
    */
   readonly hasRoom: boolean;
-  /** So much is unread that large events of watchers wait for room too. */
+  /** True if so much output is unread that large watch events must also wait. */
   readonly isCrowded?: boolean;
   awaitRoom(waiter: RoomWaiter): void;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;
   /** Undefined while authentication is off. */
   readonly account: CallAccount | undefined;
-  /** The account is told what the call sends, and gets `cost` back when it ends. */
+  /**
+   * Charges the call to an account, which is notified of bytes sent and refunded `cost` at the end.
+   */
   charge(account: CallAccount, cost: number): void;
   record: CallRecord | undefined;
   /** Set by a stream's handler: throws EtcdError unless the user may still have the stream. */
@@ -108,42 +110,35 @@ export interface GrpcCall {
    * encoded google.rpc.Status for grpc-status-details-bin. Does nothing on a finished call.
    */
   fail(status: GrpcStatusCode, message: string, details?: Uint8Array): void;
-  /** The same from outside of the handler, whose listener is told (`stopping`). */
+  /** Like `fail`, but from outside the handler, whose listener is notified with `stopping`. */
   stop(status: GrpcStatusCode, message: string): void;
 }
 
 /**
- * One request, one response. The handler answers with exactly one of respond, respondBytes and
- * fail, now or later; on a finished call all three do nothing, so a late answer to a cancelled call
- * needs no check.
+ * A unary call. The handler ends it, now or later, with one of respond, respondBytes and fail. They
+ * do nothing on a finished call, so a late response needs no check.
  */
 export interface UnaryCall extends GrpcCall {
   readonly kind: 'unary';
   /**
-   * The request's bytes. A view of the socket's read buffer: valid only until `handle` returns.
-   * Copy (`slice`) what must live longer; decode helpers that slice key and value are enough. Who
-   * runs the handler later puts the copy back.
+   * The request's bytes, as a view of the socket's buffer that is valid only until `handle`
+   * returns. Copy anything that must outlive it; decoders that copy key and value suffice. Code
+   * that defers the handler must assign a copy here.
    */
   message: Uint8Array;
-  /** Told when the call is cancelled before it is answered; set it during `handle` or later. */
+  /** Notified if the call is cancelled before its response. Set it during `handle` or later. */
   listener: CancelListener | undefined;
-  /**
-   * Asked at the end of a slow call what to log of it; set it during `handle`. Without it nothing
-   * is known.
-   */
+  /** Provides the details to log for a slow call. Set it during `handle`. */
   content: CallContent | undefined;
-  /**
-   * Counts the bytes that a read has gathered for the answer; false when it is to wait with what it
-   * has.
-   */
+  /** Accounts for the bytes read so far for the response. Returns false if the read must pause. */
   mayGrow(gatheredBytes: number): boolean;
   /** Encodes `value` straight into the connection's output. Nothing is kept of it. */
   respond<T>(encoder: MessageEncoder<T>, value: T): void;
-  /** Sends ready bytes, which must stay unchanged from now on. */
+  /** Sends encoded bytes, which must not be modified afterwards. */
   respondBytes(bytes: Uint8Array): void;
 }
 
-/** What the log line of a slow call says of it. */
+/** The details logged for a slow call. */
 export interface CallStats {
   readonly requestCount: number;
   readonly requestBytes: number;
@@ -153,7 +148,7 @@ export interface CallStats {
   readonly requestContent: string;
 }
 
-/** etcd: v3rpc/interceptor.go: of calls other than the key-value ones. */
+/** etcd: v3rpc/interceptor.go logs these values for non-KV calls. */
 export const UNKNOWN_STATS: CallStats = {
   requestCount: -1,
   requestBytes: -1,
@@ -176,14 +171,13 @@ export interface SendingCall extends GrpcCall {
   /** Bytes queued for the peer and not yet taken by its window or the socket. */
   readonly queuedBytes: number;
   /**
-   * Queues one message; false asks the caller to wait for onDrain before the next (sending on is
-   * allowed, the caller then bounds the queue itself). On a finished call: drops the message,
-   * answers false.
+   * Queues a message. On false the caller should wait for onDrain, or else bound the queue itself.
+   * A finished call drops the message and returns false.
    */
   send<T>(encoder: MessageEncoder<T>, value: T): boolean;
   /**
-   * Same for ready bytes, which must stay unchanged from now on: one buffer may serve many
-   * watchers.
+   * Like `send`, for encoded bytes that are never modified afterwards, so many watchers can share a
+   * buffer.
    */
   sendBytes(bytes: Uint8Array): boolean;
   /** Ends the call with OK after all queued messages. */
@@ -199,7 +193,7 @@ export interface ServerStreamCall extends SendingCall {
 }
 
 export interface ServerStreamListener extends CancelListener {
-  /** The queue has drained after a send answered false. */
+  /** The queue has drained after a send returned false. */
   onDrain(call: SendingCall): void;
 }
 
@@ -207,14 +201,14 @@ export interface WaitingStream {
   onTurn(): void;
 }
 
-/** Decides when the streams that share it may hand on their messages. */
+/** Controls when the streams that share it may deliver messages. */
 export interface MessageGate {
   readonly isOpen: boolean;
   /** To be called while it is closed. */
   wait(stream: WaitingStream): void;
 }
 
-/** Messages both ways. */
+/** A bidirectional stream. */
 export interface BidiCall extends SendingCall {
   readonly kind: 'bidi';
   gate?: MessageGate | undefined;
@@ -247,7 +241,7 @@ export interface ServerStreamMethod {
 
 export interface BidiMethod {
   readonly kind: 'bidi';
-  /** The listener is asked for once, before any message, and hears everything about this call. */
+  /** Called once, before any message. The returned listener receives all events of the call. */
   open(call: BidiCall): BidiListener;
 }
 
@@ -259,7 +253,7 @@ export type GrpcMethod = UnaryMethod | ServerStreamMethod | BidiMethod;
  */
 export type ServiceTable = Readonly<Record<string, GrpcMethod>>;
 
-/** A call that begins inside of the process. */
+/** The request for an in-process call. */
 export interface LocalRequest {
   /** "/etcdserverpb.KV/Put". */
   readonly path: string;
@@ -269,22 +263,22 @@ export interface LocalRequest {
   readonly timeoutMs: number;
 }
 
-/** Who made such a call, and hears of it what a client would read. */
+/** Receives the responses of an in-process call. */
 export interface LocalCaller {
   /**
-   * One message, whose bytes stay as they are. False asks the handler to wait until the caller
-   * tells that it has `taken` it.
+   * Receives a message whose bytes remain valid. Return false to pause the handler until `taken` is
+   * called.
    */
   onMessage(bytes: Uint8Array): boolean;
   /** The end, after all messages. Not called after `cancel`. */
   onEnd(status: GrpcStatusCode, message: string): void;
-  /** The handler has read enough after `send` answered false. */
+  /** The handler has caught up after `send` returned false. */
   onReadable(): void;
 }
 
 /**
- * Runs before every handler: for unary and server-streaming calls with the message at hand, for
- * bidi before the first message. Answers false after it has ended the call with `fail`.
+ * Runs before every handler: after the message arrives for unary and server-streaming calls, and
+ * before the first message for bidi. Returns false if it failed the call.
  */
 export type Interceptor = (call: AnyCall) => boolean;
 

@@ -1,4 +1,4 @@
-// Owns the Election service: a queue of candidates, each with a value, whose first is the leader.
+// The Election service. Candidates form a queue, each with a value, and the first is the leader.
 // etcd: server/etcdserver/api/v3election/election.go.
 
 import { copyBytes } from '../../../lib/base/bytes.ts';
@@ -44,10 +44,10 @@ export function createElectionService(deps: QueueServiceDeps): ServiceTable {
 
 function campaign(deps: QueueServiceDeps, call: UnaryCall): void {
   try {
-    // Copied: the request outlives the read buffer its bytes are in.
+    // Copied, because the request outlives the read buffer.
     const request = decodeCampaignRequest(copyBytes(call.message));
     const kind: QueueKind = {
-      // etcd: a candidate whose lease ended while it waited is told that it leads.
+      // etcd reports success to a candidate whose lease expired while it waited.
       lostMessage: NOT_LEADER,
       answer: (_call, { key, createRevision, lease, revision }) => {
         const leaderKey = { name: request.name, key, rev: createRevision, lease };
@@ -83,7 +83,7 @@ function proclaim(deps: QueueServiceDeps, call: UnaryCall): void {
   }
 }
 
-/** etcd: a value that is proclaimed without a lease gets one of its own, which ends by itself. */
+/** etcd: a value proclaimed without a lease gets a new one, which is left to expire. */
 function withLease(
   store: LocalStore,
   call: UnaryCall,

@@ -1,6 +1,6 @@
-// Owns one Observe call: the leader's value, every value it proclaims, and those of its successors.
-// A value that was replaced before the client could take it may be missing, the newest never is.
-// etcd: client/v3/concurrency/election.go observe.
+// Serves an Observe call: streams the values of the leader and its successors. A value replaced
+// before the client could receive it may be skipped, but the latest never is. etcd:
+// client/v3/concurrency/election.go observe.
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
@@ -54,7 +54,7 @@ export class LeaderObserver implements ServerStreamListener, WatchListener {
     return this.#isFull;
   }
 
-  /** Of a leader: values it proclaims, then its end. Without one: the first candidate. */
+  /** Handles the leader's proclamations and deletion or, without a leader, the first candidate. */
   onResponse({ events, revision, canceled }: WatchResponse): void {
     for (const { kv, tombstone } of events) {
       if (tombstone || !this.#isFollowing) {
@@ -66,7 +66,7 @@ export class LeaderObserver implements ServerStreamListener, WatchListener {
     if (canceled) this.#lookAgain();
   }
 
-  /** From then on what this member has is enough: it is never older than what it had before. */
+  /** After the first linearizable read, local reads suffice because they never go back in time. */
   readonly #onFront = (result: RangeResult | EtcdError): void => {
     if (this.#call.finished) return;
     if (isEtcdError(result)) {

@@ -1,6 +1,5 @@
-// Owns what locks and elections ask of the store: the transactions, reads and watches that etcd's
-// client makes for them, made inside of this member, with the rights of who called. etcd:
-// server/etcdserver/api/v3client.
+// An in-process client for locks and elections. Runs their transactions, reads and watches with the
+// caller's permissions. etcd: server/etcdserver/api/v3client.
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
@@ -34,7 +33,7 @@ import { STORE_RETRY_MS } from '../limits.ts';
 
 export type Done<T> = (result: T | EtcdError) => void;
 
-/** Who waits for a read. */
+/** The call that is waiting for a result. */
 export interface Waiting {
   readonly finished: boolean;
 }
@@ -44,14 +43,14 @@ export interface LocalStoreDeps {
   readonly access: CallAccess;
   readonly reader: Pick<KvReader, 'range'>;
   readonly hub: WatchHub;
-  /** Events the hub handed out; counted down where they are taken. */
+  /** Counts the hub's pending events. Decremented on delivery. */
   readonly stats: { pendingEvents: number };
   readonly scheduler: Pick<Scheduler, 'soon' | 'after'>;
   readonly nextLeaseId: () => bigint;
   readonly txnOpsMax: number;
 }
 
-/** What a watch of keys looks at, and from where. */
+/** The range, start revision and filters of a watch. */
 export interface KeyWatch {
   readonly key: Uint8Array;
   /** Empty for a single key. */
@@ -64,7 +63,7 @@ export interface KeyWatch {
 
 export class LocalStore {
   readonly #deps: LocalStoreDeps;
-  /** A user's name; undefined when the call did not say who makes it. */
+  /** The user's name, or undefined for an anonymous call. */
   readonly #caller: string | undefined;
 
   constructor(deps: LocalStoreDeps, caller?: string) {
@@ -73,8 +72,9 @@ export class LocalStore {
   }
 
   /**
-   * The store as the caller may use it. Who calls is asked once, since a token can end while its
-   * call waits; what they may do, at every step. Throws invalidAuthToken or authOldRevision.
+   * Returns the store bound to the caller. Identity is resolved once, because a token can expire
+   * while the call waits, but permissions are checked at every step. Throws invalidAuthToken or
+   * authOldRevision.
    */
   of(call: GrpcCall): LocalStore {
     const { access } = this.#deps;
@@ -85,7 +85,7 @@ export class LocalStore {
     return new LocalStore(this.#deps, identity?.name);
   }
 
-  /** With `caller` it is dropped if that call ends before raft takes it. */
+  /** The proposal is dropped if `caller` finishes before raft accepts it. */
   txn(request: TxnRequest, done: Done<TxnResult>, caller?: Waiting): void {
     const check = (command: Command): Refusal =>
       command.kind === 'txn' ? checkTxn(command.request, this.#deps.txnOpsMax) : undefined;
@@ -99,7 +99,7 @@ export class LocalStore {
     this.#propose(PayloadField.deleteRange, raw, check, { done });
   }
 
-  /** Any user may. */
+  /** Any authenticated user may grant a lease. */
   grantLease(ttlSeconds: number, done: Done<bigint>): void {
     if (this.#deps.access.rules.isEnabled && this.#caller === undefined) {
       done(new EtcdError('userEmpty'));
@@ -111,13 +111,13 @@ export class LocalStore {
     });
   }
 
-  /** Nobody waits for it: a lease that is not revoked ends by itself. */
+  /** Best effort: if it fails, the lease expires anyway. */
   revokeLease(id: bigint): void {
     const raw = encodeLeaseRevokeRequest({ id });
     this.#propose(PayloadField.leaseRevoke, raw, unchecked, { done: () => undefined });
   }
 
-  /** Reads what was committed anywhere when this was called. */
+  /** Sees all writes committed before the call. */
   readLinearizable(request: RangeRequest, caller: Waiting, done: Done<RangeResult>): void {
     this.#deps.proposer.readIndex({
       onReadable: (error) => {
@@ -127,7 +127,7 @@ export class LocalStore {
     });
   }
 
-  /** Reads what this member has; waits while its store is replaced by a snapshot. */
+  /** Reads the local store, waiting while a snapshot replaces it. */
   readLocal(request: RangeRequest, caller: Waiting, done: Done<RangeResult>): void {
     const refusal = this.#refusalOf(request);
     if (refusal !== undefined) {
@@ -146,7 +146,7 @@ export class LocalStore {
     this.#deps.access.rules.checkRead(identity, key, rangeEnd);
   }
 
-  /** Runs `task` in the next turn: what a watch tells is acted on only then. */
+  /** Runs `task` in the next turn. Reactions to watch events must be deferred this way. */
   soon(task: () => void): void {
     this.#deps.scheduler.soon(task);
   }
@@ -159,8 +159,8 @@ export class LocalStore {
   }
 
   /**
-   * Calls back once: when the key was deleted at `startRevision` or later, or when nobody can say
-   * any more and its queue has to be read again.
+   * Calls back once, when the key is deleted at or after `startRevision`, or when the watch is
+   * canceled and the queue must be read again.
    */
   awaitDelete(key: Uint8Array, startRevision: number, done: () => void): Cancel {
     const what = { key, rangeEnd: EMPTY_BYTES, startRevision, noPut: true, noDelete: false };
@@ -211,8 +211,8 @@ const unchecked = (): Refusal => undefined;
 export interface WatchListener {
   isFull(): boolean;
   /**
-   * Events, or the end of the watch (`canceled`). May close the watch, and asks the store for
-   * nothing before its next turn.
+   * Receives events or the cancellation. May close the watch, but must not use the store until the
+   * next turn.
    */
   onResponse(response: WatchResponse): void;
 }

@@ -1,4 +1,4 @@
-// Owns the Lock service: a mutex whose owner is the first key of a queue. etcd:
+// The Lock service: a mutex held by the first key in a queue. etcd:
 // server/etcdserver/api/v3lock/lock.go.
 
 import { copyBytes, EMPTY_BYTES } from '../../../lib/base/bytes.ts';
@@ -19,7 +19,7 @@ export interface QueueServiceDeps extends QueueDeps {
   readonly header: ResponseHeaderWriter;
 }
 
-/** The same with the rights of who calls. Throws EtcdError. */
+/** Binds the dependencies to the caller's permissions. Throws EtcdError. */
 export function asCaller(deps: QueueServiceDeps, call: GrpcCall): QueueServiceDeps {
   return { store: deps.store.of(call), places: deps.places, header: deps.header };
 }
@@ -38,7 +38,7 @@ export function createLockService(deps: QueueServiceDeps): ServiceTable {
 
 function lock(deps: QueueServiceDeps, call: UnaryCall, kind: QueueKind): void {
   try {
-    // Copied: the request outlives the read buffer its bytes are in.
+    // Copied, because the request outlives the read buffer.
     const { name, lease } = decodeLockRequest(copyBytes(call.message));
     new QueuedCall(asCaller(deps, call), call, { name, lease, value: EMPTY_BYTES }, kind).start();
   } catch (error) {

@@ -1,14 +1,13 @@
-// Owns what the calls of this member that wait in a queue have in common: how many there may be,
-// and whose key is deleted when a call ends. Calls with one lease and one name share one key, as
-// happens when a client asks again before its first call has ended: the last of them deletes it,
-// and none does once one of them was told that it is in front.
+// Limits the calls waiting in this member's queues and decides when to delete their keys. Calls
+// with the same lease and name share a key, as when a client retries. The last to leave deletes it,
+// unless one of them succeeded.
 
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import { QUEUED_CALLS_MAX } from '../limits.ts';
 
 interface SharedKey {
   calls: number;
-  /** True while the key is there only for the sake of these calls. */
+  /** True while the key exists only for these waiting calls. */
   isTheirs: boolean;
 }
 
@@ -16,7 +15,7 @@ export class Places {
   readonly #keys: Map<string, SharedKey> = new Map();
   readonly #calls: FairShare = new FairShare(QUEUED_CALLS_MAX);
 
-  /** Calls from their beginning to their end. */
+  /** The number of calls in progress. */
   get callCount(): number {
     return this.#calls.total;
   }
@@ -41,7 +40,7 @@ export class Places {
     }
   }
 
-  /** The call was answered: the key is its client's now. */
+  /** The call succeeded, so the key now belongs to its client. */
   keep(key: Uint8Array): void {
     const shared = this.#keys.get(nameOf(key));
     if (shared !== undefined) shared.isTheirs = false;
@@ -60,7 +59,7 @@ export class Places {
   }
 }
 
-/** Every key has a name of its own, whatever its bytes are. */
+/** Latin-1 maps distinct keys to distinct strings. */
 function nameOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

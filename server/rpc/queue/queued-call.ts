@@ -1,7 +1,6 @@
-// Owns a call that waits in a queue until it is in front: it creates its key, then waits for the
-// key before its own, so that each departure wakes one contender and not all. Whatever the call has
-// put into the store is gone again when it ends without an answer. etcd:
-// client/v3/concurrency/mutex.go Lock, election.go Campaign.
+// A call that waits until it is first in a queue. It creates its key and watches the preceding one,
+// so each departure wakes only one contender. If the call fails or is canceled, its writes are
+// undone. etcd: client/v3/concurrency/mutex.go Lock, election.go Campaign.
 //
 //     lease? -> place taken -> in front? -> answered
 //                    |            ^
@@ -28,10 +27,10 @@ import {
   takePlaceRequest,
 } from './requests.ts';
 
-/** Who wants to be in front of which queue. */
+/** A request to join a queue. */
 export interface Contender {
   readonly name: Uint8Array;
-  /** 0n asks for a lease of its own, which nobody keeps alive. */
+  /** 0n requests a new lease, which is not kept alive. */
   readonly lease: bigint;
   readonly value: Uint8Array;
 }
@@ -45,11 +44,11 @@ export interface Place {
   readonly revision: number;
 }
 
-/** How one kind of queue answers. */
+/** The responses specific to locks or elections. */
 export interface QueueKind {
-  /** What a contender hears whose key was deleted while it waited. */
+  /** The error for a contender whose key was deleted while it waited. */
   readonly lostMessage: string;
-  /** `revision`: of the read that showed that nobody is before this place. */
+  /** `revision` is that of the read that showed this place to be first. */
   answer(call: UnaryCall, place: Place, revision: number): void;
 }
 
@@ -88,7 +87,7 @@ export class QueuedCall implements CancelListener {
     else this.#takePlace(lease);
   }
 
-  /** What is still on its way to the store is undone when its outcome is here. */
+  /** A proposal still in flight is undone when its outcome arrives. */
   onCancelled(): void {
     if (this.#place !== undefined) this.#leave();
   }
@@ -127,7 +126,7 @@ export class QueuedCall implements CancelListener {
     });
   }
 
-  /** The contender was here before, with another value. */
+  /** Updates the value of a contender that was already queued. */
   #renameTo(place: Place, value: Uint8Array): void {
     const { key, createRevision, lease } = place;
     this.#deps.store.txn(proclaimRequest(key, createRevision, { value, lease }), (result) => {
@@ -138,8 +137,8 @@ export class QueuedCall implements CancelListener {
   }
 
   /**
-   * This member has applied the creation of the key, and with it that of all keys before it: what
-   * it has is enough to see who is ahead, since they can only become fewer.
+   * A local read suffices: this member has applied the creation of this key and all earlier ones,
+   * and the set of keys ahead can only shrink.
    */
   #waitForNext(place: Place): void {
     const { store } = this.#deps;
@@ -163,7 +162,7 @@ export class QueuedCall implements CancelListener {
     });
   }
 
-  /** The lease may have ended meanwhile, and this member may not have heard of it. */
+  /** Reads linearizably, because this member may not have applied the lease's expiry yet. */
   #confirm(place: Place): void {
     const request = createRangeRequest({ key: place.key });
     this.#deps.store.readLinearizable(request, this.#call, (result) => {
@@ -192,7 +191,7 @@ export class QueuedCall implements CancelListener {
     failAsClient(this.#call, error);
   }
 
-  /** Undoes what the call has done to the store. */
+  /** Undoes the call's writes. */
   #leave(): void {
     if (this.#isOver) return;
     this.#end();

@@ -1,6 +1,6 @@
-// Owns the requests that locks and elections are made of. Keys, comparisons and order are those of
-// clientv3/concurrency, so that its users and ours stand in one queue. etcd:
-// client/v3/concurrency/key.go, mutex.go, election.go.
+// Builds the requests for locks and elections. Keys, comparisons and order match
+// clientv3/concurrency, so its users and ours share one queue. etcd: client/v3/concurrency/key.go,
+// mutex.go, election.go.
 
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
@@ -37,7 +37,7 @@ export function contenderKey(name: Uint8Array, lease: bigint): Uint8Array {
   return concatBytes([name, utf8Bytes(`/${lease.toString(16)}`)]);
 }
 
-/** Who came first. */
+/** Reads the oldest key in the queue. */
 export function frontRequest({ key, rangeEnd }: QueueRange): RangeRequest {
   return createRangeRequest({
     key,
@@ -48,7 +48,7 @@ export function frontRequest({ key, rangeEnd }: QueueRange): RangeRequest {
   });
 }
 
-/** The last one that came before `createRevision`. */
+/** Reads the newest key created before `createRevision`. */
 export function nextAheadRequest(
   { key, rangeEnd }: QueueRange,
   createRevision: number,
@@ -64,7 +64,7 @@ export function nextAheadRequest(
   });
 }
 
-/** Creates the contender's key unless it is there, and tells who is in front. */
+/** Creates the contender's key if it is missing, and reads the front of the queue. */
 export function takePlaceRequest(
   queue: QueueRange,
   key: Uint8Array,
@@ -78,7 +78,7 @@ export function takePlaceRequest(
   };
 }
 
-/** Changes a contender's value while it is still the same contender. */
+/** Updates a contender's value if its key was not deleted or recreated. */
 export function proclaimRequest(
   key: Uint8Array,
   createRevision: number,
@@ -91,7 +91,7 @@ export function proclaimRequest(
   };
 }
 
-/** Deletes a contender's key, but not that of one that came later. */
+/** Deletes a contender's key unless it was recreated. */
 export function leaveRequest(key: Uint8Array, createRevision: number): TxnRequest {
   return {
     compare: [createdAt(key, createRevision)],

@@ -25,7 +25,7 @@ export interface AdmissionDeps {
   readonly room: () => AnswerRoom;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  /** For unfinished requests, and as much again for queued ones. */
+  /** The size of each of two budgets: partly received requests, and queued ones. */
   readonly requestBytesMax: number;
   readonly endsStreams: boolean;
   readonly onRootCall: (remoteAddress: string) => void;
@@ -114,7 +114,9 @@ export class Admission {
     return { kind: method.kind, handle };
   }
 
-  /** Messages of streams pass the queue and are never refused: they include lease renewals. */
+  /**
+   * Stream messages bypass the queue and are never refused, because they include lease renewals.
+   */
   #wrapBidi(method: BidiMethod, kind: MessageKind): BidiMethod {
     const { auth, nameOf, clock } = this.#deps;
     const open: BidiMethod['open'] = (call) => {

@@ -64,7 +64,7 @@ export class FairScheduler {
     this.#memory = new FairShare(queuedBytesMax);
   }
 
-  /** Others yield to this tenant for a while. Nobody yields to a caller who has not logged in. */
+  /** Makes others yield to this tenant for a while, unless it is anonymous. */
   #markActive(tenant: Tenant, nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     if (tenant.isRoot) this.#rootMs = nowMs;
@@ -97,7 +97,7 @@ export class FairScheduler {
     }
   }
 
-  /** Counts a stream message, and returns what decides on the next one. */
+  /** Counts a stream message and returns the gate for the next one. */
   countMessage(
     tenant: Tenant,
     kind: MessageKind,
@@ -148,7 +148,7 @@ export class FairScheduler {
     if (this.#isAlone(tenant)) return runningCost < LONE_RUNNING_COST_MAX;
     if (runningCost >= WINDOW_COST && tenant.pacedCost >= WINDOW_COST) return false;
     if (tenant.pacedCost >= YIELDING_COST && this.#yields(tenant)) return false;
-    // The rule of FairShare, with a minimum that no backlog of others takes away.
+    // FairShare's rule, with a guaranteed minimum regardless of other users' backlogs.
     return runningCost < Math.max(TURN_COST, RUNNING_COST_MAX - this.#runningCost);
   }
 

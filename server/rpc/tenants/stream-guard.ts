@@ -41,7 +41,7 @@ export class StreamGuard {
   }
 
   #checkStream(call: GrpcCall): void {
-    // A stream outlives its token. Only one that began before authentication has no account.
+    // A stream outlives its token. It lacks an account only if it predates enabling authentication.
     const name = call.account?.user ?? this.#nameOf(call);
     const rights = this.#auth.rightsOf(name);
     if (rights === undefined && name !== '') throw new EtcdError('userNotFound');

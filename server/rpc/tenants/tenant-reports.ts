@@ -34,7 +34,7 @@ export class TenantReports {
     return { limits: limits.filter((one) => one !== undefined), quotas };
   }
 
-  /** Those of the prefixes that the user may use entirely; all for no user. */
+  /** The quotas of prefixes that the user can fully access, or all quotas for an empty name. */
   quotas(user: string): QuotaUsage[] {
     const { quotas } = this.#settings;
     const rights = this.#auth.rightsOf(user);
@@ -56,7 +56,7 @@ export class TenantReports {
     return this.#settings.limitsOf(user);
   }
 
-  /** Of users who called this member since it started. */
+  /** The usage of users that have called this member since it started. */
   usage(only = ''): UserUsage[] {
     return [...this.#users.values()]
       .filter(({ user }) => only === '' || user === only)

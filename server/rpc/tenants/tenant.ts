@@ -1,4 +1,4 @@
-// What one member knows of one user, or of one address before login: usage, rates and queues.
+// A member's state for one user, or for one address before login: usage, rates and queues.
 
 import type { Holdings } from '../../../lib/base/answer-room.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
@@ -46,7 +46,7 @@ export class Tenant implements CallAccount {
   readonly isRoot: boolean;
   readonly room: Holdings | undefined;
   limits: AccountLimits = createAccountLimits();
-  /** The change of accounts after which `limits` were read. */
+  /** The count of account changes when `limits` was read. */
   generation = -1;
   requests = 0;
   refused = 0;

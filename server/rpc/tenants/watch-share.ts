@@ -6,7 +6,7 @@ import type { FairShare } from '../../../lib/base/fair-share.ts';
 import type { WatchStream } from '../../mvcc/watch-stream.ts';
 import type { Tenant } from './tenant.ts';
 
-/** The watch hub's two budgets, divided among users, and what a watcher takes of them. */
+/** The watch hub's two budgets, divided among users, and the cost of a watcher. */
 export interface WatchBudgets {
   readonly memory: FairShare;
   readonly longKeys: FairShare;
