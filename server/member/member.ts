@@ -50,7 +50,7 @@ import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
 import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
-/** What the peer network is told and asked; it is made after the member. */
+/** Callbacks into the peer network, which is created after the member. */
 export interface NetworkHooks {
   readonly send: (messages: readonly Message[]) => void;
   readonly onChanged: MembershipListener;
@@ -65,18 +65,18 @@ export interface MemberHooks {
   readonly network: NetworkHooks;
   readonly onLeaderChanged: (state: SoftState) => void;
   readonly registry: MetricRegistry;
-  /** Lets the answers of this turn leave; the listeners exist only later. */
+  /** Flushes this turn's responses. The listeners are created later. */
   readonly flush: () => void;
-  /** The member cannot go on. Called at most once. */
+  /** The member cannot continue. Called at most once. */
   readonly onFatal: (error: unknown) => void;
 }
 
-/** The last parts of an election timeout: ticks and their length. */
+/** The election timeout in heartbeat ticks. */
 export function electionTicks(config: ServerConfig): number {
   return Math.floor(config.electionTimeoutMs / config.heartbeatIntervalMs);
 }
 
-/** Members without an archive load nothing of it. */
+/** Loads the archive code only if an archive is configured. */
 async function maybeRecentLog(
   config: ServerConfig,
   storage: MemberStorage,
@@ -130,7 +130,7 @@ export async function createMember(
   const opened = { host, config, storage, tokens, ...replicated, registry, metrics };
   const raft = createRaft(config, storage, book, logging.logger('raft/raw-node.ts'));
   const snapshots = createSnapshotKeeper({ ...opened, raft }, logging, hooks);
-  // The end may have come between lowering the version and forgetting what was before.
+  // The process may have died between lowering the version and discarding the earlier history.
   if (book.downgrade.enabled) snapshots.forgetHistory();
   const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
   const recentLog = await maybeRecentLog(config, storage);
@@ -161,7 +161,7 @@ export async function createMember(
 }
 
 function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberStorage): MvccStore {
-  // A sweep runs at the speed of the disk, which is wrong where the user has chosen a pace.
+  // A sweep runs at disk speed, so it is not used if the user configured a pace.
   const isPaced =
     config.compactionBatchLimit !== COMPACTION_BATCH_LIMIT_DEFAULT ||
     config.compactionSleepIntervalMs !== COMPACTION_SLEEP_INTERVAL_MS_DEFAULT;
@@ -185,7 +185,7 @@ function refuseNewerCluster(clusterVersion: string | undefined): void {
   );
 }
 
-/** Rebuilds the index from what is kept of it and the records after that, or from all records. */
+/** Rebuilds the index from the index checkpoint and later records, or else from all records. */
 function restoreIndex(
   storage: MemberStorage,
   store: MvccStore,
@@ -300,7 +300,7 @@ function createRaft(
     storage.log,
     {
       hardState: storage.hardState,
-      // As of the applied index: the members' bucket moves with it, the last snapshot's record does
+      // Use the members bucket, which tracks the applied index. The last snapshot's record does
       // not.
       confState: book.confStateOfMembers(),
       applied: storage.position.index,

@@ -1,5 +1,5 @@
-// Runs a member from start to shutdown: storage, node, listeners, readiness, stop. What concerns
-// the whole process is its host's. etcd: server/embed/etcd.go.
+// Runs a member from start to shutdown: storage, node, listeners, readiness, stop. The host handles
+// process-wide concerns. etcd: server/embed/etcd.go.
 
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -44,16 +44,14 @@ import { logPeerCertificate, peerClientTls } from './sockets/peer-client-tls.ts'
 
 const CALLER = 'member/serve.ts';
 
-/**
- * Everything that is open, in the order it was opened, so that it can be closed in the other one.
- */
+/** Holds a member's open resources, which are closed in reverse order. */
 export class RunningServer {
   readonly #config: ServerConfig;
   readonly #logging: Logging;
   readonly #logger: Logger;
   readonly #host: MemberHost;
   readonly #open: Listeners[] = [];
-  /** Lets clients in. */
+  /** Starts serving clients. */
   #serve: () => void = () => undefined;
   #member: MemberParts | undefined = undefined;
   #tracing: Tracing | undefined = undefined;
@@ -66,7 +64,7 @@ export class RunningServer {
   #stopping: Promise<void> | undefined = undefined;
   #closingLog: Promise<void> | undefined = undefined;
   #isRemoved = false;
-  /** Those who stay know that this member was removed. */
+  /** The remaining members know that this member was removed. */
   #isRemovalKnown = false;
   #checks: CorruptionChecks | undefined = undefined;
   #learnerDuties: Cancel | undefined = undefined;
@@ -133,7 +131,7 @@ export class RunningServer {
       const servesHttp2 = new Promise<void>((resolve) => {
         this.#serve = resolve;
       });
-      // Replaying a long log takes long: whoever asks hears that the member lives.
+      // Listen early, so that liveness probes succeed during a long log replay.
       const options = listenOptions(member, this.#services, this.#logging, servesHttp2);
       await openListeners(config, this.#services, options, this.#open);
       member.node.start();
@@ -167,7 +165,7 @@ export class RunningServer {
     announce(this.#open, this.#logger);
   }
 
-  /** Members in memory load nothing of it. */
+  /** Loads the disk code only for members with a data directory. */
   async #watchDisk(member: MemberParts, { asker }: PeerNetwork): Promise<void> {
     const { files } = member.storage;
     if (files === undefined) return;
@@ -190,7 +188,7 @@ export class RunningServer {
     await this.#damageKeeper.start();
   }
 
-  /** Members without an archive load nothing of it. */
+  /** Loads the archive code only if an archive is configured. */
   async #startArchive(member: MemberParts): Promise<Archiver | undefined> {
     const { config, recentLog } = member;
     if (config.archive === undefined || recentLog === undefined) return undefined;
@@ -200,7 +198,7 @@ export class RunningServer {
   }
 
   #startElectionAdvance({ config, book, node }: MemberParts, { transport }: PeerNetwork): void {
-    // Alone it leads at once.
+    // A single member becomes leader immediately.
     if (book.members().length === 1) return;
     this.#electionAdvance = startElectionAdvance({
       isEnabled: config.initialElectionTickAdvance,
@@ -220,8 +218,8 @@ export class RunningServer {
   }
 
   /**
-   * Ends as a killed process does: nothing more is answered or committed. For a host that goes on
-   * living, and has stopped its scheduler.
+   * Stops abruptly, like a killed process, with no further responses or commits. For a host that
+   * keeps running and has already stopped the scheduler.
    */
   async halt(): Promise<void> {
     const member = this.#member;
@@ -245,7 +243,7 @@ export class RunningServer {
     await member.storage.backend.close();
   }
 
-  /** A halt may overtake a stop. */
+  /** Idempotent, because a halt may interrupt a stop. */
   #closeLog({ storage }: MemberParts): Promise<void> {
     this.#closingLog ??= new Promise((resolve) => storage.wal.close(resolve));
     return this.#closingLog;
@@ -259,8 +257,7 @@ export class RunningServer {
     this.#host.onStopping?.();
     this.#damageKeeper?.stop();
     const startMs = SYSTEM_CLOCK.monotonicMs();
-    // First: they take the processor and the disk that the rest needs, and are for calls that end
-    // below.
+    // Stop exports first. They compete for CPU and disk, and their calls end below anyway.
     const exportsEnded = member.exports.stop();
     if (!this.#isRemoved) await handOver(member, this.#network, this.#logger);
     this.#learnerDuties?.();
@@ -277,7 +274,7 @@ export class RunningServer {
     this.#services?.close();
     await this.#archiver?.stop();
     const traced = this.#tracing?.stop();
-    // Closing the log would wait for the disk, with no tick left to notice.
+    // Closing the log would block on a stalled disk, with no ticks left to detect it.
     while (member.node.stalls.state !== 'healthy') {
       await new Promise<void>((resolve) => this.#host.scheduler.after(HAND_OVER_POLL_MS, resolve));
     }
@@ -338,7 +335,7 @@ export class RunningServer {
     if (book?.member(book.localId)?.name === this.#config.name) duties?.confirmPublished();
   }
 
-  /** etcd: a removed member goes a second later, so that others still get its last answers. */
+  /** etcd: a removed member stops a second later, so that its last responses are delivered. */
   #onRemoved(isTold: boolean): void {
     if (isTold) this.#isRemovalKnown = true;
     if (this.#isRemoved) return;
@@ -351,8 +348,8 @@ export class RunningServer {
   }
 
   /**
-   * A removed leader waits until one of those who stay has refused it, which says that they know:
-   * the last of two would otherwise wait for its vote for ever.
+   * A removed leader waits until a remaining member rejects it, which proves that the removal is
+   * known. Otherwise the survivor of a two-member cluster would wait for its vote forever.
    */
   #stopRemoved(patienceMs: number): void {
     this.#host.scheduler.after(REMOVED_GRACE_MS, () => {
@@ -425,7 +422,7 @@ async function openListeners(
   }
   if (config.listenMetricsUrls.length > 0) {
     const handlers = { http: metricsHttp };
-    // Probes and scrapers are no clients.
+    // Probes and scrapers do not count as clients.
     const { registry: _, onAccepted: __, ...others } = options;
     open.push(await listen(textsOf(config.listenMetricsUrls), handlers, others));
   }
@@ -435,7 +432,7 @@ function textsOf(urls: readonly EndpointUrl[]): string[] {
   return urls.map((url) => url.text);
 }
 
-/** The lines that people and programs wait for. */
+/** Logs the readiness lines that operators and scripts wait for. */
 function announce(open: readonly Listeners[], logger: Logger): void {
   logger.info('ready to serve client requests');
   for (const listeners of open) {

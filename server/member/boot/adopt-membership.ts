@@ -1,7 +1,7 @@
-// Updates a membership that comes from elsewhere. Members of 3.5 write who was added and removed
-// into their database, and nothing that changed since: promotions, names and addresses are in the
-// snapshot's v2 store and in the log after it. A voter taken for a learner would make this member
-// count another quorum than the others do.
+// Updates a membership imported from another member or from Go etcd. Members of 3.5 record only
+// additions and removals in their database; promotions, names and addresses are in the snapshot's
+// v2 store and the following log. Mistaking a voter for a learner would make this member compute a
+// different quorum.
 
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
@@ -21,7 +21,7 @@ export async function adoptMembership(
   logger: Logger,
 ): Promise<void> {
   const { snapshotIndex, position, backend, isTakenOver } = storage;
-  // The end may have come between installing a snapshot and taking over its membership.
+  // The process may have died between installing a snapshot and adopting its membership.
   const isInstalled = snapshotIndex > 0 && position.index === snapshotIndex;
   if (!isInstalled && !isTakenOver) return;
   const view = parseV2Store(storage.snapshotData);
@@ -44,8 +44,8 @@ export async function adoptMembership(
 const nothing = (): void => undefined;
 
 /**
- * Again what is not in the store of keys; changes of members that it has already are refused, which
- * changes nothing.
+ * Reapplies an entry's membership or v2 changes. Member changes that are already applied are
+ * refused without effect.
  */
 export function replay(entry: Entry, membership: Membership): void {
   if (entry.type === EntryType.confChange) {

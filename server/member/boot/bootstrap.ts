@@ -37,16 +37,13 @@ import { findLocalAddress } from '../sockets/local-address.ts';
 import { peerClientTls } from '../sockets/peer-client-tls.ts';
 import { withDiscoveredMembers } from './discovered-members.ts';
 
-/** What a new member knows before it has a log. */
+/** A new member's identity and initial state. */
 export interface FoundCluster {
   readonly memberId: bigint;
   readonly clusterId: bigint;
-  /**
-   * The first entries of a new cluster; undefined for one that is joined: its log comes from the
-   * leader.
-   */
+  /** The first entries of a new cluster. Undefined when joining, since the leader sends the log. */
   readonly log: BootstrapLog | undefined;
-  /** Whom a joining member talks to before the log has told it. */
+  /** The peers that a joining member uses until it learns the membership from the log. */
   readonly others: readonly Member[];
 }
 
@@ -85,7 +82,7 @@ async function newCluster(config: ServerConfig, logger: Logger): Promise<FoundCl
   return { memberId, clusterId, log: bootstrapLog(members), others: [] };
 }
 
-/** A member that lost its disk must not found the cluster again: the others know it has voted. */
+/** A member that lost its disk must not bootstrap again, because it has forgotten its votes. */
 async function refuseSecondStart(
   config: ServerConfig,
   memberId: bigint,
@@ -101,7 +98,7 @@ async function refuseSecondStart(
       throw new StartError(`member ${memberId.toString(16)} has already been bootstrapped`);
     }
   } catch (error) {
-    // Nobody answers where nobody runs yet.
+    // No response is expected if the peers have not started yet.
     if (!(error instanceof ClusterQuestionError)) throw error;
   } finally {
     asker.connector.close();
@@ -140,7 +137,7 @@ async function replacedMember(
     asker.connector.close(),
   );
   const self = members.find(({ id }) => formatId(id) === record.newId);
-  // One that has started before may have made promises, which are gone with its log.
+  // A member that has already started may have acknowledged entries that were lost with its log.
   if (formatId(clusterId) !== record.clusterId || self?.isLearner !== true || isStarted(self)) {
     throw new StartError(
       'the replacement of this member is incomplete: run etcdctl member replace again',

@@ -20,7 +20,7 @@ export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Da
     if (!received.has(index)) return;
     const look = (): void => {
       if (readPosition(store).index < index) releaseOnceBehind(index);
-      // The next start removes what is left.
+      // The next start removes any leftovers.
       else received.release(index).catch(() => undefined);
     };
     setTimeout(look, RECEIVED_LOOK_MS).unref();

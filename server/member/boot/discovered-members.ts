@@ -14,7 +14,7 @@ import {
 import { DiscoveryError } from '../../discovery/discovery-error.ts';
 import { StartError } from '../../host/start-error.ts';
 
-/** The configuration with all members; the same one when it names them. Throws StartError. */
+/** Adds the discovered members to the configuration, if discovery is enabled. Throws StartError. */
 export async function withDiscoveredMembers(
   config: ServerConfig,
   logger: Logger,
@@ -37,12 +37,12 @@ async function registered(config: ServerConfig, logger: Logger): Promise<ServerC
   const { token } = config.discovery;
   const own = initialClusterOf(config.name, config.initialAdvertisePeerUrls);
   const alone = { ...withMembers(config, own), initialClusterToken: token };
-  // A member that joins a running cluster is in no registry, and fails for want of its members.
+  // A member joining a running cluster does not register, and fails later for lack of peers.
   if (config.initialClusterState === 'existing') return alone;
   const peerUrls = urlTexts(config.initialAdvertisePeerUrls);
   const [self] = initialCluster([{ name: config.name, peerUrls }], token).members;
   logger.info('Bootstrapping cluster using v3 discovery.');
-  // Loaded only now: it comes with the client library.
+  // Loaded lazily because it imports the client library.
   const { joinRegistry } = await import('../../discovery/join-registry.ts');
   let cluster: string;
   try {

@@ -14,7 +14,7 @@ import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
 import type { LogOnDisk } from './open-storage.ts';
 
-/** The member that is to go on alone. */
+/** The member that continues alone. */
 export interface LoneMember {
   readonly name: string;
   readonly peerUrls: readonly string[];
@@ -29,7 +29,7 @@ export interface LoneStore {
   readonly logger: Logger;
 }
 
-/** Makes the log. The store must have been written to. */
+/** Creates the log. The store must not be empty. */
 export async function createLogOfStore(store: LoneStore, lone: LoneMember): Promise<LogOnDisk> {
   const { backend, snapshots, walDirectory, logger } = store;
   const { index, term } = readPosition(backend);
@@ -44,7 +44,7 @@ export async function createLogOfStore(store: LoneStore, lone: LoneMember): Prom
   );
   const metadata = { nodeId: self.id, clusterId: founded.clusterId };
   const confState = confStateOf(members);
-  // First the snapshot's file, then the log: until that is complete the next start begins again.
+  // Write the snapshot file before the log. Until the log is complete, the next start redoes both.
   snapshots.saveNow({ data: EMPTY_BYTES, metadata: { index, term, confState } });
   const ids = members.map(({ id }) => id);
   const entries = forceNewEntries(ids, { ...self, isLearner: false }, { term, commit: index });

@@ -1,8 +1,7 @@
-// Opens a member's data directory. First everything that is there is judged: the directories, the
-// log with its newest snapshot, the store. Then the store is opened and locked, what a crash left
-// is cleaned up, and the log goes on. A new member gets the log of a new cluster. Every way in
-// which a disk can be wrong ends in one StartError, which changes nothing. etcd:
-// server/etcdserver/bootstrap.go.
+// Opens a member's data directory. It first validates the directories, the log with its newest
+// snapshot, and the store. It then opens and locks the store, cleans up after any crash and reopens
+// the log. A new member gets a new log. Any problem with the disk results in a StartError and
+// changes nothing. etcd: server/etcdserver/bootstrap.go.
 
 import { existsSync } from 'node:fs';
 import { must } from '../../../lib/base/assert.ts';
@@ -50,7 +49,7 @@ import {
 import { type FoundLog, findBeforeSnapshot, findLog } from './raft-log.ts';
 import { upgradeStore } from './store-upgrade.ts';
 
-/** A member's disk, open and locked, with what it says. */
+/** A member's open and locked storage, and the state read from it. */
 export interface OpenStorage extends MemberStorage {
   readonly backend: RocksBackend;
   readonly wal: Wal;
@@ -62,7 +61,7 @@ export interface StorageOptions {
   /** Empty: member/wal under dataDir. */
   readonly walDir: string;
   readonly logger: Logger;
-  /** Space in megabytes for which the database is defragmented first; 0: never. */
+  /** Defragment at start if that frees this many megabytes. 0 disables it. */
   readonly defragThresholdMegabytes: number;
   /** See MemoryBudget. */
   readonly flushBytes?: number;
@@ -71,24 +70,24 @@ export interface StorageOptions {
   readonly snapMetrics?: SnapMetrics;
   /** Called before anything is opened, if the store is marked as damaged. */
   readonly repair?: () => Promise<void>;
-  /** This member, when it is to go on alone (--force-new-cluster). */
+  /** Set with --force-new-cluster. */
   readonly forceNewCluster: LoneMember | undefined;
   /**
-   * What to start from when the disk is empty; rejects with StartError when the configuration
-   * allows nothing.
+   * Bootstraps a member whose disk is empty. Rejects with StartError if the configuration does not
+   * allow it.
    */
   readonly foundCluster: () => Promise<FoundCluster>;
 }
 
-/** What a log holds, whether it was just made or read. */
+/** The contents of a new or existing log. */
 export type LogOnDisk = Pick<
   OpenStorage,
   'wal' | 'metadata' | 'hardState' | 'log' | 'snapshotIndex' | 'snapshotData' | 'others'
 >;
 
 /**
- * What there is to start from:
- *   log        a log, whether or not there is a store: what the store lacks is applied again
+ * The state found on disk:
+ *   log        a log, whether or not there is a store: missing entries are reapplied
  *   storeOnly  a store that was written to, and no log that can be used
  *   nothing    a new member
  */
@@ -97,7 +96,7 @@ type Found =
   | { readonly kind: 'storeOnly' }
   | { readonly kind: 'nothing'; readonly cluster: FoundCluster };
 
-/** What the steps after the judgement work on. */
+/** The context of the steps after validation. */
 interface Disk {
   readonly paths: DataPaths;
   readonly snapshots: SnapDirectory;
@@ -105,18 +104,18 @@ interface Disk {
   readonly options: StorageOptions;
 }
 
-/** Store and log are not of one history, or one of them has lost its end. */
+/** The store and the log have different histories, or one of them is truncated. */
 class PositionError extends Error {
   override readonly name: string = 'PositionError';
 }
 
-/** For damage that a start does not mend itself; docs/operations.md explains it. */
+/** Advice for damage that a start cannot repair. See docs/operations.md. */
 const REPAIR =
   'keep a copy of the directory (etcdutl snapshot save --data-dir may still read its keys), then ' +
   'remove the member from the cluster and add it again with an empty data directory (etcdctl ' +
   'member replace does both), or restore a snapshot (docs/operations.md, "A damaged data directory")';
 
-/** Opens or makes a member's disk. Throws StartError. */
+/** Opens or creates a member's storage. Throws StartError. */
 export async function openStorage(options: StorageOptions): Promise<OpenStorage> {
   limitStoreThreads(options.threadCount ?? Infinity);
   const paths = dataPaths(options.dataDir, options.walDir);
@@ -127,7 +126,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
   let backend: RocksBackend | undefined;
   let image: IndexImage | undefined;
   const takeImage = (): IndexImage | undefined => {
-    // A database that has replaced the one that was opened has none.
+    // The index checkpoint is invalid if the database was replaced after opening.
     const taken = backend?.hasImage === true ? image : undefined;
     image = undefined;
     return taken;
@@ -182,7 +181,7 @@ async function judge(
       return { kind: 'log', log, databaseIndex: ownDatabaseIndex(member, log) };
     }
   } catch (error) {
-    // What another process writes just now may look like damage.
+    // Concurrent writes by another process can look like damage.
     if (await isStoreLocked(rocks)) throw lockedError(dataDir);
     if (forceNewCluster === undefined || !(await hasData())) throw error;
     logger.warn('the write-ahead log is damaged and not used', { path: wal, error });
@@ -195,7 +194,7 @@ async function judge(
   );
 }
 
-/** An empty store would be made where one is missing, which does only for a whole log. */
+/** A missing store is recreated empty, which works only if the log is complete. */
 async function checkStoreIsThere(
   { rocks, member }: DataPaths,
   snapshots: SnapDirectory,
@@ -209,8 +208,8 @@ async function checkStoreIsThere(
 }
 
 /**
- * Compares log and store before the store is opened, where the store's own logs tell how far it has
- * come. Where they do not, `openLog` finds it out.
+ * Compares the log with the store before opening it, if the store's own logs show its position.
+ * Otherwise `openLog` does the check.
  */
 function checkOf(
   found: Found,
@@ -229,7 +228,7 @@ function checkOf(
   };
 }
 
-/** The lock of the store is the lock of the whole directory. */
+/** The store's lock protects the whole directory. */
 async function openStore(
   wal: string,
   found: Found,
@@ -247,7 +246,7 @@ async function openStore(
   }
 }
 
-/** RocksDB has no code for it. */
+/** RocksDB has no error code for this. */
 function isFullDisk(error: unknown): boolean {
   return error instanceof StoreOpenError && error.message.includes('No space left on device');
 }
@@ -292,7 +291,7 @@ async function openLog(found: Found, disk: Disk): Promise<LogOnDisk> {
   return continueLog(found.log, disk);
 }
 
-/** Goes on with the store alone. */
+/** Sets the log aside and creates a new one from the store. */
 function replaceLog(disk: Disk, lone: LoneMember | undefined): Promise<LogOnDisk> {
   const { paths, backend, snapshots, options } = disk;
   setLogAside(paths.wal);
@@ -302,7 +301,7 @@ function replaceLog(disk: Disk, lone: LoneMember | undefined): Promise<LogOnDisk
   );
 }
 
-/** Makes the log of a new member, founding or joining. */
+/** Creates the log of a member that founds or joins a cluster. */
 async function createLog(
   directory: string,
   found: FoundCluster,
@@ -328,7 +327,7 @@ async function writeBootstrap(wal: Wal, { log, others }: FoundCluster): Promise<
   return { hardState, log: memoryLog, snapshotIndex: 0, snapshotData: EMPTY_BYTES, others };
 }
 
-/** Goes on with a log that was found to fit the store. */
+/** Reopens a log that matches the store. */
 async function continueLog(found: FoundLog, { paths, options }: Disk): Promise<LogOnDisk> {
   const { start, snapshotData } = found;
   const opened = Wal.open(paths.wal, start, options.wal, found.contents);
@@ -347,9 +346,9 @@ async function continueLog(found: FoundLog, { paths, options }: Disk): Promise<L
   if (options.forceNewCluster === undefined) {
     return { ...kept, hardState, log: new MemoryLog(base, entries) };
   }
-  // All of the log counts. The leader may have acknowledged entries that this member had not yet
-  // heard to be committed, and an election won by this member would have committed them.
-  // etcd: server/etcdserver/bootstrap.go (CommitedEntries) discards them.
+  // Commit the whole log. The leader may have acknowledged entries whose commit this member had not
+  // learned of, and this member would have committed them on winning an election. etcd:
+  // server/etcdserver/bootstrap.go (CommitedEntries) discards them.
   const commit = Math.max(hardState.commit, start.index + entries.length);
   const ids = effectiveMemberIds(found.confState, entries);
   const self = newMember(metadata.nodeId, options.forceNewCluster.peerUrls, false);
@@ -363,7 +362,7 @@ async function continueLog(found: FoundLog, { paths, options }: Disk): Promise<L
   return { ...kept, hardState: forced, log: new MemoryLog(base, [...entries, ...added]) };
 }
 
-/** True when the process ended between making the log and writing its first entries. */
+/** True if the process died between creating the log and writing its first entries. */
 function isUnstarted(snapshotIndex: number, entries: readonly Entry[], state: HardState): boolean {
   return snapshotIndex === 0 && entries.length === 0 && state.term === 0;
 }
@@ -385,8 +384,8 @@ async function finishCreation(
 }
 
 /**
- * A snapshot counts from its record in the log on, but its database is installed after that: a
- * member that ended in between finds it beside the store.
+ * Finishes an interrupted snapshot installation. A snapshot takes effect with its WAL record, but
+ * its database is installed afterwards.
  */
 async function finishInstall(
   { backend, snapshots, options }: Disk,
@@ -399,7 +398,7 @@ async function finishInstall(
 }
 
 /**
- * A store that is behind the log's beginning has lost data, and so has a log that ends before it.
+ * Reports data loss: a store that ends before the log starts, or a log that ends before the store.
  */
 function positionFault(
   index: number,

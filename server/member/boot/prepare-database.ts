@@ -13,9 +13,9 @@ import type { FoundLog } from './raft-log.ts';
 const BYTES_PER_MEGABYTE = 1024 * 1024;
 
 /**
- * A bbolt database beside a store that is empty, or behind `ownIndex`: `etcdutl` or a Go etcd
- * wrote it, and it becomes the store's content. True until finishTakeover was called, also for a
- * start after one that ended early: more than the database must be taken over.
+ * Imports a bbolt database written by `etcdutl` or Go etcd if the store is empty or behind
+ * `ownIndex`. Returns true until finishTakeover is called, even across restarts, because a takeover
+ * covers more than the database.
  */
 export async function adoptDatabase(
   backend: RocksBackend,
@@ -56,7 +56,7 @@ export function hasDatabase(memberDirectory: string): boolean {
   return statSync(databasePath(memberDirectory), { throwIfNoEntry: false })?.isFile() === true;
 }
 
-/** The database gets another name: from now on it is not brought up to date any more. */
+/** Renames the bbolt database, which is no longer kept up to date. */
 export function finishTakeover(memberDirectory: string, logger: Logger): void {
   const path = databasePath(memberDirectory);
   let kept = `${path}.imported`;

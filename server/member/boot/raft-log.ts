@@ -1,5 +1,5 @@
-// Reads a member's raft log before anything is opened: the newest snapshot that the log knows, and
-// what comes after it. Changes nothing on the disk.
+// Reads a member's raft log before anything is opened: the newest snapshot recorded in it, and the
+// following entries. Read-only.
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
@@ -18,11 +18,11 @@ import { WalError } from '../../storage/wal/wal-error.ts';
 
 /** A log as it was found. */
 export interface FoundLog {
-  /** The snapshot that it is read from; zeros without one. */
+  /** The snapshot that the log starts from, or zeros. */
   readonly start: LogStart;
-  /** The members as of that snapshot, where it says. */
+  /** The membership at that snapshot, if recorded. */
   readonly confState: ConfState | undefined;
-  /** What the snapshot carries beside the database; empty without one. */
+  /** The snapshot's data field, or empty without a snapshot. */
   readonly snapshotData: Uint8Array;
   readonly contents: LogContents;
 }
@@ -32,7 +32,7 @@ export function findLog(directory: string, snapshots: SnapDirectory, logger: Log
   return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
 }
 
-/** As `readBefore`, but none when they are damaged: a member needs nothing of them to serve. */
+/** Like `readBefore`, but returns no entries on damage, because a member can serve without them. */
 export function findBeforeSnapshot(
   directory: string,
   index: number,
@@ -48,8 +48,8 @@ export function findBeforeSnapshot(
 }
 
 /**
- * As a rule the log knows the newest file, and is read once: searching it first would read its last
- * segment twice. Undefined where that is not so.
+ * The fast path for when the log records the newest snapshot file. It avoids reading the last
+ * segment twice. Returns undefined otherwise.
  */
 function fromNewestFile(
   directory: string,
@@ -83,8 +83,8 @@ function searchLog(directory: string, snapshots: SnapDirectory, logger: Logger):
     const snapshotData = snapshot?.data ?? EMPTY_BYTES;
     return { start, confState: snapshot?.metadata.confState, snapshotData, contents };
   } catch (error) {
-    // The snapshot's file is lost, and what came before it is released. Its record says as much,
-    // and the database, which is asked for its position, has the rest.
+    // The snapshot file is lost and the earlier log was released. The WAL record has the same
+    // metadata, and the database, whose position is checked, has the rest.
     const record = known.at(-1);
     if (
       !(error instanceof WalError) ||

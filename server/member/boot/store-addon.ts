@@ -9,7 +9,7 @@ const PACKAGE = '@nxtedition/rocksdb';
 
 /** `load` imports the modules. Rejects with the cause and the command that builds the addon. */
 export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
-  // Before loading: an unknown instruction ends the process without a word.
+  // Check before loading, because an illegal instruction kills the process without a message.
   const lacking =
     process.arch === 'x64' && !isBuiltHere() ? processorProblem(cpuInfo()) : undefined;
   if (lacking !== undefined) throw withRemedy(lacking);
@@ -21,14 +21,14 @@ export async function withStoreAddon<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** By the text of /proc/cpuinfo; undefined also where that says nothing. */
+/** Checks the text of /proc/cpuinfo. Returns undefined if the processor is supported or unknown. */
 export function processorProblem(info: string): string | undefined {
   const flags = /^flags\s*:(.*)\n/m.exec(info)?.[1]?.split(' ');
   if (flags === undefined || flags.includes('avx2')) return undefined;
   return `the binary of ${PACKAGE} needs a processor with AVX2, and this one has none (a virtual machine may hide it)`;
 }
 
-/** By the text of the loader's error; undefined for errors that are not about the addon. */
+/** Explains a loader error. Returns undefined if it is unrelated to the addon. */
 export function loadProblem(message: string, platform: string): string | undefined {
   if (!message.replaceAll('\\', '/').includes(PACKAGE)) return undefined;
   const version = /\b(?:GLIBC|GLIBCXX|CXXABI)_[\d.]+/.exec(message)?.[0];
@@ -50,7 +50,7 @@ function withRemedy(problem: string, cause?: unknown): Error {
   return new Error(`${problem}; build it from its sources with ${command}`, { cause });
 }
 
-/** The package's loader prefers what was compiled on this machine. */
+/** The package's loader prefers a locally compiled binary. */
 function isBuiltHere(): boolean {
   const folder = folderOf(PACKAGE);
   return folder !== undefined && existsSync(join(folder, 'build/Release/leveldown.node'));

@@ -1,7 +1,6 @@
-// Loads, snapshots and expires the content of the v2 API. It lives in memory, and on disk as etcd
-// 3.5 has it: in the last raft snapshot and the log after it, so that directories of 3.5 are taken
-// over and snapshots are exchanged with its members. Where nobody uses the API there is nothing to
-// keep.
+// Loads, snapshots and expires the data of the v2 API. It lives in memory and is persisted as in
+// etcd 3.5, in the last raft snapshot and the following log, so that data directories and snapshots
+// are compatible with 3.5. If the API is unused, there is no data to store.
 
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
@@ -30,12 +29,12 @@ import { replay } from './adopt-membership.ts';
 
 const NS_PER_MS = 1_000_000n;
 
-/** The wall clock as the v2 API counts time. */
+/** The wall clock in nanoseconds, the unit of the v2 API. */
 export function wallNs(): bigint {
   return BigInt(Math.round(SYSTEM_CLOCK.wallMs())) * NS_PER_MS;
 }
 
-/** Sending to peers, with what /v2/stats tells of it; as it was where nobody counts. */
+/** Wraps `send` to count traffic for /v2/stats, if that is enabled. */
 export function countSent(
   send: (messages: readonly Message[]) => void,
   traffic: V2Traffic | undefined,
@@ -49,13 +48,16 @@ export function countSent(
   };
 }
 
-/** The store as of the applied index. Throws StartError for keys that nobody could reach. */
+/**
+ * Rebuilds the store at the applied index. Throws StartError if it has keys but the v2 API is
+ * disabled.
+ */
 export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Store {
   const { snapshotData, snapshotIndex, position, metadata } = storage;
   const store = new V2Store(wallNs);
   store.restore(parseImage(snapshotData));
   const hadKeys = store.hasKeys;
-  // Changes of the membership count, but only those that were not refused: they are judged again.
+  // Only accepted membership changes advance the v2 store, so they are validated again.
   const book = new MembershipBook(NOTHING_STORED, {
     clusterId: metadata.clusterId,
     localId: metadata.nodeId,
@@ -71,7 +73,7 @@ export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Sto
   for (const entry of storage.log.slice(snapshotIndex + 1, position.index + 1)) {
     if (!changesOnlyKeys(entry.data)) replay(entry, membership);
   }
-  // etcd: only keys of a snapshot count. Those deleted since are no reason.
+  // etcd: only keys in the snapshot count. Keys deleted since then do not prevent a start.
   if (hadKeys && store.hasKeys && !config.enableV2) {
     const stage = '--v2-deprecation=write-only';
     throw new StartError(
@@ -91,7 +93,7 @@ const NOTHING_STORED: BookBackend = {
   entries: () => [],
 };
 
-/** What a raft snapshot carries: both as they are now, written in slices. */
+/** Serializes the current v2 store and membership for a raft snapshot, in slices. */
 export async function v2SnapshotData(store: V2Store, view: V2View): Promise<Uint8Array> {
   const pieces = imageText(store.image(), membershipNodeJson(view));
   const parts: Uint8Array[] = [];
@@ -106,8 +108,8 @@ export async function v2SnapshotData(store: V2Store, view: V2View): Promise<Uint
 }
 
 /**
- * Keys expire by the leader's clock: it puts the time into the log, on every member they go with
- * that entry. etcd: server/etcdserver/server.go sync.
+ * Expires keys by the leader's clock. The leader proposes the time, and every member deletes the
+ * keys when it applies that entry. etcd: server/etcdserver/server.go sync.
  */
 export function startV2Expiry({ node, v2, host }: MemberParts): Cancel {
   let isPending = false;

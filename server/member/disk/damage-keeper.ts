@@ -41,7 +41,7 @@ export class DamageKeeper {
     disk.lastRepair = { timeMs: record.repairedMs, damage: record.repaired };
     disk.checks = this.#scrubber;
     files.backend.liveGeneration.onDamage = (damage): void => this.#onDamage(damage);
-    // Damage that was not repaired may be gone all the same: someone has put the file back.
+    // The recorded damage may be gone, for example if an operator restored the file.
     const isSuspect = record.damage !== '';
     if (isSuspect || config.features.initialCorruptCheck) await this.#scrubber.readRecords(0);
     if (isSuspect && disk.damage === '')
@@ -67,7 +67,7 @@ export class DamageKeeper {
     const { paths } = this.#deps.files;
     for (let isFirst = true; !this.#isStopped; isFirst = false) {
       try {
-        // The first round only hands over leadership, and lets calls under way get their answers.
+        // The first round only transfers leadership and lets calls in flight finish.
         const plan = await this.#survey();
         if (readRepairRecord(paths).damage === '') updateRepairRecord(paths, { damage });
         if (plan.kind !== 'repair') this.#advise(plan.advice);

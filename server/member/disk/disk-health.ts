@@ -1,5 +1,5 @@
-// What a member knows about its disk, for the call gate, probes, status and metrics. Stalls come
-// from the node; damage and scrubs come from damage-keeper.ts.
+// The health of a member's disk, for the call gate, probes, status and metrics. The node reports
+// stalls; damage-keeper.ts reports damage and scrubs.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { DiskStatusResponse, ScrubFinding } from '../../../lib/proto/gen/disk.ts';
@@ -77,7 +77,10 @@ export class DiskHealth implements DiskPort {
     return this.damage === '' ? undefined : 'etcdserver: the store is damaged';
   }
 
-  /** Liveness fails only where a restart costs nothing: the others go on without this member. */
+  /**
+   * Liveness fails only when a restart is harmless, because the cluster already runs without this
+   * member.
+   */
   probeProblem(isLiveness: boolean): string | undefined {
     const isUnready = this.outage !== undefined || this.#stalls.state !== 'healthy';
     return (isLiveness ? this.outage === 'stalled' : isUnready) ? this.problem : undefined;

@@ -1,5 +1,5 @@
-// Lists the files that a scrub verifies beside the records, and how a damaged one is rewritten. A
-// running member holds their content in memory or in its store, so it needs no peer for that.
+// Lists the files that a scrub verifies in addition to the records, and how to rewrite each. A
+// running member has their content in memory or in its store, so it needs no peer.
 
 import { existsSync } from 'node:fs';
 import { link, readdir, rename } from 'node:fs/promises';
@@ -24,7 +24,7 @@ import { REWRITE_TRIES, REWRITE_WAIT_MS } from './limits.ts';
 
 export interface FileCheck {
   readonly path: string;
-  /** Returns what is wrong. */
+  /** Returns a description of the damage, if any. */
   verify(pause: () => Promise<void>): Promise<string | undefined>;
   /** False for a file that has been deleted or replaced since it was listed. */
   isInUse(): boolean;
@@ -105,7 +105,7 @@ async function snapshotUntil(
   { node, snapshots }: MemberParts,
   isDone: () => boolean,
 ): Promise<void> {
-  // A snapshot needs a new entry. Listing alarms is one that changes nothing.
+  // A snapshot needs a new entry, and listing alarms has no side effects.
   const request = encodeAlarmRequest({
     action: AlarmAction.get,
     memberId: 0n,

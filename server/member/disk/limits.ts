@@ -6,13 +6,15 @@ export const SCRUB_REST_PARTS = 49;
 /** The same for the corruption check, whose result the leader waits for. */
 export const CHECK_REST_PARTS = 3;
 
-/** A step that took long because the member was held up must not stop a pass for minutes. */
+/** Caps the pause, so that a step delayed by other work does not stall a pass for minutes. */
 export const SCRUB_REST_MS_MAX = 5000;
 
 /** How often the scrubber looks for new tables and for a pass that is due. */
 export const SCRUB_LOOK_MS = 1000;
 
-/** No pass begins sooner after a start, when the member catches up, or after a failed pass. */
+/**
+ * Minimum delay before a pass after a start, while the member catches up, or after a failed pass.
+ */
 export const SCRUB_DELAY_MS = 60_000;
 
 /** A restart repeats at most this much of a pass. */

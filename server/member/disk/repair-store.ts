@@ -1,6 +1,6 @@
-// Replaces a damaged store with a peer's copy, before the member starts. The member keeps its ID,
-// term, vote and log, so it breaks no promise. The damaged files stay in place until the copy is
-// complete, and a crash at any point makes the next start repair again.
+// Replaces a damaged store with a peer's copy before the member starts. The member keeps its ID,
+// term, vote and log, so Raft's guarantees hold. The damaged files stay in place until the copy is
+// complete, and after a crash at any point the next start repeats the repair.
 
 import { readdir, rename, rm } from 'node:fs/promises';
 import { assert } from '../../../lib/base/assert.ts';
@@ -44,7 +44,7 @@ interface Repair {
   readonly logger: Logger;
 }
 
-/** Returns also when it cannot repair: the start then finds out whether the store opens. */
+/** Returns normally even if it cannot repair. The start then tries to open the store anyway. */
 export async function repairStore(
   config: ServerConfig,
   mayWait: boolean,
@@ -67,7 +67,7 @@ export async function repairStore(
       if (plan.advice !== advice)
         logger.error('the damaged store is not repaired', { damage, advice: plan.advice });
       advice = plan.advice;
-      // A member that can run helps the others to a quorum meanwhile.
+      // If the member can still run, it contributes to the quorum in the meantime.
       if (plan.kind === 'refuse' || !isFatal || !mayWait) return;
     }
   } finally {

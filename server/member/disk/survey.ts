@@ -1,4 +1,4 @@
-// Asks the peers of a damaged member how they are, and plans its repair from their answers.
+// Queries the state of a damaged member's peers and plans its repair.
 
 import { utf8Text } from '../../../lib/base/bytes.ts';
 import { parseJson, readObject } from '../../../lib/base/json.ts';
@@ -18,7 +18,7 @@ import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 import { SURVEY_TIMEOUT_MS } from './limits.ts';
 import { type PeerState, planRepair, type RepairFacts, type RepairPlan } from './repair-plan.ts';
 
-/** `peerUrls`: where other members are or were. The first that answers names the current ones. */
+/** `peerUrls` may be outdated. The first peer to respond provides the current members. */
 export async function surveyRepair(
   config: ServerConfig,
   connector: PeerConnector,

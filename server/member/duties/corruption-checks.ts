@@ -1,7 +1,6 @@
-// Compares the hashes of members: refuses to start with data that differs from the peers', and
-// raises the CORRUPT alarm. etcd: server/etcdserver/corrupt.go, monitorKVHash and
-// monitorCompactHash. Beyond etcd, with --corrupt-auto-recover: the leader's data for a member
-// whose own differs from the quorum's.
+// Compares hashes between members. Refuses to start with data that differs from the peers', and
+// raises the CORRUPT alarm. With --corrupt-auto-recover, an extension, a diverged member receives
+// the leader's data. etcd: server/etcdserver/corrupt.go, monitorKVHash and monitorCompactHash.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -35,7 +34,7 @@ export interface CorruptionCheckDeps {
     ServerConfig,
     'corruptCheckTimeMs' | 'compactHashCheckTimeMs' | 'corruptAutoRecover'
   > & { readonly features: Pick<FeatureGates, 'initialCorruptCheck' | 'compactHashCheck'> };
-  /** Rejects when the peer does not answer, or cannot. */
+  /** Rejects if the peer fails or does not respond. */
   readonly askHash: (peer: Member, revision: number) => Promise<PeerHashKv>;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -52,7 +51,7 @@ export class CorruptionChecks {
   /** Revision of the newest compaction that all members agreed on. */
   #checkedRevision = 0;
   #isBusy = false;
-  /** At its start the member had other data than the quorum. */
+  /** The member's data differed from the quorum's at startup. */
   #isOutvoted = false;
 
   constructor(deps: CorruptionCheckDeps) {
@@ -86,7 +85,7 @@ export class CorruptionChecks {
       if (!this.#deps.settings.corruptAutoRecover) {
         throw new StartError(`${localId} found data inconsistency with peers`);
       }
-      // Those others get the data of the leader, or this member does before it serves clients.
+      // The minority gets the leader's data. If that includes this member, it waits before serving.
       this.#isOutvoted = !this.#isOfQuorum(own, peers);
       if (this.#isOutvoted) {
         this.#logger.warn(
@@ -100,9 +99,7 @@ export class CorruptionChecks {
     });
   }
 
-  /**
-   * Starts the checks that go on while the member serves, as far as the configuration wants them.
-   */
+  /** Starts the periodic checks that are enabled. */
   start(): void {
     const { corruptCheckTimeMs, compactHashCheckTimeMs, features } = this.#deps.settings;
     if (corruptCheckTimeMs > 0) this.#every(corruptCheckTimeMs, () => this.#checkNow());
@@ -112,8 +109,8 @@ export class CorruptionChecks {
   }
 
   /**
-   * For a member that began with other data than the quorum: resolves once it has the leader's. As
-   * long as it leads nobody can send it that, so it hands leadership over.
+   * Resolves once a member that started with diverged data has the leader's. A leader cannot
+   * receive data, so it transfers leadership first.
    */
   whenRecovered(): Promise<void> {
     if (!this.#isOutvoted) return Promise.resolve();
@@ -148,7 +145,7 @@ export class CorruptionChecks {
     for (const cancel of this.#cancels) cancel();
   }
 
-  /** Only the leader checks, one check at a time; a check that fails says so and comes again. */
+  /** Runs a check periodically on the leader, one at a time. Failures are logged and retried. */
   #every(intervalMs: number, check: () => Promise<void>): void {
     this.#repeat(intervalMs, async () => {
       if (this.#isBusy || !this.#member.node.isLeader) return;
@@ -224,7 +221,7 @@ export class CorruptionChecks {
     });
   }
 
-  /** Every other member's answer; those that do not give one are in the list without it. */
+  /** Collects every peer's hash. Peers that fail are listed without one. */
   #peerHashes(revision: number): Promise<PeerHash[]> {
     const { book } = this.#member;
     const others = book.members().filter(({ id }) => id !== book.localId);
@@ -247,7 +244,7 @@ export class CorruptionChecks {
     );
   }
 
-  /** Members with wrong data; 0 stands for somebody. */
+  /** Handles diverged members. ID 0 means that the culprit is unknown. */
   #found(ids: readonly bigint[], own: OwnHash, peers: readonly PeerHash[]): void {
     const { book } = this.#member;
     const mayRecover = this.#deps.settings.corruptAutoRecover && this.#isOfQuorum(own, peers);
@@ -256,12 +253,12 @@ export class CorruptionChecks {
     }
   }
 
-  /** False when that was tried often enough. */
+  /** Returns false once the recovery attempts are exhausted. */
   #recover(id: bigint): boolean {
     const { raft, node } = this.#member;
     const nowMs = this.#deps.clock.monotonicMs();
     if (!this.#recovery.isAllowed(id, nowMs)) return false;
-    // False while the leader's data is on its way, or the member does not follow.
+    // `renew` returns false while a snapshot is in flight or the member is not following.
     if (!raft.renew(id)) return true;
     node.wake();
     this.#recovery.begun(id, nowMs);

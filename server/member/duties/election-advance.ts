@@ -1,15 +1,14 @@
-// Implements --initial-election-tick-advance: a member that starts among others and hears of no
-// leader waits less than a whole election timeout for its first election. etcd:
-// server/etcdserver/server.go adjustTicks.
+// Implements --initial-election-tick-advance: a starting member that has peers but no leader
+// shortens its first election timeout. etcd: server/etcdserver/server.go adjustTicks.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
 import { ELECTION_LOOK_INTERVAL_MS, ELECTION_LOOKS_MAX } from '../parts/limits.ts';
 
-/** Peers that must be connected: fewer are no majority of anything. */
+/** Peers that must be connected before the ticks are advanced. */
 const PEERS_MIN = 2;
 
-/** Left of the election timeout, so that a heartbeat under way still comes in time. */
+/** Ticks left in the election timeout, so that a heartbeat in flight still arrives in time. */
 const TICKS_LEFT = 2;
 
 export interface ElectionAdvanceDeps {
@@ -22,7 +21,7 @@ export interface ElectionAdvanceDeps {
   readonly logger: Logger;
 }
 
-/** Looks until the peers are there; answers how to stop. */
+/** Polls until the peers are connected. Returns a function that cancels it. */
 export function startElectionAdvance(deps: ElectionAdvanceDeps): Cancel {
   const { logger, electionTicks } = deps;
   if (!deps.isEnabled) {
@@ -34,7 +33,8 @@ export function startElectionAdvance(deps: ElectionAdvanceDeps): Cancel {
   const cancel = deps.scheduler.every(ELECTION_LOOK_INTERVAL_MS, () => {
     looks++;
     const peers = deps.activePeers();
-    // etcd: goes on with a leader, which a leader's own clock must not suffer from.
+    // etcd advances the ticks even with a leader. We do not, to avoid disturbing a leader's own
+    // clock.
     if (deps.hasLeader() || looks === ELECTION_LOOKS_MAX) cancel();
     else if (peers >= PEERS_MIN) {
       cancel();

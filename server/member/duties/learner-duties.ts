@@ -10,7 +10,7 @@ import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.t
 import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 
-/** Starts looking; answers how to stop. */
+/** Starts the periodic check. Returns a function that stops it. */
 export function startLearnerDuties(
   member: MemberParts,
   transport: PeerTransport,

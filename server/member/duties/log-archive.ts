@@ -1,5 +1,5 @@
-// What the archive of the raft log needs of a member: the committed entries from its start on, its
-// place among the others, and snapshots. Without --archive-url there is none of it.
+// Connects the archiver to a member: its committed entries, leadership and snapshots. Loaded only
+// with --archive-url.
 
 import { must } from '../../../lib/base/assert.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -26,9 +26,9 @@ import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
 
 /**
- * The log that a member keeps for the archive. What was applied before this start begins it, also
- * some of what came before the raft snapshot: the archive may end there. When it was committed is
- * not known any more, so the time is now.
+ * Creates the archive's buffer and fills it with the entries applied before this start. It includes
+ * some from before the raft snapshot, where the archive may end. Their commit times are lost, so
+ * they get the current time.
  */
 export function openRecentLog(
   config: ServerConfig,
@@ -124,12 +124,12 @@ async function openBase({ exports, node, store }: MemberParts): Promise<BaseSour
   let view: Pick<BaseSource, 'at' | 'timeMs' | 'digest'> | undefined;
   const opening = exports.open('client', () => {
     view = {
-      // Nothing is staged at this moment: what is applied is in the snapshot.
+      // Nothing is staged at this point, so the snapshot has all applied entries.
       at: { index: node.appliedIndex, term: node.appliedTerm },
       timeMs: SYSTEM_CLOCK.wallMs(),
       digest: digestOf(node.background, store.revision),
     };
-    // Whoever uses the snapshot hears of it; there may be none.
+    // Avoid an unhandled rejection. The snapshot's consumer, if any, still sees the error.
     view.digest.catch(() => undefined);
   });
   const exported = await opening.opened;

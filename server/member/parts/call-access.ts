@@ -18,7 +18,7 @@ import { PASSWORD_THREADS_MAX } from './limits.ts';
 import type { MemberHost } from './member-host.ts';
 import type { MemberParts } from './member-parts.ts';
 
-/** Before anything is opened: bad options are told first. Throws StartError. */
+/** Called before storage is opened, so that invalid options fail early. Throws StartError. */
 export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {
   const { kind, options } = config.authToken;
   const time = { clock: host.expiryClock, scheduler: host.scheduler };
@@ -31,7 +31,7 @@ export function openMemberTokens(config: ServerConfig, host: MemberHost, logger:
   }
 }
 
-/** What services and other members ask about calls. */
+/** Identifies and authorizes calls, for services and peer requests. */
 export interface MemberAccess extends CallAccess, TokenWait {
   identityOf(call: IdentifiedCall): Identity | undefined;
   nameOf(call: IdentifiedCall): string;
@@ -59,14 +59,14 @@ export function createCallAccess(
 }
 
 /**
- * A member passes a promotion on with the token of its caller: whoever reaches the peer port could
- * do so. Throws EtcdError. etcd: server.go promoteMember.
+ * Authorizes a forwarded promotion by the original caller's token, since anything that reaches the
+ * peer port could send one. Throws EtcdError. etcd: server.go promoteMember.
  */
 export function checkPromotion(access: MemberAccess, authorization: string | undefined): void {
   access.rules.checkAdmin(unlessOutdated(access, identityOfToken(access, authorization)));
 }
 
-/** For requests that are no gRPC calls. Throws invalidAuthToken. */
+/** Identifies the caller of a non-gRPC request. Throws invalidAuthToken. */
 export function identityOfToken(
   access: MemberAccess,
   authorization: string | undefined,

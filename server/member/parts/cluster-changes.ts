@@ -37,11 +37,11 @@ export interface ClusterPortDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly strictReconfigCheck: boolean;
-  /** A promotion ended here, on the leader. */
+  /** Called on the leader when a promotion succeeds or fails. */
   readonly onPromoted?: (error: EtcdError | undefined) => void;
-  /** Since when a peer answers, on the clock's monotonic scale; undefined while it does not. */
+  /** The monotonic time since which a peer has been active, or undefined if it is inactive. */
   readonly activeSinceMs: (id: bigint) => number | undefined;
-  /** Asks the leader to promote; the answer is its member list. */
+  /** Forwards a promotion to the leader, which returns its member list. */
   readonly promoteAtLeader: (
     id: bigint,
     authorization: string,
@@ -49,7 +49,7 @@ export interface ClusterPortDeps {
   ) => void;
 }
 
-/** Answers may come at once. Bad URLs are thrown, as EtcdError. */
+/** May be called synchronously. Invalid URLs throw EtcdError instead. */
 type Done = (result: readonly Member[] | EtcdError) => void;
 
 export class ClusterChanges implements ClusterPort {
@@ -120,7 +120,7 @@ export class ClusterChanges implements ClusterPort {
     else this.#deps.promoteAtLeader(id, authorization, done);
   }
 
-  /** The leader's part of a promotion: only it knows how far a learner is. */
+  /** Promotes on the leader, which alone knows the learner's progress. */
   promoteHere(id: bigint, done: Done): void {
     const end: Done = (result) => {
       this.#deps.onPromoted?.(result instanceof EtcdError ? result : undefined);
@@ -140,8 +140,8 @@ export class ClusterChanges implements ClusterPort {
   }
 
   /**
-   * Another member has the address in another spelling. The log refuses equal texts, as members of
-   * etcd do; no more than that may be decided there.
+   * Refuses an address that another member has under a different spelling. Apply must match etcd,
+   * so it can refuse only identical URLs.
    */
   #addressRefusal(urls: readonly string[], id: bigint): EtcdError | undefined {
     const addresses = new Map(urls.map((url) => [addressOf(url), url]));
@@ -170,7 +170,7 @@ export class ClusterChanges implements ClusterPort {
     const { book, strictReconfigCheck } = this.#deps;
     if (!strictReconfigCheck || book.member(id)?.isLearner === true) return undefined;
     if (!isReadyToRemoveVoter(book.members(), id)) return new EtcdError('memberNotEnoughStarted');
-    // A member that is down is no part of the active quorum: it can only help to remove it.
+    // A member that is down is not in the active quorum, so removing it is safe.
     if (id !== book.localId && this.#deps.activeSinceMs(id) === undefined) return undefined;
     const quorumAfter = 1 + Math.floor((book.voters().length - 1) / 2);
     return this.#connectedVoters() - 1 < quorumAfter ? new EtcdError('unhealthy') : undefined;

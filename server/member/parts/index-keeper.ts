@@ -1,10 +1,9 @@
-// Schedules and paces the images of mvcc's index that a member writes while it serves and when it
-// stops, so that a start reads the image and the later records instead of all records, however the
-// process ended. After a start from an image it also fills the index's hash table, for which the
-// start does not wait.
+// Schedules and paces index checkpoints while a member serves and when it stops. A start, even
+// after a crash, then reads the checkpoint and later records instead of all records. After such a
+// start, this also fills the index's hash table in the background.
 //
-// With a million keys of 40 bytes an image is 9 to 13 MB and holds the event loop for 0.2 to 0.4 s
-// in all; docs/adr/0009.
+// With a million 40-byte keys, a checkpoint is 9 to 13 MB and takes 0.2 to 0.4 s of event loop time
+// in total. See docs/adr/0009.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -40,10 +39,10 @@ export interface IndexKeeperDeps {
   readonly onFatal: (error: unknown) => void;
 }
 
-/** The image that the next start will find. */
+/** The checkpoint that the next start will use. */
 interface Kept {
   readonly revision: number;
-  /** Changes counted when it was begun. */
+  /** The change count when it was started. */
   readonly changes: number;
 }
 
@@ -51,17 +50,17 @@ export class IndexKeeper {
   readonly #deps: IndexKeeperDeps;
   #kept: Kept | undefined;
   #making: Promise<void> | undefined = undefined;
-  /** When the last image was begun, and how long it held the event loop. */
+  /** When the last checkpoint started, and the event loop time it took. */
   #last = { startMs: Number.NEGATIVE_INFINITY, busyMs: 0 };
   #cancel: Cancel = () => undefined;
   #isStopping = false;
-  /** When a stop no longer waits for an image. */
+  /** The deadline for a checkpoint during shutdown. */
   #giveUpAtMs = Number.POSITIVE_INFINITY;
-  /** Reads and writes up to the last look, and whether there were few since the one before. */
+  /** The request count at the last check, and whether the preceding interval was idle. */
   #requests = 0;
   #isIdle = false;
 
-  /** `restored` is how the store came to life: the image it used stays. */
+  /** `restored` describes the startup restore, whose checkpoint remains valid. */
   constructor(deps: IndexKeeperDeps, restored: Pick<RestoreJob, 'imageRevision' | 'recordCount'>) {
     this.#deps = deps;
     const { imageRevision: revision, recordCount } = restored;
@@ -74,8 +73,8 @@ export class IndexKeeper {
   }
 
   /**
-   * Makes a last image if it is worth it, and if the member's stop, which began at
-   * `stoppingSinceMs`, has been quick so far. The store must not be written to any more.
+   * Writes a final checkpoint if one is due and the shutdown, which began at `stoppingSinceMs`, has
+   * been quick so far. Writes to the store must have stopped.
    */
   async stop(stoppingSinceMs: number): Promise<void> {
     this.#cancel();
@@ -124,14 +123,14 @@ export class IndexKeeper {
     return this.#isMuchSince(kept.changes);
   }
 
-  /** Whether a start would read too many records behind an image begun at so many changes. */
+  /** Whether too many records follow a checkpoint that started at this change count. */
   #isMuchSince(changes: number): boolean {
     return (this.#changes() - changes) * IMAGE_TAIL_PARTS > this.#records();
   }
 
   /**
-   * Whether a stop does not wait for an image begun at so many changes: a start reads all that came
-   * after its beginning, however late it ended.
+   * Whether shutdown should abandon a checkpoint that started at this change count. The next start
+   * must read all later records, no matter when it finishes.
    */
   #isGivenUp(changes: number): boolean {
     return this.#isLate || (this.#isStopping && this.#isMuchSince(changes));
@@ -155,14 +154,14 @@ export class IndexKeeper {
     try {
       busyMs = await this.#write();
     } catch (error) {
-      // Without an image a start takes longer; that is all.
+      // A missing checkpoint only slows down the next start.
       logger.warn('failed to save the key-index image', { error });
       if (error instanceof StoreFatalError) onFatal(error);
     }
     this.#last = { startMs, busyMs };
   }
 
-  /** Returns the time it held the event loop. */
+  /** Returns the event loop time it took. */
   async #write(): Promise<number> {
     const { store, backend, leaseOf, clock, logger } = this.#deps;
     const startMs = clock.monotonicMs();
@@ -179,7 +178,7 @@ export class IndexKeeper {
         busyMs += tookMs;
         if (piece === undefined || this.#isGivenUp(changes)) break;
         await file.write(piece);
-        // Someone waits for a snapshot or a compaction, and nobody for the image.
+        // Snapshots and compactions take priority, because callers wait for them.
         const isBusy = !this.#isIdle || (backend.openReadCount?.() ?? 0) > 0;
         if (!this.#isStopping && isBusy) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
       }

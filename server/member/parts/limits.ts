@@ -1,5 +1,4 @@
-// The limits of a member's life: how long it waits when it stops, asks or is removed, and when it
-// keeps images.
+// A member's limits and intervals: shutdown, peer requests, index checkpoints and budgets.
 
 /**
  * How long a stopping member waits for calls in flight. etcd waits the request timeout; its tests
@@ -7,12 +6,12 @@
  */
 export const CALLS_GRACE_MS = 5000;
 
-/** How long a removed member still answers before it stops. etcd: server.go, one second. */
+/** How long a removed member keeps serving before it stops. etcd: server.go, one second. */
 export const REMOVED_GRACE_MS = 1000;
 
 /**
- * How long a removed leader waits, at that pace, until those who stay know that it is removed. A
- * partition may last longer, but its operator wants the process to end.
+ * How long a removed leader waits for the remaining members to learn of its removal. A partition
+ * may last longer, but the operator wants the process to exit.
  */
 export const REMOVED_LEADER_MS_MAX = 30_000;
 
@@ -23,65 +22,60 @@ export const REMOVED_LEADER_MS_MAX = 30_000;
 export const HAND_OVER_MS = 3000;
 
 /**
- * One question to the leader about a lease or a learner; the caller repeats it within the request's
- * own time.
+ * Timeout of one lease or learner request to the leader. The caller retries within its own
+ * deadline.
  */
 export const LEADER_QUESTION_MS = 2000;
 
-/** How often a member that waits for the leader's data looks whether it has that. */
+/** How often a diverged member checks whether it has received the leader's data. */
 export const RECOVERY_LOOK_MS = 1000;
 
 /** Hashing a member's whole data takes seconds; etcd allows the request timeout. */
 export const HASH_QUESTION_MS = 10_000;
 
-/**
- * Records from which on an image of the index is kept: below it a start reads them all in a third
- * of a second.
- */
+/** Minimum records for an index checkpoint. A start reads fewer in a third of a second. */
 export const IMAGE_RECORDS_MIN = 100_000;
 
 /**
- * An image is made anew when what came after it is more than this part of all records. Reading a
- * record at start takes about eight times as long as writing it into an image, so from there on the
- * image costs less than it saves.
+ * A new index checkpoint is due when more than 1/N of all records follow the last one. Reading a
+ * record at start takes about eight times as long as checkpointing it, so this is the break-even
+ * point.
  */
 export const IMAGE_TAIL_PARTS = 8;
 
-/** Keys of an image that are added to the index's hash table in one turn: about a millisecond. */
+/** Keys from an index checkpoint that are hashed per turn: about a millisecond. */
 export const HASHED_KEYS_PER_TURN = 2000;
 
-/** How often it is looked whether an image is due. */
+/** How often to check whether an index checkpoint is due. */
 export const IMAGE_LOOK_MS = 1000;
 
 /**
- * Parts of the processor: an image takes one of so many while it is made, and one of so many over
- * all time. Pauses follow each slice, and the next image is begun later.
+ * Index checkpoints use 1/IMAGE_BUSY_PARTS of a core while running, by pausing after each slice,
+ * and 1/IMAGE_REST_PARTS overall, by delaying the next one.
  */
 export const IMAGE_BUSY_PARTS = 25;
 export const IMAGE_REST_PARTS = 50;
 
-/** With so few reads and writes between two looks, an image takes no pauses. */
+/** With at most this many requests between checks, an index checkpoint runs without pauses. */
 export const IDLE_REQUESTS_MAX = 100;
 
 /**
- * No image is made at the end of a stop that has taken so long: one of millions of keys takes
- * seconds, and many who stop a member kill it after ten. Without it the next start reads more, that
- * is all.
+ * A shutdown that has already taken this long skips the index checkpoint. Millions of keys take
+ * seconds, and many supervisors kill a process after ten. Skipping only slows the next start.
  */
 export const IMAGE_AT_STOP_WITHIN_MS = 3000;
 
-/** A stop gives up an image after this long, so that it ends within two seconds at any size. */
+/**
+ * Shutdown abandons an index checkpoint after this long, to finish within two seconds at any size.
+ */
 export const IMAGE_AT_STOP_MS_MAX = 1200;
 
-/**
- * Two images are begun this far apart at least, however small they are: a sync of the store comes
- * with each.
- */
+/** Minimum interval between index checkpoints, because each one syncs the store. */
 export const IMAGE_REST_MS_MIN = 10_000;
 
 /**
- * Longest time that the log waits for a member that got a snapshot, and how often it is looked
- * whether that one takes entries again. etcd: releaseDelayAfterSnapshot.
+ * How long the log is retained for a member that was sent a snapshot, and how often to check
+ * whether it accepts entries again. etcd: releaseDelayAfterSnapshot.
  */
 export const SNAPSHOT_CATCH_UP_MS = 30_000;
 export const SNAPSHOT_LOOK_MS = 500;
@@ -89,45 +83,44 @@ export const SNAPSHOT_LOOK_MS = 500;
 /** etcd: HealthInterval. A connection younger than this says nothing about the peer's health. */
 export const HEALTH_INTERVAL_MS = 5000;
 
-/** How often a starting member looks whether its peers are there to elect, and how many times. */
+/** How often, and how many times, a starting member checks whether its peers are connected. */
 export const ELECTION_LOOK_INTERVAL_MS = 50;
 export const ELECTION_LOOKS_MAX = 100;
 
 /**
- * One question of a new member to its peers. etcd asks with a short time-out too: the members of a
+ * Timeout of a new member's request to its peers. It is short, as in etcd, because the members of a
  * new cluster start together.
  */
 export const FOUNDING_QUESTION_MS = 1000;
 
-/** How often a leader that hands over looks whether it still leads. */
+/** Polling interval during a leadership transfer. */
 export const HAND_OVER_POLL_MS = 10;
 
 /**
- * How often the leader looks at its learners: often enough for spans of seconds, rarely enough to
- * cost nothing.
+ * How often the leader checks its learners. It is cheap, and precise enough for durations in
+ * seconds.
  */
 export const LEARNER_LOOK_INTERVAL_MS = 500;
 
 /**
- * How long an answer to a peer waits until what is committed is applied, and how often it looks.
+ * How long a peer's request waits for committed entries to be applied, and the polling interval.
  * etcd: leasehttp waits for one second.
  */
 export const APPLY_WAIT_MS = 1000;
 export const APPLY_POLL_MS = 10;
 
-/** What a gRPC message may exceed --max-request-bytes by. etcd: grpcOverheadBytes. */
+/** The amount by which a gRPC message may exceed --max-request-bytes. etcd: grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 
-/** A member's files at most: the store, a copy of it and a snapshot; and seven segments of log. */
+/** Worst-case disk use: the store, a copy of it and a snapshot, plus seven WAL segments. */
 export const DISK_PER_QUOTA = 3;
 export const LOG_DISK_BYTES: number = 7 * 64_000_000;
 
-/** How often the leader looks for keys of the v2 API to expire; etcd's. */
+/** How often the leader checks for expired v2 keys, as in etcd. */
 export const V2_EXPIRY_INTERVAL_MS = 500;
 
 /**
- * Passwords hashed at once, however many processors there are: the threads are those that also
- * write the log.
+ * Maximum concurrent password hashes on any machine, because the same thread pool writes the log.
  */
 export const PASSWORD_THREADS_MAX = 4;
 
@@ -135,21 +128,21 @@ export const PASSWORD_THREADS_MAX = 4;
 export const WATCH_HEAP_RATIO = 0.5;
 
 /**
- * Peer URLs of one member, and the length of one: every change of the membership and every snapshot
- * handles them all. A host name has 253 characters at most, the path of a socket 108.
+ * Limits on the number and length of a member's peer URLs, which every membership change and
+ * snapshot processes. A host name has at most 253 characters and a socket path 108.
  */
 export const PEER_URLS_MAX = 64;
 export const PEER_URL_LENGTH_MAX = 1024;
 
-/** Of /proc/cpuinfo: its first processor, for a machine may have hundreds. */
+/** Bytes to read from /proc/cpuinfo: enough for the first of possibly hundreds of processors. */
 export const CPU_INFO_BYTES: number = 8 * 1024;
 
-/** How often it is checked whether the log has overtaken a received snapshot. */
+/** How often to check whether the log has overtaken a received snapshot. */
 export const RECEIVED_LOOK_MS = 10_000;
 
 /**
- * A member with at most so many records, about 10 MB of index, indexes a snapshot as it arrives. A
- * larger one would need memory for two indexes, so it reads the snapshot again afterwards.
+ * A member with at most this many records, about 10 MB of index, indexes a snapshot as it arrives.
+ * A larger one would need memory for two indexes, so it rereads the snapshot afterwards.
  */
 export const SMALL_INDEX_RECORDS_MAX = 100_000;
 

@@ -1,5 +1,5 @@
-// What a member needs of whatever runs it: the etcd command, a program that embeds it, or a test.
-// Signals, exits and all else that concerns the whole process are on the host's side.
+// The interface to a member's host: the etcd command, an embedding program or a test. The host
+// handles signals, exits and other process-wide concerns.
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
@@ -14,26 +14,26 @@ export interface MemberHost {
   readonly openStorage: (options: StorageOptions) => Promise<MemberStorage>;
   /** Runs all of the member's repeating tasks; some end only with the scheduler. */
   readonly scheduler: Scheduler;
-  /** By which leases and tokens expire. It may jump ahead without timing any call out. */
+  /** The clock for lease and token expiry. It may jump ahead without timing out calls. */
   readonly expiryClock: Clock;
-  /** The member cannot go on: the host ends the process, or halts the member, before it returns. */
+  /** The member cannot continue. The host must exit or halt the member before returning. */
   readonly onFatal: (error: unknown) => void;
   /** Starts the member again, to repair its store. Undefined where the host cannot do that. */
   readonly restart?: (() => void) | undefined;
   /** The member was removed from its cluster and has stopped. */
   readonly onRemoved: () => void;
-  /** The parts are there: from now on there is something to stop. */
+  /** Called once the parts are built and the member can be stopped. */
   readonly onBuilt?: (member: MemberParts) => void;
   /** All listeners are open; calls wait until the member has joined a quorum. */
   readonly onListening?: () => void;
   readonly onStopping?: () => void;
-  /** For tests: stands between clients and a service. */
+  /** For tests: intercepts the calls to a service. */
   readonly wrapService?: (table: ServiceTable) => ServiceTable;
   /** For tests: false drops raft's messages to that member, and requests forwarded to it. */
   readonly reaches?: (memberId: bigint) => boolean;
 }
 
-/** Time as most parts take it. */
+/** The clock and scheduler that most parts use. */
 export function timeOf({ scheduler }: MemberHost): { clock: Clock; scheduler: Scheduler } {
   return { clock: SYSTEM_CLOCK, scheduler };
 }

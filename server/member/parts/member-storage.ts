@@ -1,5 +1,5 @@
-// What a member needs of its storage, whether that is a disk (open-storage.ts) or memory
-// (server/embed). Types only: nothing here loads RocksDB.
+// The interface to a member's storage, on disk (open-storage.ts) or in memory (server/embed). Types
+// only, so it does not load RocksDB.
 
 import type { Backend } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
@@ -19,7 +19,7 @@ import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 
 type Upkeep = 'sync' | 'close' | 'defragment' | 'hasImage' | 'dropImage' | 'beginImage';
 
-/** A member's storage, open, with what it says. */
+/** A member's open storage and the state read from it. */
 export interface MemberStorage {
   readonly backend: Backend &
     ViewedStore &
@@ -32,7 +32,7 @@ export interface MemberStorage {
   readonly files?: StorageFiles;
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
-  /** The image of the index that was read with the store; it is given out once. */
+  /** Returns the index checkpoint that was read with the store, on the first call only. */
   takeImage?(): IndexImage | undefined;
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
@@ -44,13 +44,13 @@ export interface MemberStorage {
   readonly log: MemoryLog;
   /** Index of the snapshot the log starts from; 0 without one. */
   readonly snapshotIndex: number;
-  /** What that snapshot carries beside the database; empty without one. */
+  /** That snapshot's data field, or empty without a snapshot. */
   readonly snapshotData: Uint8Array;
   /** The entries that led to that snapshot, where a disk still has them; see `readBefore`. */
   readBeforeSnapshot?(keptBytes: number): readonly Entry[];
-  /** How far the store has come. */
+  /** The last entry applied to the store. */
   readonly position: { readonly index: number; readonly term: number };
-  /** Members of the cluster that is being joined, until the log tells who they are. */
+  /** The members of the cluster being joined, used until the log provides them. */
   readonly others: readonly Member[];
 }
 
@@ -64,10 +64,10 @@ export interface StorageFiles {
 
 export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'>;
 
-/** The store as a bbolt database, on its way out or in. `index` is that of the raft snapshot. */
+/** Sends and receives the store as a bbolt database. `index` is the raft snapshot's. */
 export interface Databases {
   openExports(logger: Logger): DatabaseExports;
-  /** Keeps what a leader sends and returns its size; see receiveDatabase. */
+  /** Stores a database from the leader and returns its size; see receiveDatabase. */
   receive(
     body: AsyncIterable<Uint8Array>,
     index: number,
@@ -75,8 +75,8 @@ export interface Databases {
     onSynced: (seconds: number) => void,
     builder?: IndexBuilder,
   ): Promise<number>;
-  /** Replaces the content of the store with what was received, and returns its builder if used. */
+  /** Replaces the store with the received database. Returns its index builder, if one was used. */
   install(index: number): Promise<IndexBuilder | undefined>;
-  /** Deletes what was received up to that snapshot. */
+  /** Deletes received databases up to that snapshot. */
   release(index: number): Promise<void>;
 }

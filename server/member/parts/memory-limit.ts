@@ -1,5 +1,5 @@
-// Finds the memory that a member may use: --memory-limit-bytes, or else the limit of its cgroup, or
-// else the memory of the machine; less what its files can take, if they are in memory.
+// Finds the memory that a member may use: --memory-limit-bytes, else its cgroup limit, else the
+// machine's memory. Space for its files is subtracted if they are on a memory file system.
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import {

@@ -20,12 +20,12 @@ import type { Membership } from '../../node/ports.ts';
 import { applyV2Request } from '../../v2/commands.ts';
 import type { V2Store } from '../../v2/store.ts';
 
-/** Told of every change that took effect, after the book has it. */
+/** Called for every applied change, after the book is updated. */
 export type MembershipListener = (outcome: ConfChangeOutcome) => void;
 
 export interface MembershipHooks {
   readonly onChanged: MembershipListener;
-  /** The cluster's version is a lower one than before. */
+  /** Called when the cluster version is lowered. */
   readonly onLowered: () => void;
 }
 
@@ -48,7 +48,7 @@ export function createRaftMembership(
     applyConfChange: (change): EtcdError | undefined => {
       const outcome = book.applyConfChange(change);
       if (outcome.kind !== 'refused') {
-        // etcd: a removal also notes the id as one that may not come back.
+        // etcd: a removal also records the ID as removed, which is a second change.
         v2.passMembership(outcome.kind === 'removed' ? 2 : 1);
         onChanged(outcome);
         return undefined;
@@ -82,7 +82,7 @@ export function createRaftMembership(
   };
 }
 
-/** Why no member could apply a command about the membership; undefined for all others. */
+/** Returns why a membership command is malformed, or undefined for any other command. */
 function commandProblem(command: Command): string | undefined {
   switch (command.kind) {
     case 'clusterVersionSet':

@@ -18,7 +18,7 @@ import { HAND_OVER_MS, HAND_OVER_POLL_MS, LEADER_QUESTION_MS } from '../parts/li
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from './peer-network.ts';
 
-/** What is needed to ask the leader something. */
+/** The means to send a request to the leader. */
 interface LeaderTarget {
   readonly asker: Asker;
   readonly renewals: LeaseRenewals;
@@ -42,7 +42,7 @@ function findLeader(
   };
 }
 
-/** Asks the leader to promote a learner: only it knows how far the learner is. */
+/** Forwards a promotion to the leader, which alone knows the learner's progress. */
 export function promoteAtLeader(
   member: MemberParts | undefined,
   network: PeerNetwork | undefined,
@@ -58,7 +58,7 @@ export function promoteAtLeader(
   );
 }
 
-/** Leases as the leader tells them. */
+/** Forwards lease requests to the leader. */
 export function leaderLeases(
   member: MemberParts,
   network: () => PeerNetwork | undefined,
@@ -78,10 +78,7 @@ export function leaderLeases(
   };
 }
 
-/**
- * notLeader stands for every way in which there was no answer: the caller asks again while it has
- * time.
- */
+/** Any failure to get a response becomes notLeader, which the caller retries until its deadline. */
 function answer<T>(
   leader: LeaderTarget | undefined,
   done: (result: T | EtcdError) => void,
@@ -124,9 +121,9 @@ function minorOf(version: string | undefined): string | undefined {
 }
 
 /**
- * A leader with other voters around it makes the one that was connected longest lead, so that
- * writes pause for a moment instead of an election timeout. Resolves when it worked, when there is
- * nobody, or after HAND_OVER_MS.
+ * Transfers leadership to the longest-connected voter, preferring caught-up ones, so that writes do
+ * not pause for an election timeout. Resolves on success, if there is no candidate, or after
+ * HAND_OVER_MS.
  */
 export async function handOver(
   { node, raft, book }: MemberParts,

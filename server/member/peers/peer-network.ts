@@ -1,5 +1,5 @@
-// A member's side of the peer network: the transport to the others, what they may ask of this
-// member, snapshots in both directions. etcd: server/etcdserver/api/rafthttp and
+// A member's side of the peer network: the transport, the handlers for peer requests, and sending
+// and receiving snapshots. etcd: server/etcdserver/api/rafthttp and
 // server/etcdserver/api/etcdhttp/peer.go.
 
 import type { Server } from 'node:http';
@@ -41,24 +41,21 @@ import { findLocalAddress } from '../sockets/local-address.ts';
 
 export interface PeerNetwork {
   readonly transport: PeerTransport;
-  /** For questions to other members. */
+  /** Sends requests to other members. */
   readonly asker: Asker;
-  /** Answers the peer port. */
+  /** Serves the peer port. */
   readonly server: Server;
-  /** Is asked first about a connection: one with renewals of leases is answered here. */
+  /** Inspects each connection first, and takes over those that carry lease renewals. */
   readonly serveRenewals: FirstLook;
   /** A change of the membership took effect. */
   onChanged(outcome: ConfChangeOutcome): void;
-  /** The members may all be others: a snapshot was installed. */
+  /** A snapshot was installed, so any member may have changed. */
   onRestored(): void;
 }
 
 export interface PeerNetworkHooks {
   readonly tls: PeerTls | undefined;
-  /**
-   * This member is no part of the cluster any more. `isTold`: those who stay know, one of them says
-   * so.
-   */
+  /** This member was removed. `isTold` means that a remaining member reported it, and so knows. */
   readonly onRemoved: (isTold: boolean) => void;
 }
 
@@ -167,8 +164,7 @@ function createRaftPort({ node, raft, book, v2Traffic }: MemberParts): RaftPort 
 }
 
 /**
- * A member that finds itself nowhere yet may be a voter: then the others must have a quorum without
- * it.
+ * A member not yet in its own member list may be a voter, so the others need a quorum without it.
  */
 function isDispensable(book: MembershipBook): boolean {
   const self = book.member(book.localId);
@@ -203,7 +199,7 @@ function createSnapshotPort(member: MemberParts, logging: Logging): SnapshotPort
   };
 }
 
-/** The message as raft made it, with what belongs to the database as it is now. */
+/** Opens the current database for sending, and updates the raft message to match it. */
 async function openForSend(
   member: MemberParts,
   message: Message,
@@ -245,9 +241,8 @@ async function openForSend(
 }
 
 /**
- * What a member needs after its snapshot stays in the log until it takes entries again: from then
- * on the log is not cut off under it anyway. etcd: releaseDelayAfterSnapshot, always the longest
- * time.
+ * Retains the log after a sent snapshot until the member accepts entries again, when normal
+ * retention covers it. etcd: releaseDelayAfterSnapshot, which always waits the maximum.
  */
 function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint): void {
   const endMs = SYSTEM_CLOCK.monotonicMs() + SNAPSHOT_CATCH_UP_MS;
@@ -263,8 +258,8 @@ function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint)
 function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort {
   const { node, book, changes, store } = member;
   const { clusterVersionMax } = member.config;
-  // A leader of either kind goes by this: it neither raises the cluster's version further, nor
-  // takes a downgrade to it for unfinished.
+  // Both Go and etcd-ts leaders use this version. They do not raise the cluster version above it,
+  // and consider a downgrade to it complete.
   const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
   return {
     members: () => book.members(),
@@ -298,7 +293,7 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
           }
           const { hash, compactRevision, revision: hashRevision } = result;
           done({ revision: store.revision, hash, compactRevision, hashRevision });
-          // The leader's periodic check has to read the data; that of compactions has read it.
+          // A periodic check must read the data. A compaction has already read it.
           if (!store.compactionHashes().includes(result)) void member.disk.checks?.checkRecords();
         });
       } catch (error) {
@@ -325,7 +320,7 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
   };
 }
 
-/** Lets what is applied catch up with what is committed. etcd: leasehttp waits for one second. */
+/** Runs `act` once all committed entries are applied. etcd: leasehttp waits for one second. */
 function afterApply<T>({ node, raft, host }: MemberParts, done: Done<T>, act: () => void): void {
   const deadlineMs = SYSTEM_CLOCK.monotonicMs() + APPLY_WAIT_MS;
   const attempt = (): void => {

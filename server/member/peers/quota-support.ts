@@ -1,5 +1,5 @@
-// Knows which members enforce quotas, from a header of their raft requests, and keeps the log from
-// the others while a quota exists. They would apply the writes that it refuses. See ADR 18.
+// Tracks which members enforce quotas, from a header in their raft requests. While a quota exists,
+// the log is withheld from the others, which would apply writes that it refuses. See ADR 18.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '../../../lib/base/logger.ts';

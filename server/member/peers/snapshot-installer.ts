@@ -17,7 +17,7 @@ import type { MemberParts } from '../parts/member-parts.ts';
 
 export interface InstallerHooks {
   readonly logger: Logger;
-  /** The members may be others now. */
+  /** Called after installation, which may have changed the membership. */
   readonly onRestored: () => void;
   readonly onFatal: (error: unknown) => void;
 }
@@ -84,8 +84,7 @@ async function install(
   alarms.restore();
   auth.restore();
   book.restore();
-  // What a member of 3.5 keeps about members in its database may be out of date; see
-  // v2-store-reader.ts.
+  // The membership in a 3.5 member's database may be outdated; see v2-store-reader.ts.
   const membership = parseV2Store(snapshot.data);
   if (membership !== undefined) book.adopt(membership);
   parts.v2.restore(parseImage(snapshot.data));
@@ -98,7 +97,7 @@ async function install(
   logger.info('applied snapshot', { 'incoming-leader-snapshot-index': index });
 }
 
-/** Reads the new store in slices: requests that need no data go on meanwhile. */
+/** Reads the new store in slices, so that requests that need no data are still served. */
 function restoreStore(
   { store, lessor }: InstallerParts,
   builder: IndexBuilder | undefined,

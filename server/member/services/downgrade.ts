@@ -44,7 +44,7 @@ export function requestDowngrade(
   }
 }
 
-/** Answers the target as major.minor.0. */
+/** Passes the target to `done` as major.minor.0. */
 function validate({ node, book }: Parts, version: string, done: DowngradeDone): void {
   const target = parseTarget(version);
   if (target === undefined) {

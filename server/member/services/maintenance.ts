@@ -1,5 +1,5 @@
-// What the Maintenance service asks of a member, on top of its parts: status, hashes,
-// defragmentation, the database as a file, leadership.
+// Implements the Maintenance service's operations: status, hashes, defragmentation, snapshots and
+// leadership transfer.
 
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
@@ -33,8 +33,7 @@ export function createMaintenancePort(
     revision: () => store.revision,
     storageVersion: () => member.book.clusterVersion ?? '',
     defragment: (done) => {
-      // etcd: clients that look at health go elsewhere meanwhile. They are told before anything
-      // begins.
+      // etcd: report NOT_SERVING before starting, so that health-checking clients move elsewhere.
       const stopsService = member.config.features.stopGrpcServiceOnDefrag;
       if (stopsService) health.set(false);
       PROCESS_SCHEDULER.soon(() => {
@@ -97,10 +96,7 @@ function defragment(
   });
 }
 
-/**
- * etcd: server.go MoveLeader. Looks at every heartbeat whether it worked, for as long as an
- * election takes.
- */
+/** etcd: server.go MoveLeader. Polls at every heartbeat, for up to two election timeouts. */
 function moveLeader(
   { node, raft, book, config }: MemberParts,
   targetId: bigint,

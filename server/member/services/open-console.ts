@@ -38,7 +38,7 @@ export async function openConsole(
 ): Promise<Listeners> {
   const { config, auth, lessor, access } = member;
   const { scanner, traffic } = await services.top.load();
-  // One of its own: the client port's may be off.
+  // A separate gateway, because the client port's may be disabled.
   const gateway = createGateway(services, config, true);
   gateway.serve();
   const hasLeader = (): boolean => member.node.leader !== 0n;

@@ -67,9 +67,9 @@ export interface Services {
   readonly auditor: Auditor | undefined;
   /** The JSON form of the API; undefined without --enable-grpc-gateway. */
   readonly gateway: Gateway | undefined;
-  /** Clients are let in from now on: the gateway answers, and probes may hear of a ready member. */
+  /** Starts serving clients: enables the gateway and lets readiness probes succeed. */
   serve(): void;
-  /** Stops watching the process. */
+  /** Stops collecting process metrics. */
   close(): void;
 }
 
@@ -88,7 +88,7 @@ export function createServices(
   const { storage, node, store, config, access, host } = member;
   const { nodeId, clusterId } = storage.metadata;
   const time = timeOf(host);
-  // etcd: the term of the last applied entry, not that of an election which nobody may win.
+  // etcd: the term of the last applied entry, not that of an election that may fail.
   const header = new ResponseHeaderWriter(clusterId, nodeId, () => node.appliedTerm);
   const { slowApplies, requests } = member.metrics;
   const slowLogger = logging.logger('node/slow-requests.ts');
@@ -183,7 +183,7 @@ function adminServices(
   ];
 }
 
-/** What the HTTP side shares with the gRPC services. */
+/** Parts shared by the HTTP handlers and the gRPC services. */
 interface SharedParts extends Pick<Services, 'tenancy' | 'auditor'> {
   readonly grpc: GrpcServer;
   readonly reader: KvReader;
@@ -222,7 +222,7 @@ function createHttp(
   };
 }
 
-/** What locks and elections work on. */
+/** Creates the store that locks and elections use. */
 function createLocalStore(
   { node, access, store, config, host }: MemberParts,
   leases: LeaseAccess,
@@ -240,7 +240,7 @@ function createLocalStore(
   });
 }
 
-/** etcd's default says that nobody chose a limit; then the transport's own holds. */
+/** etcd's default means that no limit was set, so the transport's own applies. */
 const STREAMS_UNLIMITED = 0xffff_ffff;
 
 function connectionOptions(concurrentStreamsMax: number): ConnectionOptions {
@@ -267,7 +267,7 @@ export function createGateway(
   });
 }
 
-/** Who looks at calls, where that is wanted. */
+/** The observers of calls. Disabled ones are undefined. */
 interface CallObservers {
   readonly tenancy: Tenancy;
   readonly tracing: Tracing | undefined;
@@ -314,7 +314,7 @@ function createGrpcServer(
   });
 }
 
-/** Where nobody looks, calls do not ask whether somebody does. */
+/** Installs no hook without observers, so that calls pay nothing for it. */
 function finishObserver(
   maybe: readonly (FinishObserver | undefined)[],
 ): Pick<GrpcServerOptions, 'onFinished'> {
@@ -357,16 +357,13 @@ export function createLeaseAccess(
   });
 }
 
-/**
- * etcd: the interval with up to a tenth more, so that watchers created together do not report
- * together.
- */
+/** etcd: adds up to 10% jitter, so that watchers created together do not report together. */
 function everyProgressInterval({ config, host }: MemberParts, task: () => void): () => void {
   const interval = config.watchProgressNotifyIntervalMs;
   return host.scheduler.every(interval + Math.random() * (interval / 10), task);
 }
 
-/** Parts of the HTTP side; most may be off. */
+/** Parts of the HTTP handler, most of them optional. */
 interface HttpParts {
   readonly isServing: () => boolean;
   readonly processMetrics: ProcessMetrics;
@@ -393,7 +390,7 @@ function createHttpPorts(
     rangeCheck: (serializable, done) => {
       const problem = disk.probeProblem(serializable);
       if (problem !== undefined) done(new Error(problem));
-      // Whoever hears "ready" may stop the next member, so clients must be able to read, too.
+      // A rollout may stop the next member on "ready", so clients must already be served.
       else if (serializable || isServing()) rangeCheck(node, reader, serializable, done);
       else done(new Error('not ready to serve client requests'));
     },
@@ -425,7 +422,7 @@ function httpOptions(config: MemberParts['config']): HttpOptions {
   };
 }
 
-/** Reads one key, to see whether the member can. */
+/** Reads one key as a health check. */
 function rangeCheck(
   node: MemberParts['node'],
   reader: KvReader,

@@ -35,8 +35,8 @@ export function createV2Api(
 }
 
 /**
- * The v2 API does not know the users of v3: once these are switched on, nobody changes members
- * through it.
+ * The v2 API cannot authenticate v3 users, so it refuses membership changes while v3 authentication
+ * is enabled.
  */
 function createCluster({ changes, access }: MemberParts): V2Cluster {
   const ifAllowed = (done: (error: EtcdError) => void, act: () => void): void => {

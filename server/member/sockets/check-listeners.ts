@@ -1,7 +1,6 @@
-// Checks that a member can serve, before it touches its disk or the network: finds addresses that
-// are in use or not local, and unreadable certificates. A member that fails later has joined its
-// cluster already, and counts there. etcd binds its listeners first for the same reason
-// (server/embed/etcd.go).
+// Detects unavailable addresses and unreadable certificates before a member touches its disk or the
+// network. A member that fails later has already joined its cluster and counts towards the quorum.
+// etcd binds its listeners first for the same reason (server/embed/etcd.go).
 
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -20,7 +19,7 @@ export async function checkListeners(config: ServerConfig): Promise<void> {
     ...config.listenMetricsUrls,
     ...config.listenConsoleUrls,
   ];
-  // Open together, as they will be: one may have the address of another.
+  // Open them all at once, to detect conflicts between them.
   const peers = await open(config, config.listenPeerUrls, { tls: peerTls, endpoint: 'peer' });
   try {
     const clients = await open(config, clientUrls, { tls: clientTls, endpoint: 'client' });
@@ -40,7 +39,7 @@ function open(
   urls: readonly EndpointUrl[],
   { tls, endpoint }: Side,
 ): Promise<Listeners> {
-  // Certificates that the member makes itself come later; until then the address is tried without.
+  // Self-signed certificates do not exist yet, so test the address without TLS.
   const isSelfMade = tls.auto && tls.certFile === '';
   const texts = urls.map(({ text }) => (isSelfMade ? text.replace(/^(http|unix)s:/, '$1:') : text));
   const options = {

@@ -1,5 +1,6 @@
-// Keeps file descriptors for the store and the peers and, with users, for other addresses. Root may
-// share its address with a tenant, so a few connections beyond a share get time to log in as root.
+// Limits client connections, reserving file descriptors for the store, the peers and, with
+// authentication, other addresses. Root may share an address with a tenant, so a few connections
+// beyond a share get time to log in as root.
 
 import type { Socket } from 'node:net';
 import { FairShare } from '../../../lib/base/fair-share.ts';
@@ -20,7 +21,7 @@ export class ConnectionShare {
   readonly #share: FairShare;
   /** Connections beyond a share. */
   readonly #reserve: Set<Socket> = new Set();
-  /** Those of them on which root has not called, oldest first, with their remote addresses. */
+  /** Reserve connections without a call by root yet, oldest first, with their remote addresses. */
   readonly #unproven: Map<Socket, string> = new Map();
 
   constructor(deps: ConnectionShareDeps) {

@@ -1,4 +1,4 @@
-// How the sockets of all listeners are made: --socket-reuse-port.
+// Socket options for all listeners, including --socket-reuse-port.
 
 import { sharedPort } from '../../../lib/process/shared-port.ts';
 import type { ServerConfig } from '../../config/config.ts';

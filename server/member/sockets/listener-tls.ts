@@ -1,9 +1,9 @@
-// Translates the TLS settings of one side, clients or peers, to what a listener takes.
+// Translates the client or peer TLS settings to listener options.
 
 import type { ServerConfig, TlsConfig } from '../../config/config.ts';
 import type { TlsOptions } from '../../listen/types.ts';
 
-/** What a listener is given of one side's settings; nothing without a certificate. */
+/** Returns no TLS options if there is no certificate. */
 export function listenerTls(config: ServerConfig, tls: TlsConfig): { tls?: TlsOptions } {
   if (tls.certFile === '') return {};
   return {

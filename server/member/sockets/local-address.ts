@@ -5,7 +5,7 @@ import { BlockList, isIP } from 'node:net';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { ServerConfig } from '../../config/config.ts';
 
-/** Addresses that no peer answers to. */
+/** Loopback and unspecified addresses, which peers cannot reach. */
 const UNSUITABLE = new BlockList();
 UNSUITABLE.addSubnet('127.0.0.0', 8);
 UNSUITABLE.addAddress('0.0.0.0');
@@ -13,8 +13,8 @@ UNSUITABLE.addAddress('::1', 'ipv6');
 UNSUITABLE.addAddress('::', 'ipv6');
 
 /**
- * The first address among the advertised peer URLs that others can see; undefined leaves the choice
- * to the system.
+ * Returns the first routable address in the advertised peer URLs, or undefined to let the system
+ * choose.
  */
 export function findLocalAddress(
   { features, initialAdvertisePeerUrls }: ServerConfig,

@@ -11,8 +11,8 @@ import { contextRules } from '../../listen/tls-config.ts';
 import { TlsMetrics } from '../../listen/tls-metrics.ts';
 
 /**
- * How this member calls its peers; the files are read for each connection, so that renewed
- * certificates count.
+ * TLS options for dialing peers. The files are read for each connection, to pick up renewed
+ * certificates.
  */
 export function peerClientTls(config: ServerConfig): PeerTls {
   const { peerTls, tlsMinVersion: minVersion, tlsMaxVersion: maxVersion, cipherSuites } = config;
@@ -24,11 +24,11 @@ export function peerClientTls(config: ServerConfig): PeerTls {
   return () => ({
     ...rules,
     ...(cert === '' ? {} : { cert: readPemFile(cert), key: readPemFile(key) }),
-    // Certificates that sign themselves prove nothing. etcd: TLSInfo.ClientConfig.
+    // Self-signed certificates cannot be verified. etcd: TLSInfo.ClientConfig.
     rejectUnauthorized: !peerTls.auto,
     ...(trustedCaFile === '' ? {} : { ca: readPemFile(trustedCaFile) }),
-    // Members found through a domain and trusted by public authorities have that domain's
-    // certificates. etcd: server/embed/config.go PeerURLsMapAndToken.
+    // With SRV discovery and public CAs, peers must have a certificate for the discovery domain.
+    // etcd: server/embed/config.go PeerURLsMapAndToken.
     ...(trustedCaFile === '' && srvDomain !== '' ? { servername: srvDomain } : {}),
     checkServerIdentity: serverCheck(peerTls, readRevoked(crlFile)),
   });
@@ -43,7 +43,7 @@ export function logPeerCertificate(config: ServerConfig, registry: MetricRegistr
     try {
       metrics.load('client', readPemFile(file));
     } catch {
-      // The next call fails for it, and says why.
+      // The next connection attempt reports the error.
     }
   });
 }
@@ -52,7 +52,7 @@ function callingCertificate({ peerTls }: ServerConfig): string {
   return peerTls.clientCertFile === '' ? peerTls.certFile : peerTls.clientCertFile;
 }
 
-/** etcd looks at the list only when it is called; here a revoked member is not called either. */
+/** etcd checks the CRL only for inbound connections. We also refuse to dial a revoked member. */
 function readRevoked(crlFile: string): ReadonlySet<string> {
   return crlFile === '' ? NOTHING_REVOKED : parseRevokedSerials(readPemFile(crlFile));
 }
