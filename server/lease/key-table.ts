@@ -1,10 +1,8 @@
-// Owns which key is attached to which lease, for a million keys and more without a JavaScript
-// object per key.
+// Maps keys to their leases. It holds millions of keys without a JavaScript object per key.
 //
-// Keys lie in parts ("shards") chosen by their hash. A shard is a hash table with chaining made of
-// plain number arrays, with the keys' bytes one after the other in a buffer of its own. An attached
-// key is an *item*, named by one number: place in the shard * KEY_SHARDS + shard. The items of one
-// lease are linked in both directions.
+// Keys are sharded by hash. A shard is a chained hash table in typed arrays, with its keys packed
+// into one buffer. An attached key is an *item*, numbered as place in the shard * KEY_SHARDS +
+// shard. A lease's items form a doubly linked list.
 //
 //   shard 7:  heads   [ -1 | 2 | -1 | 0 ]            bucket -> first place
 //             chain   [ -1 | .. | 1 ]                place -> next place of the bucket, or next free place
@@ -12,8 +10,7 @@
 //             slots   [ 5 | 5 | 0 ]                  place -> lease
 //             next / previous                        place -> item of the same lease
 //
-// Everything that takes time in proportion to the size (growing, squeezing out dead bytes) concerns
-// one shard.
+// Linear-time work (growing, compacting dead bytes) affects only one shard at a time.
 
 import { assert, must } from '../../lib/base/assert.ts';
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -29,10 +26,7 @@ const NONE = -1;
 /** Bytes before a key: its length, little endian. */
 const LENGTH_BYTES = 4;
 
-/**
- * What a shard without keys is made of: nothing is written before it grows, and most shards of most
- * members stay so.
- */
+/** Shared by empty shards, which are the majority. A shard grows before its first write. */
 const NO_HEADS: Int32Array = Int32Array.of(NONE);
 const NO_PLACES: Int32Array = new Int32Array(0);
 const NO_OFFSETS: Uint32Array = new Uint32Array(0);
@@ -66,7 +60,7 @@ class Shard {
     return NONE;
   }
 
-  /** Stores a key that is not there; answers its place. */
+  /** Inserts a new key and returns its place. */
   insert(key: Uint8Array, hash: number): number {
     let place = this.free;
     if (place !== NONE) {
@@ -237,7 +231,7 @@ export class KeyTable {
     this.#shards = Array.from({ length: KEY_SHARDS }, () => new Shard());
   }
 
-  /** Keys attached in all. */
+  /** The total number of attached keys. */
   get count(): number {
     return this.#count;
   }
@@ -290,8 +284,8 @@ export class KeyTable {
   }
 
   /**
-   * Appends copies of up to `max` keys of a lease from one of its items on, and answers the next
-   * one, if any.
+   * Appends copies of up to `max` keys of a lease, starting at item `from`. Returns the next item,
+   * if any.
    */
   readKeys(from: number, max: number, into: KeyList): number | undefined {
     let item = from;
@@ -303,7 +297,7 @@ export class KeyTable {
     return item === NONE ? undefined : item;
   }
 
-  /** Appends copies of a lease's keys in one part of the table, of KEY_SHARDS. */
+  /** Appends copies of a lease's keys from one shard. */
   readShard(lease: Lease, part: number, into: KeyList): void {
     if (lease.slot === NONE) return;
     const shard = this.#shards[part] as Shard;

@@ -1,8 +1,8 @@
-// Owns the stored form of a lease: key = the id as 8 bytes big endian, value = leasepb.Lease {ID 1,
-// TTL 2, RemainingTTL 3} as varints, zero left out. Written by hand because this folder knows no
-// codec but its own.
+// Encodes stored leases. The key is the ID as 8 big-endian bytes; the value is leasepb.Lease {ID 1,
+// TTL 2, RemainingTTL 3} as varints, omitting zeros. Not generated, because this folder imports no
+// codec.
 
-/** A stored lease that cannot be read: the disk holds something else than what was written. */
+/** A stored lease is corrupt and cannot be decoded. */
 export class LeaseRecordError extends Error {
   override readonly name: string = 'LeaseRecordError';
 }
@@ -10,7 +10,7 @@ export class LeaseRecordError extends Error {
 export interface LeaseRecord {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  /** What a checkpoint said was left; 0 when there was none. */
+  /** The remaining TTL at the last checkpoint, or 0 without one. */
   readonly remainingTtlSeconds: number;
 }
 

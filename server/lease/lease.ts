@@ -1,4 +1,4 @@
-// Owns what one lease is, and the table of all leases by id.
+// The Lease type and the table of leases by ID.
 
 import type { DueItem } from '../../lib/base/due-heap.ts';
 import { LEASE_SHARDS } from './limits.ts';
@@ -6,17 +6,17 @@ import { LEASE_SHARDS } from './limits.ts';
 /** A follower's leases never expire: only the leader counts down. */
 export const FOREVER: number = Number.POSITIVE_INFINITY;
 
-/** Seconds left are to be counted from the next moment the lessor learns the time. */
+/** The countdown starts when the lessor is next given the time. */
 export const NOT_STARTED: number = Number.NaN;
 
 /**
- * `dueMs` is when the lessor looks at the lease again: its expiry, or later once it has been handed
- * out.
+ * `dueMs` is the next check of the lease: its expiry, or the retry time once it was reported as
+ * expired.
  */
 export interface Lease extends DueItem {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  /** What the last checkpoint said was left; 0 when there was none since the last renewal. */
+  /** The remaining TTL at the last checkpoint, or 0 if there was none since the last renewal. */
   remainingTtlSeconds: number;
   /** FOREVER on followers, NOT_STARTED on a leader until the time is known. */
   expiryMs: number;
@@ -57,7 +57,7 @@ export function createLease(
   };
 }
 
-/** Milliseconds a lease lives when it starts over. etcd: lease.go getRemainingTTL. */
+/** The duration of a restarted countdown. etcd: lease.go getRemainingTTL. */
 export function lifeMs(lease: Lease): number {
   const { remainingTtlSeconds, ttlSeconds } = lease;
   return (remainingTtlSeconds > 0 ? remainingTtlSeconds : ttlSeconds) * 1000;
@@ -95,7 +95,7 @@ export class LeaseTable {
     this.#size = 0;
   }
 
-  /** Every lease, in no order that means anything. */
+  /** Iterates over all leases in arbitrary order. */
   *[Symbol.iterator](): Iterator<Lease> {
     for (const shard of this.#shards) yield* shard.values();
   }

@@ -1,11 +1,9 @@
-// Owns all leases of a member: granted and revoked through the log, counted down by the leader
-// alone, with the keys attached to them. Nobody here knows the time: callers pass it in, always of
-// one monotonic clock.
+// Manages a member's leases and their attached keys. Grants and revocations are replicated, but
+// only the leader counts down. There is no clock here: callers pass in monotonic time.
 //
-// Granting happens while the log is applied, where there is no time at all. A lease granted on the
-// leader therefore waits in `#fresh` and starts its countdown at the next call that brings the time
-// (at most one expiry pass later): it may live up to half a second longer than asked, never
-// shorter. etcd: server/lease/lessor.go.
+// No time is available during apply, so a lease granted on the leader waits in `#fresh` until the
+// next call that passes the time, at most one expiry pass later. It may live up to half a second
+// longer than requested, never shorter. etcd: server/lease/lessor.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
@@ -36,22 +34,16 @@ import {
 import type { LeaseMetrics } from './metrics.ts';
 import { spreadExpiries } from './spread.ts';
 
-/** What became of a renewal. */
+/** The outcome of a renewal. */
 export type RenewResult =
   | { readonly kind: 'renewed'; readonly ttlSeconds: number }
   /** Unknown, or revoked. */
   | { readonly kind: 'notFound' }
   /** Only the leader renews. */
   | { readonly kind: 'notPrimary' }
-  /**
-   * Its time is over but the revocation is not applied yet. Ask again once it is, or once
-   * leadership is lost.
-   */
+  /** Expired but not yet revoked. Retry after the revocation is applied or leadership is lost. */
   | { readonly kind: 'expired' }
-  /**
-   * A checkpoint with 0 seconds has to be applied first, lest the next leader counts from the old
-   * one.
-   */
+  /** A zero checkpoint must be applied first, or the next leader would use the old one. */
   | { readonly kind: 'checkpointed' };
 
 /** Seconds are whole ones, rounded towards zero. */
@@ -66,9 +58,11 @@ export interface LeaseCheckpoint {
 }
 
 export interface LessorOptions {
-  /** Shorter leases are made this long; see `minLeaseTtlSeconds`. */
+  /** Shorter TTLs are raised to this; see `minLeaseTtlSeconds`. */
   readonly minTtlSeconds: number;
-  /** Whether the leader replicates what is left of long leases (feature gate LeaseCheckpoint). */
+  /**
+   * Whether the leader replicates the remaining TTL of long leases (feature gate LeaseCheckpoint).
+   */
   readonly checkpoints: boolean;
   readonly metrics?: LeaseMetrics;
 }
@@ -117,7 +111,7 @@ export class Lessor {
     return this.#leases.size;
   }
 
-  /** Keys attached to leases in all. */
+  /** The total number of attached keys. */
   get attachedCount(): number {
     return this.#keys.count;
   }
@@ -129,7 +123,7 @@ export class Lessor {
   // ---- replicated: called while the log is applied, alike on every member
 
   /**
-   * Makes a lease; answers the seconds it got. Throws leaseNotFound (id 0), leaseTtlTooLarge,
+   * Grants a lease and returns its TTL. Throws leaseNotFound (ID 0), leaseTtlTooLarge or
    * leaseExist.
    */
   grant(id: bigint, ttlSeconds: number): number {
@@ -147,8 +141,7 @@ export class Lessor {
   }
 
   /**
-   * Ends a lease; answers the keys that were attached, ascending, which the caller deletes. Throws
-   * leaseNotFound.
+   * Revokes a lease and returns its keys, sorted, for the caller to delete. Throws leaseNotFound.
    */
   revoke(id: bigint): Uint8Array[] {
     const lease = this.#mustGet(id);
@@ -156,16 +149,13 @@ export class Lessor {
     this.#keys.detachAll(lease);
     this.#leases.delete(id);
     this.#expiries.remove(lease);
-    // It may still stand in #fresh or #checkpoints: both skip what is no longer in the table.
+    // It may remain in #fresh or #checkpoints, which both skip revoked leases.
     this.#backend.delete('lease', leaseKey(id));
     this.#options.metrics?.revoked.inc();
     return keys;
   }
 
-  /**
-   * Takes over what the leader said is left; the expiry of a running countdown stays. `persist`:
-   * store it too.
-   */
+  /** Records the remaining TTL, and stores it if `persist`. A running countdown is unaffected. */
   checkpoint(id: bigint, remainingTtlSeconds: number, persist: boolean): void {
     const lease = this.#leases.get(id);
     if (lease === undefined) return;
@@ -198,15 +188,15 @@ export class Lessor {
     return this.#keys.keysOf(this.#mustGet(id));
   }
 
-  /** How many keys are attached to a lease; 0 for one that is unknown. */
+  /** The number of keys attached to a lease, or 0 for an unknown lease. */
   attachedTo(id: bigint): number {
     return this.#leases.get(id)?.itemCount ?? 0;
   }
 
   /**
-   * Appends up to `max` keys of a lease, in no order: from its first one on, or from the place that
-   * the call before answered. Answers undefined behind the last. Nothing may be attached or
-   * detached between the calls.
+   * Appends up to `max` keys of a lease, unordered, starting at the place returned by the previous
+   * call, if any. Returns undefined after the last key. Keys must not be attached or detached
+   * between calls.
    */
   readKeys(id: bigint, place: number | undefined, max: number, into: KeyList): number | undefined {
     return this.#keys.readKeys(place ?? this.#mustGet(id).firstItem, max, into);
@@ -244,14 +234,14 @@ export class Lessor {
     return count;
   }
 
-  /** Whether `countOutside` has its answer at once. */
+  /** Whether the result of `countOutside` is cached. */
   isCounted(id: bigint, keys: KeySet): boolean {
     return this.#leases.get(id)?.outside?.has(keys) === true;
   }
 
   /**
-   * Appends some of the keys of a lease, in no order, and answers whether there may be more: `part`
-   * counts the calls, from 0 on. Between them keys may come and go. Throws leaseNotFound.
+   * Appends a lease's keys from shard `part`, counting from 0, and returns whether more shards
+   * follow. Keys may change between calls. Throws leaseNotFound.
    */
   readPart(id: bigint, part: number, into: KeyList): boolean {
     this.#keys.readShard(this.#mustGet(id), part, into);
@@ -259,8 +249,7 @@ export class Lessor {
   }
 
   /**
-   * Starts over from what the backend holds, as a follower and without keys: mvcc attaches them
-   * when it restores.
+   * Reloads the leases from the backend, as a follower. mvcc reattaches the keys when it restores.
    */
   restore(): void {
     this.demote();
@@ -275,10 +264,7 @@ export class Lessor {
 
   // ---- local: the leader's countdown
 
-  /**
-   * Starts counting down: each lease gets its full time, or what a checkpoint left, plus
-   * `extendMs`.
-   */
+  /** Starts the countdowns. Each lease gets its full or checkpointed TTL, plus `extendMs`. */
   promote(extendMs: number, nowMs: number): void {
     this.#primary = true;
     this.#fresh = [];
@@ -319,7 +305,9 @@ export class Lessor {
     return { kind: 'renewed', ttlSeconds: lease.ttlSeconds };
   }
 
-  /** Undefined: unknown. On a follower the time left means nothing: ask the leader. */
+  /**
+   * Returns undefined for an unknown lease. The remaining time is meaningful only on the leader.
+   */
   timeToLive(id: bigint, nowMs: number): TimeToLive | undefined {
     this.#startFresh(nowMs);
     const lease = this.#leases.get(id);
@@ -341,8 +329,8 @@ export class Lessor {
   }
 
   /**
-   * The leases whose time is over, at most `limit`, for the caller to propose their revocation. One
-   * that is not revoked then comes again after EXPIRED_RETRY_MS. To be called every 500 ms.
+   * Returns up to `limit` expired leases for the caller to revoke. Any not revoked is returned
+   * again after EXPIRED_RETRY_MS. Call every 500 ms.
    */
   expired(nowMs: number, limit: number = LEASES_REVOKED_PER_SECOND / 2): bigint[] {
     const ids: bigint[] = [];
@@ -357,14 +345,14 @@ export class Lessor {
     return ids;
   }
 
-  /** Whether a lease's time is over and it is not revoked yet. Looks at all of them. */
+  /** Whether any lease has expired but is not yet revoked. Scans all leases. */
   hasExpired(nowMs: number): boolean {
     this.#startFresh(nowMs);
     for (const lease of this.#leases) if (lease.expiryMs <= nowMs) return true;
     return false;
   }
 
-  /** What is left of long leases, at most `limit`, for the caller to propose as a checkpoint. */
+  /** Returns up to `limit` due checkpoints for the caller to propose. */
   dueCheckpoints(nowMs: number, limit: number): LeaseCheckpoint[] {
     const due: LeaseCheckpoint[] = [];
     if (!this.#primary) return due;
@@ -385,10 +373,7 @@ export class Lessor {
     return due;
   }
 
-  /**
-   * Lets what waited for the time begin: countdowns of granted leases, the next checkpoint of
-   * checkpointed ones.
-   */
+  /** Starts the countdowns and schedules the checkpoints that were waiting for the current time. */
   #startFresh(nowMs: number): void {
     if (this.#fresh.length === 0) return;
     for (const lease of this.#fresh) {
@@ -407,8 +392,7 @@ export class Lessor {
   #scheduleCheckpoint(lease: Lease, nowMs: number): void {
     if (lifeMs(lease) <= CHECKPOINT_INTERVAL_MS) return;
     const item: CheckpointDue = { dueMs: 0, heapIndex: -1, lease };
-    // A renewal may overtake a checkpoint on its way: what is left is then more than the next
-    // leader would believe.
+    // A renewal can overtake a checkpoint in flight, which then understates the remaining time.
     const isOutdated = lease.remainingTtlSeconds > 0 && lease.expiryMs > nowMs + lifeMs(lease);
     this.#checkpoints.schedule(item, isOutdated ? nowMs : nowMs + CHECKPOINT_INTERVAL_MS);
   }

@@ -1,38 +1,38 @@
-// Owns the numbers of leases, each with its reason.
+// Limits and intervals of leases.
 
 /** Longest time to live in seconds. etcd: server/lease/lessor.go MaxLeaseTTL. */
 export const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 
 /**
- * Leases that may expire per second before a new leader spreads them out; also twice what one
- * expiry pass hands out. etcd: defaultLeaseRevokeRate.
+ * Expiries per second above which a new leader spreads them out. One expiry pass returns half as
+ * many. etcd: defaultLeaseRevokeRate.
  */
 export const LEASES_REVOKED_PER_SECOND = 1000;
 
 /**
- * An expired lease that is still there after this long is handed out again: its revocation was
+ * An expired lease that still exists after this long is reported again, because its revocation was
  * lost. etcd: defaultExpiredleaseRetryInterval.
  */
 export const EXPIRED_RETRY_MS = 3000;
 
 /**
- * Leases with more time than this left have it replicated, this often. etcd:
+ * The checkpoint interval. Only leases with a longer TTL are checkpointed. etcd:
  * defaultLeaseCheckpointInterval.
  */
 export const CHECKPOINT_INTERVAL_MS: number = 5 * 60 * 1000;
 
 /**
- * Parts of the table of leases. A part of a million leases holds some 4000, and growing it takes
- * less than a millisecond; one large Map would stop the program for 100 ms. A power of two.
+ * Shards of the lease table, a power of two. With a million leases each holds about 4000 and grows
+ * in under a millisecond; a single Map would pause for 100 ms.
  */
 export const LEASE_SHARDS = 256;
 
-/** Parts of the table of attached keys, for the same reason. A power of two. */
+/** Shards of the key table, for the same reason. A power of two. */
 export const KEY_SHARDS = 256;
 
 /**
- * Keys of one part: an item's number has 22 bits for its place and 8 for its part. A billion keys
- * in all.
+ * Keys per shard: an item number has 22 bits for the place and 8 for the shard, a billion keys in
+ * total.
  */
 export const KEYS_PER_SHARD_MAX: number = 1 << 22;
 

@@ -1,4 +1,4 @@
-// Owns the metrics of leases; names and buckets are etcd's. etcd: server/lease/metrics.go.
+// Lease metrics, with etcd's names and buckets. etcd: server/lease/metrics.go.
 import {
   type Counter,
   exponentialBounds,

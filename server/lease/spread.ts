@@ -1,6 +1,5 @@
-// Owns how a new leader keeps leases from expiring all at once: it restarted every countdown at the
-// same moment, so that leases of one length end together, faster than they can be revoked. etcd:
-// lessor.go Promote.
+// Spreads out lease expiries after an election. A new leader restarts all countdowns at once, so
+// leases with equal TTLs would expire faster than they can be revoked. etcd: lessor.go Promote.
 import type { Lease } from './lease.ts';
 import { LEASES_REVOKED_PER_SECOND, SPREAD_UNIT_MS } from './limits.ts';
 
@@ -50,8 +49,7 @@ export function spreadExpiries(
  */
 function orderByExpiry(leases: readonly Lease[], nowMs: number): Float64Array {
   const keys = new Float64Array(leases.length);
-  // Index and time share the 53 bits of a number: the more leases, the sooner a far expiry counts
-  // as "far".
+  // Index and time share 53 bits, so with more leases the time is clamped earlier.
   const span = leases.length <= INDEX_SPAN ? INDEX_SPAN : 2 ** Math.ceil(Math.log2(leases.length));
   const unitsMax = Math.min(UNITS_MAX, Math.floor(Number.MAX_SAFE_INTEGER / span) - 1);
   for (let i = 0; i < leases.length; i++) {
