@@ -1,5 +1,5 @@
-// Owns the answer to "may they?" for keys and for the cluster's administration, with the order of
-// refusals that etcd has. etcd: server/auth/store.go isOpPermitted, IsAdminPermitted.
+// Checks key and admin permissions, with errors in etcd's order. etcd: server/auth/store.go
+// isOpPermitted, IsAdminPermitted.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthStore, Rights } from './auth-store.ts';
@@ -51,7 +51,7 @@ export class Access implements AccessRules {
   }
 
   protected rightsOf(identity: Identity | undefined): Rights {
-    // etcd: revision 0 is how it says that nobody said who asks.
+    // etcd: revision 0 means that the request has no identity.
     if (identity === undefined || identity.revision === 0) throw new EtcdError('userEmpty');
     if (identity.revision < this.#store.revision) throw new EtcdError('authOldRevision');
     const rights = this.#store.rightsOf(identity.name);

@@ -1,7 +1,6 @@
-// Owns the stored form of users and roles: authpb.User {name 1, password 2, roles 3, options 4
-// {no_password 1}} and authpb.Role {name 1, keyPermission 2 {permType 1, key 2, range_end 3}}, in
-// the order of their fields, empty ones left out. Written by hand because this folder knows no
-// codec but its own.
+// Encodes stored users and roles: authpb.User {name 1, password 2, roles 3, options 4 {no_password
+// 1}} and authpb.Role {name 1, keyPermission 2 {permType 1, key 2, range_end 3}}. Fields are
+// written in order and omitted when empty. Not generated, because this folder imports no codec.
 
 import { assert } from '../../lib/base/assert.ts';
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -9,7 +8,7 @@ import type { Permission } from './types.ts';
 
 export interface User {
   readonly name: string;
-  /** What bcrypt made of the password. */
+  /** The bcrypt hash. */
   readonly password: Uint8Array;
   /** Ascending by their bytes. */
   readonly roles: readonly string[];
@@ -18,7 +17,7 @@ export interface User {
 }
 
 export interface UserOptions {
-  /** This user is known by certificates alone. */
+  /** The user can authenticate only with a certificate. */
   readonly noPassword: boolean;
 }
 
@@ -28,7 +27,7 @@ export interface Role {
   readonly permissions: readonly Permission[];
 }
 
-/** A stored user or role that cannot be read: the disk holds something else than was written. */
+/** A stored user or role is corrupt and cannot be decoded. */
 export class AuthRecordError extends Error {
   override readonly name: string = 'AuthRecordError';
 }
@@ -116,7 +115,7 @@ function varintSize(value: number): number {
   return size;
 }
 
-/** A record whose size is known before. */
+/** Writes a record whose size is known in advance. */
 class RecordWriter {
   readonly #bytes: Uint8Array;
   #at = 0;

@@ -1,6 +1,6 @@
-// Owns users, roles and whether authentication is on: replicated state in the buckets "auth",
-// "authUsers" and "authRoles". Everything that changes it is called while the log is applied, and
-// comes out alike on every member. etcd: server/auth/store.go, whose errors come in this order.
+// Stores users, roles and whether authentication is enabled, in the buckets "auth", "authUsers" and
+// "authRoles". All changes come from applying the log and are deterministic. Errors have the same
+// order as in etcd: server/auth/store.go.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
@@ -26,18 +26,18 @@ import {
   type TokenKeeper,
 } from './types.ts';
 
-/** Who has this role may everything. The role itself need not exist. */
+/** This role grants every permission. It need not exist as a record. */
 const ROOT = 'root';
 
 const ENABLED_KEY = utf8Bytes('authEnabled');
 const REVISION_KEY = utf8Bytes('authRevision');
 
-/** What the role root may: all there is. */
+/** The root role can read and write all keys. */
 const ROOT_PERMISSIONS: readonly Permission[] = [
   { permType: PermissionType.readWrite, key: new Uint8Array(0), rangeEnd: Uint8Array.of(0) },
 ];
 
-/** What a user may do. */
+/** A user's effective permissions. */
 export interface Rights {
   /** The roles that it comes from. */
   readonly roles: readonly string[];
@@ -53,9 +53,9 @@ export class AuthStore implements PasswordBook {
   #revision = 0;
   #users: Map<string, User> = new Map();
   #roles: Map<string, Role> = new Map();
-  /** By the names of the roles: users with equal roles share them. */
+  /** Cached by role names, so that users with the same roles share an entry. */
   readonly #rights: Map<string, Rights> = new Map();
-  /** Of users that asked since something changed. */
+  /** Cached by user name on first use. */
   readonly #rightsOfUsers: Map<string, Rights> = new Map();
 
   constructor(backend: Backend, tokens: TokenKeeper) {
@@ -72,7 +72,7 @@ export class AuthStore implements PasswordBook {
     return this.#revision;
   }
 
-  /** Starts over from what the backend holds. Throws AuthRecordError. */
+  /** Reloads the state from the backend. Throws AuthRecordError. */
   restore(): void {
     const wasEnabled = this.#isEnabled;
     this.#users = new Map();
@@ -98,7 +98,7 @@ export class AuthStore implements PasswordBook {
     else if (wasEnabled) this.#tokens.disable();
   }
 
-  /** What a user may do; undefined for one that does not exist. */
+  /** Returns a user's permissions, or undefined for an unknown user. */
   rightsOf(name: string): Rights | undefined {
     const known = this.#rightsOfUsers.get(name);
     if (known !== undefined) return known;
@@ -142,8 +142,8 @@ export class AuthStore implements PasswordBook {
   }
 
   /**
-   * Somebody gave the right password, which was judged before. `index`: of the entry before this
-   * one. Answers a token.
+   * Issues a token to a user whose password was already verified. `index` is that of the previous
+   * entry.
    */
   authenticate(name: string, simpleToken: string, index: number): string {
     if (!this.#isEnabled) throw new EtcdError('authNotEnabled');
@@ -193,7 +193,7 @@ export class AuthStore implements PasswordBook {
   grantRole(name: string, role: string): void {
     const user = this.#mustGetUser(name);
     if (role !== ROOT) this.#mustGetRole(role);
-    // etcd: granted twice is a success that changes nothing.
+    // etcd: granting a role again succeeds without effect.
     if (user.roles.includes(role)) return;
     this.#putUser({ ...user, roles: withRole(user.roles, role) });
     this.#commitRevision();
@@ -226,7 +226,7 @@ export class AuthStore implements PasswordBook {
     this.#commitRevision();
   }
 
-  /** Whoever has it loses it. */
+  /** Also revokes the role from all users. */
   deleteRole(name: string): void {
     if (this.#isEnabled && name === ROOT) throw new EtcdError('invalidAuthMgmt');
     this.#mustGetRole(name);
@@ -269,14 +269,14 @@ export class AuthStore implements PasswordBook {
         read: new KeyRanges(all.filter(({ permType: t }) => t === read || t === readWrite)),
         write: new KeyRanges(all.filter(({ permType: t }) => t === write || t === readWrite)),
       };
-      // Most are of roles that somebody had once, then.
+      // With more entries than users, the cache holds role sets that are no longer used.
       if (this.#rights.size > this.#users.size) this.#rights.clear();
       this.#rights.set(id, rights);
     }
     return rights;
   }
 
-  /** Those of other roles stay: making them takes long for who has a thousand. */
+  /** Keeps unrelated entries, because large ones are slow to rebuild. */
   #forgetRightsOf(role: string): void {
     for (const rights of [this.#rights, this.#rightsOfUsers]) {
       for (const [id, { roles }] of rights) if (roles.includes(role)) rights.delete(id);
@@ -317,7 +317,7 @@ function withoutRole(user: User, role: string): User {
   return { ...user, roles: user.roles.filter((name) => name !== role) };
 }
 
-/** In Go's order, that of bytes; JavaScript's own is another one beyond U+FFFF. */
+/** Inserts in byte order, as Go does. JavaScript's string order differs above U+FFFF. */
 function withRole(roles: readonly string[], added: string): string[] {
   const bytes = utf8Bytes(added);
   let low = 0;

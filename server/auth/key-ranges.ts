@@ -1,21 +1,20 @@
-// Owns which keys somebody may read, or write: the union of all intervals granted, kept as disjoint
-// intervals in ascending order, so that one binary search answers every question. etcd keeps the
-// intervals as they were granted in a tree and joins them at each question:
+// The keys that a user may read or write, as sorted disjoint intervals, so that a check is one
+// binary search. etcd keeps the granted intervals in a tree and merges them on each check:
 // pkg/adt/interval_tree.go.
 //
 //     granted   [a, c)  [b, e)  [e, f)  [x]        x alone is ["x", "x\0")
-//     kept      [a, f)  [x, x\0)                   what touches is one
+//     kept      [a, f)  [x, x\0)                   adjacent ranges are merged
 
 import { compareBytes, EMPTY_BYTES } from '../../lib/base/bytes.ts';
 
 /** An interval of keys as requests and permissions name it. */
 export interface KeyRange {
   readonly key: Uint8Array;
-  /** Empty for the one key, "\0" for all from it on. */
+  /** Empty for a single key, "\0" for no upper bound. */
   readonly rangeEnd: Uint8Array;
 }
 
-/** In `ends`, for an interval without an end: no key ends there. */
+/** Marks an unbounded interval in `ends`. No real end is empty. */
 const NO_END = EMPTY_BYTES;
 
 export class KeyRanges {
@@ -29,7 +28,7 @@ export class KeyRanges {
     for (const { key, rangeEnd } of usable) this.#add(key, endOf(key, rangeEnd));
   }
 
-  /** Intervals that are left after those that touch were joined. */
+  /** The number of intervals after merging. */
   get count(): number {
     return this.#begins.length;
   }
@@ -47,7 +46,7 @@ export class KeyRanges {
     if (end === NO_END) return true;
     if (compareBytes(key, end) >= 0) return false;
     if (rangeEnd.length === 0) return true;
-    // etcd: of a range whose end is not behind its key, only the key is looked for.
+    // etcd: if the range end is not after the key, only the key is checked.
     return !isOpen(rangeEnd) && compareBytes(rangeEnd, end) <= 0;
   }
 

@@ -1,5 +1,5 @@
-// Owns the permissions of a role as they are stored: ascending by their keys, in the order that
-// etcd gives to those with equal keys. etcd: server/auth/store.go RoleGrantPermission.
+// Maintains a role's permissions sorted by key, with equal keys in etcd's order. etcd:
+// server/auth/store.go RoleGrantPermission.
 
 import { compareBytes, copyBytes, EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import type { KeyRange } from './key-ranges.ts';
@@ -13,7 +13,7 @@ export function withPermission(
   const changed = [...permissions];
   const at = placeOf(permissions, granted.key);
   const found = permissions[at];
-  // etcd: only the first of those with this key is looked at; another one is there twice then.
+  // etcd: only the first permission with this key is compared, so others can be duplicated.
   if (found !== undefined && isSameRange(found, granted)) {
     changed[at] = { ...found, permType: granted.permType };
     return changed;
@@ -26,7 +26,7 @@ export function withPermission(
   return changed;
 }
 
-/** Of the first permission whose key is not smaller. */
+/** Returns the index of the first permission whose key is not smaller. */
 function placeOf(permissions: readonly Permission[], key: Uint8Array): number {
   let low = 0;
   let high = permissions.length;
@@ -38,7 +38,7 @@ function placeOf(permissions: readonly Permission[], key: Uint8Array): number {
   return low;
 }
 
-/** Takes away what was granted for exactly this range. */
+/** Removes the permissions for exactly this range. */
 export function withoutPermission(
   permissions: readonly Permission[],
   range: KeyRange,

@@ -1,7 +1,7 @@
-// Owns the words between those who know users and roles (AuthStore), those who know who asks
-// (tokens, certificates, entry headers) and those who want to know whether somebody may.
+// Types shared by the auth store, the sources of identity (tokens, certificates, entry headers) and
+// the callers of permission checks.
 
-/** Who asks, as tokens, certificates and entry headers say it. */
+/** The caller, from a token, certificate or entry header. */
 export interface Identity {
   readonly name: string;
   /** Revision of the auth store that this identity was made at; 0: none was given. */
@@ -9,12 +9,12 @@ export interface Identity {
 }
 
 /**
- * Whether somebody may do something. Every method throws an EtcdError when the answer is no, and
- * does nothing while authentication is disabled. `identity` undefined: nobody said who asks.
+ * Permission checks. Each throws EtcdError on denial and passes while authentication is disabled.
+ * An undefined `identity` is an anonymous caller.
  */
 export interface AccessRules {
   readonly isEnabled: boolean;
-  /** Moves with every change of users, roles and permissions. */
+  /** Incremented by every change to users, roles or permissions. */
   readonly revision: number;
   /**
    * Throws userEmpty, authOldRevision or permissionDenied, in this order. `rangeEnd` as in a
@@ -24,34 +24,34 @@ export interface AccessRules {
   checkWrite(identity: Identity | undefined, key: Uint8Array, rangeEnd: Uint8Array): void;
   /** Throws userEmpty, userNotFound or permissionDenied. Revisions are not compared. */
   checkAdmin(identity: Identity | undefined): void;
-  /** Whether checkAdmin lets it pass. */
+  /** Whether checkAdmin would pass. */
   isAdmin(identity: Identity | undefined): boolean;
-  /** After a read: throws authOldRevision when rights changed since the identity was made. */
+  /** After a read, throws authOldRevision if permissions changed since the identity was issued. */
   checkRevision(identity: Identity | undefined): void;
 }
 
-/** What is needed to judge a password, which takes too long to be done here. */
+/** Provides hashes for password verification, which is too slow to run here. */
 export interface PasswordBook {
   /** Throws authNotEnabled, authFailed or noPasswordUser. */
   passwordOf(name: string): StoredPassword;
 }
 
 export interface StoredPassword {
-  /** bcrypt's text; empty for a password that nobody can give. */
+  /** The bcrypt hash. An empty hash matches no password. */
   readonly hash: string;
-  /** Of the auth store when the hash was read. */
+  /** The auth revision when the hash was read. */
   readonly revision: number;
 }
 
-/** What the store tells tokens while the log is applied, alike on every member. */
+/** The store's calls to the token provider during apply, identical on every member. */
 export interface TokenKeeper {
   /**
-   * A user logged in: every member remembers the simple token, or signs one. `index`: of the entry
-   * before this one, which is part of the token. Answers the token for the client, or throws
-   * authFailed when tokens are off.
+   * Records a simple token or signs a token for a login, on every member. `index` is that of the
+   * previous entry and is part of the token. Returns the token, or throws authFailed if tokens are
+   * disabled.
    */
   assign(login: Login): string;
-  /** The user is gone, or has another password. */
+  /** Called when a user is deleted or changes password. */
   dropUser(name: string): void;
   /** Authentication was enabled, or the store was replaced while it is on. */
   enable(): void;
@@ -63,14 +63,14 @@ export interface Login {
   /** The random part of a simple token; empty for other kinds. */
   readonly simpleToken: string;
   readonly index: number;
-  /** Of the auth store. */
+  /** The auth revision. */
   readonly revision: number;
 }
 
 /** etcd: authpb.Permission_Type. */
 export const PermissionType = { read: 0, write: 1, readWrite: 2 } as const;
 
-/** What a role may do with a key or a range. etcd: authpb.Permission. */
+/** A role's permission on a key or range. etcd: authpb.Permission. */
 export interface Permission {
   /** One of PermissionType; any other allows nothing. */
   readonly permType: number;
@@ -78,7 +78,7 @@ export interface Permission {
   readonly rangeEnd: Uint8Array;
 }
 
-/** What a request about users, roles or authentication answers. */
+/** The result of a request about users, roles or authentication. */
 export type AuthAnswer =
   | { readonly kind: 'changed' }
   | { readonly kind: 'status'; readonly isEnabled: boolean; readonly authRevision: number }
