@@ -1,10 +1,10 @@
-// Owns which alarms are raised by which member: replicated state in bucket "alarm", where the key
-// is an encoded etcdserverpb.AlarmMember {memberID 1, alarm 2} and the value is empty. What an
-// alarm forbids is apply's matter. etcd: server/etcdserver/api/v3alarm/alarms.go.
+// Stores the alarms that each member has raised. They are replicated state in bucket "alarm": the
+// key is an encoded etcdserverpb.AlarmMember {memberID 1, alarm 2} and the value is empty.
+// server/apply enforces them. etcd: server/etcdserver/api/v3alarm/alarms.go.
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 
-/** etcdserverpb.AlarmType NONE: never raised; asked for, it means all. */
+/** etcdserverpb.AlarmType NONE. It is never raised; in a query it means all types. */
 const ALL_KINDS = 0;
 
 export interface Alarm {
@@ -14,7 +14,7 @@ export interface Alarm {
   readonly alarm: number;
 }
 
-/** A stored alarm that cannot be read: the disk holds something else than what was written. */
+/** A stored alarm is corrupt and cannot be decoded. */
 export class AlarmRecordError extends Error {
   override readonly name: string = 'AlarmRecordError';
 }
@@ -39,7 +39,7 @@ export class AlarmStore {
     return raised;
   }
 
-  /** Lowers an alarm; undefined when this member did not raise this one. */
+  /** Clears an alarm. Returns undefined if the member has not raised it. */
   deactivate(memberId: bigint, alarm: number): Alarm | undefined {
     const known = this.#find(memberId, alarm);
     if (known === undefined) return undefined;
@@ -61,7 +61,7 @@ export class AlarmStore {
     return false;
   }
 
-  /** Starts over from what the backend holds. Throws AlarmRecordError. */
+  /** Reloads the alarms from the backend. Throws AlarmRecordError. */
   restore(): void {
     this.#alarms = this.#backend.entries('alarm').map(([key]) => decodeAlarm(key));
   }
