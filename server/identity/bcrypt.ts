@@ -1,19 +1,18 @@
-// Owns the native package that hashes passwords: loaded when the first password comes, since most
-// members never see one.
+// Loads the native bcrypt package on first use, since most members never handle a password.
 
-/** What is used of it. It is not there on platforms without a binary. */
+/** The functions that we use. The package is missing on platforms without a binary. */
 export interface Bcrypt {
   genSalt(cost: number, minorVersion: 'a' | 'b'): Promise<string>;
   hash(password: string, salt: string): Promise<string>;
   compare(password: string, hash: string): Promise<boolean>;
 }
 
-/** Not a constant of the import itself: a member that cannot load it still runs. */
+/** Not a literal in the import, so that a member still runs without the package. */
 const PACKAGE: string = 'bcrypt';
 
 let loading: Promise<Bcrypt> | undefined;
 
-/** Rejects with one sentence where passwords cannot be hashed. */
+/** Rejects with a short explanation if bcrypt is unavailable. */
 export function loadBcrypt(name: string = PACKAGE): Promise<Bcrypt> {
   if (name !== PACKAGE) return load(name);
   loading ??= load(name);

@@ -1,4 +1,4 @@
-// Owns who is calling: by the token of a call, or else by the certificate of its connection. etcd:
+// Identifies a caller by the call's token, or else by the connection's certificate. etcd:
 // server/auth/store.go AuthInfoFromCtx and AuthInfoFromTLS.
 
 import { createHash } from 'node:crypto';
@@ -7,7 +7,7 @@ import type { Logger } from '../../lib/base/logger.ts';
 import type { AccessRules, Identity } from '../auth/types.ts';
 import type { Tokens } from './tokens.ts';
 
-/** What is looked at of a call. */
+/** The parts of a call that identify its caller. */
 export interface IdentifiedCall {
   metadata(name: string): string | undefined;
   readonly peer: {
@@ -33,8 +33,8 @@ export class Callers {
   }
 
   /**
-   * Undefined while authentication is disabled, and for a call that says nothing about who makes
-   * it. Throws invalidAuthToken: a wrong token never falls back to the certificate.
+   * Returns undefined for an anonymous call or while authentication is disabled. Throws
+   * invalidAuthToken: an invalid token never falls back to the certificate.
    */
   identityOf(call: IdentifiedCall): Identity | undefined {
     const { rules, tokens, logger } = this.#deps;
@@ -57,10 +57,7 @@ export class Callers {
     return identity?.name ?? '';
   }
 
-  /**
-   * The entry of the log that must be applied here before the token of this call can be judged; 0
-   * when it can be now.
-   */
+  /** The log index that must be applied before the call's token can be validated, or 0. */
   awaitedIndexOf(call: IdentifiedCall): number {
     const { rules, tokens } = this.#deps;
     if (!rules.isEnabled) return 0;
@@ -84,7 +81,7 @@ function tokenOf(call: IdentifiedCall): string | undefined {
   return token?.startsWith('Bearer ') === true ? token.slice('Bearer '.length) : token;
 }
 
-/** Tells tokens apart in the log without giving them away. etcd: store.go redactToken. */
+/** Identifies a token in logs without revealing it. etcd: store.go redactToken. */
 function fingerprint(token: string): string {
   return createHash('sha256').update(token).digest('hex').slice(0, 12);
 }

@@ -1,5 +1,5 @@
-// Owns what each --auth-token sign-method means for node:crypto. The names are those of RFC 7518;
-// etcd takes the same.
+// Maps each --auth-token sign-method to node:crypto parameters. The names are from RFC 7518, as in
+// etcd.
 
 import { constants, type KeyObject, type SignKeyObjectInput } from 'node:crypto';
 
@@ -8,11 +8,11 @@ type SignatureOptions = Omit<SignKeyObjectInput, 'key'>;
 export interface JwtAlgorithm {
   readonly name: string;
   readonly family: 'hmac' | 'rsa' | 'ec' | 'ed25519';
-  /** Undefined where the signature brings its own. */
+  /** Undefined if the signature scheme has a built-in hash. */
   readonly hash: string | undefined;
   readonly sign: SignatureOptions;
   readonly verify: SignatureOptions;
-  /** Of the key, for elliptic curves. */
+  /** The required curve, for elliptic-curve keys. */
   readonly curve?: string;
 }
 

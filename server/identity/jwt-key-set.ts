@@ -1,12 +1,11 @@
-// Owns reading a set of keys (JWKS, RFC 7517), as identity providers publish them. Keys for other
-// uses and other algorithms may stand beside ours and are passed over.
+// Parses a JSON Web Key Set (RFC 7517). Keys for other uses or algorithms are skipped.
 
 import { createPublicKey, createSecretKey, type JsonWebKey } from 'node:crypto';
 import type { JwtKey } from './jwt.ts';
 import { fitsAlgorithm, type JwtAlgorithm } from './jwt-algorithm.ts';
 import { TokenOptionsError } from './token-options-error.ts';
 
-/** Throws TokenOptionsError for a text that is no set of keys. */
+/** Throws TokenOptionsError if the text is not a key set. */
 export function readKeySet(text: string, algorithm: JwtAlgorithm): readonly JwtKey[] {
   return keysIn(text).flatMap((entry) => {
     const key = keyOf(entry, algorithm);
@@ -17,10 +16,10 @@ export function readKeySet(text: string, algorithm: JwtAlgorithm): readonly JwtK
 function keysIn(text: string): readonly JsonWebKey[] {
   try {
     const { keys }: { keys?: unknown } = JSON.parse(text);
-    // Each field is judged where it is used.
+    // Each field is validated where it is used.
     if (Array.isArray(keys)) return keys as JsonWebKey[];
   } catch {
-    // Told below, as any other text that is no set.
+    // Reported below, like any other invalid key set.
   }
   throw new TokenOptionsError('auth: the file of jwks is not a JSON Web Key Set');
 }
@@ -39,7 +38,7 @@ function keyOf(entry: JsonWebKey, algorithm: JwtAlgorithm): JwtKey | undefined {
     if (key.symmetricKeySize === 0 || !fitsAlgorithm(key, algorithm)) return undefined;
     return { key, keyId: typeof kid === 'string' ? kid : undefined };
   } catch {
-    // A kind of key that this version of Node does not know: it is none of ours.
+    // Skip key types that this version of Node does not support.
     return undefined;
   }
 }

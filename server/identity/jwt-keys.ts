@@ -1,5 +1,5 @@
-// Owns the keys of signed tokens as their files have them now: files that change are read again, so
-// that keys rotate without a restart. What cannot be read leaves the last good keys in use.
+// Loads JWT keys and reloads changed files, so that keys rotate without a restart. If a reload
+// fails, the previous keys stay in use.
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -52,7 +52,7 @@ export class JwtKeys {
     return this.#keys.signing;
   }
 
-  /** To be called before each use; true when the keys are others than before. */
+  /** Call before each use. Returns true if the keys were reloaded. */
   refresh(): boolean {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#checkedMs < KEY_FILES_CHECK_MS) return false;
@@ -104,7 +104,7 @@ function readKeys(options: JwtOptions): KeysInUse {
   return bounded(verifying, { key: privateKey, keyId });
 }
 
-/** etcd: all bytes of the file are the key, also a line feed at its end. */
+/** etcd: the key is the whole file, including a trailing newline. */
 function secretKeys(file: string, set: readonly JwtKey[]): KeysInUse {
   const bytes = file === '' ? new Uint8Array(0) : readBytes(file);
   if (bytes.length === 0) return bounded(set, undefined);

@@ -1,6 +1,5 @@
-// Owns the options of --auth-token jwt,...: what they mean, and etcd's refusals. etcd:
-// server/auth/options.go. Ours: `jwks`, a file with a set of keys (RFC 7517), and more than one key
-// in the file of `pub-key`.
+// Parses and validates the options of --auth-token jwt,... Two are extensions: `jwks` names a key
+// set file (RFC 7517), and the `pub-key` file may hold several keys. etcd: server/auth/options.go.
 
 import { parseDurationNs } from '../../lib/base/duration.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -41,7 +40,7 @@ export function readJwtOptions(
   return read;
 }
 
-/** etcd: the reason is in the log, the refusal is the same for all. */
+/** etcd: the reason is logged, and the error is always the same. */
 export function invalidOptions(logger: Logger, reason: string): TokenOptionsError {
   logger.error('problem loading JWT options', { error: reason });
   return new TokenOptionsError('auth: invalid auth options');

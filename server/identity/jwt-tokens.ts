@@ -1,5 +1,5 @@
-// Owns signed tokens: who holds one is what it says, if its signature and its time are good. Only
-// which ones were good already is remembered. etcd: server/auth/jwt.go.
+// Issues and validates JWTs. A token's claims are trusted if its signature and times are valid. The
+// only state is a cache of verified tokens. etcd: server/auth/jwt.go.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -30,7 +30,7 @@ export class JwtTokens implements Tokens {
     this.#keys = new JwtKeys(options, clock, logger);
   }
 
-  /** The revision is the one the token was made at: any change of users or roles makes it old. */
+  /** Uses the revision in the token, so any change to users or roles makes it outdated. */
   holderOf(token: string, _revision: number): Identity | undefined {
     if (this.#keys.refresh()) this.#known.clear();
     const nowMs = this.#clock.wallMs();
@@ -58,7 +58,10 @@ export class JwtTokens implements Tokens {
     return '';
   }
 
-  /** etcd signs while it applies, on every member; here the one that was asked does, afterwards. */
+  /**
+   * etcd signs during apply on every member. Here only the member that received the login signs,
+   * afterwards.
+   */
   issue({ name, revision }: IssuedLogin, done: (result: string | Error) => void): void {
     this.#keys.refresh();
     const { signing } = this.#keys;
@@ -76,7 +79,7 @@ export class JwtTokens implements Tokens {
   }
 
   dropUser(): void {
-    // Nothing is kept. The revision has moved, so that the user's tokens are old.
+    // Nothing to delete: the new auth revision outdates the user's tokens.
   }
 
   enable(): void {

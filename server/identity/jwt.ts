@@ -1,11 +1,11 @@
-// Owns the form of signed tokens (RFC 7519): claims to text and back. Only the configured algorithm
-// is taken, whatever a token says of itself. etcd: server/auth/jwt.go with golang-jwt v5.
+// Signs and parses JWTs (RFC 7519). Only the configured algorithm is accepted, whatever the token's
+// header says. etcd: server/auth/jwt.go with golang-jwt v5.
 
 import { createHmac, type KeyObject, sign, timingSafeEqual, verify } from 'node:crypto';
 import type { JwtAlgorithm } from './jwt-algorithm.ts';
 import { JWT_LENGTH_MAX } from './limits.ts';
 
-/** A key and the name that tokens may call it by. */
+/** A key and its optional key ID. */
 export interface JwtKey {
   readonly key: KeyObject;
   readonly keyId: string | undefined;
@@ -13,7 +13,7 @@ export interface JwtKey {
 
 export interface JwtClaims {
   readonly username: string;
-  /** Of the auth store. */
+  /** The auth revision. */
   readonly revision: number;
   /** On the wall clock; Infinity for a token without an end. */
   readonly expiresMs: number;
@@ -21,7 +21,7 @@ export interface JwtClaims {
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** What a token says, or why it is not taken. The reasons repeat nothing of the token. */
+/** Returns the claims, or a reason for rejection that never quotes the token. */
 export function readJwt(
   token: string,
   algorithm: JwtAlgorithm,
@@ -34,7 +34,7 @@ export function readJwt(
   const header = parseObject(head);
   if (header === undefined) return 'token is malformed';
   if (header['alg'] !== algorithm.name) return 'invalid signing method';
-  // Extensions that must be understood: there are none that we understand.
+  // No critical extensions are supported.
   if (header['crit'] !== undefined) return 'token has critical extensions';
   const data = Buffer.from(`${head}.${body}`);
   const bytes = Buffer.from(signature, 'base64url');
@@ -45,7 +45,7 @@ export function readJwt(
   return readClaims(parseObject(body), nowMs);
 }
 
-/** `done` comes later: an RSA signature takes milliseconds, on another thread. */
+/** Uses a callback because an RSA signature takes milliseconds and runs on another thread. */
 export function signJwt(
   claims: JwtClaims,
   algorithm: JwtAlgorithm,
@@ -78,10 +78,10 @@ function parseObject(part: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString());
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
-    // An object of JSON, whose fields are looked at one by one.
+    // The fields are validated individually.
     return value as JsonObject;
   } catch {
-    // What is no JSON is no token.
+    // Invalid JSON means a malformed token.
     return undefined;
   }
 }

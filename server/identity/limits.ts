@@ -1,4 +1,4 @@
-// Owns the numbers of tokens and passwords, each with its reason.
+// Limits for tokens and passwords.
 
 /** etcd: simple_token.go defaultSimpleTokenLength. */
 export const SIMPLE_TOKEN_LETTERS = 16;
@@ -19,8 +19,8 @@ export const JWT_TTL_MS_DEFAULT: number = 5 * 60 * 1000;
 export const JWT_LENGTH_MAX = 8192;
 
 /**
- * Signed tokens whose signature is not checked again: each check takes a tenth of a millisecond of
- * the event loop. With their texts these are some megabytes.
+ * Size of the cache of verified tokens, a few megabytes. Each verification takes 0.1 ms on the
+ * event loop.
  */
 export const JWTS_KNOWN_MAX = 10_000;
 
@@ -30,27 +30,27 @@ export const JWT_KEYS_MAX = 32;
 /** A set of 32 large keys has 30 kB. */
 export const KEY_FILE_BYTES_MAX: number = 1024 * 1024;
 
-/** Between two looks whether files of keys have changed. */
+/** Interval between checks for changed key files. */
 export const KEY_FILES_CHECK_MS = 1000;
 
 /**
- * Calls that wait until this member has applied the entry their token came with, and the bytes of
- * their requests: the index in a token is whatever its bearer writes there.
+ * Limits on the number and bytes of calls waiting for their token's log entry. They are needed
+ * because a caller can put any index in a token.
  */
 export const WAITING_CALLS_MAX = 10_000;
 export const WAITING_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Longer than any member lags that is not cut off; its client needs another token anyway. */
+/** Longer than the lag of any connected member. Beyond it the client needs a new token anyway. */
 export const WAITING_MS_MAX = 5000;
 
-/** Between two looks whether the entries are applied: as long as a small batch takes. */
+/** Interval between checks of the applied index: about the time of a small batch. */
 export const WAITING_CHECK_MS = 2;
 
 /**
- * Passwords that wait for a processor. A hash of the default cost takes 50 to 100 ms, and clients
- * wait for some seconds: more would be hashed for nobody.
+ * Queued password jobs. A hash takes 50 to 100 ms at the default cost, so clients would time out in
+ * a longer queue.
  */
 export const PASSWORDS_WAITING_MAX = 1000;
 
-/** bcrypt reads no more. etcd refuses longer ones when they are set. */
+/** bcrypt ignores further bytes. etcd refuses to set a longer password. */
 export const PASSWORD_BYTES_MAX = 72;

@@ -1,5 +1,5 @@
-// Owns --auth-token "": nobody can log in, and no token is good. Clients are known by their
-// certificates alone. etcd: server/auth/nop.go.
+// Implements --auth-token "": all logins and tokens are refused, and clients are identified only by
+// certificate. etcd: server/auth/nop.go.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { IssuedLogin, Tokens } from './tokens.ts';

@@ -1,4 +1,4 @@
-// Owns which kind of tokens --auth-token chose. etcd: server/auth/store.go NewTokenProvider.
+// Creates the token provider selected by --auth-token. etcd: server/auth/store.go NewTokenProvider.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -12,7 +12,7 @@ import { TokenOptionsError } from './token-options-error.ts';
 import type { Tokens } from './tokens.ts';
 
 export interface TokenConfig {
-  /** --auth-token: what stands before the first comma, and the pairs after it. */
+  /** From --auth-token: the text before the first comma, and the pairs after it. */
   readonly kind: string;
   readonly options: Readonly<Record<string, string>>;
   /** --auth-token-ttl */

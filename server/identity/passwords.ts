@@ -1,25 +1,25 @@
-// Owns hashing and checking passwords. Both take a tenth of a second of a processor by design, so
-// they run on other threads, few at a time, and clients take turns: a flood of logins from one of
-// them makes only that one wait. etcd hashes as many at once as are asked for.
+// Hashes and verifies passwords. Each takes about 0.1 s of CPU by design, so a few run at a time on
+// other threads. Clients are served round-robin, so a flood of logins delays only its sender. etcd
+// does not limit concurrency.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { type Bcrypt, loadBcrypt } from './bcrypt.ts';
 import { PASSWORD_BYTES_MAX, PASSWORDS_WAITING_MAX } from './limits.ts';
 
-/** Who waits for a password. */
+/** The client that requested a password job. */
 export interface PasswordClient {
   /** Clients with the same name share a turn. */
   readonly name: string;
-  /** Who logs in. Within one name, users take turns. */
+  /** The user logging in. Users of one client name are also served round-robin. */
   readonly user?: string;
-  /** True when nobody waits for the answer any more. */
+  /** True once the client no longer waits for the result. */
   readonly finished: boolean;
 }
 
 interface Job {
   readonly client: PasswordClient;
-  /** Answers how to tell the client what came of it. */
+  /** Returns a callback that delivers the result. */
   readonly work: (bcrypt: Bcrypt) => Promise<() => void>;
   readonly fail: (error: Error) => void;
 }
@@ -34,7 +34,7 @@ export interface PasswordOptions {
 export class Passwords {
   readonly #options: PasswordOptions;
   readonly #load: () => Promise<Bcrypt>;
-  /** The next turn is that of the first. */
+  /** Queues by client name. The first is served next. */
   readonly #jobsOf: Map<string, FairQueue<Job>> = new Map();
   #waitingCount = 0;
   #runningCount = 0;
@@ -119,7 +119,7 @@ export class Passwords {
     answer();
   }
 
-  /** The oldest job of the client whose turn it is; the client goes to the end of the line. */
+  /** Takes the next client's oldest job and moves that client to the back. */
   #take(): Job | undefined {
     const [first] = this.#jobsOf;
     if (first === undefined) return undefined;

@@ -1,6 +1,5 @@
-// Owns simple tokens: random letters and the index of a log entry. Every member learns them while
-// it applies the log and keeps them in memory only, for as long as they are used. etcd:
-// server/auth/simple_token.go.
+// Simple tokens consist of random letters and a log index. Every member learns them by applying the
+// log and keeps them in memory while they are in use. etcd: server/auth/simple_token.go.
 
 import { randomInt } from 'node:crypto';
 import { must } from '../../lib/base/assert.ts';
@@ -12,7 +11,7 @@ import type { IssuedLogin, Tokens } from './tokens.ts';
 interface Holder {
   identity: Identity;
   usedMs: number;
-  /** When it got its place in the table, which is in this order. */
+  /** When it was last inserted. The table is in this order. */
   placedMs: number;
 }
 
@@ -34,7 +33,7 @@ export class SimpleTokens implements Tokens {
     return this.#holders.size;
   }
 
-  /** Each use gives the token its whole time again, on this member. */
+  /** Each use resets the token's TTL on this member. */
   holderOf(token: string, revision: number): Identity | undefined {
     const holder = this.#holders.get(token);
     if (holder === undefined) return undefined;
@@ -44,7 +43,7 @@ export class SimpleTokens implements Tokens {
       return undefined;
     }
     holder.usedMs = nowMs;
-    // Its rights are those of now, not those at the login.
+    // A simple token has the user's current permissions, not those at login.
     if (holder.identity.revision !== revision) {
       holder.identity = { name: holder.identity.name, revision };
     }
@@ -96,8 +95,7 @@ export class SimpleTokens implements Tokens {
   }
 
   /**
-   * Forgets what was not used for long. Looks at the oldest places only: a token that was used
-   * since gets a new place behind all others.
+   * Deletes expired tokens. Scans only the oldest entries, and moves recently used ones to the end.
    */
   sweep(): void {
     const nowMs = this.#clock.monotonicMs();

@@ -1,4 +1,4 @@
-// Owns the refusal of --auth-token. Its message is etcd's where etcd refuses the same.
+// The error for an invalid --auth-token. Messages match etcd's where it has the same check.
 
 export class TokenOptionsError extends Error {
   override readonly name: string = 'TokenOptionsError';

@@ -1,6 +1,6 @@
-// Owns calls that came before the log entry their token was made by: a client logs in on one member
-// and goes on with another, which is some milliseconds behind. etcd: simple_token.go
-// isValidSimpleToken, where they wait without bounds.
+// Holds calls that arrive before their token's log entry is applied, as when a client logs in on
+// one member and calls another that lags slightly. etcd: simple_token.go isValidSimpleToken, which
+// has no limits.
 
 import { FairShare, type Owner } from '../../lib/base/fair-share.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
@@ -12,10 +12,10 @@ import {
 } from './limits.ts';
 
 export interface WaitingCall {
-  /** Of the entry. */
+  /** The log index to wait for. */
   readonly index: number;
   readonly owner?: Owner;
-  /** What the call keeps in memory meanwhile. */
+  /** Memory that the call holds while waiting. */
   readonly heldBytes: number;
   readonly proceed: () => void;
 }
@@ -39,7 +39,7 @@ export class WaitingCalls {
     this.#nowMs = nowMs;
   }
 
-  /** False when there is nothing to wait for, and when too much waits already. */
+  /** Returns false if there is no need to wait or the queue is full. */
   add(call: WaitingCall): boolean {
     if (call.index <= this.#appliedIndex()) return false;
     if (!this.#bytes.fits(call.owner, call.heldBytes) || !this.#slots.take(call.owner))
