@@ -1,4 +1,4 @@
-// Owns what is wrong with an archive: damaged, incomplete, or without what was asked of it.
+// Errors for an archive that is damaged, incomplete or lacks the requested data.
 
 export class ArchiveError extends Error {
   override readonly name: string = 'ArchiveError';
@@ -17,7 +17,7 @@ export class SegmentError extends ArchiveError {
   }
 }
 
-/** A newer release wrote the file. It is no ArchiveError, so that nothing takes it for damage. */
+/** A newer release wrote the file. Not an ArchiveError, so that it is never mistaken for damage. */
 export class ArchiveFormatError extends Error {
   override readonly name: string = 'ArchiveFormatError';
 }

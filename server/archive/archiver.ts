@@ -1,8 +1,7 @@
-// Owns shipping the log: in every interval the leader writes what was committed since the last one,
-// and then how far the archive goes. Whoever leads next reads that and goes on from there; where it
-// cannot, it begins a new chain. Nobody waits for any of it: a write that fails is tried again in
-// the next interval, and what does not fit into memory until then is lost to the archive, not to
-// the cluster.
+// Ships the log to the archive. In each interval the leader writes the newly committed entries,
+// then the head. The next leader continues from the head, or starts a new chain if it cannot.
+// Archiving never blocks requests: a failed write is retried in the next interval, and entries that
+// overflow the buffer are lost to the archive, but not to the cluster.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
@@ -21,13 +20,13 @@ import { type Digest, type EntryMark, encodeHead } from './records.ts';
 import { readSegment } from './segment.ts';
 import { Surveyor } from './surveyor.ts';
 
-/** What the archiver asks of its member. */
+/** The archiver's interface to its member. */
 export interface ArchivedMember {
-  /** Leads, and has committed an entry of its term: so the log tells the term. */
+  /** True once the leader has committed an entry of its term, so that the log shows the term. */
   isLeader(): boolean;
   /** Resolves when everything committed anywhere before the call is applied here; or rejects. */
   confirm(): Promise<void>;
-  /** HashKVs that compactions left. */
+  /** The HashKV results of past compactions. */
   digests(): readonly Digest[];
   databaseBytes(): number;
   openBase(): Promise<BaseSource>;
@@ -37,8 +36,8 @@ export interface ArchiverDeps extends BaseKeeperDeps {
   readonly member: ArchivedMember;
   readonly recent: RecentLog;
   /**
-   * The member went on without the end of its cluster's log, or from a snapshot: what is in the
-   * archive after the head may be of the other history, in the same term.
+   * The member restarted from a truncated log or a snapshot. Archived entries after the head may
+   * belong to the other history, even in the same term.
    */
   readonly isFork: boolean;
   /** The last entry from before that start (default: the last one in `recent`). */
@@ -48,7 +47,7 @@ export interface ArchiverDeps extends BaseKeeperDeps {
 
 export interface ArchiverOptions {
   readonly intervalMs: number;
-  /** 0: for ever. */
+  /** 0 keeps everything. */
   readonly retentionMs: number;
   /** See SurveyorOptions. */
   readonly filesMax?: number;
@@ -62,13 +61,15 @@ export class Archiver {
   readonly #start: TakeOver['start'];
   #chain: OpenChain | undefined = undefined;
   #round: Promise<void> | undefined = undefined;
-  /** On the monotonic clock: what was committed before is archived, or was for another leader. */
+  /**
+   * Monotonic time before which all commits are archived or were another leader's responsibility.
+   */
   #caughtUpMs: number;
   /** Revision of the last compaction whose digest was written. */
   #digestRevision = 0;
   #isLate = false;
   #isHurrying = false;
-  /** After a failed round, the next one waits for its time. */
+  /** After a failure, the next round waits for the regular interval. */
   #hasFailed = false;
   #isClosed = false;
   /** Undefined once a chain of this history has a head. */
@@ -105,7 +106,7 @@ export class Archiver {
     });
   }
 
-  /** Writes what is left, if that is done soon. */
+  /** Writes the remaining entries, within a time limit. */
   async stop(): Promise<void> {
     this.#cancel?.();
     this.#deps.recent.onFullSegment = undefined;
@@ -120,8 +121,8 @@ export class Archiver {
   }
 
   /**
-   * One round, or the one that is still going on; and the survey, for which later rounds do not
-   * wait. Never rejects.
+   * Runs a round or joins the current one, then waits for the survey, which does not block later
+   * rounds. Never rejects.
    */
   async tick(): Promise<void> {
     await this.#joinRound();
@@ -176,7 +177,7 @@ export class Archiver {
       'epoch' in known ? known : await this.#takeOver({ found: known, term, appliedIndex });
     if (chain === undefined) return;
     assert(chain.term === term, `the chain of term ${chain.term} is written in term ${term}`);
-    // A restore of a later time has to begin after the entries whose times are too high.
+    // A restore to a later time must start after the entries whose timestamps are too high.
     if (recent.takeClockStep(clock.wallMs())) chain.isBaseDue = true;
     await this.#writeSegments(chain);
     if (chain.hasBase) {
@@ -193,12 +194,12 @@ export class Archiver {
     return member.isLeader() && recent.lastPosition.term === term;
   }
 
-  /** Somebody else writes: what it has written need not be kept here. */
+  /** On a follower, releases the entries that the leader has archived. */
   async #follow(): Promise<void> {
     const { recent } = this.#deps;
     this.#closeChain();
     recent.finishSegment([]);
-    // Looking costs money in some buckets, and little is kept for little.
+    // Some buckets charge per request, and a small buffer is cheap to keep.
     if (recent.sizeBytes < recent.segmentBytesMax) return;
     const { head } = await this.#readHead();
     if (head !== undefined) recent.release(head.last.index);
@@ -242,7 +243,7 @@ export class Archiver {
     const { bucket, writer, recent, metrics } = this.#deps;
     for (const { after, last, bytes } of recent.segmentsAfter(chain.last.index)) {
       if (after.index > chain.last.index) {
-        // What is missing was dropped: the archive could not be written for too long.
+        // The missing entries were dropped because the archive was unwritable for too long.
         chain.isClosed = true;
         throw new Error(
           `entries ${chain.last.index + 1} to ${after.index} are lost to the archive`,
@@ -265,7 +266,7 @@ export class Archiver {
     assert(chain.last.index >= claimedIndex, `the head goes back from entry ${claimedIndex}`);
     const name = headName(writer, chain.epoch, ++chain.round);
     const head = { ...chain, claimed: undefined, completeMs };
-    // What does not fit is left to a survey.
+    // A survey deletes the rest.
     const old = chain.heads.slice(-ROUND_REMOVALS_MAX);
     // A write that fails may have been stored.
     chain.heads = [...old, name];

@@ -1,5 +1,5 @@
-// Owns when the leader writes a base and when it verifies one: one piece of work at a time, beside
-// the rounds of the archiver. What is left to do stands in the head, for the next leader too.
+// Schedules writing and verifying bases on the leader, one task at a time, in parallel with the
+// archiver's rounds. Pending work is recorded in the head, so the next leader can resume it.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
@@ -17,11 +17,11 @@ import type { ArchiveMetrics } from './metrics.ts';
 import { snapshotName, type Writer } from './names.ts';
 import type { Verdict } from './verify-base.ts';
 
-/** Restores a base and the log after it somewhere that is thrown away. */
+/** Restores a base and the following log into a temporary store. */
 export interface BaseVerifier {
   /** `name` is that of the base's record. Never rejects. */
   verify(name: string): Promise<Verdict>;
-  /** Resolves when nothing is left of a verification. */
+  /** Resolves once any verification has stopped and been cleaned up. */
   stop(): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ export interface ChainBases {
   newestBase?: string;
 }
 
-/** Hears what changes the ranges that can be restored. */
+/** Notified of events that change the restorable ranges. */
 export interface BaseListener {
   onStored(): Promise<void>;
   onDamage(): void;
@@ -69,7 +69,7 @@ export class BaseKeeper {
     this.#deps = deps;
   }
 
-  /** This member writes `chain` from now on: what failed before is no reason to wait. */
+  /** Takes over `chain` and resets the retry delays. */
   adopt(chain: ChainBases): void {
     this.#adopted = chain;
     this.#writeAfterMs = 0;
@@ -83,7 +83,7 @@ export class BaseKeeper {
     await this.#deps.verifier?.stop();
   }
 
-  /** Does what is due, unless an earlier call still does. Never rejects. */
+  /** Runs due tasks, unless an earlier call is still running. Never rejects. */
   async keep(chain: ChainBases, listener?: BaseListener): Promise<void> {
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
@@ -114,7 +114,7 @@ export class BaseKeeper {
     const { name, at, timeMs, digest } = await writeBase(place, await member.openBase());
     chain.baseMs = timeMs;
     chain.logBytes -= logBytes;
-    // A reason that came up meanwhile may lie after this base.
+    // A request that arrived during the write may need a later base.
     if (isBaseDue === true) chain.isBaseDue = false;
     chain.unverified = name;
     chain.newestBase = name;

@@ -1,5 +1,5 @@
-// Owns writing a base: the snapshot, in the form in which `etcdctl snapshot save` leaves one, so
-// that every etcd can restore it; and behind it the record that makes it count.
+// Writes a base: first the snapshot, in the format of `etcdctl snapshot save` so that any etcd can
+// restore it, then the record that makes it valid.
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -13,7 +13,7 @@ export interface BaseSource {
   readonly at: LogPosition;
   readonly timeMs: number;
   readonly digest: Promise<Digest>;
-  /** The database, without a hash behind it. */
+  /** The database, without a trailing hash. */
   readonly path: string;
   readonly sizeBytes: number;
   /** For a database that is not on a disk. */
@@ -63,7 +63,7 @@ async function putSnapshot(
     return name;
   } catch (error) {
     if (!isFailure(error, 'taken')) throw error;
-    // An earlier attempt of an idle member has the name: the time stands in for the member's id.
+    // An earlier attempt by an idle member took the name. Use the time instead of the member ID.
     const other = baseName({ ...writer, memberId: BigInt(source.timeMs) }, chain, source.at);
     await bucket.put(snapshotName(other), file);
     return other;

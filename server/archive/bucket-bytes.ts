@@ -1,4 +1,4 @@
-// Owns small files in a bucket: whole, from and to memory.
+// Reads and writes small bucket files in memory.
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -6,9 +6,9 @@ import { equalBytes } from '../../lib/base/bytes.ts';
 import type { Bucket, BucketFailure } from '../../lib/bucket/bucket.ts';
 
 /**
- * Stores bytes under a name that only this member uses. One that is taken is of an attempt whose
- * answer was lost, or that ended halfway. It stays if `isAsGood` says so: deleting may be
- * forbidden, and a deletion that is completed late would remove the new file.
+ * Stores bytes under a name unique to this member. If the name exists, an earlier attempt was
+ * interrupted or its response was lost. That file is kept if `isAsGood` accepts it, because
+ * deletion may be forbidden, and a delayed deletion would remove the new file.
  */
 export async function putBytes(
   bucket: Bucket,
@@ -36,7 +36,7 @@ export async function readBytes(bucket: Bucket, name: string): Promise<Uint8Arra
   return await buffer(await bucket.read(name));
 }
 
-/** By the word: the part for S3 has a class of its own. */
+/** Checks the property rather than the class, because the S3 part has its own class. */
 export function isFailure(error: unknown, failure: BucketFailure): boolean {
   return error instanceof Error && 'failure' in error && error.failure === failure;
 }

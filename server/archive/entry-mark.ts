@@ -19,7 +19,7 @@ export function isCommand({ type, data }: Entry): boolean {
   return type === EntryType.normal && data.length > 0;
 }
 
-/** What members commit by themselves when they start, and logins: no restore misses them. */
+/** Startup commands and logins, which a restore can omit without losing data. */
 const NO_WRITES: ReadonlySet<string> = new Set([
   'clusterMemberAttrSet',
   'clusterVersionSet',

@@ -1,10 +1,10 @@
-// Owns what a restore needs of an archive: from which base it starts, which segments follow without
-// a gap, and whether they go as far as is asked. Pure: the caller has read names and records.
+// Plans a restore: the base to start from, the contiguous segments after it, and whether they reach
+// the target. Pure; the caller reads the names and records.
 import { ArchiveError } from './archive-error.ts';
 import type { ChainListing, SegmentName } from './names.ts';
 import type { Base, Head } from './records.ts';
 
-/** Up to where to restore. */
+/** The point to restore to. */
 export type ReplayTarget =
   | { readonly kind: 'end' }
   /** Everything committed up to this time. */
@@ -12,18 +12,18 @@ export type ReplayTarget =
   /** Everything up to this revision. */
   | { readonly kind: 'revision'; readonly revision: number };
 
-/** A base that was read, and where it stands. */
+/** A decoded base and its location. */
 export interface FoundBase {
   readonly chain: ChainListing;
-  /** Of its record. */
+  /** The name of its record. */
   readonly name: string;
   readonly base: Base;
 }
 
-/** Segments that follow each other. */
+/** Contiguous segments. */
 export interface SegmentRun {
   readonly segments: readonly SegmentName[];
-  /** Entries that are missing behind the last one, although there are later ones. */
+  /** Entries missing between the last segment and later ones. */
   readonly gap: { readonly from: number; readonly to: number } | undefined;
 }
 
@@ -45,9 +45,8 @@ export function chooseBase(bases: readonly FoundBase[], target: ReplayTarget): F
 }
 
 /**
- * The segments after the entry `index`, as far as none is missing. Where they overlap, the one that
- * begins last goes on, and the shorter one of two: those who repeat entries do not know when they
- * were committed.
+ * Returns the contiguous segments after entry `index`. Among overlapping segments it prefers the
+ * latest start, then the shorter one, because repeated entries lack their true commit times.
  */
 export function segmentsAfter(chain: ChainListing, index: number): SegmentRun {
   const segments = [...chain.segments].sort(
@@ -56,7 +55,7 @@ export function segmentsAfter(chain: ChainListing, index: number): SegmentRun {
   const run: SegmentName[] = [];
   let reached = index;
   let next = 0;
-  /** Begin before what is needed next, the last one on top. */
+  /** A stack of segments that start at or before the next needed entry. */
   const begun: SegmentName[] = [];
   for (;;) {
     for (; (segments[next]?.firstIndex ?? Number.POSITIVE_INFINITY) <= reached + 1; next++) {
@@ -73,7 +72,7 @@ export function segmentsAfter(chain: ChainListing, index: number): SegmentRun {
   return { segments: run, gap };
 }
 
-/** The run from a base. What the head claims of its chain and is not there counts as a gap. */
+/** The run from a base. Entries that the head claims but the chain lacks count as a gap. */
 export function runFrom({ chain, base }: FoundBase, head: Head | undefined): ReachingRun {
   const { segments, gap } = segmentsAfter(chain, base.at.index);
   const reached = segments.at(-1)?.last.index ?? base.at.index;
@@ -87,14 +86,14 @@ export interface ReachingRun extends SegmentRun {
   readonly reached: number;
 }
 
-/** What is known about the end of a run. */
+/** Describes the end of a run. */
 export interface RunEnd {
   readonly gap: SegmentRun['gap'];
   /** Up to when it is known to be complete. */
   readonly lastMs: number;
   /** The next base that a restore can begin at, if there is one. */
   readonly next: Base | undefined;
-  /** Of the archive. */
+  /** The archive's head. */
   readonly head: Head | undefined;
 }
 

@@ -1,5 +1,5 @@
-// What `etcdutl archive` reports: the times that can be restored, and what is wrong. Without
-// verification that follows from names and records; with it, damaged files count as missing.
+// Builds the report of `etcdutl archive`: the restorable times and any problems. Without
+// verification it uses only names and records; with it, damaged files count as missing.
 import { type FoundBase, gapText, runFrom } from './find-replay.ts';
 import { type ChainListing, snapshotName } from './names.ts';
 import { type ArchiveContents, liveChain, readArchive, readBases } from './read-archive.ts';
@@ -12,11 +12,11 @@ import { verifyRun } from './verify-archive.ts';
 export type Depth = 'none' | 'newest' | 'all';
 
 export interface Inspection {
-  /** Of the head; undefined without one. */
+  /** The head's format; undefined without a head. */
   readonly format: number | undefined;
   readonly ranges: readonly TimeRange[];
   readonly verifiedCount: number;
-  /** Of the end, when it was restored. */
+  /** The digest of the archive's end, if that was restored. */
   readonly digest: Digest | undefined;
   readonly problems: readonly string[];
 }

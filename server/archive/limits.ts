@@ -1,14 +1,14 @@
-// Owns the numbers of the archive, with the reason for each.
+// Limits and intervals of the archive.
 
 /**
- * A segment is finished at this size even before its time: a reader holds one in memory, and a
- * member that fell behind catches up in pieces of it.
+ * A segment is finished early at this size. Readers hold a whole segment in memory, and a lagging
+ * member catches up one segment at a time.
  */
 export const SEGMENT_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
- * Committed entries that a member keeps until they are archived: 40 s at 5,000 puts of 300 bytes a
- * second, ten minutes of a busy Kubernetes. Beyond that the oldest go, and a new chain begins.
+ * Buffer for committed entries awaiting archival: 40 s at 5,000 puts of 300 bytes a second, or ten
+ * minutes of a busy Kubernetes. On overflow the oldest are dropped and a new chain starts.
  */
 export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 
@@ -19,12 +19,12 @@ export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 export const BEFORE_SNAPSHOT_BYTES: number = 16 * 1024 * 1024;
 
 /**
- * A base is due when the log since the last one is as large as the database, but not before it has
- * this size: replaying so much takes seconds, less than a snapshot more is worth.
+ * A base is due when the log since the last one reaches the database size, and at least this size.
+ * Less log replays in seconds and does not justify a snapshot.
  */
 export const BASE_LOG_BYTES_MIN: number = 64 * 1024 * 1024;
 
-/** Oldest base while the cluster is written to: retention frees space by whole bases. */
+/** Maximum age of the newest base while there are writes. Retention frees space by whole bases. */
 export const BASE_AGE_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 /** Pause after a base that failed: each attempt costs a snapshot of the database. */
@@ -36,12 +36,15 @@ export const VERIFY_RETRY_MS: number = 5 * 60 * 1000;
 /** A verification that takes longer hangs, and holds up the next base: 8 GiB take minutes. */
 export const VERIFY_MS_MAX: number = 60 * 60 * 1000;
 
-/** Disk that a verification needs, in databases: the fetched file and the store made of it. */
+/**
+ * Disk space for a verification, as a multiple of the database: the download and the restored
+ * store.
+ */
 export const VERIFY_ROOM_RATIO = 2;
 
 /**
- * Memory that a verification is expected to need at least: Node, and the write buffers of RocksDB.
- * Beyond that it needs what the member does, which has the same index.
+ * Minimum memory for a verification: Node and RocksDB's write buffers. Above that it needs as much
+ * as the member, since it builds the same index.
  */
 export const VERIFY_MEMORY_BYTES_MIN: number = 256 * 1024 * 1024;
 
@@ -61,8 +64,8 @@ export const UNDATED_RANGES_MAX = 70;
 export const RETENTION_CHECK_MS: number = 10 * 60 * 1000;
 
 /**
- * Files that the leader lists of an archive from which nothing is deleted, and which so grows
- * without end: their names take some 200 MB. Two months of writes at the default interval.
+ * Maximum files to list in an archive that is never pruned. Their names take about 200 MB, and
+ * cover two months of writes at the default interval.
  */
 export const SURVEY_FILES_MAX = 1_000_000;
 export const SURVEYED_FILE_BYTES = 200;
@@ -76,16 +79,19 @@ export const ROUND_REMOVALS_MAX = 4;
 /** Heads of format 2 that are compared: each leader that returned unnoticed may have left one. */
 export const OLD_HEADS_MAX = 64;
 
-/** A clock that goes back by more was set, or differs between members: NTP corrects by less. */
+/**
+ * A larger backward step means that the clock was set or differs between members. NTP corrections
+ * are smaller.
+ */
 export const CLOCK_STEP_MS_MAX = 2_000;
 
-/** An archive that lags behind by more is worth a warning: three intervals of the default. */
+/** The lag that triggers a warning: three default intervals. */
 export const LAG_WARNING_MS = 15_000;
 
 /** A member that stops gives the last entries this long to reach the archive. */
 export const STOP_MS_MAX = 3_000;
 
-/** Entries that a replay applies between two looks at what is left to do. */
+/** Entries that a replay applies per batch. */
 export const REPLAY_STEP_ENTRIES = 1_000;
 
 /**
@@ -94,6 +100,9 @@ export const REPLAY_STEP_ENTRIES = 1_000;
  */
 export const REPLAY_STEP_RECORDS = 10_000;
 
-/** A verification ends when less memory is left than two processes can take between two looks. */
+/**
+ * A verification is aborted when free memory falls below the amount that both processes could
+ * allocate between checks.
+ */
 export const VERIFY_SPARE_BYTES: number = 64 * 1024 * 1024;
 export const VERIFY_MEMORY_LOOK_MS = 50;

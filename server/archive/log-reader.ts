@@ -1,12 +1,11 @@
-// Owns reading segments one after the other as one log: what two of them have in common is left
-// out, and a segment of another history is refused.
+// Reads consecutive segments as one log. Skips overlaps and refuses segments from another history.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
 import { isFailure, readBytes } from './bucket-bytes.ts';
 import type { LogPosition, SegmentName } from './names.ts';
 import { readSegment, type SegmentContents } from './segment.ts';
 
-/** The part of each segment that comes after what was read before. Throws SegmentError. */
+/** Yields the entries of each segment that were not read yet. Throws SegmentError. */
 export async function* readLog(
   bucket: Bucket,
   segments: readonly SegmentName[],

@@ -1,4 +1,4 @@
-// Owns what the archive tells about itself in /metrics. Beyond etcd.
+// The archive's metrics. They have no equivalent in etcd.
 import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { RANGES_MAX } from './limits.ts';
 import type { TimeRange } from './time-ranges.ts';

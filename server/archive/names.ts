@@ -1,9 +1,9 @@
-// Owns the names of what lies in an archive, and reading a list of them. Names sort by time and by
-// place in the log. A name is written once: the member that writes is part of it.
+// Builds and parses the file names of an archive. Names sort by time and log position. Each is
+// written only once, because it identifies its writer.
 //
-//   <cluster id>/head/<epoch>-<round>.json               how far the archive goes: the last one counts
+//   <cluster id>/head/<epoch>-<round>.json               the archive's end; the newest applies
 //   <cluster id>/<chain>/<index>-<term>-<member>.db      a base: a snapshot
-//   <cluster id>/<chain>/<index>-<term>-<member>.json    what is known of it; written after it
+//   <cluster id>/<chain>/<index>-<term>-<member>.json    its metadata, written after it
 //   <cluster id>/<chain>/<first index>-<last index>-<last term>-<member>.log    a segment
 
 import { hex16 } from '../../lib/base/bytes.ts';
@@ -15,22 +15,22 @@ export interface LogPosition {
   readonly term: number;
 }
 
-/** Who writes. */
+/** The member that writes the archive. */
 export interface Writer {
   readonly clusterId: bigint;
   readonly memberId: bigint;
 }
 
-/** A name of a segment, taken apart. */
+/** A parsed segment name. */
 export interface SegmentName {
   readonly name: string;
   readonly firstIndex: number;
   readonly last: LogPosition;
 }
 
-/** A name of a base, taken apart. */
+/** A parsed base name. */
 export interface BaseName {
-  /** Of what is known of it; the snapshot is beside it. */
+  /** The name of the record. The snapshot is next to it. */
   readonly name: string;
   readonly at: LogPosition;
 }
@@ -64,13 +64,13 @@ export function headName({ clusterId }: Writer, epoch: number, round: number = 0
   return `${headsPath(formatId(clusterId))}${hex16(epoch)}-${hex16(round)}.json`;
 }
 
-/** The cluster as in a listing; undefined for no name of a head. */
+/** Returns the cluster as in a listing, or undefined if the name is not a head's. */
 export function clusterOfHead(name: string): string | undefined {
   const match = HEAD_PATH.exec(name);
   return match === null ? undefined : (match[1] ?? '');
 }
 
-/** The epoch; 0 for no name of a head. */
+/** Returns the epoch, or 0 if the name is not a head's. */
 export function headNumber(name: string): number {
   const number = Number.parseInt(HEAD.exec(name)?.[1] ?? '', 16);
   return Number.isSafeInteger(number) ? number : 0;
@@ -86,7 +86,7 @@ export function chainTimeMs(chain: string): number {
   return Date.parse(chain.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')) || 0;
 }
 
-/** What the names in a chain begin with; with `index`, of the files that begin at that entry. */
+/** The name prefix of a chain's files or, with `index`, of those that start at that entry. */
 export function chainPath(cluster: string, chain: string, index?: number): string {
   const path = cluster === '' ? `${chain}/` : `${cluster}/${chain}/`;
   return index === undefined ? path : `${path}${hex16(index)}-`;

@@ -1,8 +1,7 @@
-// Decides which chain a new leader writes, and under which epoch. Heads sort by epoch, and the
-// epoch of a term is the highest one in the bucket plus the term. The heads are read before the
-// leader proves that it still leads, so every later leader finds at least as much and adds more:
-// whatever a deposed leader writes, and however late, sorts before the heads of its successors. A
-// restored cluster counts terms from 1 again, and still comes after the history before it.
+// Chooses a new leader's chain and epoch. Heads sort by epoch, which is the highest epoch in the
+// bucket plus the term. The leader reads the heads before confirming its leadership, so every later
+// leader computes a higher epoch, and a deposed leader's late writes sort before its successors'
+// heads. A restored cluster restarts its terms at 1 but still sorts after the earlier history.
 
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
@@ -29,7 +28,7 @@ export interface OpenChain extends ChainBases {
   /** The last entry that is stored. */
   last: Head['last'];
   readonly undated: readonly TimeRange[];
-  /** Until it has one there is no head: a head claims only what can be restored. */
+  /** No head is written before the first base, because a head must be restorable. */
   hasBase: boolean;
   /** The newest head of this epoch that is known to be stored. */
   claimed: Head | undefined;
@@ -81,15 +80,15 @@ function undatedAfter(head: Head, { recent, start, term }: TakeOver): readonly T
   return [...undated, { fromMs: completeMs, untilMs: start.timeMs }].slice(-UNDATED_RANGES_MAX);
 }
 
-/** Whether the chain of this head is of this member's history, and the member can go on with it. */
+/** Whether the head's chain belongs to this member's history and can be continued. */
 async function isOwn(head: Head, order: TakeOver): Promise<boolean> {
   const { bucket, writer, recent, forkIndex } = order;
   const isFork = forkIndex !== undefined;
   // Members that were left behind may still write to a chain from before the fork.
   if (isFork && head.last.index <= forkIndex) return false;
   if (!recent.has(head.last, isFork)) return false;
-  // Segments whose head was never written may be of a lost end. They follow the head directly as a
-  // rule, and listing a whole chain delays the first round by seconds.
+  // Segments without a head may belong to a discarded log tail. They normally follow the head
+  // directly, and listing the whole chain would delay the first round by seconds.
   const next = isFork ? undefined : head.last.index + 1;
   const path = chainPath(formatId(writer.clusterId), head.chain, next);
   const [listed] = listChains(await namesOf(bucket, path));

@@ -1,6 +1,6 @@
-// Owns which objects of an archive are not needed any more: in each chain, all that lies before the
-// newest base that is old enough; and other chains than the head's once their time is over. Every
-// moment since then can still be restored, and the end always. Pure.
+// Selects expired files: in each chain, everything before the newest base that is past retention,
+// and whole inactive chains once they are past it. The retention period and the end always remain
+// restorable. Pure.
 import { type ChainListing, type LogPosition, snapshotName } from './names.ts';
 
 export interface ChainRoles {
@@ -11,8 +11,9 @@ export interface ChainRoles {
 }
 
 /**
- * Names to remove, in an order in which what is left is whole after each. `timesMs` has the bases
- * that can be relied on. Without `roles`, every chain that may be the head's is taken for it.
+ * Returns the names to delete, ordered so that the archive stays consistent after each deletion.
+ * `timesMs` lists the trusted bases. Without `roles`, every chain that could be the head's is
+ * treated as live.
  */
 export function expiredNames(
   chains: readonly ChainListing[],
@@ -42,7 +43,7 @@ export function expiredNames(
   });
 }
 
-/** The last by name, and the furthest in the log. */
+/** The candidates for the live chain: the last by name, and the furthest in the log. */
 function maybeLive(chains: readonly ChainListing[]): readonly ChainListing[] {
   const furthest = chains.toSorted((a, b) => compare(endOf(a), endOf(b))).at(-1);
   return chains.filter((chain) => chain === furthest || chain === chains.at(-1));

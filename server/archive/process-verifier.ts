@@ -1,6 +1,6 @@
-// Owns the throw-away process in which a base is verified (verify-base.ts). It shares processors,
-// memory limit and disk with the member, and the member comes first: the process has a low
-// priority, is not started without room, and is ended before it fills the disk.
+// Manages the temporary process that verifies a base (verify-base.ts). It shares CPU, memory limit
+// and disk with the member, so it runs at low priority, starts only with enough resources, and is
+// killed before it fills the disk.
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -25,14 +25,14 @@ import type { Verdict, VerifyOrder } from './verify-base.ts';
 const PROGRAM = new URL(`./verify-base${extname(import.meta.url)}`, import.meta.url);
 
 export interface ProcessVerifierDeps extends Pick<VerifyOrder, 'url' | 's3'> {
-  /** Exists only during a verification; what is in it is removed. */
+  /** Exists only during a verification. Its contents are deleted. */
   readonly directory: string;
   /** Options of node for the process. */
   readonly nodeArgs: readonly string[];
-  /** Of the container; 0 without one. */
+  /** The container's memory limit, or 0 for none. */
   readonly memoryLimitBytes: number;
   readonly databaseBytes: () => number;
-  /** Of the directory's disk. */
+  /** Free space on the directory's disk. */
   readonly freeBytes: () => Promise<number>;
 }
 
@@ -44,7 +44,7 @@ export class ProcessVerifier implements BaseVerifier {
 
   constructor(deps: ProcessVerifierDeps) {
     this.#deps = deps;
-    // After a kill: this member may not lead again for long.
+    // Clean up after a crash now, because this member may not lead again for a long time.
     this.#whenClean = this.#clean();
   }
 
@@ -118,7 +118,7 @@ export class ProcessVerifier implements BaseVerifier {
     throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${neededBytes} are needed`);
   }
 
-  /** The member may have grown since the start. Only Linux tells the memory of a child. */
+  /** The member may have grown since the start. Only Linux reports a child's memory. */
   async #watchMemory({ pid }: ChildProcess): Promise<void> {
     const { memoryLimitBytes } = this.#deps;
     const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
@@ -135,7 +135,7 @@ export class ProcessVerifier implements BaseVerifier {
     throw new Error(`the disk has ${freeBytes} bytes free, and ${neededBytes} are needed`);
   }
 
-  /** What cannot be removed now is removed after the next verification. */
+  /** A failure is retried after the next verification. */
   async #clean(): Promise<void> {
     await rm(this.#deps.directory, { recursive: true, force: true }).catch(() => undefined);
   }

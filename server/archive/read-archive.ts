@@ -1,4 +1,4 @@
-// Owns reading what an archive holds while a leader may be writing to it.
+// Reads an archive's contents while a leader may be writing to it.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
@@ -11,9 +11,9 @@ export { namesOf, readHead };
 
 export interface ArchiveContents {
   readonly chains: readonly ChainListing[];
-  /** Was read first: what it claims and is not in `chains` is lost. */
+  /** Read before the listing, so entries that it claims but `chains` lacks are lost. */
   readonly head: Head | undefined;
-  /** Of the newest head; then there is no `head`. */
+  /** Set if the newest head is damaged; `head` is then undefined. */
   readonly damage?: ArchiveError | undefined;
 }
 
@@ -45,7 +45,7 @@ async function firstCluster(bucket: Bucket): Promise<string | undefined> {
 export interface FoundBases {
   /** By chain, and in a chain by index and time. */
   readonly bases: readonly FoundBase[];
-  /** Of records that are left out. */
+  /** Errors of the records that were skipped. */
   readonly damages: readonly ArchiveError[];
 }
 

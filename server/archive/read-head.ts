@@ -1,5 +1,5 @@
-// Finds the head that counts. In format 3 it has the last name. Format 2 numbered heads by a
-// counter that a returning or deposed leader went on with, so there the contents decide.
+// Finds the current head. In format 3 its name sorts last. Format 2 numbered heads with a counter
+// that a returning or deposed leader could continue, so their contents must be compared.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { ArchiveError } from './archive-error.ts';
 import { isFailure, namesOf, readBytes } from './bucket-bytes.ts';
@@ -13,7 +13,7 @@ export interface Heads {
   /** The names of all, ascending. */
   readonly heads: string[];
   readonly head: Head | undefined;
-  /** Why there is no head although there are names. */
+  /** Set if the newest head exists but cannot be decoded. */
   readonly damage?: ArchiveError;
 }
 
@@ -38,8 +38,8 @@ export async function readHead(bucket: Bucket, cluster: string): Promise<Heads> 
 }
 
 /**
- * A head with a lower number may be further in the log for two reasons: its writer came back, or it
- * is of the history before a restore. In the second case it has another chain and is older.
+ * A lower-numbered head can be further in the log because its writer returned, or because it
+ * predates a restore. In the latter case it has a different chain and is older.
  */
 async function furthestHead(bucket: Bucket, newest: Head, others: string[]): Promise<Head> {
   let best = newest;
@@ -59,8 +59,8 @@ async function furthestHead(bucket: Bucket, newest: Head, others: string[]): Pro
 }
 
 /**
- * A head of format 2 may name a stray chain, beside which another one has the same entry and goes
- * on. Returns the head for the chain that has a base and goes furthest.
+ * A format 2 head may name a stray chain while another chain contains the same entry and continues.
+ * Returns the head for the longest such chain that has a base.
  */
 export async function followStray(
   bucket: Bucket,

@@ -1,7 +1,6 @@
-// Owns the committed entries that a member keeps until they are in the archive. Every member does,
-// so that whoever leads next goes on where the last one ended. They are kept as the segments that
-// would be written, in bounded memory: when the archive falls too far behind, the oldest go, and
-// its chain ends there.
+// Buffers committed entries until they are archived. Every member does this, so that a new leader
+// can continue where the last one stopped. Entries are held as encoded segments in bounded memory.
+// If the archive lags too far, the oldest are dropped and the chain ends.
 
 import { assert } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
@@ -28,7 +27,7 @@ export function recentLogLimits(totalBytesMax: number): RecentLogLimits {
 }
 
 interface KeptSegment extends Segment {
-  /** Of the newest command before its first entry; 0 when it is not known. */
+  /** CRC of the last command before the segment, or 0 if unknown. */
   readonly commandCrcBefore: number;
 }
 
@@ -47,9 +46,9 @@ export class RecentLog {
   #lastTerm: number;
   #lastMs = 0;
   #hasClockStepped = false;
-  /** The newest one of the open segment. */
+  /** The newest command in the open segment. */
   #command: Entry | undefined = undefined;
-  /** Of the newest command before the open segment. */
+  /** CRC of the last command before the open segment. */
   #commandCrc = 0;
 
   /** `after`: the last entry that will not be added. */
@@ -75,9 +74,8 @@ export class RecentLog {
   }
 
   /**
-   * Takes entries that were committed at `timeMs`, in their order. After a snapshot of the leader
-   * they begin later than the last ones ended: what was before is of no use then. The first ones
-   * may also begin earlier than the constructor was told.
+   * Appends entries committed at `timeMs`. A gap, as after a snapshot from the leader, discards the
+   * buffer. The first entries may also start before the position given to the constructor.
    */
   add(entries: readonly Entry[], timeMs: number): void {
     this.#setTime(timeMs);
@@ -105,7 +103,7 @@ export class RecentLog {
     return hasStepped;
   }
 
-  /** Makes a segment of what came since the last one. */
+  /** Finishes the open segment. */
   finishSegment(digests: readonly Digest[]): void {
     if (this.#open === undefined || this.#last === undefined) return;
     for (const digest of digests) this.#open.addDigest(digest);
@@ -128,9 +126,9 @@ export class RecentLog {
   }
 
   /**
-   * Whether this very entry is here, and so everything after it. Reads a whole segment, so it is
-   * asked once by a new leader. An entry that is no command is told by the command before it;
-   * where that is not known, it counts unless `needsProof`.
+   * Whether this exact entry, and so all later ones, is buffered. Decodes a whole segment, so a new
+   * leader calls it once. An entry without a command is identified by the preceding command; if
+   * that is unknown, it matches unless `needsProof`.
    */
   has(mark: EntryMark, needsProof: boolean = false): boolean {
     const segment = this.#segments.find(({ last }) => last.index >= mark.index);

@@ -1,16 +1,19 @@
-// Owns the two small JSON records of an archive: what is known of a base, and the head, which says
-// how far the archive goes. Both come from outside when they are read.
+// Encodes and decodes the archive's two JSON records: a base's metadata, and the head, which marks
+// the archive's end. Both are untrusted input when read.
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { JsonFormatError, parseJson, readObject, readString } from '../../lib/base/json.ts';
 import { ArchiveError, ArchiveFormatError } from './archive-error.ts';
 import type { LogPosition } from './names.ts';
 
-/** What this build writes, and the newest that it reads. Heads, bases and segments all have it. */
+/**
+ * The format that this build writes and the newest it reads. Heads, bases and segments all record
+ * it.
+ */
 export const ARCHIVE_FORMAT = 3;
-/** Of records without a number. Format 1 had no archive. */
+/** The format of records without a format number. Format 1 had no archive. */
 const UNNUMBERED_FORMAT = 2;
 
-/** HashKV, as members tell it. */
+/** A HashKV result. */
 export interface Digest {
   readonly revision: number;
   /** -1 when nothing was compacted. */
@@ -23,11 +26,11 @@ export interface Base {
   readonly at: LogPosition;
   /** When the snapshot was taken: everything committed before is in it. */
   readonly timeMs: number;
-  /** Of the store at that moment. */
+  /** The store's digest at that time. */
   readonly digest: Digest;
 }
 
-/** Tells an entry also from one of a cluster that had the same id, and was another. */
+/** Identifies an entry, even across different clusters with the same ID. */
 export interface EntryMark extends LogPosition {
   /** CRC-32C of its data. */
   readonly crc: number;
@@ -35,7 +38,7 @@ export interface EntryMark extends LogPosition {
   readonly commandCrc?: number;
 }
 
-/** Both ends can be restored. */
+/** A time range that includes both ends. */
 export interface TimeRange {
   readonly fromMs: number;
   readonly untilMs: number;
@@ -51,13 +54,13 @@ export interface Head {
   readonly last: EntryMark;
   /** Everything committed before this time is in the archive. */
   readonly completeMs: number;
-  /** Of the newest base of the chain; 0 when there is none yet. */
+  /** Time of the chain's newest base, or 0 if there is none. */
   readonly baseMs: number;
   /** Bytes of log since then. */
   readonly logBytes: number;
   /** Name of the newest base's record until that base is verified; empty otherwise. */
   readonly unverified: string;
-  /** Of the newest base that was verified; 0 when there is none yet. */
+  /** Time of the newest verified base, or 0 if there is none. */
   readonly verifiedMs: number;
   /** When the newest base and the log after it were last verified. */
   readonly checkedMs?: number;
@@ -65,7 +68,7 @@ export interface Head {
   readonly isBaseDue?: boolean;
   /** Files that a verification found damaged. */
   readonly damaged?: readonly string[];
-  /** Between the ends of each lie writes whose times were lost with a member's memory. */
+  /** Periods with writes whose commit times were lost in a restart. */
   readonly undated?: readonly TimeRange[];
 }
 

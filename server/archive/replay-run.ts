@@ -1,5 +1,5 @@
-// Applies a run of segments to a restored base, and compares what was recorded on the way: the
-// HashKV of each compaction, and the entry that the head names.
+// Applies a run of segments to a restored base. Verifies the recorded HashKV of each compaction,
+// and the entry that the head names.
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import type { Entry } from '../raft/types.ts';
 import { ArchiveError, SegmentError } from './archive-error.ts';
@@ -10,7 +10,7 @@ import type { Digest, Head } from './records.ts';
 import type { Replay } from './replay.ts';
 import type { RestoreListener } from './restore-base.ts';
 
-/** An archive, and the way from its bases to stores. */
+/** An archive, and a function that restores its bases into stores. */
 export interface ReplaySource<Store> {
   readonly bucket: Bucket;
   readonly listener?: RestoreListener;
@@ -34,11 +34,11 @@ export interface RunOrder {
 export interface RunOutcome {
   /** When the last entry that was applied had been committed; without one, the base's time. */
   readonly timeMs: number;
-  /** Of the segment at which the replay had to stop. What was applied before is right. */
+  /** The error of the segment that stopped the replay. The state before it is valid. */
   readonly damage?: SegmentError;
 }
 
-/** Throws SegmentError when what was applied differs from what the member had. */
+/** Throws SegmentError if the replayed state differs from the member's. */
 export async function replayRun(
   { bucket, listener }: Pick<ReplaySource<unknown>, 'bucket' | 'listener'>,
   replay: Replay,

@@ -1,5 +1,5 @@
-// Leads a restore to its target: the end, a time or a revision. The head's chain is the history of
-// the cluster; other chains serve only what lies before it. A target is reached or refused.
+// Replays an archive to a target: the end, a time or a revision. The head's chain is the cluster's
+// history; other chains serve only earlier targets. An unreachable target is refused.
 import { ArchiveError, BaseError } from './archive-error.ts';
 import {
   checkReaches,
@@ -124,8 +124,8 @@ class TargetReplay<Store, Result> {
   }
 
   /**
-   * After a restore or --force-new-cluster, an earlier chain may hold other writes under the same
-   * revisions. The first base of the live chain knows, as far as it is not compacted.
+   * After a restore or --force-new-cluster, an earlier chain may hold different writes at the same
+   * revisions. Compare with the live chain's first base, unless it has compacted them.
    */
   async #reachBeforeLive(bases: readonly FoundBase[], revision: number): Promise<Result> {
     const [witness] = this.#own;
@@ -163,7 +163,9 @@ class TargetReplay<Store, Result> {
     });
   }
 
-  /** From the last base; if that is damaged, from an earlier one whose log goes as far. */
+  /**
+   * Replays from the last base or, if it is damaged, from an earlier one whose log reaches as far.
+   */
   async #replay<Made>(
     bases: readonly FoundBase[],
     limits: Pick<RunOrder, 'endMs' | 'revisionMax'>,

@@ -1,6 +1,6 @@
-// Owns applying archived entries to a store that no member uses: with the applier of a running
-// member, and without its clock, so that no lease expires but those whose end is in the log. The
-// members of the archived cluster are nobody's here: a restored cluster has its own.
+// Applies archived entries to an offline store with the regular applier. There is no clock, so
+// leases end only through revocations in the log. Membership changes are ignored because a restored
+// cluster has its own members.
 
 import type { Backend } from '../../lib/base/backend.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
@@ -22,7 +22,7 @@ import { REPLAY_STEP_ENTRIES, REPLAY_STEP_RECORDS } from './limits.ts';
 import type { Base, Digest } from './records.ts';
 import type { LeaseSettings } from './segment.ts';
 
-/** Nobody logs in while a log is replayed. */
+/** A replay issues no tokens. */
 const NO_LOGINS: TokenKeeper = {
   assign: () => '',
   dropUser: () => undefined,
@@ -56,7 +56,7 @@ export class Replay {
       alarms: new AlarmStore(backend),
       auth: new AuthStore(backend, NO_LOGINS),
       membership: versionsOnly(book),
-      // A write over the quota stays; only its client hears of it.
+      // A write over the quota is still applied; only its response differs.
       quotaBytes: -1,
       persistCheckpoints: () =>
         this.#keepsCheckpoints || keepsLeaseCheckpoints(book.clusterVersion),
@@ -121,7 +121,7 @@ export class Replay {
     return next;
   }
 
-  /** Compares what a member had with what is here. Throws ArchiveError. */
+  /** Compares a member's compaction digest with the replayed one. Throws ArchiveError. */
   check(told: Digest): void {
     const compacted = this.#store.compactionHashes().find((own) => own.revision === told.revision);
     if (compacted !== undefined) this.#compare(compacted, told);
@@ -135,7 +135,7 @@ export class Replay {
     this.checkNow(digest);
   }
 
-  /** The same for the store as it is now, all of which is read. */
+  /** Compares a digest with the current store, reading all of it. */
   checkNow(told: Digest): void {
     this.#compare(this.digest(), told);
   }
@@ -170,7 +170,7 @@ export class Replay {
     this.#compact();
   }
 
-  /** Members delete old revisions in their own time; here nothing else is to be done. */
+  /** Members compact in the background; a replay can do it immediately. */
   #compact(): void {
     for (;;) {
       const job = this.#store.pendingCompaction;
@@ -181,7 +181,7 @@ export class Replay {
   }
 }
 
-/** What the cluster as a whole has decided is kept. */
+/** Applies only the cluster version and downgrade state. */
 function versionsOnly(book: MembershipBook): MembershipPort {
   return {
     setClusterVersion: ({ ver }) => book.setClusterVersion(ver),

@@ -1,5 +1,5 @@
-// Owns turning a base into a store: fetched from the bucket, checked by its SHA-256, imported, and
-// compared with the HashKV that the member had. Restores and verifications both begin here.
+// Restores a base into a store: downloads it, checks its SHA-256, imports it and compares its
+// HashKV with the member's. Used by both restores and verifications.
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,11 +19,11 @@ import { Replay } from './replay.ts';
 
 const FILE_MODE = 0o600;
 
-/** Hears how far a restore is. */
+/** Receives the progress of a restore. */
 export interface RestoreListener {
   /** The next phase begins. `totalBytes` is 0 where it is not known. */
   onPhase(phase: string, totalBytes: number): void;
-  /** So many more bytes of the phase are done. */
+  /** Reports additional bytes completed in this phase. */
   onBytes(sizeBytes: number): void;
 }
 
@@ -71,7 +71,7 @@ async function loadBase(
   }
 }
 
-/** Returns where it is now. */
+/** Returns the local path. */
 async function fetchFile(
   { bucket, directory, listener }: BaseRestore,
   name: string,

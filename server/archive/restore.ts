@@ -1,5 +1,5 @@
-// Owns making the database of a past moment from an archive: the base before it, and the log from
-// there on, applied to a store of its own. What was recorded on the way is compared.
+// Restores the database at a past point by applying the log to the preceding base in a temporary
+// store. Recorded digests are checked along the way.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../lib/base/assert.ts';
@@ -26,7 +26,7 @@ export interface RestoredDatabase {
   readonly digest: Digest;
 }
 
-/** Throws ArchiveError for an archive that does not lead there, and ArchiveFormatError. */
+/** Throws ArchiveError if the target is unreachable, and ArchiveFormatError. */
 export async function restoreArchive(options: ArchiveRestore): Promise<RestoredDatabase> {
   const { target, directory, listener } = options;
   return await replayTo(onDisk(options), target, async ({ replay, backend, timeMs }) => {
@@ -43,7 +43,10 @@ export function onDisk(options: BaseRestore): ReplaySource<RocksBackend> {
   return { ...options, withBase: (found, use) => withRestoredBase(options, found, use) };
 }
 
-/** Returns the HashKV of what was saved. Both read every record, so they go side by side. */
+/**
+ * Returns the HashKV of the saved data. Hash and export both read every record, so they run in
+ * parallel.
+ */
 async function saveDatabase(replay: Replay, backend: RocksBackend, file: string): Promise<Digest> {
   let digest: Digest | undefined;
   const onView = (): void => {

@@ -1,7 +1,6 @@
-// Owns the bytes of one segment of the archived log: committed entries that follow each other, when
-// they were committed, and which entry came before them. Records are framed and checked like those
-// of the write-ahead log (server/storage/wal), entries are the same bytes. Types of records that
-// the write-ahead log does not have:
+// Encodes and decodes a segment of the archived log: consecutive committed entries, their commit
+// times and the preceding position. Framing, checksums and entry encoding are the WAL's
+// (server/storage/wal), with these additional record types:
 //
 //   about    JSON: the format, the entry before the first one, how its member grants leases
 //   time     milliseconds since 1970, for the entries after it
@@ -31,9 +30,9 @@ import {
 
 const ArchiveRecord = { about: 16, time: 17, digest: 18 } as const;
 
-/** What applying an entry depends on beside the state: settings of the member that wrote it. */
+/** Settings of the writing member that affect how entries are applied. */
 export interface LeaseSettings {
-  /** Shorter leases were made this long. */
+  /** Shorter TTLs were raised to this value. */
   readonly minTtlSeconds: number;
   /** Checkpoints are kept whatever the version of the cluster. */
   readonly keepsCheckpoints: boolean;
@@ -47,7 +46,7 @@ export interface Segment {
   readonly bytes: Uint8Array;
 }
 
-/** Takes entries that follow each other. */
+/** Encodes consecutive entries. */
 export class SegmentWriter {
   readonly #encoder: RecordEncoder = new RecordEncoder(0);
   readonly #after: LogPosition;
@@ -95,15 +94,13 @@ export interface SegmentContents {
   readonly after: LogPosition;
   readonly leases: LeaseSettings;
   readonly entries: readonly Entry[];
-  /** Of each entry. */
+  /** The commit time of each entry. */
   readonly timesMs: readonly number[];
   readonly digests: readonly Digest[];
   readonly sizeBytes: number;
 }
 
-/**
- * Reads all of a segment. Throws ArchiveError for one that is damaged or not what its name says.
- */
+/** Decodes a segment. Throws ArchiveError if it is damaged or does not match its name. */
 export function readSegment(bytes: Uint8Array, name: SegmentName): SegmentContents {
   try {
     const contents = readRecords(inMemory(bytes, name.name));
@@ -162,7 +159,7 @@ function readRecords(file: RecordSource): SegmentContents {
   return { ...about, entries, timesMs, digests, sizeBytes: reader.offset };
 }
 
-/** A segment that was cut between two records looks whole: its name tells where it ends. */
+/** A segment truncated between records looks intact, so its end is checked against its name. */
 function checkEntries(
   { after, entries }: SegmentContents,
   { firstIndex, last }: SegmentName,

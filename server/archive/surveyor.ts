@@ -1,5 +1,5 @@
-// The leader's periodic look at the whole archive, beside its rounds: which times can be restored,
-// whether the end can, and what has expired. Deleting is optional: the bucket may forbid it.
+// The leader's periodic scan of the archive, in parallel with its rounds. Finds the restorable
+// times, checks that the end is restorable and deletes expired files, if the bucket permits.
 
 import { assert } from '../../lib/base/assert.ts';
 import { formatId } from '../cluster/member.ts';
@@ -15,11 +15,11 @@ import type { Head } from './records.ts';
 import { findStretches, type Stretch, type TimeRange, timeRanges } from './time-ranges.ts';
 
 export interface SurveyorOptions {
-  /** 0: for ever. */
+  /** 0 keeps everything. */
   readonly retentionMs: number;
-  /** Names that there is memory for, of an archive that grows without end. */
+  /** Maximum names to list in an archive that is never pruned. */
   readonly filesMax?: number;
-  /** Whether this member proves, now, that it still writes this chain. */
+  /** Confirms that this member is still the chain's writer. */
   stillWrites(chain: OpenChain): Promise<boolean>;
 }
 
@@ -109,7 +109,7 @@ export class Surveyor {
       !damaged.has(name) && present.has(snapshotName(name));
     const { bases } = await readBases(bucket, listChains(names.filter(isUsable)));
     const stretches = await findStretches(bucket, bases, head);
-    // After the listing: so nothing in it is by a later leader.
+    // Checked after listing, which proves that no listed file is from a later leader.
     if (!(await this.#options.stillWrites(chain))) return;
     const heads = names.filter((name) => clusterOfHead(name) !== undefined);
     if (headNumber(heads.at(-1) ?? '') > chain.epoch) {

@@ -57,7 +57,7 @@ async function endOfRun(bucket: Bucket, { segments }: ReachingRun): Promise<numb
   return 0;
 }
 
-/** Ascending and apart. From its first base on, only the live chain is restored. */
+/** Returns sorted, disjoint ranges. From its first base on, only the live chain is restored. */
 export function timeRanges(
   stretches: readonly Stretch[],
   live: string | undefined,
@@ -68,7 +68,7 @@ export function timeRanges(
   const earlier = stretches
     .filter(({ chain, fromMs }) => chain !== live && fromMs < beginMs)
     .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: Math.min(untilMs, beginMs) }));
-  // A base that is ahead of the head is no gap: the next round writes the log up to it.
+  // A base ahead of the head is not a gap, because the next round writes the log up to it.
   const endAt = own.findIndex(({ reachesHead }) => reachesHead);
   const all = [...earlier, ...(endAt < 0 ? own : own.slice(0, endAt + 1))];
   const ranges: TimeRange[] = [];

@@ -39,7 +39,7 @@ export async function verifyFromBase(
 
 export interface RunVerdict {
   readonly verdict: Verdict;
-  /** Of the store at the end, when it is verified. */
+  /** The final store's digest, if verification succeeded. */
   readonly digest?: Digest;
 }
 

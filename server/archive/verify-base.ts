@@ -1,6 +1,5 @@
-// Owns the program that verifies one base and the log up to the head, in a process of its own: it
-// restores them as `etcdutl restore` would, sends its verdict to the member that started it, and
-// ends.
+// The child process that verifies one base and the log up to the head. It restores them as `etcdutl
+// restore` would and sends the verdict to the member.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { openBucket, type S3Options } from '../../lib/bucket/open-bucket.ts';
@@ -12,7 +11,7 @@ export type { Verdict };
 export interface VerifyOrder {
   readonly url: string;
   readonly s3: S3Options;
-  /** Of the base's record. */
+  /** The name of the base's record. */
   readonly name: string;
   /** The member removes it. */
   readonly directory: string;
