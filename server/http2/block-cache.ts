@@ -1,7 +1,6 @@
-// Owns remembering what identical header blocks decoded to. A gRPC client repeats the same few
-// bytes of indexed fields for every call; such a block neither reads nor changes anything but the
-// dynamic table, so while the table is at the same version the same bytes mean the same request,
-// and comparing a dozen bytes replaces decoding and checking.
+// Caches decoded header blocks. A gRPC client repeats the same few bytes of indexed fields on every
+// call. Such a block depends only on the dynamic table, so while the table's version is unchanged a
+// byte comparison replaces decoding and validation.
 
 import { copyRange } from './frames.ts';
 import { BLOCK_CACHE_BLOCK_BYTES_MAX, BLOCK_CACHE_SLOTS } from './limits.ts';

@@ -1,5 +1,5 @@
-// Owns the allowances that bound cheap abuse without a clock: spending beyond the allowance ends
-// the connection; useful work and the socket side's ticks earn it back.
+// A budget that limits abuse without a clock. Overspending closes the connection; useful work and
+// ticks refill it.
 
 export class Budget {
   readonly #max: number;

@@ -1,6 +1,6 @@
-// Owns one connection in the server's role: its phases, the frames that concern it as a whole, its
-// allowances and its end. Streams are the StreamTable's, sending is the Sender's. Every way of
-// ending goes through #end, so a connection is always in exactly one of these states:
+// The server side of a connection: its phases, connection-level frames, budgets and shutdown.
+// StreamTable handles streams and Sender handles output. Every close passes through #end, so a
+// connection is always in one of these states:
 //
 //   preface --24 bytes--> first SETTINGS -> open --goAway(true)--> announced
 //      |                        |            |                        |  ping answered, or 5 ticks
@@ -8,7 +8,7 @@
 //      |                        |            |                     draining --last stream--> closed
 //      +------------------------+------------+-- error, goAwayNow, disconnected -> closed
 //
-// RFC 9113; the section numbers at the handlers are its.
+// Section numbers on the handlers refer to RFC 9113.
 
 import { Budget } from './budget.ts';
 import { FrameReader, type FrameSink } from './frame-reader.ts';
@@ -41,7 +41,7 @@ const Phase = {
   closed: 5,
 } as const;
 
-/** Second half of the payload of our PINGs: what the answer means. The first half counts. */
+/** The second half of a PING payload gives its purpose. The first half is a counter. */
 const PingPurpose = { alive: 1, drain: 2 } as const;
 
 export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore {
@@ -82,7 +82,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     return this.#streams.count;
   }
 
-  /** True once `onClose` was called or `disconnected`: no event comes any more. */
+  /** True after `onClose` or `disconnected`. No further events are emitted. */
   get closed(): boolean {
     return this.#phase === Phase.closed;
   }
@@ -105,8 +105,8 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
-   * Takes bytes from the socket, cut anywhere, beginning with the client's preface. They are not
-   * kept.
+   * Consumes socket bytes, split at any point, starting with the client preface. They are not
+   * retained.
    */
   receive(chunk: Uint8Array): void {
     let at = 0;
@@ -133,9 +133,8 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
-   * Ends the connection in good order. Graceful: the peer is told to open no more streams, requests
-   * on their way are still served, and the connection closes after the last. Otherwise it closes
-   * now and open streams are aborted.
+   * Closes the connection. If `graceful`, asks the peer to open no more streams, serves requests in
+   * flight and closes after the last. Otherwise aborts open streams and closes now.
    */
   goAway(graceful: boolean): void {
     if (!graceful) {
@@ -158,7 +157,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     this.#end(errorCode, debugText, true);
   }
 
-  /** Asks the peer for a sign of life; `onPingAck` tells of the answer. */
+  /** Sends a keepalive ping. `onPingAck` reports the response. */
   ping(): void {
     if (this.#phase !== Phase.closed) this.#sendPing(PingPurpose.alive);
   }
@@ -168,10 +167,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     this.#end(ErrorCode.cancel, 'the socket is gone', false);
   }
 
-  /**
-   * To be called about once a second: earns allowances back and gives up waiting where a peer stays
-   * silent.
-   */
+  /** Call about once a second. Refills the budgets and times out silent peers. */
   tick(): void {
     this.#tickCount++;
     this.#streams.tick();
@@ -188,7 +184,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     if (this.#streams.count === 0 || output.slab.length > limits.SLAB_BYTES_KEPT) output.trim();
   }
 
-  // The faces towards FrameReader, Sender and StreamTable; nobody else calls these.
+  // Callbacks for FrameReader, Sender and StreamTable only.
 
   onFrame(
     type: number,
@@ -264,7 +260,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     if (isHoarding) this.spendReset(limits.HOARDED_ANSWER_PRICE);
   }
 
-  /** Answers the offset of the first frame in the chunk, -1 when there is none yet. Section 3.4. */
+  /** Returns the offset of the chunk's first frame, or -1 if there is none yet. Section 3.4. */
   #receivePreface(chunk: Uint8Array): number {
     let at = 0;
     while (at < chunk.length && this.#prefaceBytes < CLIENT_PREFACE.length) {
@@ -331,10 +327,9 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   /**
-   * 6.8: a client that goes away without an error opens no more streams; the open ones are finished
-   * as ever. One that names an error takes nothing more and has to close the connection. Not every
-   * client does (Node's keeps it open after a header block it cannot decode), and its watches would
-   * stay: so we close it.
+   * 6.8: after a GOAWAY without an error, open streams finish normally. After one with an error the
+   * client must close the connection. Some do not (Node's, after an undecodable header block),
+   * which would leak their watches, so we close it.
    */
   #onGoAway(streamId: number, bytes: Uint8Array, start: number, end: number): boolean {
     if (streamId !== 0) return this.fail(ErrorCode.protocolError, 'GOAWAY on a stream');
@@ -353,7 +348,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     this.#sender.wrote();
   }
 
-  /** Counts an answer that the peer made us write; false when too many wait to be read. */
+  /** Counts a control frame written in reply to the peer. Returns false if too many are unread. */
   wroteControl(): boolean {
     this.#controlQueued++;
     this.#sender.wrote();
@@ -378,7 +373,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     return this.fail(ErrorCode.enhanceYourCalm, 'too many streams reset');
   }
 
-  /** Second step of a graceful end: from here on the ids served are fixed. */
+  /** The second step of a graceful shutdown, which fixes the last stream ID to serve. */
   #drain(): void {
     this.#phase = Phase.draining;
     this.#streams.stopServing();
@@ -392,10 +387,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     return false;
   }
 
-  /**
-   * The one way out: says GOAWAY if it is due, aborts what is open, tells the owner unless it
-   * knows.
-   */
+  /** The only way to close: optionally sends GOAWAY, aborts open streams and notifies the owner. */
   #end(errorCode: number, reason: string, saysGoAway: boolean, tells: boolean = saysGoAway): void {
     if (this.#phase === Phase.closed) return;
     this.#phase = Phase.closed;

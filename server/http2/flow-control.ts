@@ -1,5 +1,4 @@
-// Owns the books of a flow-control window that this side grants (RFC 9113 section 5.2), for a
-// stream or the connection.
+// Tracks the receive window of a stream or connection (RFC 9113 section 5.2).
 
 /**
  * Invariant: available + held by the receiver + owed = capacity, where `owed` was consumed but not
@@ -20,14 +19,14 @@ export class ReceiveWindow {
     return this.#available;
   }
 
-  /** Accounts for received bytes; false when the peer had no right to send them. */
+  /** Accounts for received bytes. Returns false if they exceed the window. */
   take(sizeBytes: number): boolean {
     if (sizeBytes > this.#available) return false;
     this.#available -= sizeBytes;
     return true;
   }
 
-  /** Gives bytes back. Answers the increment to announce now, or 0 to wait for more. */
+  /** Releases bytes. Returns the increment to announce now, or 0 to wait for more. */
   giveBack(sizeBytes: number): number {
     this.#owed += sizeBytes;
     if (this.#owed * 2 < this.#capacityBytes) return 0;

@@ -1,6 +1,6 @@
-// Owns cutting a byte stream into frames, whatever the chunks. A frame that lies whole in one chunk
-// is handed on in place; only a frame split over chunks is copied, into one carry buffer of the
-// size of the largest frame. Both roles use it.
+// Splits a byte stream into frames. A frame within one chunk is delivered in place; a frame that
+// spans chunks is copied into a carry buffer sized for the largest frame. Used in both client and
+// server roles.
 
 import { FRAME_HEADER_BYTES, readUint32 } from './frames.ts';
 
@@ -78,7 +78,7 @@ export class FrameReader {
 
   #startCarry(chunk: Uint8Array, at: number): void {
     const rest = chunk.length - at;
-    // The header of the frame may already be known: then its size decides how much is kept ready.
+    // If the frame header is complete, it determines the buffer size.
     this.#frameBytes =
       rest >= FRAME_HEADER_BYTES ? FRAME_HEADER_BYTES + readPayloadBytes(chunk, at) : 0;
     this.#growCarry(this.#frameBytes);
@@ -97,8 +97,8 @@ export class FrameReader {
   }
 
   /**
-   * Fills the carry up to its frame and hands that on. Answers the offset after it, or -1 when the
-   * chunk is used up.
+   * Completes and delivers the carried frame. Returns the offset after it, or -1 if the chunk is
+   * exhausted.
    */
   #completeCarry(chunk: Uint8Array, from: number): number {
     let at = from;

@@ -1,5 +1,5 @@
-// Owns writing whole frames into the output of a connection: control frames, header blocks split
-// where they must be, small DATA. It knows layouts, not streams.
+// Writes control frames, header blocks (split if needed) and small DATA frames to a connection's
+// output. It keeps no stream state.
 
 import {
   copyBytes,

@@ -1,6 +1,5 @@
-// Owns the frame header and the fixed layouts of control frames (RFC 9113 sections 4.1 and 6):
-// constants and writers that put a frame at an offset of a buffer with room for it. Both roles use
-// it.
+// Constants and writers for the frame header and control frames (RFC 9113 sections 4.1 and 6).
+// Callers ensure that the buffer has space. Used in both client and server roles.
 
 export const FRAME_HEADER_BYTES = 9;
 
@@ -37,7 +36,7 @@ export const Flag = {
   priority: 0x20,
 } as const;
 
-/** What a client sends before its first frame. */
+/** The bytes that a client sends before its first frame. */
 export const CLIENT_PREFACE: Uint8Array = Uint8Array.from(
   'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
   (character) => character.charCodeAt(0),
@@ -102,10 +101,7 @@ export function copyBytes(
   return at + sourceBytes;
 }
 
-/**
- * A copy of `bytes[start, end)`. `slice` is no substitute: a socket's Buffer answers it with a
- * view.
- */
+/** Copies `bytes[start, end)`. `slice` would return a view for a socket's Buffer. */
 export function copyRange(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const copy = new Uint8Array(end - start);
   copy.set(bytes.subarray(start, end));

@@ -1,12 +1,11 @@
-// Owns putting a header block together from HEADERS and CONTINUATION frames. Only blocks in several
-// frames come here.
+// Reassembles a header block that spans HEADERS and CONTINUATION frames.
 
 import { CONTINUATION_COUNT_MAX } from './limits.ts';
 
 export class HeaderBlock {
   /**
-   * Stream of the block under way, 0 when there is none: then no CONTINUATION is legal, else
-   * nothing but.
+   * The stream of the incomplete block, or 0. While set, only CONTINUATION is legal; otherwise it
+   * is illegal.
    */
   streamId = 0;
   endStream = false;

@@ -1,6 +1,5 @@
-// Owns decoding header blocks (RFC 7541 section 6) and the dynamic table that this side keeps for
-// the peer's encoder. Input is untrusted: an illegal block answers false, which ends the connection
-// with COMPRESSION_ERROR.
+// Decodes header blocks (RFC 7541 section 6) and maintains the decoder's dynamic table. Input is
+// untrusted: an illegal block returns false, which closes the connection with COMPRESSION_ERROR.
 
 import { FieldEntry } from './hpack-field.ts';
 import { STATIC_COUNT, STATIC_ENTRIES } from './hpack-static-table.ts';
@@ -87,7 +86,7 @@ export class HpackDecoder {
     return value === undefined ? undefined : new FieldEntry(name, value);
   }
 
-  /** A field with the name of a table entry; what was found out about the name is found out. */
+  /** Reads a field with an indexed name, reusing the name's validation. */
   #readValueFor(nameIndex: number): FieldEntry | undefined {
     const named = this.#lookUp(nameIndex);
     if (named === undefined) return undefined;

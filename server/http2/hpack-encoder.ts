@@ -1,11 +1,10 @@
-// Owns encoding header blocks and the dynamic table kept at the peer. Constant fields (frozen, see
-// `constantFields`) are put into the table on their first use. The bytes of a constant list (response
-// headers, trailers) are kept from its second use on, and only copied. Other fields never touch the
-// table, so nothing displaces the constant ones and the kept bytes stay valid.
+// Encodes header blocks and tracks the peer's dynamic table. Constant fields (see `constantFields`)
+// are indexed on first use, and a constant list's encoding is cached from its second use. Other
+// fields are never indexed, so constants are not evicted and the cache stays valid.
 //
-// The first use, and no later one: a test proxy may lose a whole answer and let the next ones
-// through. What etcd's answers need in the table came with the first answer of the connection, so
-// its clients live on; an entry that came with the lost answer would end their connection.
+// Indexing must happen on first use, because a test proxy may drop a whole response and pass later
+// ones. etcd indexes its fields in a connection's first response, so its clients survive that. A
+// table entry added by the dropped response would break the connection.
 
 import { FieldEntry } from './hpack-field.ts';
 import { STATIC_COUNT, STATIC_INDEX_BY_FIELD, STATIC_INDEX_BY_NAME } from './hpack-static-table.ts';
@@ -15,7 +14,7 @@ import { HEADER_TABLE_BYTES, INTERNED_LISTS_MAX } from './limits.ts';
 import type { HeaderField } from './types.ts';
 
 /**
- * Names whose values are secrets: never indexed, by us or by anyone between (RFC 7541 section
+ * Fields with secret values, which neither we nor intermediaries may index (RFC 7541 section
  * 7.1.3).
  */
 const SECRET_NAMES: ReadonlySet<string> = new Set([

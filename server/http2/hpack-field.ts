@@ -1,17 +1,16 @@
-// Owns one header field as HPACK keeps it: name and value with what validation needs to know about
-// them, worked out once when the field is first decoded and not again when a table entry is
-// referred to. RFC 9113 section 8.2.
+// An HPACK header field with its validation result, which is computed once on decoding and reused
+// for table references. RFC 9113 section 8.2.
 
 import type { HeaderField } from './types.ts';
 
-/** What a field is to a request. */
+/** The role of a field in a request. */
 export const FieldKind = {
   regular: 0,
   method: 1,
   scheme: 2,
   authority: 3,
   path: 4,
-  /** :status and pseudo-header fields nobody defined: never legal in a request. */
+  /** :status and unknown pseudo-header fields, which are illegal in a request. */
   foreignPseudo: 5,
   /** Against the rules for names or values, or specific to a connection. */
   malformed: 6,
@@ -108,8 +107,8 @@ function isBlank(octet: number): boolean {
 }
 
 /**
- * Marks a list as one that is sent again and again, the same objects every time: its fields are put
- * into the peer's table and its bytes are kept.
+ * Marks a list that is sent repeatedly as the same object. Its fields are indexed and its encoding
+ * is cached.
  */
 export function constantFields(fields: readonly HeaderField[]): readonly HeaderField[] {
   for (const field of fields) Object.freeze(field);

@@ -1,5 +1,4 @@
-// Owns the static table of HPACK (RFC 7541 appendix A): 61 fields that both sides know from the
-// start.
+// The 61 fields of the HPACK static table (RFC 7541 appendix A).
 
 import { FieldEntry } from './hpack-field.ts';
 

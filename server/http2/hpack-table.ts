@@ -1,7 +1,6 @@
-// Owns the dynamic table of HPACK (RFC 7541 sections 2.3.2 and 4): newest entry first, oldest
-// evicted to stay in size. A ring of entries: insertion and lookup never move anything. `version`
-// changes with every change of the contents, so that whatever was derived from the table can be
-// kept with the version it holds for.
+// The HPACK dynamic table (RFC 7541 sections 2.3.2 and 4), stored as a ring so that entries never
+// move. The oldest are evicted to fit the size. `version` changes with the contents, so that caches
+// can detect staleness.
 
 import { FIELD_OVERHEAD_BYTES, type FieldEntry } from './hpack-field.ts';
 
@@ -15,7 +14,7 @@ export class DynamicTable {
   #sizeBytesMax: number;
   #version = 0;
 
-  /** `sizeBytesLimit`: no size set later is above it. */
+  /** `sizeBytesLimit` is the upper bound for later resizes. */
   constructor(sizeBytesLimit: number) {
     let slots = 1;
     while (slots * FIELD_OVERHEAD_BYTES <= sizeBytesLimit) slots *= 2;
@@ -48,10 +47,7 @@ export class DynamicTable {
     return this.#ring[(this.#next - 1 - age) & this.#mask];
   }
 
-  /**
-   * Adds an entry, evicting what it displaces; an entry above the whole size leaves the table
-   * empty.
-   */
+  /** Adds an entry, evicting old ones as needed. An entry larger than the table empties it. */
   insert(entry: FieldEntry): void {
     this.#version++;
     const room = this.#sizeBytesMax - entry.sizeBytes;

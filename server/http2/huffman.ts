@@ -1,6 +1,5 @@
-// Owns the string code of HPACK (RFC 7541 appendix B). The code is canonical: codes of one length
-// are consecutive and in symbol order, so the lengths alone define it. Decoding walks four bits at
-// a time through a table built from them.
+// HPACK's Huffman code (RFC 7541 appendix B). The code is canonical, so the code lengths alone
+// define it. Decoding consumes four bits at a time using a table built from them.
 
 /** Bits of each octet's code; the 257th is the end-of-string symbol. */
 // biome-ignore format: sixteen octets per row

@@ -1,4 +1,4 @@
-// Owns every number that bounds the engine, with the reason for it.
+// Limits of the HTTP/2 engine.
 
 /**
  * Receive window of a stream: a request of etcd's default size limit (1.5 MiB) needs one refill, no
@@ -22,10 +22,9 @@ export const RECEIVED_PAYLOAD_BYTES_MAX = 16_384;
 export const SENT_PAYLOAD_BYTES_MAX = 65_536;
 
 /**
- * Streams of one connection, told to every client, which then keeps further calls back until others
- * have ended. etcd has no bound; its clients put all watches of a process on one stream, and the
- * busiest have a few thousand calls in flight. Ending a connection ends its streams in one turn of
- * the event loop, at 1 to 2 us each.
+ * Concurrent streams per connection; clients queue further calls. etcd has no limit, but its
+ * clients share one stream for all watches, and the busiest have a few thousand calls in flight.
+ * Closing a connection ends all its streams in one turn, at 1 to 2 us each.
  */
 export const CONCURRENT_STREAMS_MAX = 10_000;
 
@@ -65,12 +64,12 @@ export const BLOCK_CACHE_BLOCK_BYTES_MAX = 256;
 export const INTERNED_LISTS_MAX = 16;
 
 /**
- * `sendData` answers false above this: a few round trips' worth of data without keeping a whole
+ * `sendData` returns false above this: a few round trips of data, without buffering a whole
  * snapshot.
  */
 export const STREAM_QUEUE_HIGH_BYTES = 262_144;
 
-/** `onDrain` comes at or below this: early enough that the stream does not run dry. */
+/** `onDrain` fires at or below this, early enough to keep the stream busy. */
 export const STREAM_QUEUE_LOW_BYTES = 65_536;
 
 /**
@@ -79,22 +78,21 @@ export const STREAM_QUEUE_LOW_BYTES = 65_536;
  */
 export const OUTPUT_HIGH_BYTES = 262_144;
 
-/** Streams served in one go: where windows are tiny, many make little output and much work. */
+/** Frames per pump. With tiny windows, many streams cause much work for little output. */
 export const PUMPED_FRAMES_MAX = 1000;
 
-/** Framed output not taken that ends the connection: a peer that sends requests and never reads. */
+/** Unsent output at which the connection is closed, for peers that send requests but never read. */
 export const OUTPUT_BYTES_MAX: number = 16 << 20;
 
 /**
- * Body bytes queued on one connection above which further answers are dropped: one big answer
- * passes, hoarding does not. Reads wait long before that; this is for answers that cannot.
+ * Queued body bytes per connection above which further responses are dropped. A single large
+ * response still passes. Reads wait much earlier; this covers responses that cannot wait.
  */
 export const CONNECTION_QUEUE_BYTES_MAX: number = 256 << 20;
 
 /**
- * Ticks without a byte taken after which a whole answer is dropped: longer than networks are gone
- * for a moment. With reads of others waiting for the memory, clients that read have the better
- * claim.
+ * Ticks without progress before a complete response is dropped. It outlasts brief network outages.
+ * The shorter limit applies while other reads are waiting for memory.
  */
 export const STALLED_TICKS_MAX = 60;
 export const STALLED_TICKS_WANTED_MAX = 10;
@@ -115,9 +113,7 @@ export const SLAB_BYTES_MAX = 131_072;
 /** A larger slab is given up at the next tick, also by a connection with open streams. */
 export const SLAB_BYTES_KEPT = 32_768;
 
-/**
- * Answers (acks, resets, window updates) waiting untaken: one 64 KiB chunk of PINGs asks for 3855.
- */
+/** Unsent control replies (acks, resets, window updates). One 64 KiB chunk of PINGs needs 3855. */
 export const CONTROL_FRAMES_QUEUED_MAX = 10_000;
 
 /**
@@ -132,14 +128,14 @@ export const CONTROL_EARNED_PER_TICK = 5000;
 export const COSTLY_CONTROL_PRICE = 10;
 
 /**
- * Streams that a control frame makes us try, for the price of 1: a client whose answers all wait
- * may change its window some times, not a hundred.
+ * Streams that a control frame may touch per unit of cost. A client whose streams are all blocked
+ * can change its window a few times, but not a hundred.
  */
 export const STREAMS_TOUCHED_PER_CONTROL = 4;
 
 /**
- * DATA frames cut shorter than this by a stream's window earn nothing: a client that grants byte by
- * byte would pay with the work it makes.
+ * DATA frames that a window cuts below this size earn no budget. Otherwise granting a byte at a
+ * time would pay for itself.
  */
 export const SERVING_FRAME_BYTES_MIN = 1024;
 
@@ -150,15 +146,13 @@ export const SERVING_FRAME_BYTES_MIN = 1024;
 export const RESET_BUDGET = 1000;
 export const RESET_EARNED_PER_TICK = 500;
 
-/**
- * Price of an answer dropped because its client asks on and does not read: a hundred are enough.
- */
+/** Cost of a response dropped because its client does not read. A hundred exhaust the budget. */
 export const HOARDED_ANSWER_PRICE = 10;
 
 /** Streams we reset lately whose late frames are ignored instead of answered. */
 export const RESET_MEMORY_COUNT = 256;
 
-/** Ticks after which a draining connection stops waiting for the answer to its ping. */
+/** Ticks after which a draining connection stops waiting for its ping's ack. */
 export const DRAIN_TICKS_MAX = 5;
 
 /** Longest text sent with GOAWAY. */

@@ -1,7 +1,7 @@
-// Owns the bytes waiting to be written to the socket. Frames are written straight into a slab; a
-// turn's output is handed out as one view of it. Handed-out parts are not written again before
-// `reuse`, so the socket may keep them. Large payloads are not copied: the slab's part so far and
-// the payload become pieces of a list. Only the writer's offset moves in the fast case.
+// Buffers output for the socket. Frames are written directly into a slab, and a turn's output is
+// returned as one view, which stays unchanged until `reuse`. Large payloads are not copied: the
+// pending part of the slab and the payload are appended to a list of pieces. The fast path only
+// advances the write offset.
 //
 //   slab:  [ handed out | pending | free ]      pieces: older pending parts, taken first
 //          0            start     at     length
@@ -13,7 +13,10 @@ export class OutputBuffer {
   slab: Uint8Array = new Uint8Array(0);
   at = 0;
   #start = 0;
-  /** A few dozen. What is taken leaves at once: under a steady stream the list is never empty. */
+  /**
+   * Holds a few dozen. Pieces are removed as they are taken, because under steady load the list
+   * never empties.
+   */
   readonly #pieces: Uint8Array[] = [];
   #piecesBytes = 0;
   #slabBytes: number = SLAB_BYTES_MIN;
@@ -54,8 +57,8 @@ export class OutputBuffer {
   }
 
   /**
-   * Nobody needs what was handed out any more. V8 counts every new slab towards its next full
-   * collection: without this, 100,000 events a second caused four collections a second.
+   * Reuses the slab once the taken output is written. V8 counts each new slab towards a full
+   * collection: without reuse, 100,000 events a second cause four collections a second.
    */
   reuse(): void {
     if (this.pendingBytes > 0) return;
@@ -63,7 +66,7 @@ export class OutputBuffer {
     this.at = 0;
   }
 
-  /** Forgets an idle slab, for connections that say nothing for long. */
+  /** Frees the slab of an idle connection. */
   trim(): void {
     if (this.pendingBytes > 0) return;
     this.slab = new Uint8Array(0);

@@ -1,5 +1,4 @@
-// Owns turning a header block into a request or trailers: the decoder, the checks and the cache of
-// repeated blocks.
+// Decodes and validates a header block as a request or trailers, with a cache for repeated blocks.
 
 import { BlockCache } from './block-cache.ts';
 import { HpackDecoder } from './hpack-decoder.ts';
@@ -9,8 +8,8 @@ import { ErrorCode } from './types.ts';
 
 export class RequestDecoder {
   /**
-   * Why the last block was not accepted. COMPRESSION_ERROR is the connection's end, the others the
-   * stream's.
+   * Why the last block was rejected. COMPRESSION_ERROR is a connection error; the others are stream
+   * errors.
    */
   errorCode: number = ErrorCode.noError;
   readonly #decoder: HpackDecoder;
@@ -37,7 +36,7 @@ export class RequestDecoder {
     return request;
   }
 
-  /** Decodes trailers, which nobody reads; false with `errorCode` set when they are not legal. */
+  /** Validates and discards trailers. Returns false and sets `errorCode` if they are illegal. */
   decodeTrailers(bytes: Uint8Array, start: number, end: number): boolean {
     if (!this.#decode(bytes, start, end)) return false;
     if (isLegalTrailers(this.#decoder.entries)) return true;

@@ -1,5 +1,4 @@
-// Owns judging a decoded header list: a well-formed request, well-formed trailers or neither (RFC
-// 9113 section 8).
+// Validates a decoded header list as a request or trailers (RFC 9113 section 8).
 
 import { type FieldEntry, FieldKind } from './hpack-field.ts';
 import type { HeaderField, RequestHead } from './types.ts';
@@ -7,7 +6,7 @@ import type { HeaderField, RequestHead } from './types.ts';
 /** Content-length was not given. */
 export const NO_CONTENT_LENGTH = -1;
 
-/** A request with what the engine itself needs to know of it. */
+/** A validated request and its expected body length. */
 export interface CheckedRequest {
   readonly head: RequestHead;
   /** Bytes the body must have, or NO_CONTENT_LENGTH. */

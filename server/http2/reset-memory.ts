@@ -1,6 +1,5 @@
-// Owns the ids of streams that this side reset lately. Frames that the peer sent before it learnt
-// of the reset are its right and are ignored; only so many ids are kept, later ones push out
-// earlier ones.
+// Remembers a bounded number of streams that this side recently reset. Frames that the peer sent
+// before seeing the reset are legal and must be ignored.
 
 import { RESET_MEMORY_COUNT } from './limits.ts';
 

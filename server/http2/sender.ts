@@ -1,7 +1,6 @@
-// Owns everything that leaves: response headers, body under flow control, trailers, and the count
-// of what waits. A frame goes straight into the output when the windows and the output have room;
-// otherwise the body waits in its stream's queue and the stream in the ready list, where streams
-// take turns frame by frame.
+// Sends response headers, bodies and trailers under flow control. A frame is written directly if
+// the windows and output buffer allow. Otherwise the body is queued on its stream, and ready
+// streams are served round-robin, one frame at a time.
 
 import { AnswerRoom, type ConnectionRoom } from '../../lib/base/answer-room.ts';
 import { broken } from '../../lib/base/assert.ts';
@@ -36,23 +35,26 @@ import { stopWaiting, WaitingList } from './waiting-list.ts';
 export interface SenderOwner {
   /** The stream's END_STREAM has been framed. */
   onLocalEnd(stream: Stream): void;
-  /** There is output where there was none. */
+  /** The output buffer is no longer empty. */
   onOutputReady(): void;
-  /** The peer lets too much of our output wait. */
+  /** The peer has left too much output unread. */
   onOutputOverflow(reason: string): void;
-  /** This stream's answer is to be dropped; `isHoarding`: because the peer makes more and more. */
+  /**
+   * The stream's response must be dropped. `isHoarding` means that the peer keeps requesting
+   * without reading.
+   */
   onExcess(stream: Stream, reason: string, isHoarding: boolean): void;
 }
 
-/** For connections whose owner counts nothing. */
+/** For connections without a memory budget. */
 const NO_LIMIT = new AnswerRoom(Number.POSITIVE_INFINITY);
 
 export class Sender implements StreamSender {
-  /** For control frames; the caller tells with `wrote`. */
+  /** For control frames. Call `wrote` afterwards. */
   readonly frames: FrameWriter = new FrameWriter();
   /** HEADERS and DATA frames framed so far. */
   responseFrameCount = 0;
-  /** Those among them that a tiny window did not cut: what a served client's own frames cost. */
+  /** The same count without frames cut short by a tiny window. These earn control budget. */
   servingFrameCount = 0;
   readonly #owner: SenderOwner;
   readonly #encoder: HpackEncoder = new HpackEncoder();
@@ -63,7 +65,7 @@ export class Sender implements StreamSender {
   #window: number = DEFAULT_WINDOW_BYTES;
   #payloadBytesMax: number = DEFAULT_PAYLOAD_BYTES_MAX;
   #initialStreamWindow: number = DEFAULT_WINDOW_BYTES;
-  /** No open stream has more credit. */
+  /** An upper bound on the credit of any open stream. */
   #creditMax = 0;
   /** Streams that can send. */
   readonly #ready: WaitingList<Stream> = new WaitingList();
@@ -92,10 +94,7 @@ export class Sender implements StreamSender {
     this.#payloadBytesMax = Math.min(payloadBytesMax, SENT_PAYLOAD_BYTES_MAX);
   }
 
-  /**
-   * The peer granted more of the connection's window; false when it exceeds what is legal. `pump`
-   * is to follow.
-   */
+  /** Increases the connection window. Returns false on overflow. Call `pump` afterwards. */
   raiseWindow(increment: number): boolean {
     const raised = this.#window + increment;
     if (raised > WINDOW_BYTES_MAX) return false;
@@ -103,10 +102,7 @@ export class Sender implements StreamSender {
     return true;
   }
 
-  /**
-   * The peer granted more of a stream's window; false when it exceeds what is legal. `pump` is to
-   * follow.
-   */
+  /** Increases a stream's window. Returns false on overflow. Call `pump` afterwards. */
   raiseStreamWindow(stream: Stream, increment: number): boolean {
     const credit = stream.sendCredit + increment;
     if (this.#initialStreamWindow + credit > WINDOW_BYTES_MAX) return false;
@@ -116,7 +112,7 @@ export class Sender implements StreamSender {
     return true;
   }
 
-  /** Streams that a larger initial window would be tried on. */
+  /** The number of streams waiting for their window. */
   get blockedCount(): number {
     return this.#blockedCount;
   }
@@ -126,7 +122,7 @@ export class Sender implements StreamSender {
     return windowBytes + this.#creditMax <= WINDOW_BYTES_MAX;
   }
 
-  /** The same after a look at the open streams, which is remembered. */
+  /** The exact check, which scans the open streams and updates the bound. */
   isInitialWindowLegal(windowBytes: number, streams: readonly Stream[]): boolean {
     let creditMax = 0;
     for (const stream of streams) creditMax = Math.max(creditMax, stream.sendCredit);
@@ -135,8 +131,8 @@ export class Sender implements StreamSender {
   }
 
   /**
-   * 6.9.2: moves the windows of all open streams at once, without touching one. Those that waited
-   * for their window are tried again in `pump`, which is to follow.
+   * 6.9.2: adjusts all stream windows without visiting the streams. Call `pump` afterwards to retry
+   * blocked ones.
    */
   setInitialStreamWindow(windowBytes: number): void {
     const isRaised = windowBytes > this.#initialStreamWindow;
@@ -241,7 +237,7 @@ export class Sender implements StreamSender {
     this.pump();
   }
 
-  /** Drops what a closed stream still has queued. */
+  /** Discards a closed stream's queue. */
   forget(stream: Stream): void {
     this.#stopWaiting(stream);
     this.#queuedBytes -= stream.queuedBytes;
@@ -254,8 +250,8 @@ export class Sender implements StreamSender {
   }
 
   /**
-   * Once a second: drops whole answers of which the peer has taken nothing for long, sooner while
-   * others wait for their room. Streams that go on are their owner's to bound.
+   * Called once a second. Drops complete responses that the peer has not read for a long time,
+   * sooner if other reads need the memory. Ongoing streams are bounded by their owners.
    */
   tick(): void {
     this.#tickCount++;
@@ -346,7 +342,7 @@ export class Sender implements StreamSender {
   }
 
   #enqueue(stream: Stream, bytes: Uint8Array): void {
-    // One answer may be larger than all bounds: what counts is what waits already.
+    // Only bytes already queued count, so a single response may exceed the limits.
     if (this.#queuedBytes > this.#queuedBytesMax) {
       this.#owner.onExcess(stream, 'too many answers of its connection are not read', true);
     } else if (this.#room.isOverfull && bytes.length >= ZERO_COPY_BYTES_MIN) {
@@ -390,12 +386,12 @@ export class Sender implements StreamSender {
     return this.#initialStreamWindow + stream.sendCredit;
   }
 
-  /** Puts a stream that has something to send where it belongs: it can send, or waits to. */
+  /** Puts a stream with pending output on the ready or blocked list. */
   #makeReady(stream: Stream): void {
     if (stream.closed || (stream.queuedBytes === 0 && !stream.endQueued)) return;
     const isBlocked = stream.queuedBytes > 0 && this.#windowOf(stream) <= 0;
     if (stream.nextWaiting !== undefined) {
-      // One that can send keeps its turn, also when it has just lost its window.
+      // A ready stream keeps its position even if it just lost its window.
       if (isBlocked || stream.blockedRound !== this.#blockedRound) return;
       this.#stopWaiting(stream);
     }
@@ -408,7 +404,7 @@ export class Sender implements StreamSender {
     }
   }
 
-  /** Takes a stream out of its list, wherever it stands. */
+  /** Removes a stream from the list that it is on. */
   #stopWaiting(stream: Stream): void {
     if (stream.nextWaiting === undefined) return;
     if (stream.blockedRound === this.#blockedRound) this.#blockedCount--;
@@ -416,7 +412,7 @@ export class Sender implements StreamSender {
     stopWaiting(stream);
   }
 
-  /** Frames the next part of a stream's queue and what follows from it. */
+  /** Writes the next frame of a stream's queue, then ends or requeues the stream. */
   #writeQueued(stream: Stream): void {
     if (stream.pieces !== undefined) this.#refill(stream, stream.pieces);
     const sizeBytes = Math.min(
@@ -482,8 +478,7 @@ export class Sender implements StreamSender {
       stream.queue = undefined;
       stream.queueIndex = 0;
     } else if (stream.queueIndex >= 64 && 2 * stream.queueIndex >= queue.length) {
-      // Moving what is left once per half of the queue costs a constant per piece, whatever the
-      // length.
+      // Compacting when half of the queue is consumed takes amortized constant time.
       queue.splice(0, stream.queueIndex);
       stream.queueIndex = 0;
     }

@@ -1,5 +1,4 @@
-// Owns SETTINGS payloads (RFC 9113 section 6.5): what the peer chose, checked, and how ours are
-// written.
+// Parses, validates and writes SETTINGS payloads (RFC 9113 section 6.5).
 
 import {
   DEFAULT_PAYLOAD_BYTES_MAX,
@@ -27,14 +26,11 @@ export class PeerSettings {
   headerTableBytes: number = HEADER_TABLE_BYTES;
   initialWindowBytes: number = DEFAULT_WINDOW_BYTES;
   payloadBytesMax: number = DEFAULT_PAYLOAD_BYTES_MAX;
-  /** What the peer accepts as a server; of use to the client role only. */
+  /** The peer's limits as a server. Used only in the client role. */
   concurrentStreamsMax = 0xffff_ffff;
   headerListBytesMax = 0xffff_ffff;
 
-  /**
-   * Takes over one payload, in order. Answers the error code of the first illegal value, or
-   * noError.
-   */
+  /** Applies a payload in order. Returns the error code for the first illegal value, or noError. */
   apply(bytes: Uint8Array, start: number, end: number): number {
     if ((end - start) % SETTING_BYTES !== 0) return ErrorCode.frameSizeError;
     for (let at = start; at < end; at += SETTING_BYTES) {
@@ -70,7 +66,7 @@ export class PeerSettings {
         this.headerListBytesMax = value;
         break;
       default:
-        // Settings nobody defined are to be ignored.
+        // Unknown settings must be ignored.
         break;
     }
     return ErrorCode.noError;

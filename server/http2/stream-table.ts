@@ -1,6 +1,5 @@
-// Owns the open streams of a connection and every frame that names one: requests, bodies, trailers,
-// resets and stream windows, and what frames on streams that are not open any more mean. RFC 9113;
-// the section numbers at the handlers are its.
+// Tracks a connection's open streams and handles all stream-level frames, including those for
+// closed streams. Section numbers on the handlers refer to RFC 9113.
 
 import { NumberMap } from '../../lib/base/number-map.ts';
 import { ReceiveWindow } from './flow-control.ts';
@@ -14,7 +13,7 @@ import type { Sender } from './sender.ts';
 import { Stream, type StreamKeeper } from './stream.ts';
 import { type ConnectionEvents, ErrorCode } from './types.ts';
 
-/** What the table needs of its connection. */
+/** The table's interface to its connection. */
 export interface ConnectionCore {
   readonly closed: boolean;
   /** Ends the connection with an error. */
@@ -85,7 +84,7 @@ export class StreamTable implements StreamKeeper {
     return this.#block.streamId !== 0;
   }
 
-  /** Streams opened from now on count as younger. */
+  /** Advances the clock that detects rapid resets. */
   tick(): void {
     this.#tickCount++;
   }
@@ -96,17 +95,17 @@ export class StreamTable implements StreamKeeper {
   }
 
   abortAll(errorCode: number): void {
-    // All are closed before the first owner is told, so that nobody sends on a stream that is to be
-    // aborted next.
+    // Close all streams before notifying any owner, so that none sends on a stream about to be
+    // aborted.
     const streams = this.#streams.values();
     for (const stream of streams) this.#remove(stream);
     for (const stream of streams) this.#tellAborted(stream, errorCode);
   }
 
   /**
-   * 6.9.2: a new initial window moves the windows of all open streams; false when that ended the
-   * connection. It costs the peer what it costs us: a try of every stream that waits for its
-   * window, and a look at all streams where one of them was granted nearly all that is legal.
+   * 6.9.2: a new initial window adjusts all open streams. Returns false if the connection was
+   * closed. The peer is charged for the work: retrying each blocked stream, and scanning all
+   * streams if a window is near the maximum.
    */
   setInitialSendWindow(windowBytes: number): boolean {
     const sender = this.#sender;
@@ -126,7 +125,7 @@ export class StreamTable implements StreamKeeper {
 
   /** Our END_STREAM has been framed. */
   onLocalEnd(stream: Stream): void {
-    // 8.1: the answer is complete, so the rest of the request is not wanted.
+    // 8.1: the response is complete, so the rest of the request is not needed.
     if (stream.remoteEnded) this.#core.onCompleted();
     else this.#sendReset(stream.id, ErrorCode.noError);
     this.#remove(stream);
@@ -148,7 +147,7 @@ export class StreamTable implements StreamKeeper {
     this.#remove(stream);
   }
 
-  /** Resets a stream for what it costs, and tells its owner. */
+  /** Resets a stream that uses too many resources, and notifies its owner. */
   drop(stream: Stream): void {
     if (stream.closed) return;
     this.#sendReset(stream.id, ErrorCode.enhanceYourCalm);
@@ -183,7 +182,7 @@ export class StreamTable implements StreamKeeper {
     }
     stream.unconsumedBytes += payloadBytes;
     const sizeBytes = to - from;
-    // Padding is nobody's to consume, so it is given back here.
+    // The owner never sees padding, so its window is released here.
     if (sizeBytes < payloadBytes) this.consumed(stream, payloadBytes - sizeBytes);
     return this.#deliver(stream, bytes, from, sizeBytes, (flags & Flag.endStream) !== 0);
   }
@@ -296,7 +295,7 @@ export class StreamTable implements StreamKeeper {
     if (this.#resets.has(streamId) || streamId > this.#servedStreamIdMax) {
       return this.#skipBlock(bytes, start, end);
     }
-    // 5.1.1: an id that was jumped over is not known from one that was used, unless there are none.
+    // 5.1.1: once an ID has been skipped, skipped and closed IDs are indistinguishable.
     return this.#hasSkippedIds
       ? this.#core.fail(ErrorCode.protocolError, `HEADERS on stream ${streamId} out of order`)
       : this.#core.fail(ErrorCode.streamClosed, `HEADERS on closed stream ${streamId}`);
@@ -387,8 +386,7 @@ export class StreamTable implements StreamKeeper {
     }
     const stream = this.#streams.get(streamId);
     if (stream === undefined) return this.#core.spendControl(1);
-    // A request given up after a while is ordinary; one given up at once costs an attacker nothing
-    // and us a lot.
+    // A late cancellation is normal. An immediate one is free for an attacker and expensive for us.
     if (stream.openedTick === this.#tickCount && !this.#core.spendReset()) return false;
     this.#abort(stream, readUint32(bytes, start));
     return !this.#core.closed;
@@ -444,7 +442,7 @@ export class StreamTable implements StreamKeeper {
     this.#core.wroteControl();
   }
 
-  /** The peer broke the rules on a stream nobody was told of. */
+  /** Handles a protocol error on a stream that has no owner. */
   #refuse(streamId: number, errorCode: number): boolean {
     this.#sendReset(streamId, errorCode);
     return !this.#core.closed && this.#core.spendReset();

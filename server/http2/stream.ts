@@ -1,6 +1,5 @@
-// Owns the state of one stream and the face its owner sees. It decides nothing: sending is the
-// Sender's, receiving the connection's. What they share lies in plain fields, because a stream is
-// made and thrown away for every request.
+// The state of one stream and its interface to its owner. Sender and the connection hold the logic.
+// Shared state is in plain fields because a stream is allocated for every request.
 //
 //   open --peer's END_STREAM--> half closed (remote) --our END_STREAM--> closed
 //     |                                 |
@@ -37,7 +36,7 @@ export interface StreamSender {
   ): void;
 }
 
-/** The side of the connection that keeps the books of received data and of open streams. */
+/** The part of the connection that tracks received data and open streams. */
 export interface StreamKeeper {
   consumed(stream: Stream, sizeBytes: number): void;
   reset(stream: Stream, errorCode: number): void;
@@ -55,7 +54,7 @@ export class Stream implements ServerStream {
   closed = false;
   queuedBytes = 0;
 
-  /** Undefined while the owner is being asked. */
+  /** Undefined until `onRequest` returns. */
   events: StreamEvents | undefined = undefined;
   /** The error code when the stream ended before `events` were known, else -1. */
   abortedEarly = -1;
@@ -73,19 +72,16 @@ export class Stream implements ServerStream {
   headersSent = false;
   localEnded = false;
   /**
-   * Bytes granted to this stream less bytes sent. Its window is this and the initial window of the
-   * connection, so that a change of that one touches no stream.
+   * Bytes granted minus bytes sent. The window is this plus the connection's initial window, so
+   * changing the latter touches no stream.
    */
   sendCredit = 0;
   queue: Uint8Array[] | undefined = undefined;
-  /** What follows the queue, until the stream ends. */
+  /** Produces the rest of the body after the queue. */
   pieces: Iterator<Uint8Array, void> | undefined = undefined;
-  /**
-   * Bytes in memory for this stream: pieces in the queue until all of each was sent, and those to
-   * come.
-   */
+  /** Memory held for this stream: pieces not yet fully sent, and pieces not yet produced. */
   heldBytes = 0;
-  /** When a byte of the queue was sent last, or the first one came. */
+  /** The tick at which the queue was created or last made progress. */
   movedTick = 0;
   /** Place of the first byte in the queue that is not framed yet. */
   queueIndex = 0;

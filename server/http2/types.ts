@@ -1,12 +1,9 @@
-// Owns the boundary of the HTTP/2 engine: what the socket side feeds in and drains, and what the
-// gRPC side is told. The engine is synchronous and does no I/O: bytes in, events and bytes out.
+// The interfaces between the HTTP/2 engine, the socket layer and gRPC. The engine is synchronous
+// and does no I/O: it consumes bytes and produces events and bytes.
 
 import type { ConnectionRoom } from '../../lib/base/answer-room.ts';
 
-/**
- * Decoded request headers; one object may serve many requests with an identical block, so nobody
- * changes it.
- */
+/** Decoded request headers. Immutable, because requests with identical blocks share one object. */
 export interface RequestHead {
   readonly method: string;
   readonly path: string;
@@ -38,7 +35,7 @@ export const ErrorCode = {
   http11Required: 0xd,
 } as const;
 
-/** What one stream's owner is told. Called synchronously from `receive`. */
+/** Events for a stream's owner, called synchronously from `receive`. */
 export interface StreamEvents {
   /**
    * Body bytes. `bytes` is a view of the socket's buffer: copy what must outlive the call. The
@@ -95,8 +92,8 @@ export interface ServerStream {
     trailers: readonly HeaderField[],
   ): void;
   /**
-   * The same for a body that is made piece by piece, as the peer takes it: headers, `prefix`, the
-   * pieces, `sizeBytes` in all, trailers. A piece stays unchanged once it was given.
+   * Like sendUnary, for a body of `sizeBytes` whose pieces are produced as the peer reads. A
+   * yielded piece must not be modified.
    */
   sendFrom(
     headers: readonly HeaderField[],
@@ -108,14 +105,16 @@ export interface ServerStream {
   reset(errorCode: number): void;
 }
 
-/** What the connection's owner is told. */
+/** Events for the connection's owner. */
 export interface ConnectionEvents {
-  /** A new request; the answer receives its stream's events. `endStream`: no body follows. */
+  /**
+   * A new request. The returned object receives the stream's events. `endStream` means that no body
+   * follows.
+   */
   onRequest(stream: ServerStream, head: RequestHead, endStream: boolean): StreamEvents;
   /**
-   * Output is waiting: the socket side schedules one round of `takeOutput` for this turn, until it
-   * answers undefined or the socket is full. Called once until taken, and again when a take leaves
-   * more behind.
+   * Output is pending. The socket layer should call `takeOutput` in this turn until it returns
+   * undefined or the socket is full. Fires once until output is taken, and again if some remains.
    */
   onOutput(): void;
   /** The connection is over: after takeOutput is written, the socket is to be closed. */
@@ -125,15 +124,13 @@ export interface ConnectionEvents {
    * clock.
    */
   onPing?(): void;
-  /** The answer to `ping()` arrived: the peer is alive. */
+  /** The peer acknowledged `ping()`. */
   onPingAck?(): void;
-  /**
-   * One stream was reset with so many bytes of its answer unsent: they took too much for too long.
-   */
+  /** A stream was reset with `sizeBytes` unsent because it held too much memory for too long. */
   onDropped?(streamId: number, reason: string, sizeBytes: number): void;
 }
 
-/** What can be chosen per connection; every default is in limits.ts. */
+/** Per-connection options. The defaults are in limits.ts. */
 export interface ConnectionOptions {
   /** Streams the peer may have open at once; above, REFUSED_STREAM. */
   readonly concurrentStreamsMax?: number;
@@ -143,10 +140,10 @@ export interface ConnectionOptions {
   readonly connectionWindowBytes?: number;
   /** Largest header list accepted, counted as RFC 9113 section 6.5.2 does. */
   readonly headerListBytesMax?: number;
-  /** Body bytes that may wait in this connection's queues before further answers are dropped. */
+  /** Body bytes that may be queued on this connection before further responses are dropped. */
   readonly queuedBytesMax?: number;
   /** For NumberMap: keeps clients from choosing stream ids that are slow to look up. */
   readonly spread?: number;
-  /** Where this connection counts them among those of all others. */
+  /** This connection's share of the server-wide response memory budget. */
   readonly room?: ConnectionRoom;
 }

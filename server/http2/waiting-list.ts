@@ -1,9 +1,7 @@
-// Owns lists of streams that wait for something, linked through the streams themselves: entering,
-// leaving and moving all of one list into another cost a few pointer writes, whatever the length.
-// A list is a ring with the list itself as its mark, so a stream leaves without knowing which it
-// is in.
+// Intrusive lists of waiting streams, with constant-time insertion, removal and concatenation. Each
+// is a ring with the list as its sentinel, so a stream can leave without knowing its list.
 
-/** What a list needs of a stream; both links are undefined outside of lists. */
+/** The links in a stream. Both are undefined while it is on no list. */
 export interface WaitingLink {
   nextWaiting: WaitingLink | undefined;
   previousWaiting: WaitingLink | undefined;
@@ -19,7 +17,7 @@ export class WaitingList<T extends WaitingLink> implements WaitingLink {
 
   /** The stream that waits longest. */
   get first(): T | undefined {
-    // Every link but the mark is one that was pushed.
+    // Every link except the sentinel is a stream.
     return this.nextWaiting === this ? undefined : (this.nextWaiting as T);
   }
 
@@ -40,7 +38,7 @@ export class WaitingList<T extends WaitingLink> implements WaitingLink {
     return found;
   }
 
-  /** Takes over all streams of another list, behind those that are here. */
+  /** Moves all streams of another list to the end of this one. */
   pushAll(other: WaitingList<T>): void {
     if (other.isEmpty) return;
     const { nextWaiting: first, previousWaiting: last } = other;
