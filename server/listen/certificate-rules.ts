@@ -1,6 +1,5 @@
-// Owns what a verified certificate must still fulfil: not revoked, and with a name that the
-// settings allow. One answer for both directions: whoever calls this member, and whom this member
-// calls. etcd: client/pkg/transport/listener.go.
+// Checks that a verified certificate is not revoked and has an allowed name. Applies to both
+// inbound and outbound connections. etcd: client/pkg/transport/listener.go.
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -8,7 +7,7 @@ import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate
 import { normalizeSerial } from './crl.ts';
 import { CHAIN_LENGTH_MAX } from './limits.ts';
 
-/** Empty or absent: every name will do. */
+/** Empty or absent lists allow any name. */
 export interface AllowedNames {
   readonly allowedCommonNames?: readonly string[];
   readonly allowedHostnames?: readonly string[];
@@ -34,10 +33,7 @@ export function certificateProblem(
   return allowedHostnames.some((name) => fitsHost(name, certificate)) ? undefined : NOT_ALLOWED;
 }
 
-/**
- * For node:tls, where this member calls: the certificate must fit the address, as always, and then
- * the rules.
- */
+/** The node:tls check for outbound connections: the usual host check, then these rules. */
 export function serverCheck(
   names: AllowedNames,
   revoked: ReadonlySet<string>,
@@ -51,10 +47,7 @@ export function serverCheck(
   };
 }
 
-/**
- * Go's rule: alternative names alone count, not the common name, and a wildcard stands for one
- * whole label.
- */
+/** As in Go, only alternative names count, and a wildcard matches exactly one label. */
 export function fitsHost(host: string, { raw }: PeerCertificate): boolean {
   const certificate = new X509Certificate(raw);
   const address = host.replace(/^\[(.*)\]$/, '$1');
@@ -66,7 +59,7 @@ export function fitsHost(host: string, { raw }: PeerCertificate): boolean {
 
 /** The last one where a subject has several, as Go reads it; '' without any. */
 function commonNameOf({ subject }: PeerCertificate): string {
-  // Types promise a text; several names are a list, and a certificate without a subject has none.
+  // Despite the types, multiple names come as an array, and the subject may be missing.
   const names = (subject as { CN?: string | readonly string[] } | undefined)?.CN ?? '';
   return typeof names === 'string' ? names : (names.at(-1) ?? '');
 }

@@ -1,5 +1,5 @@
-// Owns the checks of a client's certificate that come after the chain was verified: the rules for
-// all certificates, and the peer port's own, that it must fit the address it comes from.
+// Checks a client certificate after chain verification: the general rules and, on the peer port,
+// that it matches the remote address.
 
 import { lookup, reverse } from 'node:dns/promises';
 import { isIP } from 'node:net';
@@ -50,8 +50,7 @@ export function certificateNames(socket: TLSSocket): CertificateNames | undefine
   return hasCertificate(certificate) ? namesOf(certificate) : undefined;
 }
 
-// node:tls answers an empty object when there is none, and null once the socket is gone, whatever
-// the type says.
+// Despite its types, node:tls returns an empty object without a certificate and null after close.
 function hasCertificate(certificate: DetailedPeerCertificate | null | undefined): boolean {
   return certificate?.raw !== undefined;
 }
@@ -81,7 +80,7 @@ async function resolvesTo(host: string, dnsNames: readonly string[]): Promise<bo
   return false;
 }
 
-// A name that does not resolve is no match; the refusal names what was tried.
+// Treats a failed lookup as no match. The rejection lists the names that were tried.
 async function settled<T>(answer: Promise<T[]> | undefined): Promise<T[]> {
   if (answer === undefined) return [];
   const [result] = await Promise.allSettled([answer]);

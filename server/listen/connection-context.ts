@@ -1,4 +1,4 @@
-// Owns what all connections of one listener share, and who a peer is.
+// The state shared by a listener's connections, and the identity of a peer.
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';

@@ -1,5 +1,5 @@
-// Owns when clients were last connected with TLS, and when without: whoever turns one of them off
-// has to know that nobody needs it any more.
+// Reports when clients were last connected with and without TLS, so that an operator can tell when
+// either is safe to disable.
 
 import type { Socket } from 'node:net';
 import type { Clock } from '../../lib/base/clock.ts';
@@ -39,7 +39,7 @@ export class ConnectionMetrics {
     this.#secure = new Kind(registry, endpoint, true, clock);
   }
 
-  /** For a connection that stands, after its handshake if there is one. */
+  /** Counts an established connection, after its handshake if it has one. */
   count(socket: Socket, isSecure: boolean): void {
     const kind = isSecure ? this.#secure : this.#plain;
     kind.opened();

@@ -1,5 +1,5 @@
-// Owns the first bytes of a connection: the HTTP/2 preface goes to the gRPC side, anything else to
-// HTTP/1.1. No HTTP/1.1 method begins like the preface ("PRI "), so four bytes decide.
+// Routes a connection by its first bytes: the HTTP/2 preface to gRPC, anything else to HTTP/1.1.
+// Four bytes suffice, because no HTTP/1.1 method starts with "PRI ".
 
 import type { Server as NodeHttpServer } from 'node:http';
 import type { Socket } from 'node:net';
@@ -14,9 +14,9 @@ export interface SniffOptions {
   readonly context: ConnectionContext;
   readonly http1: NodeHttpServer | undefined;
   readonly timeoutMs: number;
-  /** The connection has shown its kind; undefined: node:http has it. */
+  /** Called once the protocol is known. `connection` is undefined if node:http serves it. */
   readonly onServed: (socket: Socket, connection: ServedConnection | undefined) => void;
-  /** Until when HTTP/2 connections wait; undefined once they are served. */
+  /** A promise that HTTP/2 connections wait for, or undefined once they are served. */
   readonly heldHttp2: () => Promise<void> | undefined;
 }
 
@@ -43,7 +43,7 @@ export function sniffConnection(socket: Socket, options: SniffOptions): void {
   socket.on('data', look);
 }
 
-/** Undefined while it cannot be told. */
+/** Returns undefined if more bytes are needed. */
 function startsLikePreface(bytes: Buffer): boolean | undefined {
   const length = Math.min(bytes.length, PREFACE_START.length);
   for (let i = 0; i < length; i++) {
@@ -103,7 +103,7 @@ function startNodeHttp(socket: Socket, bytes: Uint8Array, options: SniffOptions)
     socket.destroy();
     return;
   }
-  // node:http attaches its own listeners and finds the bytes as if nobody had read them.
+  // Push the bytes back so that node:http's own listeners read them.
   socket.pause();
   socket.unshift(bytes);
   options.http1.emit('connection', socket);

@@ -1,7 +1,6 @@
-// Owns reading a certificate revocation list (RFC 5280 section 5.1): only the serial numbers,
-// because that is all etcd looks at (client/pkg/transport/listener_tls.go checkCRL): neither
-// signature nor dates nor issuer. node:tls has a CRL option of its own, which refuses lists etcd
-// takes.
+// Parses a certificate revocation list (RFC 5280 section 5.1). Like etcd
+// (client/pkg/transport/listener_tls.go checkCRL), it reads only serial numbers and ignores
+// signature, dates and issuer. The CRL option of node:tls refuses some lists that etcd accepts.
 
 import { ListenError } from './listen-error.ts';
 

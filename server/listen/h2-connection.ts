@@ -1,6 +1,5 @@
-// Owns one connection that speaks HTTP/2: its engine between socket and requests. gRPC requests go
-// to the gRPC session, all others to the HTTP handler. Output goes back to the socket, never more
-// than it wants, and the end is orderly.
+// Connects a socket to the HTTP/2 engine. Routes gRPC requests to the gRPC session and others to
+// the HTTP handler, writes output with backpressure, and closes gracefully.
 
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
@@ -33,7 +32,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   readonly #identity: PeerIdentity;
   readonly #engine: ServerConnection;
   readonly #session: GrpcSession;
-  /** The head judged last; clients repeat theirs, and then it is the same object. */
+  /** The last classified head. Repeated heads are the same object. */
   #lastHead: RequestHead | undefined = undefined;
   #lastIsGrpc = false;
   /** The socket's buffer is above its mark: nothing is taken from the engine until it drains. */
@@ -89,7 +88,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
       this.#lastHead = head;
       this.#lastIsGrpc = isGrpc(head);
     }
-    // Without an HTTP handler the gRPC side refuses what is not its own.
+    // Without an HTTP handler, the gRPC session refuses non-gRPC requests.
     return this.#lastIsGrpc || this.#context.handlers.http === undefined
       ? this.#session.onRequest(stream, head, endStream)
       : this.#openExchange(stream, head, endStream);
@@ -108,7 +107,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   }
 
   onOutput(): void {
-    // What appears while the loop below takes, the loop takes too.
+    // A flush in progress also picks up new output.
     if (!this.#flushing) this.#context.pump.schedule(this);
   }
 
@@ -137,7 +136,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#closing = true;
     const fields = { 'remote-addr': this.#identity.remoteAddress, reason };
     const { logger } = this.#context;
-    // Whoever is cut off for asking too much must be found in the log.
+    // Clients disconnected for exceeding a limit must appear in the log.
     if (errorCode === ErrorCode.enhanceYourCalm) logger.warn('closed a client connection', fields);
     else logger.debug('closing an HTTP/2 connection', fields);
     this.#linger();
@@ -149,7 +148,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#reuseOutput();
     this.#session.onReceived();
     this.#engine.receive(chunk);
-    // A peer that does not read its answers is not read from either.
+    // Stop reading from a peer that does not read its responses.
     if (this.#engine.outputBytes > OUTPUT_HIGH_BYTES) {
       this.#heldBack = true;
       this.#socket.pause();
@@ -191,9 +190,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   }
 }
 
-/**
- * The content type decides who answers; whether it is written rightly is the gRPC side's to judge.
- */
+/** Routes by content type. The gRPC layer validates it fully. */
 function isGrpc(head: RequestHead): boolean {
   const { fields } = head;
   for (let i = 0; i < fields.length; i++) {

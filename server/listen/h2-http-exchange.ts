@@ -1,5 +1,5 @@
-// Owns one HTTP request that arrived over HTTP/2 without being gRPC (/health, /version, the JSON
-// gateway): gathers the body up to the limit, asks the handler once, sends its answer.
+// Serves a non-gRPC request over HTTP/2 (/health, /version, the JSON gateway): buffers the body up
+// to the limit, calls the handler and sends the response.
 
 import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';

@@ -1,5 +1,4 @@
-// Owns what HTTP/1.1 and HTTP/2 requests have in common on their way to the handler: the target's
-// parts, the headers as a record, the response's length.
+// Request and response helpers shared by HTTP/1.1 and HTTP/2.
 
 import type { IncomingMessage } from 'node:http';
 import { AssertionError } from '../../lib/base/assert.ts';
@@ -53,10 +52,7 @@ function originForm(target: string): string {
   return url.pathname + url.search;
 }
 
-/**
- * Asks the handler; what it throws is answered 500, except a broken invariant of ours, which must
- * not be survived.
- */
+/** Calls the handler. An exception becomes a 500, except for a failed assertion, which is fatal. */
 export function askHandler(
   handler: HttpHandler,
   request: HttpRequest,
@@ -97,7 +93,7 @@ export function bodyBytes(body: Uint8Array | string): Uint8Array {
   return typeof body === 'string' ? Buffer.from(body, 'utf8') : body;
 }
 
-/** The answer to a body above the limit. */
+/** The response to an oversized body. */
 export const TOO_LARGE: HttpResponse = {
   status: 413,
   headers: { 'content-type': 'text/plain; charset=utf-8' },

@@ -1,10 +1,9 @@
-// Owns one HTTP/1.1 connection for as long as its requests have the plain form: one after the other
-// without node:http, at a third of its time. The first bytes that are anything else are handed to
-// node:http together with the connection, for good.
+// Serves simple HTTP/1.1 requests sequentially, in a third of the time that node:http takes. At the
+// first other request, the connection is handed to node:http permanently.
 //
 //   idle --plain request--> asked --answer--> idle
 //     |                       +--answer in parts--> streaming --its end--> idle
-//     +--other bytes, also those that came early--> node:http
+//     +--other bytes, including pipelined ones--> node:http
 
 import type { Socket } from 'node:net';
 import { setImmediate } from '../../lib/process/real-timers.ts';
@@ -27,7 +26,7 @@ const NO_BYTES: Buffer = Buffer.alloc(0);
 export interface Http1Options {
   readonly context: ConnectionContext;
   readonly handler: HttpHandler;
-  /** Takes the connection, and bytes that nobody has looked at. */
+  /** Takes over the connection and its unprocessed bytes. */
   readonly handOver: (bytes: Buffer) => void;
 }
 
@@ -38,13 +37,13 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
   readonly #reader: PlainRequestReader = new PlainRequestReader();
   readonly #listeners: readonly (readonly [event: string, listener: (chunk: Buffer) => void])[];
   /**
-   * 'unread': the client has not taken the last answer yet. 'next': it has sent another request
-   * without waiting, whose turn comes when others had theirs.
+   * 'unread': the client has not read the last response. 'next': a pipelined request waits for the
+   * next turn.
    */
   #state: 'idle' | 'asked' | 'streaming' | 'unread' | 'next' = 'idle';
-  /** Of the request that is answered: what comes for another one is late. */
+  /** The current request's number, used to ignore late responses to earlier ones. */
   #number = 0;
-  /** What has come before its turn. */
+  /** Bytes of pipelined requests. */
   #early: Buffer = NO_BYTES;
   #streamBody: HttpStreamBody | undefined = undefined;
   #isDraining = false;
@@ -76,7 +75,7 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
   }
 
   write(part: Uint8Array | string): boolean {
-    // A part without bytes would be the last one.
+    // An empty chunk would end the body.
     if (part.length === 0) return !this.#socket.writableNeedDrain;
     if (typeof part === 'string') {
       const start = Buffer.byteLength(part).toString(16);
@@ -141,7 +140,7 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
     } else if (typeof body === 'string') {
       const sizeBytes = Buffer.byteLength(body);
       const framing = `Content-Length: ${sizeBytes}\r\n`;
-      // ASCII, as most answers are, is copied faster when it is called so.
+      // Most responses are ASCII, which is faster to write as Latin-1.
       const encoding = sizeBytes === body.length ? 'latin1' : 'utf8';
       socket.write(responseHead(response, framing, wallMs) + body, encoding);
     } else {
@@ -153,7 +152,7 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
     this.#goOn();
   }
 
-  /** The answer is written: the next request, but not while its client does not read this one. */
+  /** Moves on to the next request once the client is reading this response. */
   #goOn(): void {
     const socket = this.#socket;
     if (this.#isDraining) {

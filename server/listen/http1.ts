@@ -1,5 +1,5 @@
-// Owns HTTP/1.1 on the shared port: a node:http server that never listens itself but is handed the
-// connections the sniffer found to be HTTP/1.1, and its bridge to the one HTTP handler.
+// Serves HTTP/1.1 on the shared port, with a node:http server that receives its connections from
+// the sniffer and calls the common HTTP handler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { HeldBody } from '../../lib/base/body-budget.ts';
@@ -52,8 +52,8 @@ export function createHttp1Server(context: ConnectionContext, handler: HttpHandl
 const prepared = new WeakSet<Server>();
 
 /**
- * node:http enforces its timeouts, and knows its connections, only on a server that is listening;
- * one that is fed connections by hand has to be told.
+ * node:http tracks connections and enforces timeouts only after the 'listening' event, so emit it
+ * manually.
  */
 export function prepareFedServer(server: Server): void {
   if (server.listening || prepared.has(server)) return;
@@ -91,7 +91,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   start(): void {
     this.#request.on('data', (chunk: Buffer) => this.#gather(chunk));
     this.#request.on('end', () => this.#askInTurn());
-    // A request cut off by its peer has nobody to answer to.
+    // An aborted request needs no response.
     this.#request.on('error', () => this.#response.destroy());
     this.#response.on('close', () => this.#closed());
   }
@@ -122,9 +122,9 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   /**
-   * Requests that were sent without waiting for answers are asked one after the other, each when
-   * the answer before it has left: a client that reads nothing has one answer waiting, not as many
-   * as fit into what it sent. node:http gives a response its socket when its turn has come.
+   * Handles a pipelined request only after the previous response is sent, so a client that never
+   * reads has at most one response buffered. node:http assigns the socket to a response at that
+   * point.
    */
   #askInTurn(): void {
     if (this.#response.socket !== null) this.#ask();

@@ -1,4 +1,4 @@
-// Owns the numbers of the socket side, each with its reason.
+// Limits and timeouts of sockets and listeners.
 
 /**
  * A new connection must show its first bytes by then. Generous: some clients dial ahead of their
@@ -27,45 +27,45 @@ export const HTTP1_KEEP_ALIVE_TIMEOUT_MS: number = 180_000;
  */
 export const PLAIN_HEAD_BYTES_MAX = 4096;
 
-/** HTTP/1.1: how often slow requests are looked for, and so how late one may be ended. */
+/**
+ * HTTP/1.1: the interval between checks for slow requests, and so the precision of the timeouts.
+ */
 export const HTTP1_LOOK_INTERVAL_MS = 5_000;
 
 /** Largest HTTP body: the default gRPC message as base64 inside JSON, and some room. */
 export const HTTP_BODY_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /**
- * A connection that was told to go may still send and must not see a TCP reset at once; grpc-go
- * waits as long.
+ * Delay before destroying a closing connection, whose peer may still send and must not get a TCP
+ * reset. The same as in grpc-go.
  */
 export const LINGER_MS: number = 1_000;
 
 /**
- * How often the certificate files may be looked at: etcd re-reads them at each handshake, this
- * bounds a flood.
+ * Minimum interval between checks of the certificate files, to bound a handshake flood. etcd
+ * rereads them on every handshake.
  */
 export const TLS_FILES_CHECK_MS: number = 100;
 
-/** Period of the one timer behind deadlines and keepalive; runs only while connections are open. */
+/**
+ * The period of the shared timer for deadlines and keepalive. It runs only while connections are
+ * open.
+ */
 export const TICK_MS: number = 20;
 
-/** What the HTTP/2 engine counts in ticks, allowances and patience, it counts in seconds. */
+/** The tick of the HTTP/2 engine, which counts budgets and timeouts in seconds. */
 export const CONNECTION_TICK_MS: number = 1_000;
 
 /** Connections waiting to be accepted; the kernel's somaxconn caps it further. */
 export const LISTEN_BACKLOG: number = 4096;
 
-/**
- * Bytes a socket takes before it asks to wait: a turn of answers passes, a slow reader is noticed
- * soon.
- */
+/** The socket's high-water mark. It fits a turn of responses but detects a slow reader quickly. */
 export const SOCKET_BUFFER_BYTES: number = 128 * 1024;
 
 /** etcd: client/pkg/transport/keepalive_listener.go: TCP keepalive after this much silence. */
 export const TCP_KEEP_ALIVE_MS: number = 30_000;
 
-/**
- * A destroyed socket tells of its end within one turn of the event loop; this only bounds the wait.
- */
+/** Only an upper bound: a destroyed socket emits 'close' within one turn. */
 export const DESTROY_MS: number = 1_000;
 
 /** Options all our net and tls servers share. */
@@ -83,13 +83,10 @@ export const SERVER_OPTIONS: {
   highWaterMark: SOCKET_BUFFER_BYTES,
 };
 
-/** Longest chain of certificates that is looked at; real ones have two or three links. */
+/** The maximum certificate chain length to inspect. Real chains have two or three. */
 export const CHAIN_LENGTH_MAX = 16;
 
-/**
- * Authorities that have lines of their own in the metrics: a cluster has one or two, a file with
- * those of the whole internet a hundred and more.
- */
+/** CAs listed in the metrics. A cluster has one or two; a public bundle has over a hundred. */
 export const AUTHORITIES_SHOWN_MAX = 16;
 
 /** Writes of SOCKET_BUFFER_BYTES that follow each other within a turn: 2 to 4 ms. */

@@ -1,5 +1,4 @@
-// Owns the error of a listener that cannot start, in the words Go uses, which operators know and
-// grep for.
+// The error for a listener that cannot start, with the Go wording that operators search for.
 
 import { messageOf, systemReason } from '../../lib/base/message-of.ts';
 

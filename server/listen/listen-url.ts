@@ -1,5 +1,4 @@
-// Owns reading a listen URL: http, https, unix and unixs, as etcd's --listen-client-urls takes
-// them.
+// Parses listen URLs with the schemes of etcd's --listen-client-urls: http, https, unix and unixs.
 
 import { ListenError } from './listen-error.ts';
 

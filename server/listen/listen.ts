@@ -1,5 +1,5 @@
-// Owns opening and closing the listeners of one role (client, peer, metrics): one net or tls server
-// per URL, the set of connections, the tick behind deadlines and keepalive, and the orderly stop.
+// Opens and closes the listeners of one role (client, peer, metrics): a net or tls server per URL,
+// their connections, the timer for deadlines and keepalive, and graceful shutdown.
 
 import { lookup } from 'node:dns/promises';
 import { unlinkSync } from 'node:fs';
@@ -57,7 +57,7 @@ export async function listen(
     for (const [i, target] of targets.entries()) {
       const twins = targets.filter((other) => isTwin(target, other));
       if (twins.length === 0) await group.open(target);
-      // The one that comes first opens for both.
+      // The first URL of the pair opens the shared listener.
       else if (twins.every((twin) => targets.indexOf(twin) > i)) await group.open(target, true);
       else group.add(target);
     }
@@ -76,7 +76,7 @@ class ListenerGroup implements Listeners {
   readonly #http1: NodeHttpServer | undefined;
   readonly #metrics: ConnectionMetrics | undefined;
   readonly #servers: Server[] = [];
-  /** Every accepted connection; the value is there once it has shown its kind. */
+  /** All accepted connections. The value is set once the protocol is known. */
   readonly #connections: Map<Socket, ServedConnection | undefined> = new Map();
   #files: TlsFiles | undefined = undefined;
   #heldHttp2: Promise<void> | undefined = undefined;
@@ -180,7 +180,7 @@ class ListenerGroup implements Listeners {
     return createServer(SERVER_OPTIONS, (socket) => {
       this.#track(socket);
       tellTls(socket, this.#sniff.timeoutMs, (told, isTls) => {
-        // node:tls takes what waits in the socket, and reads on below it.
+        // node:tls consumes the buffered bytes, then reads from the underlying handle.
         if (isTls) {
           secure.emit('connection', told);
           return;
@@ -227,7 +227,7 @@ class ListenerGroup implements Listeners {
       return;
     }
     this.#connections.set(socket, undefined);
-    // What goes wrong on a socket ends that socket; "close" follows and does the rest.
+    // An error only ends this socket. The "close" handler cleans up.
     socket.on('error', (error) => {
       this.#context.logger.debug('connection failed', { error: error.message });
     });
@@ -247,7 +247,7 @@ class ListenerGroup implements Listeners {
     if (this.#closing) connection?.drain();
   }
 
-  // A connection that has not said anything yet has nothing to lose.
+  // A connection that has sent nothing can be closed immediately.
   #release(socket: Socket, connection: ServedConnection | undefined): void {
     if (connection !== undefined) connection.drain();
     else if (socket.bytesRead === 0) socket.destroy();
@@ -302,10 +302,7 @@ async function bind(
   }
 }
 
-/**
- * Go listens on both families when it is given 0.0.0.0, as far as the machine has them, and so must
- * we: an etcd behind that address is reached over IPv6 too.
- */
+/** Like Go, treat 0.0.0.0 as both IPv4 and IPv6 where the machine supports it. */
 async function bindTcp(
   server: Server,
   { host, port }: TcpPlace,
@@ -340,7 +337,7 @@ function isWithoutIpv6(cause: unknown): boolean {
   return code === 'EAFNOSUPPORT' || code === 'EADDRNOTAVAIL';
 }
 
-/** Where: as Node takes it, by address, path or descriptor. */
+/** `where` is an address, path or descriptor in Node's format. */
 function startListening(server: Server, where: object): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
@@ -351,7 +348,7 @@ function startListening(server: Server, where: object): Promise<void> {
   });
 }
 
-/** The same address, once secure and once not. A port to be chosen is another one each time. */
+/** Whether the targets share an address and differ in TLS. Port 0 never matches. */
 function isTwin(one: ListenTarget, other: ListenTarget): boolean {
   if (one.secure === other.secure) return false;
   if (one.kind === 'unix') return other.kind === 'unix' && one.path === other.path;
@@ -363,7 +360,7 @@ function tcpAddress(target: { readonly host: string; readonly port: number }): s
   return `${host}:${target.port}`;
 }
 
-// etcd: client/pkg/transport/unix_listener.go removes what a killed server has left behind.
+// etcd: client/pkg/transport/unix_listener.go also removes a killed server's socket file.
 function removeStaleSocket(path: string): void {
   try {
     unlinkSync(path);
@@ -375,7 +372,7 @@ function removeStaleSocket(path: string): void {
 
 function closeServer(server: Server): Promise<void> {
   return new Promise((resolve) => {
-    // The only error here is that it was not listening, which is what is wanted.
+    // The only possible error is that the server was not listening, which is fine.
     server.close(() => resolve());
   });
 }

@@ -1,6 +1,6 @@
-// Owns reading an HTTP/1.1 request of the plain form that programs send thousands of a second: in
-// one piece, each field once, the length said. Whatever has another form is for node:http to read
-// and to judge, so that this reader has nothing to decide on (RFC 9112).
+// A fast parser for simple HTTP/1.1 requests: in one chunk, without repeated fields, and with a
+// known length. Everything else is left to node:http, so this parser handles no edge cases of RFC
+// 9112.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { PLAIN_HEAD_BYTES_MAX } from './limits.ts';
@@ -16,14 +16,14 @@ export interface PlainHead {
 
 export interface PlainRequest extends PlainHead {
   readonly body: Uint8Array;
-  /** Head and body: what follows is the next request. */
+  /** The size of head and body, which is the offset of the next request. */
   readonly sizeBytes: number;
 }
 
 const END_OF_HEAD = '\r\n\r\n';
 const REQUEST_LINE = /^(GET|POST) (\/[!-~]*) HTTP\/1\.1$/;
 const FIELD = /^([A-Za-z][A-Za-z0-9-]*):[ \t]*([ -~]*)$/;
-/** Fields that change how the rest is read, or who answers. */
+/** Fields that affect framing or routing. */
 const LEFT_TO_NODE: ReadonlySet<string> = new Set([
   'connection',
   'expect',
@@ -76,7 +76,7 @@ function readHead(text: string): PlainHead | undefined {
 }
 
 function isForNode(name: string, value: string): boolean {
-  // What a connection does without being told.
+  // Keep-alive is the default.
   if (name === 'connection' && value.toLowerCase() === 'keep-alive') return false;
   return LEFT_TO_NODE.has(name);
 }

@@ -1,15 +1,14 @@
-// Owns the head of an HTTP/1.1 response as text, in Go's order: the fields of the handler, the
-// date, how long the body is.
+// Formats an HTTP/1.1 response head in Go's order: handler fields, date, body length.
 
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../http/types.ts';
 
 type Headers = HttpResponse['headers'];
 
-/** Status line and fields of the answers whose fields are one object, again and again. */
+/** Caches the status line and fields for reused header objects. */
 const starts: WeakMap<Headers, string> = new WeakMap();
 
-/** `framing`: the field that says how long the body is, with its line end; or nothing. */
+/** `framing` is the body-length field with its line ending, or empty. */
 export function responseHead(response: HttpResponse, framing: string, wallMs: number): string {
   return `${startOf(response)}Date: ${dateText(wallMs)}\r\n${framing}\r\n`;
 }
@@ -19,14 +18,14 @@ function startOf({ status, headers }: HttpResponse): string {
   if (known !== undefined) return known;
   let text = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n`;
   for (const [name, value] of Object.entries(headers)) {
-    // A value may have come from outside: it ends no line.
+    // Values may be untrusted and must not inject line breaks.
     text += `${titleCase(name)}: ${value.replaceAll(/[^ -~]/g, ' ')}\r\n`;
   }
   if (status === 200) starts.set(headers, text);
   return text;
 }
 
-/** Names come from our code, so that there are few. */
+/** Stays small, because the names come from our own code. */
 const titled: Map<string, string> = new Map();
 
 /** As Go writes names, for scripts that look for them in the output of curl -i. */
@@ -41,7 +40,7 @@ export function titleCase(name: string): string {
 let dateSecond = 0;
 let date = '';
 
-/** One text a second. */
+/** Cached for each second. */
 function dateText(wallMs: number): string {
   const second = Math.floor(wallMs / 1000);
   if (second !== dateSecond) {

@@ -1,5 +1,5 @@
-// Owns making a certificate that signs itself, for --auto-tls and --peer-auto-tls: a P-521 key and
-// just enough of X.509 to carry it (RFC 5280). etcd: client/pkg/transport/listener.go SelfCert.
+// Creates a self-signed certificate for --auto-tls and --peer-auto-tls, with a P-521 key and a
+// minimal X.509 encoder (RFC 5280). etcd: client/pkg/transport/listener.go SelfCert.
 
 import {
   generateKeyPairSync,

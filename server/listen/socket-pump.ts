@@ -1,11 +1,10 @@
-// Owns when output reaches the sockets: each connection with output is noted once, and all of them
-// are written at the end of the event-loop turn, so that the answers of one turn share one write
-// per connection.
+// Flushes connections at the end of each turn, so that a turn's responses share one write per
+// connection.
 
 import { setImmediate } from '../../lib/process/real-timers.ts';
 import { RESUMED_WRITES_MAX } from './limits.ts';
 
-/** A connection that can write what its engine has waiting. */
+/** A connection that can flush its pending output. */
 export interface PumpedConnection {
   flush(): void;
 }
@@ -22,7 +21,7 @@ export class SocketPump {
     this.#flush = () => this.flushNow();
   }
 
-  /** Notes a connection; the caller notes it once until it is flushed. */
+  /** Schedules a flush. Call at most once per connection until it is flushed. */
   schedule(connection: PumpedConnection): void {
     this.#dirty.push(connection);
     if (this.#scheduled) return;
@@ -31,8 +30,8 @@ export class SocketPump {
   }
 
   /**
-   * The socket of a connection has room again. A fast client makes room without the loop turning,
-   * so a turn has only a few such writes; the others wait for a later one, in order.
+   * Called when a socket drains. A fast client can drain without the event loop advancing, so only
+   * a few such writes run per turn and the rest are queued in order.
    */
   resume(connection: PumpedConnection): void {
     if (this.#resumedCount++ === 0) setImmediate(() => this.#resumeWaiting());
@@ -40,7 +39,7 @@ export class SocketPump {
     else this.#waiting.push(connection);
   }
 
-  /** Writes everything noted so far. */
+  /** Flushes all scheduled connections. */
   flushNow(): void {
     this.#scheduled = false;
     while (this.#dirty.length > 0) {

@@ -1,5 +1,5 @@
-// Owns translating etcd's TLS settings to node:tls: versions, cipher suite names, and what a client
-// must present.
+// Translates etcd's TLS settings to node:tls: versions, cipher suites and client certificate
+// requirements.
 
 import type { SecureContextOptions, SecureVersion } from 'node:tls';
 import { maybeCipher } from '../../lib/base/cipher-suites.ts';

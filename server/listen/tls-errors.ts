@@ -1,5 +1,4 @@
-// Owns the words for failed handshakes: OpenSSL's findings as Go would put them, because that is
-// what operators have seen in etcd's logs and what its tests look for.
+// Translates OpenSSL handshake errors to Go's wording, which operators and etcd's tests expect.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 
@@ -35,10 +34,7 @@ const CODES: Readonly<Record<string, string>> = {
   ECONNRESET: 'EOF',
 };
 
-/**
- * One line about a handshake that failed with `error`; the chain's verdict, if there is one, says
- * more.
- */
+/** Describes a failed handshake, preferring the more specific chain verification error. */
 export function explainHandshakeError(error: Error, verdict: unknown): string {
   if (verdict !== undefined && verdict !== null) {
     const name = messageOf(verdict);

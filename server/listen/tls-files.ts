@@ -1,7 +1,6 @@
-// Owns the certificate files of one listener: what they held last and whether they have changed.
-// etcd reads them at every handshake, so rotated certificates need no restart; here a handshake
-// looks at the file times, and reads only what is new. A pair that does not load (half written)
-// leaves the last good one in use.
+// Loads and reloads a listener's certificate files, so that rotation needs no restart. etcd reads
+// them on every handshake; this checks modification times first. If a reload fails, as with a
+// half-written pair, the previous files stay in use.
 
 import { statSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
@@ -21,7 +20,7 @@ import type { TlsOptions } from './types.ts';
 const NOTHING_REVOKED: ReadonlySet<string> = new Set();
 
 export class TlsFiles {
-  /** Told of what is loaded; undefined where nobody asks. */
+  /** Notified of loaded certificates, if metrics are enabled. */
   readonly metrics: TlsMetrics | undefined;
   readonly #options: TlsOptions;
   readonly #clock: Clock;
@@ -56,7 +55,7 @@ export class TlsFiles {
     }
   }
 
-  /** What a handshake starting now should use. */
+  /** The context for new handshakes. */
   get context(): SecureContextOptions {
     return this.#context;
   }
@@ -66,7 +65,7 @@ export class TlsFiles {
     return this.#revoked;
   }
 
-  /** Called before each handshake, and before somebody is told what is in use. */
+  /** Called before each handshake and each metrics scrape. */
   refresh(): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#checkedMs < TLS_FILES_CHECK_MS) return;

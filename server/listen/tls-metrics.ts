@@ -1,6 +1,6 @@
-// Owns what a listener tells of its certificates: which are loaded, until when they are good, and
-// who has signed those that clients show. Whoever replaces an authority needs both: the old one may
-// go when every member has loaded the new one, and nobody shows a certificate of the old one.
+// Reports a listener's loaded certificates, their expiry, and the issuers of client certificates.
+// CA rotation needs both: the old CA can be removed once every member has loaded the new one and no
+// client presents a certificate from the old one.
 
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
@@ -21,10 +21,10 @@ const LAST = {
   help: 'The last handshake for each CA, Unix time.',
 };
 
-/** What a certificate is for: to judge others by, to be called with, to call with. */
+/** The role of a loaded certificate. */
 export type CertificateUse = 'authority' | 'server' | 'client';
 
-/** Issuers that are no authority of the listener's own file. */
+/** Labels for issuers outside the listener's CA file. */
 type OtherIssuer = 'none' | 'other';
 
 interface Seen {
@@ -50,12 +50,12 @@ export class TlsMetrics {
     this.#seen = new Map();
   }
 
-  /** From now on these are used, and those before are not. */
+  /** Replaces the certificates reported for this use. */
   load(use: CertificateUse, file: Uint8Array | undefined): void {
     const pem = file === undefined ? '' : Buffer.from(file).toString('latin1');
     const before = this.#loaded.get(use);
     if (before?.pem === pem) return;
-    // Of a certificate with its chain the first one says whose it is.
+    // In a chain, only the leaf is reported.
     const certificates = readPem(pem).slice(0, use === 'authority' ? AUTHORITIES_SHOWN_MAX : 1);
     const prints = certificates.map(fingerprintOf);
     for (const old of before?.prints ?? []) {
@@ -98,7 +98,7 @@ export class TlsMetrics {
 
   /** The first authority of the listener's file that the chain of the certificate leads to. */
   #issuerOf(leaf: DetailedPeerCertificate | null | undefined): string | OtherIssuer {
-    // node:tls answers an empty object when there is none, whatever the type says.
+    // Despite its types, node:tls returns an empty object without a certificate.
     if (leaf?.raw === undefined) return 'none';
     const known = this.#loaded.get('authority')?.prints ?? [];
     let certificate: DetailedPeerCertificate | undefined = leaf;
@@ -117,14 +117,14 @@ export class TlsMetrics {
   }
 }
 
-/** Those that can be read, in their order. */
+/** Returns the parsable certificates, in order. */
 function readPem(text: string): readonly X509Certificate[] {
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.slice(0, AUTHORITIES_SHOWN_MAX).flatMap((block) => {
     try {
       return [new X509Certificate(block)];
     } catch {
-      // OpenSSL has loaded the file all the same: what it cannot read it does not use.
+      // OpenSSL loaded the file anyway, and does not use the unreadable parts.
       return [];
     }
   });

@@ -1,5 +1,5 @@
-// Owns one TLS listening socket: fresh certificates for each handshake, the checks of a client's
-// certificate, and the log line of a refused one. What passes is handed on as an ordinary socket.
+// A TLS listener. Refreshes certificates for each handshake, checks client certificates and logs
+// rejections. Accepted connections are passed on as ordinary sockets.
 
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
@@ -19,12 +19,15 @@ export interface TlsServerOptions {
   /** "client" or "peer", for the log line. */
   readonly endpoint: string;
   readonly speaksHttp2: boolean;
-  /** Every accepted socket, before its handshake, so that a stop can end it. */
+  /** Called for each socket before its handshake, so that shutdown can close it. */
   readonly onAccepted: (socket: Socket) => void;
   readonly onConnection: (socket: TLSSocket) => void;
 }
 
-/** By accepted socket: after a failed handshake it is closed, and knows its peer no longer. */
+/**
+ * Remote addresses by socket. After a failed handshake the socket is closed and no longer reports
+ * one.
+ */
 const ADDRESSES: WeakMap<object, string> = new WeakMap();
 
 export function createTlsServer(options: TlsServerOptions): Server {
@@ -38,13 +41,13 @@ export function createTlsServer(options: TlsServerOptions): Server {
     requestCert: wantsCertificate,
     rejectUnauthorized: wantsCertificate,
   });
-  // In front of node:tls's own listener, which starts the handshake with the context of the moment.
+  // Runs before the listener of node:tls, which starts the handshake with the current context.
   server.prependListener('connection', (socket: Socket) => {
     options.onAccepted(socket);
     ADDRESSES.set(socket, printAddress(socket.remoteAddress, socket.remotePort));
     options.files.refresh();
     if (context === options.files.context) return;
-    // Connections that stand go on with what they have begun with.
+    // Established connections keep their old context.
     context = options.files.context;
     server.setSecureContext(context);
   });
@@ -57,8 +60,8 @@ export function createTlsServer(options: TlsServerOptions): Server {
       if (isRenegotiation(error)) logRejected(options, socket, explainHandshakeError(error, null));
       socket.destroy();
     });
-    // etcd: Go ends a connection whose client begins a second handshake. Refusing by an alert alone
-    // would leave the client free to ask for more of them than it reads.
+    // etcd: Go closes a connection on renegotiation. Only sending an alert would let a client
+    // trigger alerts faster than it reads them.
     socket.disableRenegotiation();
     const reason = refuseCertificate(socket, options.tls, options.files.revoked);
     if (reason !== undefined) reject(options, socket, reason);
@@ -92,11 +95,10 @@ function checkSan(options: TlsServerOptions, socket: TLSSocket): void {
 }
 
 /**
- * Closes without the alert "bad certificate" that Go sends first. Node tells OpenSSL to accept
- * every certificate and looks at the verdict, for its own checks as for these, only after the
- * handshake; by then nothing in node:tls sends an alert but close_notify, and what could refuse
- * earlier (SNICallback, ALPNCallback) runs before the client has shown a certificate. The client
- * sees the connection end; the reason is in our log line.
+ * Closes without Go's "bad certificate" alert. Node makes OpenSSL accept every certificate and
+ * checks it only after the handshake, when node:tls can send no alert except close_notify. The
+ * earlier hooks (SNICallback, ALPNCallback) run before the client presents a certificate. The
+ * client sees a closed connection, and the reason is in our log.
  */
 function reject(options: TlsServerOptions, socket: TLSSocket, reason: string): void {
   logRejected(options, socket, reason);
@@ -106,9 +108,9 @@ function reject(options: TlsServerOptions, socket: TLSSocket, reason: string): v
 // etcd: server/embed/etcd.go logTLSHandshakeFailureFunc: message and field names.
 function logRejected(options: TlsServerOptions, socket: TLSSocket, reason: string): void {
   const names = certificateNames(socket);
-  // Types promise a name; it is false or absent when the client sent none.
+  // Despite the types, this is false or absent if the client sent no name.
   const servername: unknown = (socket as { servername?: unknown }).servername;
-  // node:tls has no public name for the socket below.
+  // node:tls has no public API for the underlying socket.
   const accepted = (socket as { _parent?: object })._parent ?? socket;
   options.logger.warn(`rejected connection on ${options.endpoint} endpoint`, {
     'remote-addr': ADDRESSES.get(accepted) ?? printAddress(socket.remoteAddress, socket.remotePort),

@@ -1,12 +1,11 @@
-// Owns telling TLS from plain text on a port that has a secure and an insecure URL: a handshake's
-// first byte is 22, which no request begins with. etcd: server/embed/etcd.go
-// configureClientListeners, serve.go.
+// Distinguishes TLS from plaintext on a port that serves both. A handshake starts with byte 22, and
+// no request does. etcd: server/embed/etcd.go configureClientListeners, serve.go.
 
 import type { Socket } from 'node:net';
 
 const HANDSHAKE_RECORD = 22;
 
-/** Waits for the first byte of `socket` and hands it on paused, as if nobody had read from it. */
+/** Peeks at the first byte, then passes the socket on, paused and with nothing consumed. */
 export function tellTls(
   socket: Socket,
   timeoutMs: number,

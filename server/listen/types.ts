@@ -1,4 +1,4 @@
-// Owns what the composition root hands to the listeners and gets back. Types only.
+// The options, handlers and return type of `listen`.
 
 import type { Server as NodeHttpServer } from 'node:http';
 import type { Socket } from 'node:net';
@@ -12,7 +12,7 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 export interface TlsOptions {
   readonly certFile: string;
   readonly keyFile: string;
-  /** Naming one makes client certificates obligatory, as in etcd. */
+  /** Setting it requires client certificates, as in etcd. */
   readonly trustedCaFile?: string;
   /** Obligatory client certificates, checked against the system's roots without a trustedCaFile. */
   readonly clientCertAuth?: boolean;
@@ -31,9 +31,9 @@ export interface TlsOptions {
 }
 
 /**
- * Looks at the first bytes of a connection that is not HTTP/2. True when it takes the connection;
- * `giveBack` then hands it on to the ordinary HTTP/1.1 server later, with bytes that nobody has
- * looked at.
+ * Inspects the first bytes of a non-HTTP/2 connection and returns true to take it over. It can
+ * later call `giveBack` to pass the connection and unprocessed bytes to the regular HTTP/1.1
+ * server.
  */
 export type FirstLook = (
   socket: Socket,
@@ -41,22 +41,20 @@ export type FirstLook = (
   giveBack: (bytes: Uint8Array) => void,
 ) => boolean;
 
-/** Who serves what arrives. What is absent is refused by closing the connection. */
+/** The handler for each protocol. Connections without a handler are closed. */
 export interface ListenHandlers {
   /** HTTP/2 connections; its requests that are not gRPC go to `http`. */
   readonly grpc?: GrpcServer;
   readonly http?: HttpHandler;
   /** Takes HTTP/1.1 connections instead of `http`, for handlers that stream (the peer port). */
   readonly nodeHttp?: NodeHttpServer;
-  /**
-   * For connections with so many small requests that a server of their own pays (the peer port).
-   */
+  /** A fast path for connections with many small requests (the peer port). */
   readonly http1First?: FirstLook;
 }
 
-/** A connection that has turned out to be of a kind that ends in order. */
+/** A connection whose protocol supports graceful shutdown. */
 export interface ServedConnection {
-  /** No further requests; it closes once those it has are answered. */
+  /** Stops accepting requests and closes after the current ones. */
   drain(): void;
   /** Once a second. */
   tick?(): void;
@@ -69,9 +67,9 @@ export interface ListenOptions {
   readonly tls?: TlsOptions;
   /** Word in the log line of a rejected connection: "client" or "peer". */
   readonly endpoint?: 'client' | 'peer';
-  /** Is told of the certificates in use and of handshakes. */
+  /** Receives the certificate and handshake metrics. */
   readonly registry?: MetricRegistry;
-  /** What Node is to listen on for an address, when that is more than the address. */
+  /** Maps an address to custom arguments for Node's `listen`. */
   readonly tcpPlace?: (address: string, port: number) => object;
   readonly httpBodyBytesMax?: number;
   /** Lowers the budget of all unfinished HTTP bodies together. */
@@ -80,22 +78,22 @@ export interface ListenOptions {
   readonly onAccepted?: (socket: Socket) => void;
   readonly firstBytesTimeoutMs?: number;
   /**
-   * HTTP/2 connections wait for this, HTTP/1.1 does not: a member that replays its log answers for
-   * its health, and its clients wait as they do in the backlog of an etcd that starts.
+   * HTTP/2 connections wait for this promise; HTTP/1.1 does not. A member that is replaying its log
+   * thus serves health checks, while clients wait as they would in a starting etcd's backlog.
    */
   readonly servesHttp2?: Promise<void>;
 }
 
 /** The open listeners of one `listen`. */
 export interface Listeners {
-  /** Where each URL ended up, in the order given; a port 0 is replaced by the real one. */
+  /** The bound URLs, in the order given. Port 0 is replaced with the actual port. */
   readonly urls: readonly string[];
   readonly connectionCount: number;
   /** Writes all waiting output now instead of at the end of the turn: after a batch of applies. */
   flushNow(): void;
   /**
-   * Stops accepting, lets the calls in flight end until `graceMs` have passed, then destroys what
-   * is left. Streams are waited for too: end them first (GrpcServer.stopStreams).
+   * Stops accepting, waits up to `graceMs` for calls in flight, then destroys the remaining
+   * connections. It also waits for streams, so end them first (GrpcServer.stopStreams).
    */
   close(graceMs: number): Promise<void>;
 }

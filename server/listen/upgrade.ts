@@ -1,5 +1,5 @@
-// Owns requests that ask for another protocol: WebSockets for the JSON form of the API. Whatever
-// else is asked for (curl offers HTTP/2 so) is answered as if it had not been, as etcd does.
+// Handles protocol upgrades. The JSON gateway supports WebSockets. As in etcd, other upgrade
+// offers, such as curl's for HTTP/2, are ignored and the request is served normally.
 
 import type { IncomingMessage, Server } from 'node:http';
 import type { Socket } from 'node:net';
@@ -8,7 +8,7 @@ import type { HttpHandler } from '../http/types.ts';
 import { type ConnectionContext, identifyPeer } from './connection-context.ts';
 import { WebSocketExchange } from './websocket-exchange.ts';
 
-/** Fields that ask for another protocol; Connection has more to say. */
+/** Fields that request an upgrade. Connection is filtered separately because it has other uses. */
 const DROPPED_FIELDS: ReadonlySet<string> = new Set(['upgrade', 'http2-settings']);
 
 const SUBPROTOCOL = 'Bearer';
@@ -40,7 +40,9 @@ function isForGateway({ headers, url = '' }: IncomingMessage): boolean {
   return headers.upgrade?.toLowerCase() === 'websocket' && /^\/v3(?:beta)?\//.test(url);
 }
 
-/** node:http has let go of the connection and finds the request anew, without its wish. */
+/**
+ * Replays the request without its upgrade fields, because node:http has released the connection.
+ */
 function askAgain(server: Server, request: IncomingMessage, socket: Socket, rest: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request;
   let head = `${method} ${url} HTTP/${httpVersion}\r\n`;

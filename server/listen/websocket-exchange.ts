@@ -1,5 +1,5 @@
-// Owns one WebSocket of the JSON form of the API, as etcd's gateway has them: the first message is
-// a POST with that body, later ones are more of the body, each line of the answer is a message.
+// Serves a WebSocket of the JSON gateway, as etcd does. The first message is the body of a POST,
+// later messages continue it, and each response line is sent as a message.
 //
 //   message --first--> request --> handler --answer--> lines --> messages, then the end
 //           --later--> queue --> onPart, when the handler has asked for more
@@ -30,7 +30,7 @@ const LINE_FEED = '\n';
 /** An upgraded connection. */
 export interface UpgradedRequest {
   readonly request: IncomingMessage;
-  /** Below the WebSocket; tells when there is room for more. */
+  /** The underlying socket, which signals backpressure. */
   readonly connection: Duplex;
   readonly identity: PeerIdentity;
 }
@@ -64,9 +64,9 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   start(): void {
     this.#countUnfinished();
     this.#timer = setTimeout(() => this.#socket.terminate(), HTTP1_REQUEST_TIMEOUT_MS);
-    // Messages are Buffers: nothing else was asked for.
+    // Messages are Buffers by default.
     this.#socket.on('message', (message) => this.#take(message as Buffer));
-    // "close" follows and does the rest.
+    // The "close" handler cleans up.
     this.#socket.on('error', ({ message }) => {
       this.#context.logger.debug('WebSocket failed', { error: message });
     });
@@ -82,7 +82,7 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
     else this.#handOn();
   }
 
-  /** The library gathers each message: what arrived since the last one is in its memory. */
+  /** The library buffers whole messages, so count all bytes received since the last one. */
   #countUnfinished(): void {
     const { connection, identity } = this.#upgraded;
     const owner = addressOwner(identity.remoteAddress);
@@ -122,9 +122,9 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
     askHandler(this.#handler, asked, this.#context.logger, (response) => this.#respond(response));
   }
 
-  // ---- the answer
+  // ---- the response
 
-  /** Each part ends where its line does, or before. */
+  /** A part never extends past the end of a line. */
   write(part: Uint8Array | string): boolean {
     const text = typeof part === 'string' ? part : Buffer.from(part).toString();
     const isWhole = text.endsWith(LINE_FEED);
@@ -158,7 +158,10 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   }
 }
 
-/** A page cannot set headers: its token comes in a cookie, or behind the subprotocol "Bearer". */
+/**
+ * Browsers cannot set WebSocket headers, so the token comes in a cookie or after the subprotocol
+ * "Bearer".
+ */
 function withToken(headers: Record<string, string>): Record<string, string> {
   const cookie = /(?:^|; *)token=([^;]*)/.exec(headers['cookie'] ?? '')?.[1];
   const protocol = /^Bearer *, *(\S+)$/.exec(headers['sec-websocket-protocol'] ?? '')?.[1];
