@@ -1,11 +1,10 @@
-// Owns how V8 collects garbage here, as far as it can be told at run time; the size of the young
-// generation cannot, see bin/etcd.
+// Tunes V8's garbage collector at run time. The young generation's size must be set at launch; see
+// bin/etcd.
 //
-// By default helper threads take part in a collection of the young generation, and the event loop
-// waits for the last of them. Where there is more to do than processors, a helper waits for its
-// turn in the middle of a pause, and a pause of 2 ms can last 90. Collections of the old generation
-// keep their helpers: they are rare, and take twice as long without. --no-parallel-marking must
-// stay out: V8 11.3 ends with a failed check when it marks beside the program.
+// By default, helper threads join young-generation collections and the event loop waits for all of
+// them. On an overloaded machine a descheduled helper can stretch a 2 ms pause to 90 ms.
+// Old-generation collections keep their helpers, because they are rare and take twice as long
+// without. Do not add --no-parallel-marking: V8 11.3 then fails a check during concurrent marking.
 //
 // V8 lets a heap grow by a share of its size between full collections, and counts buffers in. Ours
 // has 20 MB, since keys and values are outside it, so a busy member would collect it twice a

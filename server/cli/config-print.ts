@@ -1,4 +1,4 @@
-// Owns the fields of the log line "starting an etcd server": the configuration as it counts, under
+// Builds the fields of the log line "starting an etcd server": the effective configuration, with
 // etcd's keys.
 
 import { arch, availableParallelism, platform } from 'node:os';
@@ -11,7 +11,7 @@ import { urlTexts } from '../config/endpoint-url.ts';
 import { FEATURE_GATES } from '../config/feature-gates.ts';
 import { printInitialCluster } from '../config/initial-cluster.ts';
 
-/** Fields of the line. The caller adds what it knows besides: "member-initialized". */
+/** The caller adds fields that are not configuration, such as "member-initialized". */
 export function configFields(config: ServerConfig): LogFields {
   return {
     'etcd-version': SERVER_VERSION,

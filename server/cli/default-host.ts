@@ -1,19 +1,19 @@
-// Owns finding this machine's own address, which is advertised when a member listens on 0.0.0.0 and
-// says nothing else. etcd: pkg/netutil/routes_linux.go takes the address of the interface that
-// holds the default route.
+// Finds this machine's address, which is advertised by default when a member listens on 0.0.0.0.
+// etcd: pkg/netutil/routes_linux.go takes the address of the interface that holds the default
+// route.
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 
 const ROUTES = '/proc/net/route';
 const ANYWHERE = '00000000';
 
-/** The IPv4 address behind the default route; undefined when there is none or it cannot be read. */
+/** The IPv4 address of the default route's interface, or undefined if unavailable. */
 export function findDefaultHost(): string | undefined {
   let routes: string;
   try {
     routes = readFileSync(ROUTES, 'latin1');
   } catch {
-    // Not Linux, or /proc is hidden: the caller goes on with what it was given.
+    // Not Linux, or /proc is hidden. The caller keeps the configured address.
     return undefined;
   }
   const device = defaultDevice(routes);

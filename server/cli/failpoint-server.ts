@@ -1,6 +1,5 @@
-// Owns setting failpoints from outside, by gofail's protocol on GOFAIL_HTTP: GET / lists them, GET
-// /name reads one, PUT /name sets one, DELETE /name clears it. Only tests use it; it is off unless
-// the variable is set.
+// Serves gofail's protocol on GOFAIL_HTTP: GET / lists failpoints, GET /name reads one, PUT /name
+// sets it and DELETE /name clears it. It is for tests, and disabled unless the variable is set.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { FAILPOINTS, type Failpoint } from '../../lib/base/failpoint.ts';
@@ -10,15 +9,15 @@ import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { StartError } from '../host/start-error.ts';
 import { FAILPOINT_TERMS_BYTES_MAX } from './limits.ts';
 
-/** What a lone member of etcd 3.5 passes. */
+/** The failpoint that a single etcd 3.5 member reaches. */
 const RAFT_BEFORE_SAVE_35 = 'raftBeforeSaveWaitWalSync';
 
-/** Text that is no terms of gofail's, or terms that have no meaning here. */
+/** The gofail terms are invalid or unsupported. */
 class TermsError extends Error {
   override readonly name: string = 'TermsError';
 }
 
-/** Listens on `address` (host:port) and sets what `initial` (name=terms;...) asks for. */
+/** Listens on `address` (host:port) and sets the failpoints in `initial` (name=terms;...). */
 export function openFailpointServer(
   address: string,
   initial: string,
@@ -112,7 +111,7 @@ async function readTerms(request: IncomingMessage): Promise<string> {
   return text.trim();
 }
 
-/** One term: an optional count or share, then what to do. */
+/** One term: an optional count or percentage, then the action. */
 const TERM = /^(?:(\d+(?:\.\d+)?)%|(\d+)\*)?(off|panic|sleep)(?:\((.*)\))?$/;
 
 function setTerms(point: Failpoint, text: string, logger: Logger): void {
@@ -142,7 +141,7 @@ function actionOf(
   return act === 'panic' ? () => crash(point, logger) : sleeper(point, argument);
 }
 
-/** What sleeps there goes on at once. */
+/** Also resumes operations sleeping at the failpoint. */
 function clear(point: Failpoint): void {
   point.action = undefined;
   point.terms = '';
@@ -151,22 +150,19 @@ function clear(point: Failpoint): void {
   for (const wake of sleepers) wake();
 }
 
-/** Who sleeps where. */
+/** The wake-up callbacks of each failpoint. */
 const SLEEPERS: Map<Failpoint, Set<() => void>> = new Map();
 
-/**
- * etcd's tests expect the process to be gone without any of its shutdown, with the exit code of a
- * Go panic.
- */
+/** etcd's tests expect an immediate exit with the code of a Go panic. */
 function crash(point: Failpoint, logger: Logger): never {
   logger.fatal('failpoint panic', { failpoint: point.name });
   process.exit(2);
 }
 
 /**
- * Holds what passes while everything else goes on. The few places inside one synchronous step (a
- * commit of the store, the end of a batch of a compaction) block the member, which has one thread,
- * and this server too. Milliseconds, or a Go duration in quotes.
+ * Delays only the operation that hits the failpoint. Failpoints inside a synchronous step (a store
+ * commit, the end of a compaction batch) block the whole member, including this server. The
+ * argument is milliseconds or a quoted Go duration.
  */
 function sleeper(point: Failpoint, argument: string): (resume?: () => void) => boolean {
   const match = /^"?(\d+)(ms|s)?"?$/.exec(argument);

@@ -1,5 +1,5 @@
-// Owns the entry of the etcd command: command line, environment and file in; a running member, or
-// an exit code and its output, out.
+// The entry point of the etcd command. Reads flags, environment and configuration file, then runs a
+// member or exits.
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { writeError, writeOut } from '../../lib/process/output.ts';
@@ -35,7 +35,7 @@ async function main(): Promise<void> {
   writeNotes(logger, outcome.notes);
   superviseFailures(logger);
   try {
-    // Loaded only now: --version and a bad flag answer without the server and its native code.
+    // Loaded lazily, so that --version and flag errors do not need the server's native code.
     const { serve } = await withStoreAddon(() => import('./serve-process.ts'));
     // After loading: once a flag has changed, V8 rejects the code cache of Node's own modules.
     setCollectorFlag(findMemoryBudget(outcome.config));
@@ -45,10 +45,7 @@ async function main(): Promise<void> {
   }
 }
 
-/**
- * The loggers that the configuration asks for; undefined after the process was told to end for want
- * of them.
- */
+/** Opens the configured loggers. On failure, sets the exit code and returns undefined. */
 function openConfigured(outcome: Extract<LoadOutcome, { kind: 'run' }>): Logging | undefined {
   try {
     return openLogging(outcome.config.log);
@@ -79,8 +76,8 @@ function writeNotes(logger: Logger, notes: readonly LogNote[]): void {
 }
 
 /**
- * A broken invariant, a promise nobody owned, or a database that cannot be read or written: what is
- * in memory is not to be trusted any more.
+ * Exits on a broken invariant, unhandled rejection or database failure, because the state in memory
+ * can no longer be trusted.
  */
 function superviseFailures(logger: Logger): void {
   const supervise = (event: 'uncaughtException' | 'unhandledRejection', message: string): void => {

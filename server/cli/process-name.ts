@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 export function nameProcess(args: readonly string[]): void {
   process.title = ['etcd', ...args].join(' ');
   try {
-    // Linux keeps a short name apart, which the title has just set to its own beginning.
+    // Linux has a separate short name, which was just set to the start of the title.
     writeFileSync('/proc/self/comm', 'etcd');
   } catch {
     // Not Linux, or /proc is not writable: the title has to do.

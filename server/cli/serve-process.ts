@@ -1,5 +1,5 @@
-// Owns a member that has a process to itself: on disk, stopped by signals, watched by systemd, and
-// ending the process when it ends. etcd: server/etcdmain/etcd.go.
+// Runs a member as its own process: stores data on disk, handles signals, notifies systemd and
+// exits when the member stops. etcd: server/etcdmain/etcd.go.
 
 import { RELEASE } from '../../lib/base/release.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
