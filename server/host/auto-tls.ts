@@ -15,10 +15,7 @@ const DAYS_PER_YEAR = 365;
 const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
-/**
- * The configuration with the names of the certificates that were made, or found from an earlier
- * start.
- */
+/** Returns the configuration with the paths of the generated or existing certificates. */
 export function withSelfSigned(config: ServerConfig, logger: Logger): ServerConfig {
   const make = (side: 'client' | 'peer', tls: TlsConfig, urls: readonly EndpointUrl[]): TlsConfig =>
     selfSigned(config, { side, tls, urls, logger });
@@ -57,15 +54,15 @@ function selfSigned(config: ServerConfig, { side, tls, urls, logger }: Side): Tl
 
 export interface SelfSignedKeeping {
   readonly directory: string;
-  /** Names and addresses the certificate is for; the first one made stays. */
+  /** The certificate's names and addresses. An existing certificate is not updated. */
   readonly hosts: readonly string[];
   readonly validityYears: number;
-  /** Whose certificate it is, for people. */
+  /** Names the certificate in error messages. */
   readonly side: string;
   readonly logger: Logger;
 }
 
-/** The certificate in a folder, made now if it is not there. Throws StartError. */
+/** Returns the certificate in a directory, creating it if missing. Throws StartError. */
 export function keepSelfSigned(options: SelfSignedKeeping): {
   readonly certFile: string;
   readonly keyFile: string;

@@ -23,7 +23,7 @@ export function systemMemoryBytes(): number {
 export function cgroupLimitBytes(read: ReadText = readText): number {
   const limits = memoryCgroups(read).flatMap((folder) => [
     ...LIMIT_FILES.map((file) => read(join(folder, file))),
-    // Version 1 also tells of ancestors that a container cannot see.
+    // cgroup v1 also reports the limit of ancestors that a container cannot see.
     /^hierarchical_memory_limit (\d+)/m.exec(read(join(folder, 'memory.stat')))?.[1],
   ]);
   return Math.min(...limits.map(Number).filter((bytes) => bytes > 0));

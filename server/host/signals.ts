@@ -1,7 +1,7 @@
-// Stops a member: gracefully on the first SIGTERM or SIGINT, at once on a later one. Ctrl-C reaches
-// every process of a terminal, and those that started others pass it on: two signals close together
-// are one. etcd: pkg/osutil/ interrupt_unix.go, which ends by giving itself the signal again, so
-// that the parent sees what ended it.
+// Stops a member gracefully on the first SIGTERM or SIGINT, and immediately on a later one. Signals
+// in quick succession count as one, because parents forward a Ctrl-C that the terminal also
+// delivers. Finally it re-raises the signal so that the parent sees the cause. etcd:
+// pkg/osutil/interrupt_unix.go.
 import type { Logger } from '../../lib/base/logger.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { SIGNALS_TOGETHER_MS } from './limits.ts';

@@ -1,5 +1,4 @@
-// The one kind of error that ends a start: the disk, the configuration or the addresses do not
-// allow a member.
+// The error for a start that fails because of the disk, configuration or addresses.
 
 /** The message is for the person who started the member. */
 export class StartError extends Error {

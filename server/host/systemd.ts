@@ -1,6 +1,6 @@
-// Notifies systemd that the member is ready (Type=notify), that it stops, and, for units with
-// WatchdogSec, that its event loop still runs. This process sends it itself, because units without
-// NotifyAccess=all believe nobody else. sd_notify(3), sd_watchdog_enabled(3).
+// Notifies systemd of readiness (Type=notify), shutdown and, with WatchdogSec, liveness of the
+// event loop. The main process must send these unless the unit has NotifyAccess=all. See
+// sd_notify(3) and sd_watchdog_enabled(3).
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -16,7 +16,7 @@ export interface ServiceManager {
   stopping(): void;
 }
 
-/** Nothing of it ever fails the member; what systemd was told, or why not, is in the log. */
+/** Notification failures are logged and never stop the member. */
 export function connectServiceManager(
   environment: Environment,
   scheduler: Scheduler,
@@ -30,7 +30,7 @@ export function connectServiceManager(
       logger.info('notifying init daemon');
       if (tell('READY=1')) logger.info('successfully notified init daemon');
       const intervalMs = watchdogIntervalMs(environment);
-      // Until the process ends: a long stop is no hang.
+      // Continues until exit, so that a slow shutdown is not mistaken for a hang.
       if (intervalMs > 0) scheduler.every(intervalMs, () => tell('WATCHDOG=1'));
     },
     stopping: () => {
@@ -54,7 +54,7 @@ function notify(path: string, state: string, logger: Logger): boolean {
   }
 }
 
-/** Half of what systemd waits for, as it asks for; 0 when it does not watch this process. */
+/** Half of systemd's timeout, as it recommends. 0 if this process is not watched. */
 function watchdogIntervalMs(environment: Environment): number {
   const pid = environment['WATCHDOG_PID'] ?? '';
   if (pid !== '' && pid !== String(process.pid)) return 0;
