@@ -40,10 +40,10 @@ export class AuditFile {
   readonly #isFile: boolean;
   #fd: number;
   #fileBytes: number;
-  /** Takes the next lines, after its first `#usedBytes`. */
+  /** The buffer being filled. Its first `#usedBytes` are used. */
   #piece: Buffer = Buffer.alloc(0);
   #usedBytes = 0;
-  /** Buffers that were written. New memory costs more than the lines that fill it. */
+  /** Written buffers kept for reuse. Allocating one costs more than filling it. */
   readonly #spares: Buffer[] = [];
   readonly #pieces: Buffer[] = [];
   #bufferedBytes = 0;
@@ -96,7 +96,7 @@ export class AuditFile {
     this.#flushing ??= this.#flush();
   }
 
-  /** Writes what is buffered, unless the disk takes too long. */
+  /** Flushes the buffer, within a time limit. */
   async close(): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise((resolve) => {

@@ -1,5 +1,5 @@
-// Owns --log-outputs=systemd/journal: lines go to journald by its native protocol, with their level
-// as its priority. A line that cannot be delivered goes to standard error. etcd:
+// Implements --log-outputs=systemd/journal with journald's native protocol, mapping levels to
+// priorities. Undeliverable lines are written to standard error. etcd:
 // client/pkg/logutil/zap_journal.go; systemd: JOURNAL_NATIVE_PROTOCOL.
 
 import { basename, dirname } from 'node:path';
@@ -23,12 +23,12 @@ export class JournalOutput {
   readonly #program: string;
   readonly #fallback: (line: string) => void;
 
-  /** Throws when nobody listens at `path`. */
+  /** Throws if nothing listens at `path`. */
   constructor(path: string, program: string, fallback: (line: string) => void) {
     this.#socket = new UnixDatagrams(path);
     this.#program = basename(program);
     this.#fallback = fallback;
-    // An empty entry is dropped by journald; it tells whether there is one.
+    // Probe for journald with an empty entry, which it discards.
     this.#socket.send(new Uint8Array());
   }
 
@@ -49,7 +49,7 @@ export class JournalOutput {
   }
 }
 
-/** In the form for any value: name, length, value. */
+/** Encodes a field in the binary-safe form: name, length, value. */
 function field(name: string, value: string): Buffer {
   const bytes = Buffer.from(value);
   const length = Buffer.alloc(8);

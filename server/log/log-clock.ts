@@ -1,13 +1,12 @@
-// Owns the time stamps of log lines: UTC with microseconds, as etcd writes them.
+// Formats log timestamps like etcd: UTC with microseconds.
 import { DRIFT_MS_MAX, STEP_BACK_MS_MAX } from './limits.ts';
 
 let offsetMs = Date.now() - performance.now();
 let lastMs = Number.NEGATIVE_INFINITY;
 
 /**
- * "2026-11-20T07:00:00.123456Z". The wall clock counts milliseconds only, so the digits below come
- * from the monotonic clock, whose distance to the wall clock is measured again when the wall clock
- * was changed.
+ * Returns a time such as "2026-11-20T07:00:00.123456Z". The wall clock has only milliseconds, so
+ * this uses the monotonic clock plus an offset, which is updated when the wall clock changes.
  */
 export function logTimestamp(): string {
   const timeMs = nowMs();
@@ -20,7 +19,7 @@ function nowMs(): number {
   const earlierMs = performance.now();
   const wallMs = Date.now();
   const monotonicMs = performance.now();
-  // A thread that lost its processor between the two clocks has read them at different times.
+  // If the thread was descheduled between the readings, they cannot be compared.
   const isOneMoment = monotonicMs - earlierMs < DRIFT_MS_MAX / 2;
   const isOff = Math.abs(wallMs - monotonicMs - offsetMs) > DRIFT_MS_MAX;
   if (isOneMoment && isOff) offsetMs = wallMs - monotonicMs;

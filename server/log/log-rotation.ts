@@ -1,12 +1,11 @@
-// Owns which files a rotated log leaves behind: their names, and which of them go or are
-// compressed. Names are those of lumberjack, so that files of an etcd before this one count too.
-// Pure.
+// Names rotated log files and decides which to delete or compress. It uses lumberjack's names, so
+// that files left by Go etcd are managed too. Pure.
 import type { LogRotation } from '../../lib/base/logger.ts';
 
 const COMPRESSED = '.gz';
 const DAY_MS = 86_400_000;
 
-/** What a name says: "etcd.log" is "etcd-", a time stamp and ".log" when it is old. */
+/** A backup of "etcd.log" is named "etcd-", a timestamp, and ".log". */
 interface NameParts {
   readonly prefix: string;
   readonly extension: string;
@@ -31,7 +30,7 @@ export interface BackupPlan {
   readonly compress: readonly string[];
 }
 
-/** What is to be done with the files beside the log; others than its own are left alone. */
+/** Plans the deletion and compression of the log's backups. Other files are ignored. */
 export function planBackups(
   fileName: string,
   beside: readonly string[],
@@ -44,7 +43,7 @@ export function planBackups(
     .map((name) => ({ name, timeMs: timeOf(name, parts) }))
     .filter(({ timeMs }) => !Number.isNaN(timeMs))
     .sort((one, other) => other.timeMs - one.timeMs);
-  // A file and its compressed form, while that is being made, are one.
+  // A backup and its compressed copy count as one.
   const times = [...new Set(backups.map(({ timeMs }) => timeMs))];
   const oldestKept = backupsMax === 0 ? undefined : times[backupsMax - 1];
   const isKept = ({ timeMs }: { readonly timeMs: number }): boolean =>
@@ -62,7 +61,7 @@ export function compressedName(name: string): string {
   return `${name}${COMPRESSED}`;
 }
 
-/** NaN for what is no old log file. */
+/** Returns NaN if the name is not a backup of this log. */
 function timeOf(name: string, { prefix, extension }: NameParts): number {
   const plain = name.endsWith(`${extension}${COMPRESSED}`)
     ? name.slice(0, -COMPRESSED.length)

@@ -1,5 +1,5 @@
-// Owns dropping log lines of a flood: of equal messages within a second the first hundred are
-// written, then each hundredth. etcd: the sampling of its zap configuration.
+// Samples repeated log messages: in each second the first hundred are written, then every
+// hundredth. etcd: the sampling of its zap configuration.
 import { LOG_LINES_PER_SECOND, LOG_MESSAGES_COUNTED_MAX } from './limits.ts';
 
 /** Counts messages by second. Lines of different levels with one text are counted together. */

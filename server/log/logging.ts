@@ -1,6 +1,6 @@
-// Owns where and how log lines are written: pino behind the logger port, with the line shape of
-// etcd: {"level","ts","caller","msg",...fields}. Lines are written at once and in order, so that
-// nothing is lost when the process dies; levels that are off cost a comparison.
+// Implements the Logger interface with pino, in etcd's line format:
+// {"level","ts","caller","msg",...fields}. Writes are synchronous, so a crash loses nothing. A
+// disabled level costs one comparison.
 
 import { openSync } from 'node:fs';
 import { type DestinationStream, type Logger as PinoLogger, pino } from 'pino';

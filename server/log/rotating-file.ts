@@ -1,6 +1,6 @@
-// Owns --enable-log-rotation: a log file that is renamed when it is full, and the files that come
-// of it. What a write or a rename has to complain of is not worth the life of a member: it goes on,
-// in the same file if need be. etcd: lumberjack.
+// Implements --enable-log-rotation: renames a full log file and manages the backups. A failed write
+// or rename never stops the member, which keeps logging to the same file if necessary. etcd:
+// lumberjack.
 import {
   appendFileSync,
   closeSync,
@@ -26,7 +26,7 @@ export class RotatingFile {
   #fd: number;
   /** Written since the last rotation, or attempt at one. */
   #sizeBytes: number;
-  /** A device or a pipe is written to as it is. */
+  /** Devices and pipes are not rotated. */
   readonly #isFile: boolean;
   #tidying: Promise<void> | undefined = undefined;
   #isTidyAgain = false;
@@ -50,7 +50,7 @@ export class RotatingFile {
     try {
       appendFileSync(this.#fd, bytes);
     } catch {
-      // A full disk: there is no other place to say so.
+      // The disk is full, and there is nowhere to report it.
     }
     this.#sizeBytes += bytes.length;
   }
@@ -66,12 +66,12 @@ export class RotatingFile {
       closeSync(this.#fd);
       this.#fd = fd;
     } catch {
-      // The open file is still there, under one name or the other.
+      // Keep writing to the open file, whichever name it has now.
     }
     this.#tidy();
   }
 
-  /** One at a time; a rotation meanwhile leads to another one. */
+  /** Runs one cleanup at a time. A rotation during it schedules another. */
   #tidy(): void {
     if (!this.#isFile) return;
     if (this.#tidying !== undefined) {
@@ -87,7 +87,7 @@ export class RotatingFile {
   }
 }
 
-/** Somebody may have taken the file away; then a new one is made all the same. */
+/** Tolerates a missing file, so that a new one is still created. */
 function moveIfThere(from: string, to: string): void {
   try {
     renameSync(from, to);
@@ -96,18 +96,18 @@ function moveIfThere(from: string, to: string): void {
   }
 }
 
-/** The new file belongs to whom the old one belonged to. */
+/** Copies the old file's mode and owner to the new one. */
 function copyRights(from: number, to: number): void {
   const { mode, uid, gid } = fstatSync(from);
   fchmodSync(to, mode);
   try {
     fchownSync(to, uid, gid);
   } catch {
-    // Only root may give files away.
+    // Only root can change a file's owner.
   }
 }
 
-/** The compressed file has its name only when it is whole. */
+/** The compressed file gets its final name only once it is complete. */
 async function compressFile(path: string): Promise<void> {
   const { mode } = await stat(path);
   const unfinished = `${path}.tmp`;
@@ -116,7 +116,7 @@ async function compressFile(path: string): Promise<void> {
   await rm(path);
 }
 
-/** Never rejects: what fails is tried again after the next rotation. */
+/** Deletes and compresses backups. Never rejects. */
 export async function tidyBackups(path: string, rotation: LogRotation): Promise<void> {
   const directory = dirname(path);
   try {
@@ -125,6 +125,6 @@ export async function tidyBackups(path: string, rotation: LogRotation): Promise<
     for (const name of plan.remove) await rm(join(directory, name), { force: true });
     for (const name of plan.compress) await compressFile(join(directory, name));
   } catch {
-    // As above.
+    // Retried after the next rotation.
   }
 }
