@@ -1,7 +1,7 @@
-// Owns the limits of tracing.
+// Limits of tracing.
 
 /**
- * For the last traces when a member stops. A collector that does not answer must not hold up a
- * rolling update; one that does takes milliseconds.
+ * Timeout for flushing traces at shutdown. An unresponsive collector must not delay a rolling
+ * update, and a healthy one takes milliseconds.
  */
 export const FLUSH_MS_MAX = 2_000;

@@ -1,6 +1,5 @@
-// Owns the traces of calls: a span for each call that is sampled, below that of its caller when the
-// metadata name one (W3C), sent to a collector by OTLP. etcd: server/embed/config_tracing.go, and
-// otelgrpc for what a span says.
+// Creates a span for each sampled call and exports it over OTLP. W3C trace context in the metadata
+// sets the parent span. etcd: server/embed/config_tracing.go, and otelgrpc for the attributes.
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, type TextMapGetter } from '@opentelemetry/api';
 import { setGlobalErrorHandler, W3CTraceContextPropagator } from '@opentelemetry/core';
 import { OTLPTraceExporter as GrpcExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
@@ -23,9 +22,9 @@ import type { AnyCall, FinishObserver } from '../rpc/grpc/types.ts';
 import { FLUSH_MS_MAX } from './limits.ts';
 
 export interface Tracing {
-  /** To be told of every call that has ended. */
+  /** Must be called for every finished call. */
   readonly onFinished: FinishObserver;
-  /** Sends what is left. */
+  /** Flushes the remaining spans. */
   stop(): Promise<void>;
 }
 
@@ -84,7 +83,7 @@ export function startTracing(config: TracingConfig, clock: Clock, logger: Logger
   return { onFinished, stop: () => stopWithin(provider) };
 }
 
-/** As in etcd an address without a scheme takes gRPC without TLS. */
+/** As in etcd, an address without a scheme uses gRPC without TLS. */
 function createExporter(address: string): SpanExporter {
   if (!/^https?:\/\//.test(address)) return new GrpcExporter({ url: `http://${address}` });
   const url = new URL(address);
