@@ -1,5 +1,5 @@
-// Owns finding the members that serve clients in the SRV records of a domain: for etcdctl, the
-// gateway and the gRPC proxy. etcd: client/pkg/srv GetClient.
+// Finds client endpoints in a domain's SRV records, for etcdctl, the gateway and the gRPC proxy.
+// etcd: client/pkg/srv GetClient.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { type Dns, type SrvRecord, SYSTEM_DNS, srvName } from './srv-records.ts';
 

@@ -1,4 +1,4 @@
-// Owns the error of a discovery that cannot succeed; the message is etcd's.
+// The error for a discovery that cannot succeed. Its messages match etcd's.
 
 export class DiscoveryError extends Error {
   override readonly name: string = 'DiscoveryError';

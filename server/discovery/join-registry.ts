@@ -1,6 +1,6 @@
-// Owns how a new member finds the others through a running etcd cluster: it registers there, waits
-// until as many members as wanted have done so, and takes the first ones for its cluster. Waits for
-// as long as that takes. etcd: server/etcdserver/api/v3discovery JoinCluster.
+// Discovers peers through a running etcd cluster. A new member registers there, waits indefinitely
+// for the expected number of members, and forms a cluster with the first to register. etcd:
+// server/etcdserver/api/v3discovery JoinCluster.
 
 import { EtcdClient } from '../../client/client.ts';
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
@@ -70,7 +70,7 @@ class RegistryVisit {
       try {
         await this.#waitForOthers(state);
       } catch (error) {
-        // The registry is read again: the watch may have asked for what was compacted meanwhile.
+        // Read the registry again, because the watched revision may have been compacted.
         await this.#pause('wait for peers', error);
       }
       if (state.members.count >= state.size) return this.#finish(state);
@@ -125,7 +125,7 @@ class RegistryVisit {
     return cluster;
   }
 
-  /** Tries for ever: the members of a new cluster may start before the one they register in. */
+  /** Retries forever, because new members may start before the discovery cluster. */
   async #insist<Result>(step: string, attempt: () => Promise<Result>): Promise<Result> {
     for (;;) {
       try {

@@ -1,6 +1,6 @@
-// Owns the waits of discovery, each with its reason.
+// Timing limits of discovery.
 
-/** Wait before another try is 2^count seconds, up to this power. etcd: v3discovery. */
+/** The retry delay is 2^count seconds, up to this exponent. etcd: v3discovery. */
 export const RETRY_POWER_MAX = 8;
 
 /** Servers cut off clients that ping more often. etcd: grpc-go raises shorter times to this one. */

@@ -1,6 +1,5 @@
-// Owns the keys in which the members of a new cluster register, and who of them is in: the first
-// ones to register, up to the size that the cluster's operator wrote there. Pure. etcd:
-// server/etcdserver/api/v3discovery.
+// Defines the keys under which new members register, and selects the first to register, up to the
+// configured cluster size. Pure. etcd: server/etcdserver/api/v3discovery.
 
 const PREFIX = '/_etcd/registry';
 
@@ -27,7 +26,7 @@ function joinPath(...parts: readonly string[]): string {
   return `/${kept.join('/')}`;
 }
 
-/** The size of the cluster; undefined when the text is no positive number. */
+/** Parses the cluster size. Returns undefined unless it is a positive integer. */
 export function parseClusterSize(text: string): number | undefined {
   const size = /^\+?\d+$/.test(text) ? Number(text) : 0;
   return size > 0 && Number.isSafeInteger(size) ? size : undefined;
@@ -48,7 +47,7 @@ export class RegisteredMembers {
     return this.#members.length;
   }
 
-  /** Returns why the entry does not count, in etcd's words. */
+  /** Adds a member, or returns etcd's message for why the entry is ignored. */
   add(key: string, value: string, createRevision: number): string | undefined {
     const pairs = value.trim();
     if (!pairs.includes('=')) return 'invalid peer info returned from discovery service';
@@ -66,7 +65,7 @@ export class RegisteredMembers {
     return first.length === size && !first.some((member) => member.key === key);
   }
 
-  /** The members that are in, as --initial-cluster names them. */
+  /** The selected members, in --initial-cluster format. */
   initialCluster(size: number): string {
     return this.#members
       .slice(0, size)

@@ -1,6 +1,6 @@
-// Owns finding the initial members of a cluster in the SRV records of a domain. Members know
-// themselves by their address; the names of the others differ from member to member, which does no
-// harm: ids come from the URLs. etcd: client/pkg/srv GetCluster.
+// Finds a cluster's initial members in a domain's SRV records. A member recognizes itself by
+// address. The names it gives its peers vary between members, which is harmless because IDs derive
+// from URLs. etcd: client/pkg/srv GetCluster.
 
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -63,7 +63,7 @@ class MemberSearch {
     this.#dns = dns;
   }
 
-  /** Adds the members that one service lists; returns why there are none. */
+  /** Adds the members that a service lists. Returns the reason if there are none. */
   async addService(
     { domain, serviceName }: MemberService,
     scheme: 'http' | 'https',
@@ -124,7 +124,7 @@ class MemberSearch {
     try {
       addresses = await this.#dns.addresses(host);
     } catch (cause) {
-      // etcd leaves such a member out and forms another cluster than the members that know it.
+      // etcd omits such a member, and so forms a different cluster than the peers that resolve it.
       this.#logger.warn('failed to resolve a member found in SRV records; taken for another one', {
         host,
         error: messageOf(cause),

@@ -1,6 +1,6 @@
-// Owns asking DNS for SRV records and host addresses, in the words in which Go reports that it
-// failed. Everything else of this folder gets the answers through the `Dns` port.
-// As an object: functions imported by name keep asking the servers of before dns.setServers().
+// Looks up SRV records and host addresses, with Go's error messages. The rest of this folder uses
+// the `Dns` interface. node:dns is imported as an object because named imports ignore
+// dns.setServers().
 import dns from 'node:dns';
 
 /** One server of a service. */
@@ -15,9 +15,9 @@ export interface SrvRecord {
 }
 
 export interface Dns {
-  /** Rejects with the text that Go has for it when there are no such records. */
+  /** Rejects with Go's message if there are no records. */
   srv(name: string): Promise<readonly SrvRecord[]>;
-  /** The addresses of a host; an address is its own. Rejects when it has none. */
+  /** Resolves a host; an IP address resolves to itself. Rejects if there is no address. */
   addresses(host: string): Promise<readonly string[]>;
 }
 
