@@ -1,13 +1,12 @@
-// Owns running a user's command from `lock` and `watch`.
+// Runs a user's command for `lock` and `watch`.
 
-/** How a command ended: its exit code, or in Go's words why it has none. */
+/** A command's exit code, or the reason it has none, worded as in Go. */
 export type ChildEnd =
   | { readonly kind: 'exited'; readonly exitCode: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /**
- * Runs a command on our output with additions to our environment. It gets no input: that may be
- * read by us.
+ * Runs a command with our output and extra variables. It gets no stdin, which we may be reading.
  */
 export async function runChild(
   command: readonly string[],
@@ -30,7 +29,7 @@ export async function runChild(
   });
 }
 
-/** Go looks a name up by itself, and leaves a path to the system. */
+/** Go reports different errors for a failed PATH lookup and a missing path. */
 function startFailure(file: string, error: Error): string {
   if (!('code' in error && error.code === 'ENOENT')) return error.message;
   return file.includes('/')

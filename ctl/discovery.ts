@@ -1,4 +1,4 @@
-// Owns the endpoints of --discovery-srv. etcd: etcdctl/ctlv3/command/global.go
+// Resolves the endpoints for --discovery-srv. etcd: etcdctl/ctlv3/command/global.go
 // endpointsFromFlagValue.
 import { messageOf } from '../lib/base/message-of.ts';
 import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
@@ -6,7 +6,7 @@ import { writeError } from '../lib/process/output.ts';
 import { type ClientService, findClientEndpoints } from '../server/discovery/client-endpoints.ts';
 
 export interface Discovery extends ClientService {
-  /** True takes endpoints without TLS too. */
+  /** Also accepts endpoints without TLS. */
   readonly insecure: boolean;
 }
 

@@ -1,5 +1,5 @@
-// Owns commands that ask each endpoint by itself: those of the flags, or with --cluster those that
-// the members advertise.
+// Helpers for commands that query each endpoint separately: those in --endpoints or, with
+// --cluster, those that the members advertise.
 import type { EtcdClient } from '../client/client.ts';
 import { formatDurationNs } from '../lib/base/duration.ts';
 import type { Invocation } from '../lib/command-line/command.ts';
@@ -15,7 +15,7 @@ export const CLUSTER_FLAG: FlagSpec = {
   usage: 'use the endpoints of all cluster members instead of --endpoints',
 };
 
-/** Throws ExitError when the list of members cannot be had. */
+/** Throws ExitError if the member list cannot be fetched. */
 export async function endpointsToAsk(
   invocation: Invocation,
   settings: ClientSettings,
@@ -49,7 +49,7 @@ export async function atEndpoint<Result>(
   }
 }
 
-/** Go's notation of the time since `startMs`, as performance.now() told it. */
+/** The time since `startMs`, a performance.now() value, as a Go duration. */
 export function tookSince(startMs: number): string {
   return formatDurationNs(Math.round((performance.now() - startMs) * 1e6));
 }

@@ -1,5 +1,5 @@
-// Owns the program etcd-ts-backup, which saves a snapshot of a cluster in a bucket and makes a
-// member from one: by hand, and as the operator's agent.
+// Starts etcd-ts-backup, which saves snapshots to a bucket and restores members from them. It is
+// run manually and by the operator.
 
 import type { Command } from '../lib/command-line/command.ts';
 import { runProgram } from '../lib/command-line/program.ts';

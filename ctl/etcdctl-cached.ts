@@ -1,4 +1,4 @@
-// Owns the start of the bundled etcdctl, through the code cache.
+// Starts the bundled etcdctl through the code cache.
 import { join } from 'node:path';
 import { loadCached } from '../lib/process/cached-loader.ts';
 

@@ -14,7 +14,7 @@ async function main(): Promise<void> {
   // Scripts choose the version of the API by this variable.
   const apiVersion = process.env['ETCDCTL_API'] ?? '';
   if (apiVersion === '2') {
-    // Loaded only for those who ask for it. Commands that it starts choose for themselves.
+    // The v2 commands are loaded lazily. Child processes do not inherit the API version.
     delete process.env['ETCDCTL_API'];
     const { runV2Program } = await import('./v2/program.ts');
     await runV2Program(process.argv.slice(2));

@@ -1,4 +1,4 @@
-// Owns the words for failed calls: those that etcdctl has for them.
+// Formats call failures as etcd's etcdctl does.
 import { type CallFailure, ClientError } from '../client/client-error.ts';
 import { type EtcdErrorCode, GrpcStatus, isEtcdError } from '../lib/base/errors.ts';
 import { messageOf } from '../lib/base/message-of.ts';
@@ -15,7 +15,7 @@ const STATUS_NAMES: ReadonlyMap<number, string> = new Map(
 /** Errors that Go's client has no name for: it shows their status. */
 const UNNAMED: ReadonlySet<EtcdErrorCode> = new Set(['noPasswordUser']);
 
-/** What Go's client would say. */
+/** The message that Go's client would print. */
 export function failureText(failure: CallFailure): string {
   const isNamed = isEtcdError(failure) ? !UNNAMED.has(failure.code) : failure.origin === 'client';
   if (isNamed) return failure.message;
@@ -27,7 +27,7 @@ export function isCallFailure(error: unknown): error is CallFailure {
   return isEtcdError(error) || error instanceof ClientError;
 }
 
-/** What to say of any error. */
+/** The message for any error. */
 export function errorText(error: unknown): string {
   if (isCallFailure(error)) return failureText(error);
   return messageOf(error);

@@ -1,5 +1,5 @@
-// Owns the flags that every command of etcdctl has, and the client that they describe.
-// etcd: etcdctl/ctlv3/command/global.go.
+// The global flags of etcdctl, and the client that they configure. etcd:
+// etcdctl/ctlv3/command/global.go.
 
 import type { EtcdClient } from '../client/client.ts';
 import type { DialFailure } from '../client/dial-failure.ts';
@@ -58,11 +58,11 @@ export const GLOBAL_FLAGS: readonly FlagSpec[] = [
   text('discovery-srv-name', 'service name suffix in the SRV records'),
 ];
 
-/** A client and what goes with it. The caller closes it. */
+/** A client with its output and timeout settings. The caller closes it. */
 export interface Session {
   readonly client: EtcdClient;
   readonly display: Display;
-  /** Bound of a short command. */
+  /** The timeout for short commands. */
   readonly timeout: { readonly timeoutMs: number };
 }
 
@@ -70,7 +70,7 @@ export interface Session {
 export interface ClientSettings {
   readonly tls: TlsOptions | undefined;
   readonly credentials: Credentials | undefined;
-  /** A command that goes on for longer than this says what it waits for. */
+  /** After this long, a command logs that it is waiting for a connection. */
   readonly silentMs: number;
   readonly keepAliveTimeMs: number;
   readonly keepAliveTimeoutMs: number;
@@ -81,7 +81,7 @@ export interface ClientSettings {
 /** Variables that are read elsewhere: by `watch`, and by the program at its start. */
 const OWN_VARIABLES = ['ETCDCTL_API', 'ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
 
-/** Takes the environment in. Throws SilentExit when it contradicts the command line. */
+/** Sets flags from the environment. Throws SilentExit on a conflict with the command line. */
 export function applyEnvironment(invocation: Invocation): void {
   const { flags, inherited } = invocation;
   setFromEnvironment(flags, {
@@ -97,7 +97,7 @@ export function applyEnvironment(invocation: Invocation): void {
   }
 }
 
-/** Reads environment and flags, and makes the client they ask for. */
+/** Creates a client from the flags and environment. */
 export async function openSession(invocation: Invocation): Promise<Session> {
   applyEnvironment(invocation);
   const endpoints = await endpointsOf(invocation);
@@ -159,7 +159,7 @@ export async function clientSettings(invocation: Invocation): Promise<ClientSett
   };
 }
 
-/** Calls of this client wait for a member as long as they wait for an answer. */
+/** The client has no dial timeout: each call's own timeout also covers connecting. */
 export async function openClient(
   settings: ClientSettings,
   endpoints: readonly string[],
@@ -187,8 +187,8 @@ export async function openClient(
 }
 
 /**
- * Short commands end with the reason in their error; the others, such as a watch, wait for the
- * member and say so once.
+ * Long-running commands such as watch log once per endpoint that they are waiting. Short commands
+ * report the reason in their error instead.
  */
 function tellOfWaiting(silentMs: number): (failure: DialFailure) => void {
   const fromMs = performance.now() + silentMs;
@@ -200,7 +200,7 @@ function tellOfWaiting(silentMs: number): (failure: DialFailure) => void {
   };
 }
 
-/** Certificates as files; `prefix` is "dest-" for those of the other cluster of make-mirror. */
+/** The names of the TLS flags. Those for make-mirror's destination start with "dest-". */
 export interface TlsFlagNames {
   readonly cert: string;
   readonly key: string;
@@ -263,7 +263,7 @@ async function credentialsOf({ flags }: Invocation): Promise<Credentials | undef
   return await userCredentials(flags.text('user'), flags.text('password'), 'Password: ');
 }
 
-/** `user` may carry its password; one that is missing is asked for. */
+/** `user` may include the password. Prompts if there is none. */
 export async function userCredentials(
   user: string,
   password: string,

@@ -1,4 +1,4 @@
-// Owns commands that last until they are interrupted.
+// Signal handling for commands that run until interrupted.
 import { setTimeout as pause } from 'node:timers/promises';
 import { Exit, ExitError } from '../lib/command-line/exit-error.ts';
 
@@ -19,8 +19,8 @@ export async function untilInterrupted<Result>(
 }
 
 /**
- * Waits for work that cleans up after an interrupt, but only for `timeoutMs`: no member may answer.
- * Throws ExitError then.
+ * Limits cleanup after an interrupt to `timeoutMs`, because the cluster may be unreachable. Throws
+ * ExitError on timeout.
  */
 export function withCleanupLimit(
   work: Promise<void>,

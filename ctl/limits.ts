@@ -1,6 +1,6 @@
-// Owns the numbers of etcdctl, each with its reason. Those of etcdutl's work on files are in utl/.
+// Limits and timeouts of etcdctl. Those of etcdutl are in utl/.
 
-/** Time to think again before a range goes. etcd: since 3.6. */
+/** Time for the user to cancel a range deletion. etcd: since 3.6. */
 export const RANGE_PAUSE_MS = 2_000;
 
 /** How often make-mirror shows the number of copied keys. etcd: the same 30 s. */
@@ -12,11 +12,11 @@ export const MIRROR_COUNT_INTERVAL_MS = 30_000;
  */
 export const KEEP_ALIVE_TIME_MIN_MS = 10_000;
 
-/** How often progress is shown: on a terminal as fast as one reads, in a log rarely. */
+/** Progress update intervals: frequent on a terminal and rare in a log. */
 export const PROGRESS_LINE_MS = 250;
 export const PROGRESS_LOG_MS = 10_000;
 
-/** How long `check perf` asks for. etcd: check.go, the same for every load. */
+/** The duration of `check perf`. etcd: check.go, the same for every load. */
 export const CHECK_SECONDS = 60;
 
 /** `check` deletes its keys within this time, also after an interrupt. etcd: attemptCleanup. */

@@ -1,5 +1,5 @@
-// Owns the file that a snapshot is written to until it is whole. It is opened first, so that a
-// target that cannot be written is refused before any work is done.
+// The temporary file for a snapshot in progress. It is opened first, so that an unwritable target
+// fails before any work is done.
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { messageOf } from '../lib/base/message-of.ts';
 import { ExitError } from '../lib/command-line/exit-error.ts';

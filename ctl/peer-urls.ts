@@ -1,4 +1,4 @@
-// Owns what the tools accept as peer URLs. etcd: client/pkg/types/urls.go.
+// Validates peer URLs. etcd: client/pkg/types/urls.go.
 
 import { normalizeUrls } from '../lib/base/member-urls.ts';
 import { messageOf } from '../lib/base/message-of.ts';

@@ -1,15 +1,15 @@
-// Owns telling how far something long is: on a terminal one line that changes, else a log line now
-// and then. It goes to standard error, so that results stay alone on standard output.
+// Reports the progress of long operations, as an updating line on a terminal or as periodic log
+// lines. It writes to standard error, so that standard output contains only results.
 
 import { logLine } from '../lib/command-line/log-line.ts';
 import { writeError } from '../lib/process/output.ts';
 import { PROGRESS_LINE_MS, PROGRESS_LOG_MS } from './limits.ts';
 import { humanSize } from './print/go-text.ts';
 
-/** How far it is, and for how long it has been going on. */
+/** An operation's progress and elapsed time. */
 export interface Stage {
   readonly done: number;
-  /** 0 when nobody knows. */
+  /** 0 if unknown. */
   readonly total: number;
   readonly elapsedMs: number;
   readonly unit: 'bytes' | 'keys';
@@ -28,7 +28,7 @@ export function stageText({ done, total, elapsedMs, unit }: Stage): string {
 }
 
 export class Progress {
-  /** A program does one long thing at a time. */
+  /** Only one long operation runs at a time. */
   static #current: Progress | undefined = undefined;
 
   readonly #what: string;
@@ -39,7 +39,7 @@ export class Progress {
   #done = 0;
   #total = 0;
 
-  /** `what` is being done: "saving a snapshot". */
+  /** `what` describes the operation, such as "saving a snapshot". */
   constructor(what: string, unit: Stage['unit']) {
     this.#what = what;
     this.#unit = unit;
@@ -48,7 +48,7 @@ export class Progress {
     Progress.#current = this;
   }
 
-  /** What this program is doing; undefined between two long things. */
+  /** The current operation, if any. */
   static get now(): (Stage & { readonly what: string }) | undefined {
     const current = Progress.#current;
     return current && { what: current.#what, ...current.#stage() };

@@ -1,4 +1,4 @@
-// Owns the flags that name a bucket, and running something with the bucket they name.
+// The flags that specify a bucket, and helpers that open it.
 import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { openBucket, type S3Options } from '../../lib/bucket/open-bucket.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -6,7 +6,7 @@ import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 const ENCRYPTIONS = ['AES256', 'aws:kms'] as const;
 
-/** How to reach a bucket that is not at Amazon's, or not as usual. */
+/** Settings for S3-compatible servers and non-default Amazon S3 access. */
 export const S3_FLAGS: readonly FlagSpec[] = [
   flag('s3-endpoint', 'URL of an S3 server other than Amazon S3'),
   flag(
@@ -38,7 +38,7 @@ export async function withBucket<Result>(
   return await withBucketAt(address, flags, use);
 }
 
-/** For flags that have the address elsewhere. */
+/** For commands that take the address from another flag. */
 export async function withBucketAt<Result>(
   address: string,
   flags: FlagSet,

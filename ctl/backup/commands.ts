@@ -1,5 +1,5 @@
-// Owns the commands of etcd-ts-backup. What a command has to tell is one line of JSON on standard
-// output, and in the file of --report, where Kubernetes reads the last words of a container.
+// The commands of etcd-ts-backup. Each writes its result as one line of JSON to standard output and
+// to the --report file, which Kubernetes reads as the termination message.
 
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

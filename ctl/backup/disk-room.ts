@@ -1,4 +1,4 @@
-// Owns refusing what would not fit, before anything is written: a full disk stops a member.
+// Checks for free space before anything is written, because a full disk stops a member.
 
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { freeBytesOf } from '../../lib/process/disk-space.ts';

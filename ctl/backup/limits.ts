@@ -1,17 +1,16 @@
-// Owns the bounds of saving and restoring backups, each with its reason.
+// Limits for saving and restoring backups.
 
-/** A member that hangs must not keep the others from being asked; a busy one takes a second. */
+/** A hung member must not block the use of the others. A busy one responds within a second. */
 export const ANSWER_TIMEOUT_MS = 10_000;
 
 /**
- * While a member is made from a snapshot there are two copies of the database: the snapshot and
- * what is written from it, and later that and the store of the running member. The rest is for the
- * log.
+ * A restore needs two copies of the database: first the snapshot and the restored file, then that
+ * file and the member's store. The remainder is for the WAL.
  */
 export const RESTORE_ROOM_RATIO = 2.1;
 
 /** A database grows while it is copied. */
 export const SAVE_ROOM_RATIO = 1.1;
 
-/** What a member with etcd's default election timeout grants at least. */
+/** The minimum TTL that a member grants with etcd's default election timeout. */
 export const LEASE_TTL_SECONDS_MIN = 2;

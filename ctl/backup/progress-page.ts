@@ -1,12 +1,12 @@
-// Owns the metrics of a restore, which the operator puts into the status of its cluster. They are
-// served at the port where the member will serve its own, so no network policy has to change.
+// Serves restore progress as metrics, which the operator copies to the cluster's status. It uses
+// the member's metrics port, so no network policy has to change.
 import { createServer } from 'node:http';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { Progress } from '../progress.ts';
 
-/** Serves while `work` runs; not at all with an empty `url`. A port that is taken stops nothing. */
+/** Serves while `work` runs, unless `url` is empty. A port in use only causes a warning. */
 export async function withProgressPage<Result>(
   url: string,
   work: () => Promise<Result>,

@@ -31,7 +31,7 @@ export interface RaiseOrder {
   readonly directory: string;
   /** Has room for a copy of the database. */
   readonly scratch: string;
-  /** Of this member alone. Its cluster ID is used only when the log is lost. */
+  /** Contains only this member. Its cluster ID is used only if the log is lost. */
   readonly plan: RestorePlan;
   readonly revisionBump: number;
 }
@@ -59,7 +59,7 @@ export async function raiseRevision(order: RaiseOrder): Promise<number> {
   return hashRevision;
 }
 
-/** Also after a crash, when etcd may have made an empty `member` meanwhile. */
+/** Also runs after a crash, when etcd may have created an empty `member` directory. */
 function finishExchange(directory: string): void {
   const [dataDir, next] = [join(directory, 'data'), join(directory, 'raised/member')];
   if (existsSync(next)) {
@@ -67,13 +67,13 @@ function finishExchange(directory: string): void {
     renameSync(next, join(dataDir, 'member'));
     syncDirectory(NODE_FILE_SYSTEM, dataDir);
   }
-  // In this order: `replaced` beside a new `raised/member` would pass for an exchange under way.
+  // Order matters: `replaced` next to a new `raised/member` would look like an unfinished swap.
   rmSync(join(directory, 'replaced'), { recursive: true, force: true });
   rmSync(join(directory, 'raised'), { recursive: true, force: true });
   syncDirectory(NODE_FILE_SYSTEM, directory);
 }
 
-/** All others are recorded as removed, so that one that comes back is turned away. */
+/** Records all other members as removed, so that they are rejected if they return. */
 async function planAlone(survivor: Survivor, given: RestorePlan): Promise<RestorePlan> {
   const [named] = given.members;
   const { members, removed } = await withDatabase(survivor.file, (reader) => ({

@@ -1,7 +1,6 @@
-// Owns making the first member of a new cluster from a backup, or from an archive of the log. It
-// may be broken off and begun again at any point: a container is restarted as often as it ends.
-// The result of the same request is then left as it is, so that no revision is raised twice. Any
-// other data is refused.
+// Creates the first member of a new cluster from a backup or a log archive. Containers restart, so
+// it can be interrupted and rerun at any point. An existing result of the same request is kept, so
+// the revision is never raised twice. Any other existing data is an error.
 //
 //    DIRECTORY/etcd-ts-owner    the request, first (volume-owner.ts)
 //    DIRECTORY/snapshot.part    the backup on its way
@@ -36,7 +35,7 @@ import { claimVolume, ownerOf, releaseVolume } from './volume-owner.ts';
 export interface RestoreOrder {
   readonly bucket: Bucket;
   readonly bucketUrl: string;
-  /** Of the backup; in words where it is a moment of an archive. */
+  /** The backup's name, or a description of the point in an archive. */
   readonly name: string;
   /** Undefined for a backup. */
   readonly moment: ReplayTarget | undefined;
@@ -51,7 +50,7 @@ export interface RestoreOrder {
   readonly admin?: Admin | undefined;
 }
 
-/** By these the running member is compared with what was restored. */
+/** The values used to verify the running member against the restored data. */
 export interface RestoreReport {
   readonly name: string;
   readonly revision: number;
@@ -59,10 +58,7 @@ export interface RestoreReport {
   readonly hash: number;
 }
 
-/**
- * Throws ExitError and BucketError, and has written nothing that another attempt would stumble
- * over.
- */
+/** Throws ExitError or BucketError. It is safe to retry after a failure. */
 export async function restoreBackup(order: RestoreOrder): Promise<string> {
   const dataDir = join(order.directory, 'data');
   const reportPath = join(order.directory, 'restored.json');
@@ -103,7 +99,7 @@ async function isUnmarkedResult(order: RestoreOrder, reportPath: string): Promis
     const { nodeId } = readLog(NODE_FILE_SYSTEM, wal, start).metadata;
     return report.name === order.name && nodeId === order.plan.memberId;
   } catch {
-    // What cannot be read proves nothing.
+    // Unreadable files cannot be matched to the request.
     return false;
   }
 }
@@ -174,7 +170,7 @@ async function fetchFile(content: Readable, { path, name, ...wanted }: Fetched):
   throw new ExitError(Exit.error, `${name} has SHA-256 ${sha256}, not ${wanted.sha256}`);
 }
 
-/** Before the member has run: it turns this database into its own store. */
+/** Must run before the member starts and converts this database to its own store. */
 async function describe(name: string, dataDir: string): Promise<RestoreReport> {
   const database = join(dataDir, 'member/snap/db');
   if (!existsSync(database)) {

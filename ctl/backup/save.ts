@@ -1,4 +1,5 @@
-// Owns saving a cluster: a snapshot of one member, compared with that member, then stored.
+// Backs up a cluster: takes a snapshot of one member, verifies it against that member and stores
+// it.
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
@@ -36,11 +37,11 @@ export interface SaveReport {
   readonly clusterID: string;
   readonly memberID: string;
   readonly endpoint: string;
-  /** Of the member. */
+  /** The member's version. */
   readonly version: string;
 }
 
-/** Nothing is stored unless all is well. Throws ExitError and BucketError. */
+/** Stores nothing unless all checks pass. Throws ExitError or BucketError. */
 export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
   const { settings, endpoints, bucket, name } = order;
   const { endpoint, sizeBytes: expectedBytes } = await findMember(settings, endpoints);
@@ -66,13 +67,13 @@ export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
 }
 
 /**
- * The hash behind a snapshot proves the way it came; this one that the member has the same keys.
+ * The snapshot's checksum covers only the transfer. This checks that the keys match the member's.
  */
 async function compare(client: EtcdClient, endpoint: string, saved: SavedDatabase): Promise<void> {
   const { hashRevision, compactRevision, hash } = saved;
   try {
     const member = await client.maintenance.hashKv(endpoint, hashRevision);
-    // A compaction since then leaves other records to be counted.
+    // After another compaction, the hashes cover different records.
     if (member.compactRevision !== compactRevision || member.hash === hash) return;
   } catch (error) {
     if (isEtcdError(error) && error.code === 'compacted') return;

@@ -1,11 +1,11 @@
-// Owns what is read out of a database that was saved: how far it goes, and the hash by which a
-// member, and a cluster that was restored from it, are compared with it.
+// Reads the position and hash of a saved database, for comparison with its source member or a
+// restored cluster.
 import { withDatabase } from '../utl/database-file.ts';
 import { type HashKv, hashKv } from '../utl/hash-kv.ts';
 import { META_BUCKET, MetaKey, metaValue, readU64 } from '../utl/revision-record.ts';
 
 export interface SavedDatabase extends HashKv {
-  /** Of the last entry of the log that is in it. */
+  /** The index of the last applied log entry. */
   readonly raftIndex: number;
 }
 

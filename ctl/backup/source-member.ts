@@ -1,5 +1,5 @@
-// Owns the choice of the member that a snapshot is taken from: sending it costs disk and network,
-// which a leader needs for writes. So a follower has it, the one that is furthest on.
+// Chooses the member to take a snapshot from. It prefers the most up-to-date follower, because the
+// leader needs its disk and network for writes.
 import type { EtcdClient } from '../../client/client.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';

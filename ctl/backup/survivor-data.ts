@@ -96,7 +96,7 @@ async function catchUp(
 ): Promise<Survivor> {
   const rest = log?.entries.filter(({ index }) => index > stored.index) ?? [];
   if (rest.length > 0) {
-    // Other commands do without the parts of a server that this needs.
+    // Loaded lazily, because other commands do not need these server modules.
     const { Replay } = await import('../../server/archive/replay.ts');
     const leases = { minTtlSeconds: LEASE_TTL_SECONDS_MIN, keepsCheckpoints: false };
     new Replay(store).apply(rest, leases, Number.MAX_SAFE_INTEGER);

@@ -1,5 +1,5 @@
-// `etcdutl swap-back` as an init container, before a member of release 0.1.0. It runs again when
-// its node restarts, and nobody has a shell there to delete the store that it sets aside.
+// Runs `etcdutl swap-back` as an init container for a 0.1.0 member. It runs again whenever the node
+// restarts, and deletes the old store because there is no shell to do that manually.
 import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ export async function swapBackVolume(
   const isOld = existsSync(stamp) && !existsSync(join(rocks, 'FORMAT'));
   if (isOld || !(await hasStore(rocks))) return false;
   await convert();
-  // Reads every record: the old store goes only if its copy is whole.
+  // Read every record, so that the old store is deleted only if the copy is intact.
   await readSaved(bbolt);
   for (const name of await readdir(member)) {
     if (name.startsWith('rocks.old')) await rm(join(member, name), { recursive: true });

@@ -1,5 +1,5 @@
-// Records whom the data in a volume is for, before any is written. A static volume may come with
-// the data of another cluster, and a container that restarts must tell that from its own.
+// Records the owner of a volume before any data is written. A static volume may contain another
+// cluster's data, which a restarted container must distinguish from its own.
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ export async function claimVolume(directory: string, owner: string): Promise<voi
   await replaceFile(join(directory, OWNER_FILE), `${owner}\n`);
 }
 
-/** After a failure that has left no data. */
+/** Removes the claim after a failure, unless data was written. */
 export async function releaseVolume(directory: string): Promise<void> {
   if (!(await hasData(directory))) await rm(join(directory, OWNER_FILE), { force: true });
 }

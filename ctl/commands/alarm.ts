@@ -1,4 +1,4 @@
-// Owns `etcdctl alarm`. etcd: alarm_command.go.
+// Implements `etcdctl alarm`. etcd: alarm_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';

@@ -1,4 +1,4 @@
-// Owns `etcdctl auth`. etcd: auth_command.go.
+// Implements `etcdctl auth`. etcd: auth_command.go.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

@@ -1,5 +1,5 @@
-// Owns the load of `etcdctl check`: puts of random keys over many connections at a steady rate, and
-// what came of them. etcd: check.go and pkg/report.
+// Generates and measures the load for `etcdctl check`: random puts over many connections at a
+// steady rate. etcd: check.go and pkg/report.
 import { randomBytes } from 'node:crypto';
 import type { EtcdClient } from '../../client/client.ts';
 import { concatBytes, utf8Bytes } from '../../lib/base/bytes.ts';
@@ -22,11 +22,11 @@ export interface LoadReport {
   readonly perSecond: number;
   readonly slowestSeconds: number;
   readonly deviationSeconds: number;
-  /** How often each error came. */
+  /** The number of occurrences of each error. */
   readonly errors: ReadonlyMap<string, number>;
 }
 
-/** Every client has one put under way at a time, until the signal or the count ends it. */
+/** Each client keeps one put in flight until the signal aborts or the count is reached. */
 export async function runLoad(clients: readonly EtcdClient[], load: Load): Promise<LoadReport> {
   const startMs = performance.now();
   const seconds: number[] = [];
@@ -53,7 +53,7 @@ export async function runLoad(clients: readonly EtcdClient[], load: Load): Promi
   return { ...summary(seconds, (performance.now() - startMs) / 1000), errors };
 }
 
-/** What the times of all answers say together. */
+/** Summarizes the response times. */
 export function summary(
   seconds: readonly number[],
   totalSeconds: number,

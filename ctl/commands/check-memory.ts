@@ -1,4 +1,4 @@
-// Owns asking a member how much memory it has in use. etcd: util.go endpointMemoryMetrics.
+// Reads a member's memory usage from its metrics. etcd: util.go endpointMemoryMetrics.
 import { request as requestPlain } from 'node:http';
 import { type RequestOptions, request as requestTls } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -7,7 +7,7 @@ import { METRICS_ANSWER_MS } from '../limits.ts';
 
 const RESIDENT = /^process_resident_memory_bytes (\S+)$/m;
 
-/** 0 when the member does not tell. Rejects when it does not answer. */
+/** Returns 0 if the metric is missing. Rejects if the member does not respond. */
 export async function residentBytes(
   endpoint: string,
   tls: TlsOptions | undefined,
@@ -17,7 +17,7 @@ export async function residentBytes(
   return Number(RESIDENT.exec(answer)?.[1] ?? 0);
 }
 
-/** In the words of node:tls. */
+/** Converts the settings to node:tls options. */
 function certificatesOf({ ca, cert, key, serverName, skipVerify }: TlsOptions): RequestOptions {
   return {
     ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),

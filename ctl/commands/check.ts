@@ -1,5 +1,5 @@
-// Owns `etcdctl check`: whether a cluster keeps up with a load, and what memory data takes. The
-// lines of the result and its thresholds are etcd's: check.go.
+// Implements `etcdctl check`, which tests a cluster's throughput and memory usage. The output and
+// thresholds match etcd's check.go.
 import type { EtcdClient } from '../../client/client.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
@@ -39,7 +39,7 @@ const SIZES: Readonly<Record<string, Size>> = {
   xLarge: 'xl',
 };
 
-/** Connections of every load, and puts a second or in all. */
+/** For each load size: connections, puts per second and total puts. */
 const CLIENTS: Readonly<Record<Size, number>> = { s: 50, m: 200, l: 500, xl: 1000 };
 const RATES: Readonly<Record<Size, number>> = { s: 150, m: 1000, l: 8000, xl: 15_000 };
 const COUNTS: Readonly<Record<Size, number>> = {
@@ -117,7 +117,7 @@ async function checkPerf(invocation: Invocation): Promise<void> {
   });
 }
 
-/** The lines that tell the result. */
+/** Formats the result. */
 export function verdict(
   { perSecond, slowestSeconds, deviationSeconds, errors }: LoadReport,
   rate: number,
@@ -194,7 +194,7 @@ interface Check {
   readonly endpoint: string;
 }
 
-/** Runs `check` below an empty prefix, deletes what it wrote, and then tells its result. */
+/** Runs `check` under an empty prefix, deletes its keys and then prints the result. */
 async function withCheck(
   invocation: Invocation,
   check: (check: Check) => Promise<() => void>,

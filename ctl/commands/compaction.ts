@@ -1,4 +1,4 @@
-// Owns `etcdctl compaction`. etcd: compaction_command.go.
+// Implements `etcdctl compaction`. etcd: compaction_command.go.
 
 import { parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

@@ -1,5 +1,5 @@
-// Owns `etcdctl completion`: scripts by which a shell completes commands and flags. They ask
-// etcdctl itself, see lib/command-line/completions.ts.
+// Implements `etcdctl completion`. The scripts call etcdctl for candidates; see
+// lib/command-line/completions.ts.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { FILES_TOO } from '../../lib/command-line/completions.ts';

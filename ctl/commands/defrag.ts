@@ -1,4 +1,4 @@
-// Owns `etcdctl defrag`. etcd: defrag_command.go.
+// Implements `etcdctl defrag`. etcd: defrag_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';

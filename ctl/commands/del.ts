@@ -1,4 +1,4 @@
-// Owns `etcdctl del`. etcd: del_command.go.
+// Implements `etcdctl del`. etcd: del_command.go.
 import { setTimeout as wait } from 'node:timers/promises';
 import type { DeleteOptions } from '../../client/op.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -51,7 +51,7 @@ async function run(invocation: Invocation): Promise<void> {
   });
 }
 
-/** Reads the arguments of a del, which may stand in a transaction too. Throws ExitError. */
+/** Parses the arguments of a del, also within a transaction. Throws ExitError. */
 export async function deleteRequest({
   flags,
   args,

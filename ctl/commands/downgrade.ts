@@ -1,4 +1,4 @@
-// Owns `etcdctl downgrade`. etcd: downgrade_command.go.
+// Implements `etcdctl downgrade`. etcd: downgrade_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';

@@ -1,4 +1,4 @@
-// Owns `etcdctl elect`. etcd: elect_command.go.
+// Implements `etcdctl elect`. etcd: elect_command.go.
 import { Election } from '../../client/election.ts';
 import { Session as ClientSession } from '../../client/session.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

@@ -1,4 +1,4 @@
-// Owns `etcdctl endpoint`. etcd: ep_command.go.
+// Implements `etcdctl endpoint`. etcd: ep_command.go.
 import type { EtcdClient } from '../../client/client.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -68,7 +68,7 @@ async function health(invocation: Invocation): Promise<void> {
   await Promise.all(
     endpoints.map((endpoint) =>
       atEndpoint(settings, endpoint, async (client) => {
-        // In the order in which they answer, as etcdctl has it.
+        // Listed in response order, as in etcd's etcdctl.
         list.push(await healthOf(client, endpoint, timeout));
       }),
     ),
@@ -90,7 +90,7 @@ async function healthOf(
   return { endpoint, health: alarms === '', took, error: alarms };
 }
 
-/** Being refused for lack of permission is an answer too: the cluster agreed on it. */
+/** A permission error counts as healthy, because the request went through consensus. */
 async function problemOf(ask: () => Promise<unknown>): Promise<string> {
   try {
     await ask();
@@ -135,7 +135,7 @@ async function hashKv(invocation: Invocation): Promise<void> {
   if (failure !== undefined) throw new ExitError(Exit.error, failure);
 }
 
-/** One after the other. Failures are told at once; the last one is returned. */
+/** Queries endpoints sequentially. Prints each failure immediately and returns the last. */
 async function askEach<Response>(
   settings: ClientSettings,
   endpoints: readonly string[],

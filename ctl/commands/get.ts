@@ -1,4 +1,4 @@
-// Owns `etcdctl get`. etcd: get_command.go.
+// Implements `etcdctl get`. etcd: get_command.go.
 
 import type { GetOptions } from '../../client/op.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -103,7 +103,7 @@ async function run(invocation: Invocation): Promise<void> {
   });
 }
 
-/** Reads the arguments of a get, which may stand in a transaction too. Throws ExitError. */
+/** Parses the arguments of a get, also within a transaction. Throws ExitError. */
 export function getRequest({ flags, args }: Pick<Invocation, 'flags' | 'args'>): GetRequest {
   const [key, rangeEnd] = args;
   if (key === undefined) {

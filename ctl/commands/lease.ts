@@ -1,4 +1,4 @@
-// Owns `etcdctl lease`. etcd: lease_command.go.
+// Implements `etcdctl lease`. etcd: lease_command.go.
 
 import { NumberError, parseInt64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

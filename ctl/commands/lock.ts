@@ -1,4 +1,4 @@
-// Owns `etcdctl lock`. etcd: lock_command.go.
+// Implements `etcdctl lock`. etcd: lock_command.go.
 import { Mutex } from '../../client/lock.ts';
 import { Session as ClientSession } from '../../client/session.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

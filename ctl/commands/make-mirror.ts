@@ -1,5 +1,5 @@
-// Owns `etcdctl make-mirror`: copies keys to another cluster, first those that are there, then
-// every change. etcd: make_mirror_command.go, client/v3/mirror.
+// Implements `etcdctl make-mirror`: copies existing keys to another cluster, then every change.
+// etcd: make_mirror_command.go, client/v3/mirror.
 import { setInterval } from 'node:timers';
 import type { EtcdClient } from '../../client/client.ts';
 import { deleteOp, putOp } from '../../client/op.ts';
@@ -23,7 +23,7 @@ import { Progress } from '../progress.ts';
 import { chooseOne } from './get.ts';
 import { readResumed, writeResumed } from './mirror-resume.ts';
 
-/** Keys asked for at once. etcd: mirror.batchLimit. */
+/** Keys per range request. etcd: mirror.batchLimit. */
 const PAGE_KEYS = 1_000;
 
 const FLAGS: readonly FlagSpec[] = [
@@ -134,8 +134,8 @@ class Mirror {
     const prefix = flags.text('prefix');
     const given = flags.text('dest-prefix');
     const startRevision = Math.max(flags.int('rev') - 1, 0);
-    // etcd: only when the keys that are there are copied does the prefix stay by itself. What is
-    // resumed began with them.
+    // etcd: the prefix is kept by default only if the existing keys are copied. A resumed mirror
+    // also started with that copy.
     const keepsPrefix = given === '' && !flags.bool('no-dest-prefix') && startRevision === 0;
     this.#resumeFile = flags.text('resume-file');
     this.#source = source;
@@ -198,7 +198,7 @@ class Mirror {
     return this.#source.kv.get(from, { ...options, ...end });
   }
 
-  /** The changes of one revision go into one transaction, as far as it has room. */
+  /** Applies each revision in one transaction, unless it has too many operations. */
   async #copyChanges({ events }: WatchResponse): Promise<void> {
     let ops: RequestOp[] = [];
     let lastRevision = 0;

@@ -1,4 +1,4 @@
-// Owns `etcdctl member`. etcd: member_command.go.
+// Implements `etcdctl member`. etcd: member_command.go.
 
 import { NumberError, parseUint64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -100,7 +100,7 @@ async function add(invocation: Invocation): Promise<void> {
   });
 }
 
-/** What the new member is to be started with. */
+/** The environment variables for starting the new member. */
 function startLines(response: MemberAddResponse, name: string, peerUrls: string): string {
   const cluster = response.members.flatMap((member) => {
     const shown = member.id === response.member?.id ? name : member.name;

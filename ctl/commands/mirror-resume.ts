@@ -1,6 +1,5 @@
-// Owns the file by which make-mirror continues where it ended: one revision, all of whose changes
-// and those before it are in the other cluster. Changes that were copied and not noted are copied
-// again, which changes nothing. Beyond etcd.
+// The resume file of make-mirror, which holds the last fully mirrored revision. Changes that were
+// copied but not recorded are copied again, which is harmless. Not in etcd.
 import { renameSync, writeFileSync } from 'node:fs';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { readTextFile } from '../../lib/process/text-file.ts';
@@ -21,7 +20,7 @@ export function readResumed(path: string): number {
   throw new ExitError(Exit.invalidInput, `${path} does not hold a revision`);
 }
 
-/** Appears whole or not at all. */
+/** Replaces the file atomically. */
 export function writeResumed(path: string, revision: number): void {
   if (path === '') return;
   writeFileSync(`${path}.part`, `${revision}\n`);

@@ -1,4 +1,4 @@
-// Owns `etcdctl move-leader`. etcd: move_leader_command.go.
+// Implements `etcdctl move-leader`. etcd: move_leader_command.go.
 
 import { NumberError, parseUint64 } from '../../lib/base/go-number.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';

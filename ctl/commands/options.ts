@@ -1,4 +1,4 @@
-// Owns `etcdctl options`.
+// Implements `etcdctl options`.
 
 import type { Command } from '../../lib/command-line/command.ts';
 import { Group } from '../../lib/command-line/groups.ts';

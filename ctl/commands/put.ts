@@ -1,4 +1,4 @@
-// Owns `etcdctl put`. etcd: put_command.go.
+// Implements `etcdctl put`. etcd: put_command.go.
 
 import type { PutOptions } from '../../client/op.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
@@ -55,7 +55,7 @@ async function run(invocation: Invocation): Promise<void> {
   });
 }
 
-/** Reads the arguments of a put, which may stand in a transaction too. Throws ExitError. */
+/** Parses the arguments of a put, also within a transaction. Throws ExitError. */
 export async function putRequest({
   flags,
   args,

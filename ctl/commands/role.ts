@@ -1,4 +1,4 @@
-// Owns `etcdctl role`. etcd: role_command.go.
+// Implements `etcdctl role`. etcd: role_command.go.
 import { type KeyRange, keyRange } from '../../client/key-range.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -123,7 +123,7 @@ function permissionRange({ flags }: Invocation, keys: readonly string[]): KeyRan
     if (fromKey) throw badArgs('unexpected endkey argument with --from-key flag');
     return keyRange(key, { rangeEnd: end });
   }
-  // etcd: an empty key without flags stands for the first key there can be.
+  // etcd: an empty key without flags means the smallest possible key.
   if (key === '' && !prefix && !fromKey) return keyRange('\0', {});
   return keyRange(key, { prefix, fromKey });
 }

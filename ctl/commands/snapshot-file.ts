@@ -1,4 +1,4 @@
-// Owns saving a snapshot in a file, which appears under its name only when it is whole. etcd:
+// Saves a snapshot to a file, which gets its final name only when it is complete. etcd:
 // client/v3/snapshot.
 import { createHash } from 'node:crypto';
 import { type FileHandle, rename, rm } from 'node:fs/promises';
@@ -20,7 +20,7 @@ interface SaveRequest {
   readonly timeout: { readonly timeoutMs?: number };
 }
 
-/** Returns the version of the store, which servers tell since 3.6. */
+/** Returns the storage version, which servers report since 3.6. */
 export async function saveFile({ client, endpoint, path, timeout }: SaveRequest): Promise<string> {
   const { path: partPath, handle: file } = await openPartFile(path, Exit.interrupted);
   try {

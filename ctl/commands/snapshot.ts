@@ -1,4 +1,4 @@
-// Owns `etcdctl snapshot`. etcd: snapshot_command.go.
+// Implements `etcdctl snapshot`. etcd: snapshot_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -53,7 +53,7 @@ async function save(invocation: Invocation): Promise<void> {
       `snapshot must be requested to one selected node, not multiple ${listText(endpoints)}`,
     );
   }
-  // A snapshot takes its time: the bound holds only when it was asked for.
+  // Snapshots can take long, so only an explicit timeout applies.
   const timeout = invocation.flags.changed('command-timeout') ? timeoutOf(invocation) : {};
   const { saveFile } = await import('./snapshot-file.ts');
   const version = await clientCall(Exit.interrupted, () =>

@@ -1,4 +1,4 @@
-// Owns `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy users.
+// Implements `etcdctl top`, which etcd does not have: hot keys, large prefixes and busy users.
 
 import { ClientError } from '../../client/client-error.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';

@@ -1,5 +1,5 @@
-// Owns the lines that `etcdctl txn` reads: comparisons like `mod("key") > "0"`, and requests like
-// `put key value`. Words may be in quotes. etcd: txn_command.go, util.go.
+// Parses the input of `etcdctl txn`: comparisons like `mod("key") > "0"` and requests like `put key
+// value`. Words may be quoted. etcd: txn_command.go, util.go.
 
 import {
   type CompareSign,
@@ -24,7 +24,7 @@ import { delCommand, deleteRequest } from './del.ts';
 import { getCommand, getRequest } from './get.ts';
 import { putCommand, putRequest } from './put.ts';
 
-/** Throws ExitError for a line that is no comparison. */
+/** Throws ExitError for an invalid comparison. */
 export function parseCompare(line: string): Compare {
   const open = line.indexOf('(');
   if (open < 0) throw invalid(`malformed comparison: ${line}`);
@@ -50,7 +50,7 @@ export function parseCompare(line: string): Compare {
   }
 }
 
-/** Throws ExitError for a line that is no request. */
+/** Throws ExitError for an invalid request. */
 export async function parseRequest(line: string): Promise<RequestOp> {
   const [name = '', ...rest] = words(line);
   if (rest.length === 0) throw invalid(`invalid txn compare request: ${line}`);

@@ -1,4 +1,4 @@
-// Owns `etcdctl txn`. etcd: txn_command.go.
+// Implements `etcdctl txn`. etcd: txn_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';

@@ -1,4 +1,4 @@
-// Owns `etcdctl user`. etcd: user_command.go.
+// Implements `etcdctl user`. etcd: user_command.go.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';

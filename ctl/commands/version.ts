@@ -1,4 +1,4 @@
-// Owns `version` of both tools.
+// The `version` command, shared by the tools.
 import { API_VERSION } from '../../client/api-version.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import type { Command } from '../../lib/command-line/command.ts';

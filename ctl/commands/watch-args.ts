@@ -1,5 +1,5 @@
-// Owns the arguments of `etcdctl watch`: keys from the command line or from the environment, and a
-// command after "--". etcd: parseWatchArgs in watch_command.go.
+// Parses the arguments of `etcdctl watch`: keys from the command line or environment, and a command
+// after "--". etcd: parseWatchArgs in watch_command.go.
 
 import type { WatchOptions } from '../../client/watch.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -29,7 +29,7 @@ export const WATCH_FLAGS: readonly FlagSpec[] = [
   },
 ];
 
-/** Keys from ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END; empty texts are none. */
+/** Keys from ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END. Empty means unset. */
 export interface EnvironmentKeys {
   readonly key: string;
   readonly rangeEnd: string;
@@ -38,14 +38,14 @@ export interface EnvironmentKeys {
 export interface WatchArgs {
   /** Key and range end. */
   readonly keys: readonly string[];
-  /** What is run for each event; empty for nothing. */
+  /** The command to run for each event, if any. */
   readonly command: readonly string[];
 }
 
 const BAD_COUNT = 'bad number of arguments';
 
 /**
- * `before` are the arguments in front of "--" without flags, `after` those behind it, undefined
+ * `before` and `after` are the positional arguments on each side of "--". `after` is undefined
  * without "--". Throws ExitError.
  */
 export function watchArgs(

@@ -1,4 +1,4 @@
-// Owns `etcdctl watch`. etcd: watch_command.go.
+// Implements `etcdctl watch`. etcd: watch_command.go.
 
 import { WatchCanceledError, type Watcher } from '../../client/watch.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -59,7 +59,7 @@ function environmentKeys(): EnvironmentKeys {
   return { key, rangeEnd };
 }
 
-/** What follows "--" is at the end of the arguments too. */
+/** `args` also ends with the arguments after "--". */
 function splitAtSeparator({
   args,
   commandLine,
@@ -105,7 +105,7 @@ async function readWatches(
   throw new ExitError(Exit.invalidInput, 'error reading watch request line: EOF');
 }
 
-/** A watch as typed; undefined for one that makes no sense, which has been told. */
+/** Opens the watch on an input line. If it is invalid, prints an error and returns undefined. */
 function openFromLine(
   session: Session,
   line: string,
@@ -152,7 +152,7 @@ async function showEvents(session: Session, watcher: Watcher, args: WatchArgs): 
   } catch (error) {
     if (!isCallFailure(error)) throw error;
     const response = error instanceof WatchCanceledError ? error.response : undefined;
-    // Only a compacted start has words of its own; other reasons are the server's.
+    // Only compaction has a client-side message. Other reasons come from the server.
     const given = response?.compactRevision === 0 ? response.cancelReason : '';
     writeError(`watch was canceled (${given === '' ? errorText(error) : given})\n`);
     const ended = response ?? createWatchResponse({ canceled: true });

@@ -1,4 +1,4 @@
-// Owns how answers about the whole cluster are printed: its leader, version and alarms.
+// Prints responses about the cluster's leader, version and alarms.
 import {
   type AlarmResponse,
   type DowngradeResponse,

@@ -1,4 +1,4 @@
-// Owns showing results in the format the user chose.
+// Prints results in the selected output format.
 
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';
@@ -23,7 +23,7 @@ export class Display {
     this.#isHex = flags.bool('hex');
   }
 
-  /** Throws ExitError when the answer has no such format. */
+  /** Throws ExitError if the response does not support the format. */
   show<Answer>(printer: Printer<Answer>, answer: Answer): void {
     const isHex = this.#isHex;
     switch (this.format) {

@@ -1,4 +1,4 @@
-// Owns how the answers of several endpoints are printed: endpoint health, status and hashkv.
+// Prints the results of endpoint health, status and hashkv.
 import type { HashKVResponse, StatusResponse } from '../../lib/proto/gen/rpc.ts';
 import { field, headerFields } from './fields.ts';
 import { type Json, withoutEmpty } from './go-json.ts';
@@ -10,7 +10,7 @@ import { commaLines, type Rows } from './table.ts';
 export interface EndpointHealth {
   readonly endpoint: string;
   readonly health: boolean;
-  /** Go's notation; empty when nothing was asked. */
+  /** A Go duration, or empty if no request was sent. */
   readonly took: string;
   readonly error: string;
 }

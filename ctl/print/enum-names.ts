@@ -1,4 +1,4 @@
-// Owns the names that etcd prints for the numbers of its enums.
+// The names that etcd prints for enum values.
 
 const EVENT_TYPES = ['PUT', 'DELETE'];
 const ALARM_TYPES = ['NONE', 'NOSPACE', 'CORRUPT'];

@@ -1,4 +1,4 @@
-// Owns the lines of --write-out=fields that several answers have. etcd: printer_fields.go.
+// Shared helpers for --write-out=fields. etcd: printer_fields.go.
 import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { hexId, hexLease } from './go-text.ts';
 

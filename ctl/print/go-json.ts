@@ -1,4 +1,4 @@
-// Owns JSON as Go's encoding/json writes it: 64-bit integers as numbers, bytes in base64, <, > and
+// Writes JSON as Go's encoding/json does: 64-bit integers as numbers, bytes in base64, and <, > and
 // & escaped.
 
 export type Json =

@@ -1,4 +1,4 @@
-// Owns Go's ways of writing values as text: quoted strings, hexadecimal ids, sizes for people.
+// Formats values as Go does: quoted strings, hexadecimal IDs and human-readable sizes.
 import { maybeUtf8Text, utf8Text } from '../../lib/base/bytes.ts';
 
 /** What Go calls printable: letters, marks, numbers, punctuation, symbols, and the plain space. */

@@ -1,5 +1,5 @@
-// Owns the parts of --write-out=json that several answers have: the Go structs of etcd's client as
-// encoding/json writes them. etcd: printer_json.go.
+// Shared helpers for --write-out=json, which matches the JSON encoding of the structs in etcd's Go
+// client. etcd: printer_json.go.
 import type { ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { type JsonObject, withoutEmpty } from './go-json.ts';
 

@@ -1,4 +1,4 @@
-// Owns how answers about keys are printed: get, put, del, txn and watch.
+// Prints the responses to get, put, del, txn and watch.
 import type { Piece } from '../../lib/process/output.ts';
 import type { KeyValue } from '../../lib/proto/gen/kv.ts';
 import {
@@ -119,14 +119,14 @@ export const watchPrinter: MessagePrinter<WatchResponse> = {
     Created: response.created,
     CancelReason: response.cancelReason,
   }),
-  // etcd: only these fields are taken over.
+  // etcd: only these fields are copied.
   protobuf: ({ header, events, compactRevision, canceled, created }) =>
     encodeWatchResponse(
       createWatchResponse({ header, events, compactRevision, canceled, created }),
     ),
 };
 
-/** The answer to one operation of a transaction in some form; undefined when there is none. */
+/** Formats the response to one transaction operation. Returns undefined if there is none. */
 function opForm<Form>(
   op: ResponseOp,
   formOf: <Answer>(printer: MessagePrinter<Answer>, answer: Answer) => Form,

@@ -1,4 +1,4 @@
-// Owns how answers about leases are printed.
+// Prints lease responses.
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import {
@@ -89,8 +89,8 @@ function ttlFields({ header, id, ttl }: TtlAnswer, isHex: boolean): readonly str
 }
 
 /**
- * etcd: its client's own types of these answers embed the header, whose members JSON shows beside
- * the others; as a message they are written as if they were the header.
+ * etcd: its client's types for these responses embed the header. JSON therefore inlines the
+ * header's fields, and protobuf output contains only the header.
  */
 function headerBytes({ header }: { readonly header: ResponseHeader | undefined }): Uint8Array {
   return encodeResponseHeader(createResponseHeader(header));

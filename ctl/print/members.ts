@@ -1,4 +1,4 @@
-// Owns how answers about members are printed.
+// Prints membership responses.
 import {
   encodeMemberAddResponse,
   encodeMemberListResponse,
@@ -75,7 +75,7 @@ function clusterOf(header: ResponseHeader | undefined): string {
   return padded(header?.clusterId ?? 0n);
 }
 
-/** Go's %16x: filled up with spaces. */
+/** Go's %16x, padded with spaces. */
 function padded(id: bigint): string {
   return hexId(id).padStart(16);
 }
@@ -126,7 +126,7 @@ function memberJson(member: Member | undefined): JsonObject | undefined {
   });
 }
 
-/** Only answers about members have ids in hexadecimal, and then empty ones are written too. */
+/** Only membership responses support hexadecimal IDs in JSON. Zero IDs are then included. */
 function hexMembersJson(response: MembersAnswer): JsonObject {
   const { header } = response;
   return {

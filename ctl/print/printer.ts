@@ -1,5 +1,5 @@
-// Owns what a printer is: one answer's form in every format of --write-out. There is one printer
-// for each answer that etcdctl shows; a new one needs no change anywhere else in this folder.
+// A printer formats one response type in each --write-out format. Adding a printer needs no other
+// change in this folder.
 import type { Piece } from '../../lib/process/output.ts';
 import { encodeAuthUserAddResponse, type ResponseHeader } from '../../lib/proto/gen/rpc.ts';
 import { headerFields } from './fields.ts';
@@ -7,10 +7,10 @@ import type { Json } from './go-json.ts';
 import { messageJson } from './json.ts';
 import type { Rows } from './table.ts';
 
-/** Formats that are left out are not supported for the answer. Hexadecimal is --hex. */
+/** Omitted formats are unsupported. `isHex` is the value of --hex. */
 export interface Printer<Answer> {
   readonly simple: (answer: Answer, isHex: boolean) => readonly Piece[];
-  /** What the format simple tells on standard error, before the rest. */
+  /** Text that the simple format first writes to standard error. */
   readonly problems?: (answer: Answer) => string;
   readonly fields?: (answer: Answer, isHex: boolean) => readonly string[];
   readonly json: (answer: Answer, isHex: boolean) => Json;
@@ -18,15 +18,15 @@ export interface Printer<Answer> {
   readonly table?: (answer: Answer) => Rows;
 }
 
-/** Of answers that all formats but the table have a form for. */
+/** A printer that supports every format except table. */
 export type MessagePrinter<Answer> = Required<Omit<Printer<Answer>, 'problems' | 'table'>>;
 
-/** An answer of the server, and what the command knows besides. */
+/** A server response, which commands extend with their own context. */
 export interface Acknowledgement {
   readonly response: { readonly header: ResponseHeader | undefined };
 }
 
-/** Of answers that hold a header and nothing else: only the format simple says what was done. */
+/** Prints header-only responses. Only the simple format describes the action. */
 export function headerPrinter<Answer extends Acknowledgement>(
   simple: (answer: Answer) => readonly Piece[],
 ): MessagePrinter<Answer> {

@@ -1,4 +1,4 @@
-// Owns how answers about roles and their permissions are printed.
+// Prints responses about roles and permissions.
 
 import { equalBytes, prefixRangeEnd } from '../../lib/base/bytes.ts';
 import type { Piece } from '../../lib/process/output.ts';
@@ -88,7 +88,7 @@ export const roleGetPrinter: MessagePrinter<{
   protobuf: ({ response }) => encodeAuthRoleGetResponse(response),
 };
 
-/** What the role root may read and write without any permission. */
+/** The root role implicitly has access to all keys. */
 const ALL_KEYS: readonly Piece[] = ['\t[, <open ended>\n'];
 
 function permissionPieces({ key, rangeEnd }: Permission): readonly Piece[] {

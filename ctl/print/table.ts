@@ -1,12 +1,12 @@
-// Owns drawing tables the way etcdctl 3.7 does: boxes, heads in capitals and centred, cells to the
-// right. etcd: tablewriter 1.1 with its defaults.
+// Draws tables as etcdctl 3.7 does: box borders, centred upper-case headers and right-aligned
+// cells. etcd: tablewriter 1.1 with its defaults.
 
 export interface Rows {
   readonly head: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Room on both sides of a cell's text. */
+/** Total padding around a cell's text. */
 const PADDING = 2;
 
 export function drawTable({ head, rows }: Rows): string {

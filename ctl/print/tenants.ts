@@ -5,7 +5,7 @@ import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';
 import { drawTable, type Rows } from './table.ts';
 
-/** Its counters are what was added within `seconds`. */
+/** The counters hold the increase over `seconds`. */
 export type UserRate = UserUsage & { readonly endpoint: string; readonly seconds: number };
 
 function tablePrinter<Row extends AccountLimits | QuotaUsage | UserRate>(

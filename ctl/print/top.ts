@@ -1,4 +1,4 @@
-// Owns the printers of `etcdctl top`. Keys are quoted: any client can put control characters there.
+// Printers for `etcdctl top`. Keys are quoted, because they may contain control characters.
 import type { HotKeysResponse, PrefixSizesResponse } from '../../lib/proto/gen/top.ts';
 import { humanSize, quoted } from './go-text.ts';
 import type { Printer } from './printer.ts';

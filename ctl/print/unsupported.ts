@@ -1,4 +1,4 @@
-// Owns saying that a result cannot be shown in a format.
+// The error for an unsupported output format.
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 
 export class Unsupported extends ExitError {

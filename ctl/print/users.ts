@@ -1,4 +1,4 @@
-// Owns how answers about authentication and its users are printed.
+// Prints responses about authentication and users.
 import {
   type AuthStatusResponse,
   type AuthUserGetResponse,

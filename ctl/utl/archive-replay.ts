@@ -1,4 +1,4 @@
-// Owns making the database of a past moment from an archive, for the commands that restore one.
+// Rebuilds the database at a point in time from an archive, for the restore commands.
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
@@ -32,7 +32,7 @@ export function momentOf(time: string): ReplayTarget {
   throw badArgs(`--to-time must be like 2026-12-24T14:00:00Z, got ${JSON.stringify(time)}`);
 }
 
-/** Other commands do without the parts of a server that this one needs. */
+/** Loads the server modules lazily, because other commands do not need them. */
 export async function replayArchive(
   bucket: Bucket,
   target: ReplayTarget,
@@ -42,7 +42,7 @@ export async function replayArchive(
   return await withProgress((listener) => restoreArchive({ bucket, target, directory, listener }));
 }
 
-/** Shows the phases of `work`, and ends the program with what is wrong with the archive. */
+/** Shows the phases of `work`, and converts archive errors to ExitError. */
 export async function withProgress<Result>(
   work: (listener: RestoreListener) => Promise<Result>,
 ): Promise<Result> {

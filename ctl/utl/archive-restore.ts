@@ -1,5 +1,5 @@
-// Owns `etcdutl restore`: the first member of a new cluster with the data that an archived one had
-// at some moment. Beyond etcd.
+// Implements `etcdutl restore`: creates the first member of a new cluster from a point in an
+// archive. Not in etcd.
 
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';

@@ -1,4 +1,4 @@
-// Owns the commands of etcdutl. etcd: etcdutl/etcdutl.
+// Implements the commands of etcdutl. etcd: etcdutl/etcdutl.
 
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
@@ -108,7 +108,7 @@ async function migrate({ flags }: Invocation): Promise<void> {
   });
 }
 
-/** Throws ExitError in the words of Go's cobra. */
+/** Throws ExitError with the same message as Go's cobra. */
 function requireFlags(flags: FlagSet, ...names: readonly string[]): void {
   const missing = names.filter((name) => !flags.changed(name)).map((name) => JSON.stringify(name));
   if (missing.length === 0) return;
@@ -147,7 +147,7 @@ async function showHash(invocation: Invocation): Promise<void> {
   try {
     showHashKv(format, await withDatabase(path, (reader) => hashKv(reader, revision)));
   } catch (error) {
-    // etcd: without the server around it, the store's own words.
+    // etcd: prints the store's error without the server's prefix.
     if (isEtcdError(error))
       throw new ExitError(Exit.error, error.message.slice('etcdserver: '.length));
     throw error;

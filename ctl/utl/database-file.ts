@@ -1,5 +1,5 @@
-// Owns opening a database for reading: a snapshot, a copy of a member's database, or the data
-// directory of a stopped member.
+// Opens a database for reading: a snapshot, a copy of a member's database, or a stopped member's
+// data directory.
 import { statSync } from 'node:fs';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';

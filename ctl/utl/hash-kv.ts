@@ -1,6 +1,6 @@
-// Owns the hash of a file's keys and their history: the one that members compare (HashKV). A file
-// is read twice: the first time to learn which records of the compacted past are still to be
-// counted. etcd: server/storage/mvcc/hash.go.
+// Computes HashKV, the hash of the key history that members compare, from a file. A first pass
+// finds which records from before the compaction must be included. etcd:
+// server/storage/mvcc/hash.go.
 
 import { crc32c } from '../../lib/base/crc32c.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
@@ -23,7 +23,7 @@ export interface HashKv {
   readonly compactRevision: number;
 }
 
-/** `revision` 0 stands for the last one. Throws EtcdError for one that is not there. */
+/** `revision` 0 means the latest. Throws EtcdError for a compacted or future revision. */
 export function hashKv(reader: BboltReader, revision: number): HashKv {
   const compactRevision = compactRevisionOf(reader);
   const { kept, lastRevision } = survivors(reader, revision);

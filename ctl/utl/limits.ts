@@ -1,10 +1,7 @@
-// Owns the bounds of etcdutl's work on files.
+// Limits of etcdutl.
 
-/**
- * Rows handed from the reader to the writer at once: enough to make the hand-over cheap, little
- * enough to hold.
- */
+/** Rows passed from reader to writer per batch, balancing overhead against memory. */
 export const ROWS_PER_BATCH = 1_000;
 
-/** How often defrag and migrate look whether the member has stopped. */
+/** How often defrag and migrate check whether the member has stopped. */
 export const LOCK_LOOK_MS = 100;

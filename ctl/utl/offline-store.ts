@@ -1,5 +1,5 @@
-// Owns work on the store of a member that does not run: defragmentation, and the version its
-// storage is marked with. etcd: etcdutl/etcdutl/defrag_command.go and migrate_command.go.
+// Defragments a stopped member's store or changes its storage version. etcd:
+// etcdutl/etcdutl/defrag_command.go and migrate_command.go.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,7 +41,7 @@ export async function defragmentOffline(dataDir: string, timeoutMs: number): Pro
   }
 }
 
-/** "3.6" to "3.6.0". Throws ExitError with etcd's words. */
+/** Converts "3.6" to "3.6.0". Throws ExitError with etcd's message. */
 export function parseTargetVersion(text: string): string {
   if (text.split('.').length !== 2) {
     throw badArgs(`wrong target version format, expected "X.Y", got ${JSON.stringify(text)}`);
@@ -58,7 +58,7 @@ export interface Migration {
   readonly dataDir: string;
   /** major.minor.0 */
   readonly target: string;
-  /** Also where the cluster has used a later version since. */
+  /** Migrates even if the cluster has used a later version. */
   readonly force: boolean;
   readonly timeoutMs: number;
 }
@@ -78,7 +78,7 @@ export async function migrateOffline({
       logLine('info', 'storage version up-to-date', fields);
       return;
     }
-    // The log speaks of the version the cluster has; a member of an earlier release dies of that.
+    // The log records the cluster version, and an older release crashes when it reads a newer one.
     const used = store.get('cluster', CLUSTER_VERSION_KEY);
     const isNewer = used !== undefined && compareMinorVersions(utf8Text(used), target) > 0;
     if (isNewer && !force) {

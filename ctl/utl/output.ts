@@ -1,4 +1,4 @@
-// Owns how etcdutl shows what it found. etcd: etcdutl/etcdutl/printer*.go.
+// Prints etcdutl's results. etcd: etcdutl/etcdutl/printer*.go.
 
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet } from '../../lib/command-line/flag-set.ts';

@@ -1,5 +1,5 @@
-// Owns the flags that say what a restored member is to be: where its data goes, which cluster it
-// founds, and how far the revision jumps.
+// The flags that configure a restored member: its directories, its new cluster and the revision
+// bump.
 
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -53,10 +53,7 @@ export interface RestoreTarget {
   readonly dataDir: string;
   /** Empty: inside the data directory. */
   readonly walDir: string;
-  /**
-   * How far the revision jumps, so that clients never see an old one again; everything before is
-   * then compacted.
-   */
+  /** Added to the revision so that none is reused. Earlier revisions are marked as compacted. */
   readonly revisionBump: number;
   /** Gets the role root and this password, if the data requires authentication. */
   readonly admin?: Admin | undefined;

@@ -1,6 +1,5 @@
-// Owns where a restored member is put, so that it appears whole or not at all wherever its log
-// goes: everything is built under other names first. A log below the member's own directory is
-// built with it.
+// Makes a restore atomic, wherever the WAL is, by building everything under temporary names. A WAL
+// inside the member's directory is renamed along with it.
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -13,15 +12,15 @@ export interface RestorePlaces {
   readonly snap: string;
   /** Where the log is built. */
   readonly wal: string;
-  /** A directory that may be made, for what is not to stay. */
+  /** A path for a temporary directory. */
   readonly scratch: string;
-  /** Gives everything its name. */
+  /** Renames everything into place. */
   commit(): void;
-  /** Removes all that was made, and nothing else. */
+  /** Removes only the files that the restore created. */
   abandon(): void;
 }
 
-/** `walDir` may be empty: inside of the member. Throws ExitError, and has made nothing then. */
+/** An empty `walDir` means the default location. Creates nothing if it throws ExitError. */
 export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
   checkPlaces(dataDir, walDir);
   const member = join(dataDir, 'member');
@@ -45,7 +44,7 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
     abandon();
     throw error;
   }
-  // Where no log can be.
+  // This path cannot overlap the WAL directory.
   const scratch = join(partial, 'snap', 'scratch');
   const commit = (): void => {
     rmSync(scratch, { recursive: true, force: true });
@@ -68,7 +67,7 @@ function checkPlaces(dataDir: string, walDir: string): void {
   if (walDir === '') return;
   if (existsSync(walDir)) throw refused(`wal-dir ${JSON.stringify(walDir)} exists`);
   const member = join(dataDir, 'member');
-  // A restore that fails removes this one: it must not hold anything of others.
+  // A failed restore deletes this directory, so it must not contain existing files.
   const partial = `${walDir}.part`;
   if (existsSync(partial)) throw refused(`${JSON.stringify(partial)} exists; remove it first`);
   const isAbove = maybeBelow(walDir, member) !== undefined;
@@ -80,10 +79,7 @@ function checkPlaces(dataDir: string, walDir: string): void {
   }
 }
 
-/**
- * The way from `directory` down to `path`, empty for the same place; undefined when it does not lie
- * there.
- */
+/** `path` relative to `directory`: empty if they are equal, undefined if it is outside. */
 function maybeBelow(directory: string, path: string): string | undefined {
   const way = relative(resolve(directory), resolve(path));
   return way === '..' || way.startsWith('../') ? undefined : way;

@@ -1,6 +1,5 @@
-// Owns who the members of a restored cluster are: from the flags of `etcdutl snapshot restore`,
-// checked as etcd checks them. etcd: server/config/config.go VerifyBootstrap,
-// client/pkg/types/urlsmap.go.
+// Derives a restored cluster's members from the flags of `etcdutl snapshot restore`, with etcd's
+// validation. etcd: server/config/config.go VerifyBootstrap, client/pkg/types/urlsmap.go.
 import { addressOf, urlsWithout } from '../../lib/base/address.ts';
 import { splitInitialCluster } from '../../lib/base/member-urls.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -21,7 +20,7 @@ export interface RestorePlan {
   readonly memberId: bigint;
   /** Ascending by id. */
   readonly members: readonly Member[];
-  /** For a cluster that goes on under its old ID: where its log is, and who has left it. */
+  /** The log position and removed members of a cluster that keeps its ID. */
   readonly continued?: {
     readonly index: number;
     readonly term: number;

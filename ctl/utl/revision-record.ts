@@ -1,5 +1,5 @@
-// Owns the records of the bucket "key": revision, tombstone mark, and whose key it is. The file
-// comes from outside: what does not fit is refused. etcd: server/storage/mvcc/revision.go.
+// Parses records of the "key" bucket: revision, tombstone mark and key. The file is untrusted, so
+// malformed records are rejected. etcd: server/storage/mvcc/revision.go.
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
@@ -27,7 +27,7 @@ const TOMBSTONE_BYTES = 18;
 const SEPARATOR_AT = 8;
 const SEPARATOR = 0x5f;
 
-/** Throws ExitError for what is no revision. */
+/** Throws ExitError for a malformed revision key. */
 export function mainRevision(key: Uint8Array): number {
   const fits = key.length === PLAIN_BYTES || key.length === TOMBSTONE_BYTES;
   const main = fits && key[SEPARATOR_AT] === SEPARATOR ? readU64(key, 0) : Number.NaN;
@@ -49,10 +49,7 @@ export function revisionKey(main: number): Uint8Array {
   return key;
 }
 
-/**
- * Whose record it is, as a text that is equal for equal keys. Throws ExitError for a malformed
- * record.
- */
+/** The record's key as a comparable string. Throws ExitError for a malformed record. */
 export function ownerOf(value: Uint8Array): string {
   try {
     const { key } = decodeKeyValue(value);

@@ -1,7 +1,6 @@
-// Owns making the data directory of a member from a snapshot: a database without the old
-// membership, and the log of a new cluster. The layout is a Go etcd's, so that either server can
-// start from it. The directory `member` appears complete or not at all. etcd:
-// etcdutl/snapshot/v3_snapshot.go.
+// Creates a member's data directory from a snapshot: a database without the old membership, and the
+// WAL of a new cluster. It uses Go etcd's layout, so either server can start from it. The `member`
+// directory appears atomically. etcd: etcdutl/snapshot/v3_snapshot.go.
 
 import { equalBytes, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -48,8 +47,8 @@ export async function restoreSnapshot(options: RestoreOptions, plan: RestorePlan
 }
 
 /**
- * The same from a snapshot that is yet to be made, when it is known that the member can be. `make`
- * may create the directory it is given, which is gone afterwards. Returns what `make` did.
+ * Like restoreSnapshot, but `make` produces the snapshot after the target is validated. It may
+ * create the scratch directory, which is deleted afterwards. Returns the result of `make`.
  */
 export async function restoreMade<Made extends { readonly file: string }>(
   target: RestoreTarget,
@@ -109,7 +108,7 @@ function firstLog({ members, continued }: RestorePlan): BootstrapLog {
   return { ...log, entries: [], hardState };
 }
 
-/** The same buckets; `progress` hears of every list that was written. */
+/** Wraps the buckets to report each written batch to `progress`. */
 function* told(sources: Iterable<BucketSource>, progress: Progress): Generator<BucketSource> {
   for (const { name, batches } of sources) {
     yield { name, batches: toldBatches(batches, progress) };
@@ -126,7 +125,7 @@ async function* toldBatches(
   }
 }
 
-/** A file that was changed is no database that is damaged: etcd's text has nothing before it. */
+/** As in etcd, a hash mismatch is reported without the prefix used for a damaged database. */
 function checkHash(file: DiskFile): void {
   try {
     checkSnapshotFile(file);
@@ -142,14 +141,14 @@ interface Rewrite {
   readonly options: RestoreOptions;
 }
 
-/** The snapshot's buckets, those of the membership replaced, and some values of "meta". */
+/** The snapshot's buckets, with the membership and some "meta" values replaced. */
 function* buckets(reader: BboltReader, rewrite: Rewrite): Generator<BucketSource> {
   const names = reader.bucketNames();
   for (const needed of [KEY_BUCKET, MEMBERS_BUCKET, REMOVED_BUCKET, META_BUCKET]) {
     if (!names.some((name) => equalBytes(name, needed))) names.push(needed);
   }
   names.sort((a, b) => Buffer.compare(a, b));
-  // "key" comes before "meta": how far it goes is known by then.
+  // "key" sorts before "meta", so the last revision is known when "meta" is written.
   let lastRevision = 0;
   const onRevision = (revision: number): void => {
     lastRevision = revision;
@@ -185,7 +184,7 @@ function removedPairs({ continued }: RestorePlan): readonly Pair[] {
     .sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** All records, and an empty one far ahead of them. */
+/** All records, followed by an empty record at the bumped revision. */
 function* bumpedBatches(
   reader: BboltReader,
   bump: number,
@@ -222,7 +221,7 @@ function* metaBatches(
   yield [...kept, ...added].sort((a, b) => Buffer.compare(a[0], b[0]));
 }
 
-/** The file that raft's log begins with; members up to 3.7 will not start without it. */
+/** Writes the initial Raft snapshot. Members up to 3.7 do not start without it. */
 function saveRaftSnapshot(
   directory: string,
   {

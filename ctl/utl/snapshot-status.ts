@@ -1,4 +1,4 @@
-// Owns what `etcdutl snapshot status` tells of a file. etcd: etcdutl/snapshot/v3_snapshot.go.
+// Computes the output of `etcdutl snapshot status`. etcd: etcdutl/snapshot/v3_snapshot.go.
 import { equalBytes, utf8Text } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
@@ -16,15 +16,15 @@ export interface SnapshotStatus {
   /** CRC-32C of all buckets: their names, keys and values. */
   readonly hash: number;
   readonly revision: number;
-  /** Keys that are there; since 3.6 without those that were deleted. */
+  /** The number of keys. Since 3.6, deleted keys are excluded. */
   readonly totalKey: number;
-  /** Size of the database without the hash behind it. */
+  /** The database size without the trailing hash. */
   readonly totalSize: number;
   /** Version of the store; empty in files of members before 3.6. */
   readonly version: string;
 }
 
-/** Reads the whole file. Throws BboltError or ExitError for what is wrong with it. */
+/** Reads the whole file. Throws BboltError or ExitError if it is damaged. */
 export function snapshotStatus(reader: BboltReader): SnapshotStatus {
   const keys = new Set<string>();
   let hash = 0;

@@ -1,5 +1,5 @@
-// Owns getting the data out of a member that does not run, also when it cannot start: its store is
-// written to a snapshot file, as the member itself would. The directory stays as it is.
+// Exports a stopped member's store to a snapshot file, even if the member cannot start. The data
+// directory is not modified.
 
 import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -67,7 +67,7 @@ export async function withDatabaseOf<Result>(
   }
 }
 
-/** Writes the data of a stopped member to `file`, with its hash behind it. Throws ExitError. */
+/** Writes a stopped member's data to `file` and appends its hash. Throws ExitError. */
 export async function saveStore(dataDir: string, file: string): Promise<void> {
   const part = await openPartFile(file, Exit.error);
   try {
@@ -89,7 +89,7 @@ export async function saveStore(dataDir: string, file: string): Promise<void> {
 export async function maybeBbolt(dataDir: string): Promise<string | undefined> {
   const { bbolt, rocks } = dataPaths(dataDir);
   if (!isFile(bbolt)) return undefined;
-  // Reading a damaged store says what is wrong with it.
+  // Treat a damaged store as non-empty, so that reading it reports the damage.
   if (!(await holdsWrites(rocks).catch(() => true))) return bbolt;
   if (await isNewerThanStore(bbolt, rocks).catch(() => false)) return bbolt;
   logLine('warn', 'ignoring a bbolt database: the member has its own data', { path: bbolt });

@@ -1,4 +1,4 @@
-// Owns `cluster-health`: asking every member how it is. etcd:
+// Implements `cluster-health`, which checks every member. etcd:
 // etcdctl/ctlv2/command/cluster_health.go.
 import { setTimeout as pause } from 'node:timers/promises';
 import { readObject } from '../../lib/base/json.ts';
@@ -32,7 +32,7 @@ async function clusterHealth({ globals, flags }: V2Invocation): Promise<void> {
     while (!signal.aborted) {
       await checkAll(client, members);
       printLine('\nnext check after 10 second...\n');
-      // Rejected when the user ends it, which the loop asks about.
+      // Rejects on interrupt, which the loop condition handles.
       await pause(HEALTH_INTERVAL_MS, undefined, { signal }).catch(() => {});
     }
   });
@@ -47,7 +47,7 @@ async function listMembers(client: V2Client): Promise<readonly V2Member[]> {
   }
 }
 
-/** True when all are well. */
+/** Returns true if all members are healthy. */
 async function checkAll(client: V2Client, members: readonly V2Member[]): Promise<boolean> {
   let healthyCount = 0;
   for (const member of members) if (await isHealthy(client, member)) healthyCount++;

@@ -1,4 +1,4 @@
-// Owns what a command of the v2 API is and what it gets to work with.
+// Types and shared flags of the v2 commands.
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 
 export interface V2Invocation {
@@ -6,13 +6,13 @@ export interface V2Invocation {
   readonly globals: FlagSet;
   readonly flags: FlagSet;
   readonly args: readonly string[];
-  /** What stood behind the command's name; `exec-watch` looks for its own "--" there. */
+  /** The raw arguments after the command name, in which `exec-watch` looks for "--". */
   readonly commandLine: readonly string[];
 }
 
 export interface V2Command {
   readonly name: string;
-  /** What it takes after its flags: "<key> <value>". */
+  /** The positional arguments, such as "<key> <value>". */
   readonly takes: string;
   readonly short: string;
   readonly flags?: readonly FlagSpec[];

@@ -1,11 +1,11 @@
-// Owns how commands of the v2 API fail: their exit codes, and the errors of the cluster as etcd's
-// client of that API words them. etcd: client/v2/cluster_error.go, etcdctl/ctlv2/command/error.go.
+// Exit codes and errors of the v2 commands, worded as in etcd's v2 client. etcd:
+// client/v2/cluster_error.go, etcdctl/ctlv2/command/error.go.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { printErrorLine } from '../../lib/process/output.ts';
 
-/** Exit codes of their own; etcd: pkg/cobrautl/error.go. */
+/** Exit codes specific to v2. etcd: pkg/cobrautl/error.go. */
 export const V2Exit = {
   badConnection: 2,
   unknownCommand: 3,
@@ -13,7 +13,7 @@ export const V2Exit = {
   notHealthy: 5,
 } as const;
 
-/** One member that gave no answer. */
+/** A request to one member failed. */
 export class EndpointError extends Error {
   override readonly name: string = 'EndpointError';
   /** True when it was not reached at all. */
@@ -28,7 +28,7 @@ export class EndpointError extends Error {
   }
 }
 
-/** No member gave an answer. */
+/** The request failed on all members. */
 export class ClusterError extends Error {
   override readonly name: string = 'ClusterError';
   readonly errors: readonly EndpointError[];
@@ -45,12 +45,12 @@ export class ClusterError extends Error {
   }
 }
 
-/** The member's refusal of a request for keys. */
+/** An error response to a key request. */
 export class KeyError extends Error {
   override readonly name: string = 'KeyError';
 }
 
-/** The time for the whole command is over. */
+/** The command's total timeout expired. */
 export class DeadlineError extends Error {
   override readonly name: string = 'DeadlineError';
 
@@ -59,27 +59,27 @@ export class DeadlineError extends Error {
   }
 }
 
-/** Whether the cluster was not reached, as opposed to having answered oddly. */
+/** Whether the cluster was unreachable, as opposed to returning an unexpected response. */
 export function isConnectionError(error: unknown): boolean {
   if (error instanceof ClusterError) return error.errors.every(isConnectionError);
   if (error instanceof EndpointError) return error.isConnection;
   return error instanceof DeadlineError;
 }
 
-/** Prints "Error:  <why>", and what ends the program. */
+/** Prints "Error: <why>" and returns the error that exits the program. */
 export function failure(exitCode: number, error: unknown): SilentExit {
   printErrorLine(`Error:  ${messageOf(error)}`);
   if (error instanceof ClusterError) printErrorLine(error.detail);
   return new SilentExit(exitCode);
 }
 
-/** The same without a word in front, and with exit code 1. */
+/** Like `failure`, but without the prefix and with exit code 1. */
 export function plainFailure(error: unknown): SilentExit {
   printErrorLine(messageOf(error));
   return new SilentExit(Exit.error);
 }
 
-/** Runs a call and tells its failure. */
+/** Runs a call and reports any failure. */
 export async function serverCall<Result>(call: () => Promise<Result>): Promise<Result> {
   try {
     return await call();

@@ -1,12 +1,11 @@
-// Owns reading command lines as etcdctl of the v2 API does: flags with one dash or two, all of a
-// command's before its arguments or after them. Messages are those of Go's flag package.
-// etcd: it uses github.com/urfave/cli.
+// Parses command lines as the v2 etcdctl does: flags have one or two dashes and may precede or
+// follow the arguments. Errors match Go's flag package. etcd: it uses github.com/urfave/cli.
 
 import { readGoFlag } from '../../lib/base/go-flag.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { FlagError, type FlagSet, type FlagSpec } from '../../lib/command-line/flag-set.ts';
 
-/** Reads the flags in front and returns what follows the last of them. Throws FlagError. */
+/** Parses leading flags and returns the remaining arguments. Throws FlagError. */
 export function parseLeading(flags: FlagSet, args: readonly string[]): readonly string[] {
   let at = 0;
   while (at < args.length) {
@@ -23,17 +22,14 @@ export function parseLeading(flags: FlagSet, args: readonly string[]): readonly 
   return args.slice(at);
 }
 
-/** Reads a command's flags wherever they stand before "--". Throws FlagError. */
+/** Parses flags at any position before "--". Throws FlagError. */
 export function parseAnywhere(flags: FlagSet, args: readonly string[]): readonly string[] {
   const end = args.indexOf('--');
   for (const argument of end < 0 ? args : args.slice(0, end)) flags.refuseLookAlike(argument);
   return parseLeading(flags, flagsFirst(flags.specs, args));
 }
 
-/**
- * Known flags first, each with what follows it: that may be its value. What is behind "--" stays
- * where it is.
- */
+/** Moves known flags and their possible values to the front. Arguments after "--" do not move. */
 function flagsFirst(specs: readonly FlagSpec[], args: readonly string[]): readonly string[] {
   const first: string[] = [];
   const rest: string[] = [];

@@ -1,5 +1,4 @@
-// Owns asking the members of a cluster over HTTP, one after the other until one answers.
-// etcd: client/v2/client.go.
+// The v2 HTTP client, which tries each member until one responds. etcd: client/v2/client.go.
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { dialErrorText } from '../../client/dial-failure.ts';
@@ -10,14 +9,14 @@ import { DIAL_TIMEOUT_MS } from './limits.ts';
 
 export interface V2Request {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
-  /** Begins with a slash; what is no part of a URL is escaped. */
+  /** Starts with a slash. The client percent-encodes it. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly contentType?: string;
   /** Waits for a change, however long that takes. */
   readonly isWait?: boolean;
-  /** Not asked a second time: who knows what became of the first. */
+  /** Never retried, because the first attempt may have taken effect. */
   readonly isOnce?: boolean;
 }
 
@@ -31,11 +30,11 @@ export interface V2ClientOptions {
   readonly tls: TlsOptions;
   /** name:password */
   readonly credentials: string | undefined;
-  /** For one member to begin its answer. */
+  /** The timeout for one member's response headers. */
   readonly timeoutMs: number;
-  /** For each call as a whole, waits apart. */
+  /** The total timeout of a call. It does not apply to watches. */
   readonly totalTimeoutMs: number;
-  /** Told of every request, as a command line. */
+  /** Called with each request as a curl command. */
   readonly onRequest?: (command: string) => void;
 }
 
@@ -52,7 +51,6 @@ export class V2Client {
     return this.#endpoints;
   }
 
-  /** Asks these from now on. */
   useEndpoints(endpoints: readonly string[]): void {
     const isSame = [...endpoints].sort().join() === [...this.#endpoints].sort().join();
     if (!isSame) this.#endpoints = shuffled(endpoints);
@@ -87,7 +85,7 @@ export class V2Client {
     throw new EndpointError(text, { isConnection: false });
   }
 
-  /** One request to one URL, whatever its answer says. Throws EndpointError or DeadlineError. */
+  /** Sends one request to one URL and accepts any status. Throws EndpointError or DeadlineError. */
   async askAt(url: URL, request: V2Request, leftMs: number): Promise<V2Answer> {
     this.#options.onRequest?.(curlCommand(url, request));
     if (leftMs <= 0) throw new DeadlineError();
@@ -122,7 +120,7 @@ export class V2Client {
   }
 }
 
-/** Any time that is no finite one is none. */
+/** An infinite delay sets no timer. */
 function after(delayMs: number, act: () => void): NodeJS.Timeout | undefined {
   return Number.isFinite(delayMs) ? setTimeout(act, delayMs) : undefined;
 }

@@ -1,4 +1,4 @@
-// Owns the commands that read and change keys once. etcd: the files of etcdctl/ctlv2/command.
+// The v2 commands that read and write keys. etcd: the files of etcdctl/ctlv2/command.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
@@ -115,7 +115,7 @@ interface OpenKeys {
   readonly keys: KeysApi;
 }
 
-/** etcd: the client comes first, so that its failures do. */
+/** etcd: the client is opened first, so connection errors take precedence. */
 async function openKeys({ globals, args }: V2Invocation): Promise<OpenKeys> {
   const keys = new KeysApi(await openClient(globals));
   const [key] = args;

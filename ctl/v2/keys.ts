@@ -1,4 +1,4 @@
-// Owns the requests of /v2/keys and their answers. etcd: client/v2/keys.go.
+// The client for /v2/keys. etcd: client/v2/keys.go.
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { JsonFormatError, readBoolean, readObject, readString } from '../../lib/base/json.ts';
 import { KeyError } from './failure.ts';
@@ -8,7 +8,7 @@ export interface KeyNode {
   readonly key: string;
   readonly isDirectory: boolean;
   readonly value: string;
-  /** Undefined for a file, and for a directory that shows none. */
+  /** Undefined for a file, or if no children are listed. */
   readonly nodes: readonly KeyNode[] | undefined;
   readonly createdIndex: number;
   readonly modifiedIndex: number;
@@ -30,7 +30,7 @@ export interface SetOptions {
   readonly isDirectory?: boolean;
   /** Whether the key must be there, or must not. */
   readonly prevExist?: boolean;
-  /** Empty and 0 ask for nothing. */
+  /** An empty value and index 0 mean no condition. */
   readonly prevValue?: string;
   readonly prevIndex?: number;
 }
@@ -73,7 +73,7 @@ export class KeysApi {
     return this.#do({ method: 'PUT', path: pathOf(key), query, body, contentType: FORM, isOnce });
   }
 
-  /** Makes a key with a name of its own below a directory. */
+  /** Creates a key with a generated name in a directory. */
   createInOrder(directory: string, value: string, ttlSeconds: number): Promise<KeyEvent> {
     const body = formOf({ value }, ttlSeconds);
     return this.#do({ method: 'POST', path: pathOf(directory), body, contentType: FORM });
@@ -90,7 +90,7 @@ export class KeysApi {
     return this.#do({ method: 'DELETE', path: pathOf(key), query, isOnce: true });
   }
 
-  /** Changes from an index on, without an end; 0 means from now on. */
+  /** Yields changes indefinitely, starting at `fromIndex` (0 means now). */
   async *watch(key: string, isRecursive: boolean, fromIndex: number): AsyncGenerator<KeyEvent> {
     for (let waitIndex = fromIndex; ; ) {
       const query = { wait: 'true', waitIndex: `${waitIndex}`, recursive: `${isRecursive}` };
@@ -121,7 +121,7 @@ function formOf(fields: Readonly<Record<string, string>>, ttlSeconds: number): s
   return new URLSearchParams({ ...ttl, ...fields }).toString();
 }
 
-/** Throws KeyError for a refusal, and Error for an answer of another form. */
+/** Throws KeyError for an error response, and Error for a malformed one. */
 function readEvent({ status, headers, body }: V2Answer): KeyEvent {
   try {
     const fields = readObject(JSON.parse(body));

@@ -1,10 +1,10 @@
-// Owns the numbers of the commands for the v2 API, each with its reason.
+// Timeouts and intervals of the v2 commands.
 
 /** Long enough for most networks; etcd's. */
 export const DIAL_TIMEOUT_MS = 30_000;
 
-/** How long a member may take to say how it is; etcd waits for ever. */
+/** The health check timeout per member. etcd has none. */
 export const HEALTH_TIMEOUT_MS = 5_000;
 
-/** Between two looks of `cluster-health --forever`; etcd's. */
+/** The interval of `cluster-health --forever`. Same as etcd. */
 export const HEALTH_INTERVAL_MS = 10_000;

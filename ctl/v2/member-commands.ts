@@ -1,5 +1,4 @@
-// Owns `member`: who is in the cluster, and changing that. etcd:
-// etcdctl/ctlv2/command/member_commands.go.
+// Implements the v2 `member` commands. etcd: etcdctl/ctlv2/command/member_commands.go.
 
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { printErrorLine, printLine, writeError } from '../../lib/process/output.ts';
@@ -95,7 +94,7 @@ async function update({ globals, args }: V2Invocation): Promise<void> {
   printLine(`Updated member with ID ${id} in cluster`);
 }
 
-/** A failure is told without "Error:" here. */
+/** Reports failures without the "Error:" prefix. */
 async function told<Result>(call: () => Promise<Result>, before: string = ''): Promise<Result> {
   try {
     return await call();

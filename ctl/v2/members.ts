@@ -1,4 +1,4 @@
-// Owns the requests of /v2/members and their answers. etcd: client/v2/members.go.
+// The client for /v2/members. etcd: client/v2/members.go.
 import { readObject, readString, readStrings } from '../../lib/base/json.ts';
 import { checkPeerUrls } from '../peer-urls.ts';
 import type { V2Answer, V2Client } from './http-client.ts';
@@ -46,7 +46,7 @@ export class MembersApi {
 
   async remove(id: string): Promise<void> {
     const { status } = await this.#client.do({ method: 'DELETE', path: `${PATH}/${id}` });
-    // One that is gone already is gone.
+    // 410 means that the member was already removed, which counts as success.
     if (status !== 204 && status !== 410) throw unexpected(status);
   }
 

@@ -1,4 +1,4 @@
-// Owns how answers about keys are printed: simple, extended or json. etcd:
+// Prints v2 key responses in the simple, extended or json format. etcd:
 // etcdctl/ctlv2/command/format.go.
 
 import { goJsonString } from '../../lib/base/json.ts';

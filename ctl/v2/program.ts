@@ -1,5 +1,5 @@
-// Owns etcdctl with ETCDCTL_API=2: the commands for the v2 API, which members serve with
-// --enable-v2. For programs and people that have not moved on yet. etcd: etcdctl/ctlv2/ctl.go.
+// Runs etcdctl with ETCDCTL_API=2, for legacy users of the v2 API that --enable-v2 serves. etcd:
+// etcdctl/ctlv2/ctl.go.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';

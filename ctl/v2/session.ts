@@ -1,4 +1,4 @@
-// Owns the client that the global flags and the environment describe. etcd:
+// Creates the v2 client from the global flags and the environment. etcd:
 // etcdctl/ctlv2/command/util.go.
 import { readTlsFiles, type TlsOptions } from '../../client/tls.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
@@ -56,7 +56,7 @@ async function learnMembers(client: V2Client): Promise<void> {
     members = await new MembersApi(client).list();
   } catch (error) {
     if (isConnectionError(error)) throw failure(V2Exit.badConnection, error);
-    // etcd: members that answer oddly are asked all the same.
+    // etcd: after an unexpected response, the given endpoints are still used.
     return;
   }
   const urls = members.flatMap(({ clientUrls }) => clientUrls);
@@ -107,7 +107,7 @@ async function endpointsOf(globals: FlagSet): Promise<readonly string[]> {
   return list.split(',').map(checkEndpoint);
 }
 
-/** With the scheme that it may lack. */
+/** Adds the scheme if it is missing. */
 function checkEndpoint(text: string): string {
   const endpoint = /^[a-z]+:\/\//i.test(text) ? text : `http://${text.replace(/^\/\//, '')}`;
   if (!URL.canParse(endpoint)) throw new Error(`parse ${JSON.stringify(text)}: invalid URL`);
@@ -143,7 +143,7 @@ function isDiscoveryInsecure(globals: FlagSet): boolean {
   );
 }
 
-/** What the flag says, or else the variable. */
+/** The flag's value, falling back to the environment variable. */
 function given(globals: FlagSet, flag: string, variable: string): string {
   return globals.text(flag) || (process.env[variable] ?? '');
 }

@@ -1,5 +1,4 @@
-// Owns the commands that wait for changes until they are interrupted. etcd: watch_command.go and
-// exec_watch_command.go of etcdctl/ctlv2/command.
+// The v2 watch commands. etcd: watch_command.go and exec_watch_command.go of etcdctl/ctlv2/command.
 
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
@@ -66,7 +65,7 @@ async function execWatch(invocation: V2Invocation): Promise<void> {
   });
 }
 
-/** The key stands in front of "--"; without that, it is the last argument, as in etcd 3.5. */
+/** The key precedes "--". Without "--", it is the last argument, as in etcd 3.5. */
 function splitCommand({ args, commandLine }: V2Invocation): {
   readonly key: string;
   readonly command: readonly string[];
@@ -77,7 +76,7 @@ function splitCommand({ args, commandLine }: V2Invocation): {
   return { key: args.at(-1) ?? '', command: args.slice(0, -1) };
 }
 
-/** Changes run side by side, as in etcd. */
+/** Commands for successive changes run concurrently, as in etcd. */
 async function runAt({ action, node }: KeyEvent, command: readonly string[]): Promise<void> {
   const end = await runChild(command, {
     ETCD_WATCH_ACTION: action,
@@ -99,7 +98,7 @@ function changesOf(
   return keys.watch(key, isRecursive, afterIndex > 0 ? afterIndex + 1 : 0);
 }
 
-/** Until `take` has had enough; an interrupt is an end like any other. */
+/** Runs until `take` returns false. An interrupt counts as a normal exit. */
 async function eachChange(
   changes: AsyncGenerator<KeyEvent>,
   take: (event: KeyEvent) => boolean,
