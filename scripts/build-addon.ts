@@ -1,7 +1,7 @@
-// Compiles the store's native addon where its npm package brings none: `node
-// scripts/build-addon.ts`, with a Node that runs TypeScript, or after `npm run build` from dist/.
-// Runs from the repository's root, after `npm ci --ignore-scripts`. `npm run image` does the same
-// by itself; the Dockerfile does it apart, so that a change of our code compiles nothing again.
+// Compiles the store's native addon if its npm package has no binary. Run `node
+// scripts/build-addon.ts` from the repository root after `npm ci --ignore-scripts`, or run it from
+// dist/ if Node cannot run TypeScript. `npm run image` does this automatically. The Dockerfile uses
+// a separate step, so that changing our code does not recompile the addon.
 //
 //   --arch amd64|arm64   for which machine (default: this one)
 //

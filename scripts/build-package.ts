@@ -1,4 +1,4 @@
-// Owns `npm run package`: lays out the npm package in dist/package. See docs/package.md.
+// `npm run package`: assembles the npm package in dist/package. See docs/package.md.
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { checkImports, scriptsIn } from './check-imports.ts';

@@ -1,5 +1,5 @@
-// Owns CommonJS bundles: what bin/etcd and bin/etcdctl start, and the npm package. A few files
-// that are read synchronously cost far less time and memory than hundreds of modules.
+// Builds the CommonJS bundles for bin/etcd, bin/etcdctl and the npm package. Loading a few files
+// synchronously takes far less time and memory than loading hundreds of modules.
 
 import { resolve } from 'node:path';
 import { build, type RolldownOutput } from 'rolldown';
@@ -16,7 +16,7 @@ export const WORKER_ENTRIES: Entries = {
   'verify-base': 'server/archive/verify-base.ts',
 };
 
-/** What bin/build-addon starts. */
+/** The entry point of bin/build-addon. */
 export const ADDON_ENTRY: Entries = { 'build-addon': 'scripts/build-own-addon.ts' };
 
 export const ETCDCTL_ENTRIES: Entries = {
@@ -67,7 +67,7 @@ export function bundleCommonJs(
       // Neither Jest nor a script from the code cache has import().
       dynamicImportInCjs: false,
       comments: false,
-      // One other character would double the memory that V8 keeps the source in.
+      // A single non-Latin-1 character would double the memory that V8 uses for the source.
       charset: 'ascii',
       minify: minify && {
         mangle: { keepNames: true },

@@ -1,5 +1,4 @@
-// Owns building the console's page: its script, the editor that loads on demand, and
-// the static files beside it.
+// Builds the console: its script, the lazily loaded editor and the static files.
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';

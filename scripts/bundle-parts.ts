@@ -1,6 +1,6 @@
-// Owns the last step of `npm run build`: what starts faster, or is much smaller, as a bundle, in the
-// place of its compiled module, where launchers, the npm package and the image find it. Bundles are
-// made of the sources: the compiler does not write a module again when only its imports changed.
+// The last step of `npm run build`. It replaces compiled modules with bundles where those start
+// faster or are much smaller, at the paths that launchers, the npm package and the image use. It
+// bundles the sources, because the compiler does not rewrite a module when only its imports change.
 import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { bundle } from './bundle.ts';
@@ -18,14 +18,14 @@ import { lockedPackages, productionPackages } from './image/production-packages.
 const root = resolve(import.meta.dirname, '../..');
 
 await bundle({ input: join(root, 'ctl/etcdctl.ts'), directory: join(root, 'dist/ctl') });
-// With what it uses of the client for S3, whose packages are then needed by nobody who runs it.
+// Includes the parts of the S3 client that it uses, so those packages are not needed at run time.
 await bundle({
   input: join(root, 'lib/bucket/s3-bucket.ts'),
   directory: join(root, 'dist/lib/bucket'),
 });
 await bundleConsole(root);
 
-// What bin/etcd and bin/etcdctl start. Each is bundled by itself, which splits it into fewer files.
+// The entry points of bin/etcd and bin/etcdctl. Bundling them separately produces fewer files.
 const directory = join(root, 'dist/bundle');
 rmSync(directory, { recursive: true, force: true });
 await bundleCommonJs(WORKER_ENTRIES, { directory, minify: false });

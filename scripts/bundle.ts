@@ -1,12 +1,11 @@
-// Owns turning a program of many modules into a few files, which start in half the time: for
-// etcdctl, whose work takes less than its start. The transport is a file of its own, loaded by
-// commands that need it.
+// Bundles a program into a few files, which halves its startup time. This matters for etcdctl,
+// where startup dominates. The transport is a separate file that is loaded on demand.
 import { build } from 'rolldown';
 
 export interface BundleOptions {
   /** The module that starts the program. */
   readonly input: string;
-  /** Where the program and its parts go; it is named after its module. */
+  /** The output directory. The bundle is named after its entry module. */
   readonly directory: string;
 }
 
@@ -14,13 +13,13 @@ export async function bundle({ input, directory }: BundleOptions): Promise<void>
   await build({
     input,
     platform: 'node',
-    // Native code, and what the transport loads for servers alone.
+    // Native code, and a package that the transport loads only for servers.
     external: [/^@nxtedition\//, '@grpc/proto-loader'],
     output: {
       dir: directory,
       format: 'esm',
       chunkFileNames: '[name].part.js',
-      // Reading half a megabyte less is a tenth of the time.
+      // Saves half a megabyte and a tenth of the startup time.
       minify: true,
     },
     logLevel: 'silent',

@@ -1,6 +1,5 @@
-// Owns `npm run cluster`: runs every line of the Procfile at once, their output prefixed by the
-// member's name. Ends all of them on Ctrl-C, and itself with the last one: with exit code 1 when a
-// member failed.
+// `npm run cluster`: runs all Procfile entries and prefixes their output with the member name.
+// Ctrl-C stops them all. It exits after the last member, with code 1 if any failed.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -51,7 +50,7 @@ function start({ name, command }: ProcfileLine, width: number): ChildProcess {
   });
   child.on('exit', (code, signal) => {
     writeOut(`${prefix} | ended with ${signal ?? `code ${code}`}\n`);
-    // Signals end members that were told to stop; nothing else does without a failure.
+    // Termination by a signal is a failure unless we requested the stop.
     if (signal === null ? code !== 0 : !isStopping) process.exitCode = 1;
   });
   return child;
@@ -67,7 +66,7 @@ function main(): void {
   };
   process.on('SIGINT', () => stop('SIGTERM'));
   process.on('SIGTERM', () => stop('SIGTERM'));
-  // Also when nobody reads the output any more.
+  // Also covers an exit caused by a closed output pipe.
   process.on('exit', () => stop('SIGTERM'));
 }
 

@@ -1,4 +1,4 @@
-// Owns `npm run docs:api`: the API reference in dist/api. Fails if an export has no docstring.
+// `npm run docs:api`: builds the API reference in dist/api. Fails if an export has no docstring.
 import { spawnSync } from 'node:child_process';
 import { PUBLIC_MODULES } from './package/manifest.ts';
 import { installTools, toolPath } from './package/tools.ts';

@@ -1,6 +1,5 @@
-// Writes what is generated for charts and for a plain installation: `npm run gen:charts`, from the
-// repository's root, after a change of operator/api or of charts/. test/charts/generated.test.ts
-// fails when the files are old.
+// Writes the generated chart and manifest files. Run `npm run gen:charts` from the repository root
+// after changing operator/api or charts/. test/charts/generated.test.ts fails if they are stale.
 import { writeFileSync } from 'node:fs';
 import { chartFiles, manifestFiles } from './charts/generated-files.ts';
 

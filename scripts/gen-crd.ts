@@ -1,7 +1,7 @@
-// Writes what is generated from operator/api: its types, manifests/crds/*.yaml,
-// docs/operator/conditions.md. Runs from the repository's root: `npm run gen:crd`.
-// test/operator/api/generated.test.ts fails when the files are old. It runs the sources as they
-// are, so that a changed schema can have its types before what uses them compiles.
+// Writes the files generated from operator/api: its types, manifests/crds/*.yaml and
+// docs/operator/conditions.md. Run `npm run gen:crd` from the repository root.
+// test/operator/api/generated.test.ts fails if they are stale. It runs uncompiled sources, so types
+// can be regenerated while the code that uses them does not compile.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { sourceFiles } from './crd/source-files.ts';
 
@@ -9,7 +9,7 @@ for (const directory of ['operator/api/gen', 'manifests/crds', 'docs/operator'])
   mkdirSync(directory, { recursive: true });
 }
 write(sourceFiles());
-// Loaded now and not before: the schemas are made with what was just written.
+// Imported late, because the schemas depend on the files just written.
 const { generatedFiles } = await import('./crd/generated-files.ts');
 write(generatedFiles());
 

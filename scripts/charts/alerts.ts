@@ -1,11 +1,10 @@
-// Owns the alerts, as groups of a PrometheusRule of the Prometheus operator. What an alert is about
-// is in its labels; texts say what to do, without Prometheus' own templates, whose braces would
-// mean something else to Helm.
+// Defines the alerts as PrometheusRule groups. Labels identify the subject, and descriptions say
+// what to do. They avoid Prometheus templates, whose braces Helm would interpret.
 
 export interface Alert {
   readonly alert: string;
   readonly expr: string;
-  /** How long it has to be so. */
+  /** How long the condition must hold. */
   readonly for: string;
   readonly severity: 'critical' | 'warning';
   readonly summary: string;

@@ -1,12 +1,11 @@
-// Owns what a Grafana dashboard looks like as JSON, so that the dashboards themselves
-// (dashboards.ts) are no more than lists of panels. Legends are Grafana's own ("__auto"): braces
-// would mean something else to Helm.
+// Generates Grafana JSON from the panel lists in dashboards.ts. Legends use "__auto", because Helm
+// would interpret the braces in a legend template.
 
 export type Unit = 'short' | 'bytes' | 'Bps' | 'ops' | 's' | 'percentunit' | 'none';
 
 export interface Panel {
   readonly title: string;
-  /** What it tells, and when to worry. */
+  /** Explains the panel and which values indicate a problem. */
   readonly description: string;
   readonly unit: Unit;
   /** PromQL; several lines in one panel are in one unit. */
@@ -25,7 +24,7 @@ export interface Variable {
   /** A metric that every scraped process of this kind has, and the label to choose by. */
   readonly metric: string;
   readonly from: string;
-  /** Chosen before: narrows the choice. */
+  /** An earlier variable that filters this one's values. */
   readonly within?: string;
 }
 

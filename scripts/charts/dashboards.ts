@@ -1,6 +1,6 @@
-// Owns the two dashboards: members, with etcd's names of metrics, so that it serves upstream's etcd
-// as well; and the operator. Each expression is checked against what the two processes expose
-// (test/charts/dashboards.test.ts).
+// Defines the member and operator dashboards. The member dashboard uses etcd's metric names, so it
+// also works with upstream etcd. test/charts/dashboards.test.ts checks each expression against the
+// exposed metrics.
 import type { Dashboard } from './dashboard.ts';
 
 const MEMBER = 'namespace=~"$namespace",pod=~"$pod"';

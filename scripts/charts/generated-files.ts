@@ -1,7 +1,7 @@
-// Owns the text of what is generated for charts and for a plain installation, without writing it:
-// the script writes, the test compares. From operator/api: the CustomResourceDefinitions as
-// templates, the values schema of the cluster chart. From the operator chart's default render:
-// manifests/operator.yaml, so that both ways of installing agree.
+// Generates chart and manifest files in memory, for the script to write and the test to compare.
+// CRD templates and the cluster chart's values schema come from operator/api.
+// manifests/operator.yaml is the operator chart's default render, so that both installation methods
+// agree.
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
 import { BACKUP_CRD, SCHEDULE_CRD } from '../../operator/api/backup-crd.ts';
@@ -16,12 +16,10 @@ import { MEMBERS_DASHBOARD, OPERATOR_DASHBOARD } from './dashboards.ts';
 import type { JsonSchema } from './json-schema.ts';
 
 export const OPERATOR_NAMESPACE = 'etcd-ts-system';
-/**
- * Of the installation that has rights in one namespace only: operator and clusters are both there.
- */
+/** The namespace of the operator and its clusters in a single-namespace installation. */
 export const TEAM_NAMESPACE = 'etcd-ts';
 
-/** The order in which an API server can take them: what others name comes first. */
+/** The apply order: objects come before the objects that refer to them. */
 const KIND_ORDER = [
   'Namespace',
   'ServiceAccount',
@@ -39,7 +37,7 @@ const LINE_LENGTH_MAX = 100;
 
 const TEMPLATES = 'charts/etcd-ts-operator/templates/crds';
 
-/** What has to be there before the plain manifests can be rendered: it is part of the charts. */
+/** The generated chart files. They must exist before the plain manifests are rendered. */
 export function chartFiles(): ReadonlyMap<string, string> {
   return new Map([
     [`${TEMPLATES}/etcdclusters.yaml`, crdTemplate(CLUSTER_CRD)],
@@ -118,7 +116,7 @@ function indented(text: string, columns: number): string {
   return text.replaceAll(/^(?=.)/gm, ' '.repeat(columns));
 }
 
-/** As the repository's formatter has it: lists of plain values on one line where they fit. */
+/** Matches the repository's formatter, which puts arrays of scalars on one line if they fit. */
 function formatJson(value: unknown): string {
   const spread = JSON.stringify(value, undefined, 2);
   const text = spread.replaceAll(
@@ -217,10 +215,7 @@ function metricsSchema(strings: JsonSchema): JsonSchema {
   };
 }
 
-/**
- * What is at the top may be empty, which leaves it to the API's default: no field of it is required
- * here.
- */
+/** A top-level value may be empty to use the API's default, so none of its fields is required. */
 function valueSchema(name: string, schema: Schema): JsonSchema {
   const { required: _, ...converted } = jsonSchema(schema);
   const { pattern } = converted;
@@ -253,10 +248,7 @@ function jsonSchema(schema: Schema): JsonSchema {
   };
 }
 
-/**
- * Without the CustomResourceDefinitions, which manifests/crds has, and without what only means
- * something to Helm.
- */
+/** Omits Helm-specific parts and the CRDs, which are in manifests/crds. */
 function operatorManifest(root: string): string {
   const objects = plainObjects(root, OPERATOR_NAMESPACE, {});
   const namespace: KubeObject = {
@@ -276,7 +268,7 @@ function operatorManifest(root: string): string {
 ${documentsText([namespace, ...objects])}`;
 }
 
-/** Nothing in it is outside of its namespace, which is there already, like the definitions. */
+/** Contains only namespaced objects. The namespace and the CRDs must already exist. */
 function namespacedManifest(root: string): string {
   const values = { watchNamespace: TEAM_NAMESPACE, rbac: { aggregate: false } };
   return `# The operator with rights in the one namespace that it manages, ${TEAM_NAMESPACE}, where it runs too. Generated from
@@ -286,7 +278,7 @@ function namespacedManifest(root: string): string {
 ${documentsText(plainObjects(root, TEAM_NAMESPACE, values))}`;
 }
 
-/** Apart from the rest: it needs Kubernetes 1.30. */
+/** A separate file, because it needs Kubernetes 1.30. */
 function protectionManifest(root: string): string {
   const values = { deletionProtection: { enabled: true } };
   const objects = plainObjects(root, OPERATOR_NAMESPACE, values);

@@ -1,6 +1,5 @@
-// Owns writing the TypeScript types of specifications and statuses from their schemas, so that a
-// field is one entry there. Kubernetes' own types stay PassedOn: the operator never reads
-// their fields.
+// Generates TypeScript types for specs and statuses from their schemas, so that each field is
+// defined once. Kubernetes' own types stay PassedOn, because the operator never reads their fields.
 import { isHandedOn } from '../../operator/api/core-schemas.ts';
 import type { Schema } from '../../operator/api/schema.ts';
 

@@ -1,13 +1,12 @@
-// Owns reading Kubernetes' core types out of its published OpenAPI, as the models of
-// @kubernetes/client-node carry it: the names and kinds of fields in attribute maps, and which of
-// them are required in declarations. Written to operator/api/gen/core-types.ts, so that the
-// operator knows them without loading the package's models. Descriptions stay where they are:
-// `kubectl explain` has them for the version that runs.
+// Extracts Kubernetes' core types from the OpenAPI models in the package
+// @kubernetes/client-node: field names and types from the attribute maps, and required fields from
+// the declarations. The output is operator/api/gen/core-types.ts, so the operator need not load the
+// models. Descriptions are omitted, because `kubectl explain` has them for the running version.
 import { readFileSync } from 'node:fs';
 
 const MODELS = 'node_modules/@kubernetes/client-node/dist/gen/models';
 
-/** What a Pod of a member may be given by its user; everything they refer to comes along. */
+/** The types that users can set on a member's Pod. Referenced types are included too. */
 const ROOTS = [
   'V1Affinity',
   'V1Container',
@@ -24,9 +23,8 @@ const ROOTS = [
 ];
 
 /**
- * Left out: volumes that Kubernetes has removed or moved to CSI drivers, Windows, and what needs
- * fields of the Pod that the specification does not have. Of the metadata of a claim's template,
- * what is read.
+ * Omits volume types that Kubernetes removed or moved to CSI drivers, Windows options, features
+ * that need Pod fields missing from our spec, and unused metadata of claim templates.
  */
 const LEFT_OUT: Readonly<Record<string, RegExp>> = {
   V1Volume:

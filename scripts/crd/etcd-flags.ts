@@ -1,5 +1,5 @@
-// Owns telling the operator which flags etcd has: from the server's own table, into
-// operator/api/gen/etcd-flags.ts, since the operator imports nothing of the server.
+// Generates operator/api/gen/etcd-flags.ts from the server's flag table, because the operator does
+// not import server code.
 import { FLAG_GROUPS, type FlagKind } from '../../server/config/flag-table.ts';
 
 const SHAPES: Readonly<Partial<Record<FlagKind, string>>> = {
@@ -12,7 +12,7 @@ const SHAPES: Readonly<Partial<Record<FlagKind, string>>> = {
 
 export function etcdFlagsFile(): string {
   const rows = FLAG_GROUPS.flatMap((group) => group.rows)
-    // Flags of the last century are taken and ignored; nobody has to be able to ask for them here.
+    // The server ignores obsolete flags, so the operator need not accept them.
     .filter(([, kind, , , options]) => options?.fileOnly !== true && kind !== 'void')
     .map(([name, kind]) => `  ['${name}', '${SHAPES[kind] ?? 'text'}'],`);
   return `// Generated from the server's table of flags by "npm run gen:crd"; edits are overwritten.

@@ -1,5 +1,5 @@
-// Owns the text of the files made from operator/api, without writing them: the script writes, the
-// test compares.
+// Generates the files derived from operator/api in memory, for the script to write and the test to
+// compare.
 import { dump } from 'js-yaml';
 import { BACKUP_CRD, SCHEDULE_CRD } from '../../operator/api/backup-crd.ts';
 import { BACKUP_CONDITION_MEANINGS, BACKUP_REASONS } from '../../operator/api/backup-reasons.ts';
@@ -24,7 +24,7 @@ import { USER_SPEC_SCHEMA, USER_STATUS_SCHEMA } from '../../operator/api/user-sc
 import { apiTypesFile } from './api-types.ts';
 import { metricsPage } from './metrics-page.ts';
 
-/** Paths from the repository's root, and what belongs there. */
+/** File contents by path relative to the repository root. */
 export function generatedFiles(): ReadonlyMap<string, string> {
   return new Map([
     [

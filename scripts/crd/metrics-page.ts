@@ -1,5 +1,5 @@
-// Owns the page about the operator's metrics. It is made from what the operator exposes after one
-// of everything has happened, so that it cannot name what is not there.
+// Generates the operator's metrics page from real output after triggering each metric once, so that
+// it lists only metrics that exist.
 import type { EtcdBackup, EtcdBackupSchedule } from '../../operator/api/etcd-backup.ts';
 import { API_VERSION, type EtcdCluster } from '../../operator/api/etcd-cluster.ts';
 import type { EtcdUser } from '../../operator/api/etcd-user.ts';
@@ -7,7 +7,7 @@ import { formatTime } from '../../operator/api/time.ts';
 import { OperatorMetrics } from '../../operator/cli/operator-metrics.ts';
 import { WorkQueue } from '../../operator/controller/work-queue.ts';
 
-/** One of each figure of a cluster. */
+/** An example that produces every per-cluster metric. */
 const CLUSTER: EtcdCluster = {
   apiVersion: API_VERSION,
   kind: 'EtcdCluster',

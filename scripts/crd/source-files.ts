@@ -1,4 +1,4 @@
-// Owns what the schemas of operator/api are made with: Kubernetes' core types and etcd's flags.
+// Generates the inputs of the operator/api schemas: Kubernetes' core types and etcd's flags.
 import { coreTypesFile } from './core-types.ts';
 import { etcdFlagsFile } from './etcd-flags.ts';
 

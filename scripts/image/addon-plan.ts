@@ -1,6 +1,5 @@
-// Owns what is decided about the store's native addon, RocksDB: whether its npm package brings it
-// for an architecture, and how the package's build files must be changed where it does not. Pure:
-// addon.ts reads, compiles and writes.
+// Decides whether the RocksDB addon must be compiled for an architecture, and how to adapt its
+// build files. Pure: addon.ts does the I/O and compiling.
 import { type Architecture, NODE_ARCHITECTURES } from './image-config.ts';
 
 export const ADDON_PACKAGE = '@nxtedition/rocksdb';
@@ -8,12 +7,9 @@ export const ADDON_PACKAGE = '@nxtedition/rocksdb';
 /** Files of the package with the flags of its build. */
 export const BUILD_FILES = ['binding.gyp', 'deps/rocksdb/rocksdb.gyp'] as const;
 
-/** What has to be known of an architecture to compile for it. */
+/** Compiler settings for an architecture. */
 interface Target {
-  /**
-   * RocksDB's own build takes these; its checksums ask the processor whether it has the
-   * instructions before using them.
-   */
+  /** The same as in RocksDB's own build. Its checksum code detects CPU support at run time. */
   readonly march: string;
   /** Debian's name, which its cross compilers start with. */
   readonly triple: string;
@@ -25,28 +21,24 @@ const TARGETS: Readonly<Record<Architecture, Target>> = {
   arm64: { march: 'armv8-a+crc+crypto', triple: 'aarch64-linux-gnu' },
 };
 
-/** Places in an ELF file, and numbers of processors in it (little endian). */
+/** ELF header offsets and machine codes (little endian). */
 const ELF_MAGIC = '\x7fELF';
 const ELF_MACHINE_OFFSET = 18;
 const ELF_MACHINES = { amd64: 62, arm64: 183 } as const;
 
 /**
- * Parts that the build for x86-64 takes from static libraries of the package author's machine, and
- * that the server does not use:
+ * Features that the server does not use, and that the x86-64 build links from static libraries on
+ * the package author's machine:
  * - folly and its coroutines: other hash tables and mutexes, and reads in parallel through
  *   io_uring;
- * - io_uring: RocksDB asks for a symbol that the binding does not define before it uses it, so it
- *   never does.
+ * - io_uring: RocksDB uses it only if a symbol is defined, and the binding does not define it.
  *
- * zstd stays: the deeper levels of a column with compaction by level are compressed, whatever the
- * column's own option says.
+ * zstd is kept, because leveled compaction compresses deeper levels regardless of the column's
+ * setting.
  */
 const LEFT_OUT = /^\s*"(?:USE_FOLLY|USE_COROUTINES|ROCKSDB_IOURING_PRESENT)=1",$/;
 
-/**
- * Where zstd's header and static library are, in the folder of the build and in the text for
- * x86-64.
- */
+/** The location of zstd's header and static library in our build and in the x86-64 build files. */
 export const ZSTD_FOLDER = 'zstd';
 const FOREIGN_ZSTD = /\/usr\/lib\/x86_64-linux-gnu\/(?:include(?=")|(?=libzstd\.a"))/g;
 
@@ -60,10 +52,7 @@ export type AddonPlan =
   | { readonly kind: 'build'; readonly file: string }
   | { readonly kind: 'impossible'; readonly reason: string };
 
-/**
- * What to do for one architecture. Files are given, and named in the answer, relative to the
- * package.
- */
+/** Plans the addon for one architecture. All paths are relative to the package. */
 export function planAddon(files: readonly string[], architecture: Architecture): AddonPlan {
   const folder = `prebuilds/linux-${NODE_ARCHITECTURES[architecture]}/`;
   const shipped = files.find((each) => each.startsWith(folder) && each.endsWith('.node'));
@@ -82,10 +71,7 @@ export function planAddon(files: readonly string[], architecture: Architecture):
   return { kind: 'build', file: `${folder}${ADDON_PACKAGE.replace('/', '+')}.node` };
 }
 
-/**
- * One of BUILD_FILES without what only x86-64 has. Throws for a text that is not known well enough
- * to be sure.
- */
+/** Removes the x86-64 settings from one of BUILD_FILES. Throws if its content is unexpected. */
 export function adaptBuildFile(text: string, architecture: Architecture): string {
   const march = TARGETS[architecture].march;
   const adapted = text
@@ -106,8 +92,7 @@ export function adaptBuildFile(text: string, architecture: Architecture): string
 }
 
 /**
- * The compilers, as variables for make: the machine's own ones, or Debian's for another
- * architecture. Given ones win.
+ * Compiler variables for make: native or Debian's cross compilers, unless `given` overrides them.
  */
 export function compilerVariables(
   architecture: Architecture,

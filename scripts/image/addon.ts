@@ -1,6 +1,6 @@
-// Owns bringing the store's native addon, RocksDB, for an architecture that its npm package has no
-// binary for: compiles the package's own sources with node-gyp and puts the result where the loader
-// looks. Does nothing where there is a binary. addon-plan.ts says when and with which flags.
+// Provides the RocksDB addon for architectures without a prebuilt binary: compiles the package's
+// sources with node-gyp and installs the result where the loader looks. addon-plan.ts decides when
+// and with which flags.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -30,21 +30,15 @@ import { type Architecture, NODE_ARCHITECTURES, parseArchitecture } from './imag
 export interface AddonOptions {
   /** The repository's root, with node_modules. */
   readonly root: string;
-  /**
-   * Below the root, since the build resolves packages: where objects and the result stay for the
-   * next time.
-   */
+  /** The build cache. It must be under the root, because the build resolves packages from there. */
   readonly cache: string;
   readonly architecture: Architecture;
 }
 
-/** What the target of the build is called in binding.gyp. */
+/** The output of the target in binding.gyp. */
 export const PRODUCT = 'build/Release/leveldown.node';
 
-/**
- * The addon's file, which exists afterwards. Compiling takes an hour of processor time; errors say
- * what is missing.
- */
+/** Returns the addon's path, compiling it if needed, which takes an hour of CPU time. */
 export function ensureAddon(options: AddonOptions): string {
   const { root, architecture } = options;
   const source = join(root, 'node_modules', ADDON_PACKAGE);
@@ -64,8 +58,8 @@ export function ensureAddon(options: AddonOptions): string {
 }
 
 /**
- * In a folder named after all that decides about the result but the compiler: what was begun goes
- * on, and what is done stays.
+ * Builds in a folder keyed by all inputs except the compiler, so that interrupted builds resume and
+ * finished ones are reused.
  */
 export function compile(
   source: string,
@@ -111,7 +105,7 @@ function bringZstd(target: string, architecture: Architecture, cache: string): v
   const files = readdirSync(join(found.root, 'usr'), { recursive: true, encoding: 'utf8' });
   mkdirSync(target, { recursive: true });
   for (const file of files.filter((each) => /^include\/[^/]+\.h$|\/libzstd\.a$/.test(each))) {
-    // With the package's own time, for which make looks.
+    // Preserve timestamps so that make does not rebuild.
     cpSync(join(found.root, 'usr', file), join(target, basename(file)), {
       preserveTimestamps: true,
     });
@@ -120,7 +114,7 @@ function bringZstd(target: string, architecture: Architecture, cache: string): v
 
 function copyOwnZstd(target: string): boolean {
   const folders = ['lib/x86_64-linux-gnu', 'lib/aarch64-linux-gnu', 'lib64', 'lib'];
-  // The image has no libzstd, so the static one comes first. The linker goes by the content.
+  // Prefer the static library, because the image has no libzstd. The linker ignores the extension.
   const library = ['libzstd.a', 'libzstd.so']
     .flatMap((name) => folders.map((folder) => `/usr/${folder}/${name}`))
     .find(existsSync);
@@ -157,7 +151,7 @@ function flags(architecture: Architecture): readonly string[] {
   ];
 }
 
-/** npm names its own to what it starts; without npm it is found beside Node. */
+/** npm passes the path of its node-gyp to scripts. Otherwise it is found relative to Node. */
 function nodeGyp(): string {
   const npm = join(dirname(dirname(process.execPath)), 'lib/node_modules/npm');
   const path =

@@ -1,5 +1,5 @@
-// Owns writing the image as one tar file that is both an OCI image layout and what `docker save`
-// writes: containerd, Docker, Podman, kind and skopeo all read it.
+// Writes the image as a tar file that is both an OCI image layout and a `docker save` archive.
+// containerd, Docker, Podman, kind and skopeo can all read it.
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import type { Architecture } from './image-config.ts';
 import type { Layer } from './layers.ts';
 import { type Entry, tarChunks } from './tar-writer.ts';
 
-/** One time for everything, so that the same sources give the same image. */
+/** A fixed timestamp makes the image reproducible. */
 const CREATED = '1970-01-01T00:00:00Z';
 
 const LAYER_TYPE = 'application/vnd.oci.image.layer.v1.tar+gzip';
@@ -22,7 +22,7 @@ const INDEX_TYPE = 'application/vnd.oci.image.index.v1+json';
 export interface ArchiveOptions {
   readonly layers: readonly Layer[];
   readonly architecture: Architecture;
-  /** What runtimes are told about it: image-config.ts has ours. */
+  /** The runtime configuration. See image-config.ts. */
   readonly config: Readonly<Record<string, unknown>>;
   /** Whole references: repository and tag. */
   readonly references: readonly string[];

@@ -1,5 +1,5 @@
-// Owns bringing files of Debian packages: a private apt state in a cache folder, for any
-// architecture, download and unpack only. Nothing is installed and no rights are needed.
+// Downloads and unpacks Debian packages for any architecture, using a private apt state in a cache
+// folder. It installs nothing and needs no privileges.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

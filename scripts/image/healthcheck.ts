@@ -1,6 +1,5 @@
-// Owns the health check of a container without Kubernetes: exit code 0 when the server in it says
-// that it is healthy. ETCD_TS_HEALTH_URL names another address, for a server that does not listen
-// on etcd's own port or only with TLS.
+// The container health check outside Kubernetes. It exits with 0 if the server reports healthy. Set
+// ETCD_TS_HEALTH_URL if the server uses another port or only TLS.
 import { messageOf } from '../../lib/base/message-of.ts';
 import { writeOut } from '../../lib/process/output.ts';
 

@@ -1,9 +1,9 @@
-// Owns the configuration of the image: user, command, environment. The Dockerfile says the same in
-// its own words, and test/scripts/image/dockerfile.test.ts compares the two.
+// The image configuration: user, command and environment. test/scripts/image/dockerfile.test.ts
+// checks that the Dockerfile matches it.
 
 export type Architecture = 'amd64' | 'arm64';
 
-/** Node's words for them, which npm packages and node-gyp use. */
+/** Node's architecture names, which npm packages and node-gyp use. */
 export const NODE_ARCHITECTURES = { amd64: 'x64', arm64: 'arm64' } as const;
 
 export function parseArchitecture(name: string): Architecture {

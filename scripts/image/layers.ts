@@ -1,6 +1,5 @@
-// Owns what is in the image, as four layers from what changes least to what changes most: Debian's
-// libraries, Node, npm packages, our code. No shell: programs are started by their first line,
-// which names Node.
+// Defines the image's four layers, from least to most frequently changed: Debian libraries, Node,
+// npm packages and our code. There is no shell, so programs start through a Node shebang.
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkImports, isScript } from '../check-imports.ts';
@@ -24,13 +23,10 @@ export interface LayerOptions {
   readonly node?: string;
 }
 
-/** What Node and the native code of the store are linked with, and what TLS needs. */
+/** The libraries that Node and the store's addon link against, and the CA certificates. */
 const PACKAGES = ['base-files', 'libc6', 'libgcc-s1', 'libstdc++6', 'ca-certificates'];
 
-/**
- * Of libc6 and the others: the libraries themselves and licences, not character sets, documents or
- * debugging aids.
- */
+/** Keeps libraries and licences, but not character sets, documentation or debugging aids. */
 const WANTED =
   /^\/usr\/lib(?:64)?\/(?:[a-z0-9_]+-linux-gnu\/)?(?:ld-linux[^/]*|lib(?:c|m|dl|pthread|rt|resolv|nss_files|nss_dns|gcc_s|stdc\+\+)\.so\.[0-9.]+)$|^\/(?:usr\/lib|etc)\/os-release$|^\/etc\/debian_version$|^\/usr\/share\/doc\/[^/]+\/copyright$/;
 
@@ -88,10 +84,7 @@ function checkAppImports(app: readonly Entry[], packages: readonly Entry[]): voi
   });
 }
 
-/**
- * What a program that is linked with the usual libraries needs, a user who is not root, and no
- * shell.
- */
+/** The base layer: standard shared libraries and a non-root user, without a shell. */
 export function debianLayer(architecture: Architecture, cache: string): Layer {
   const packages = fetchDebianPackages(PACKAGES, architecture, cache);
   return { name: `Debian: ${PACKAGES.join(', ')}`, entries: baseEntries(packages) };
@@ -136,7 +129,7 @@ function userEntries(): readonly Entry[] {
     },
     { kind: 'file', path: '/etc/nsswitch.conf', mode: 0o644, content: 'hosts: files dns\n' },
     { kind: 'directory', path: '/tmp', mode: 0o1777 },
-    // Where runtimes mount theirs; they cannot make them on a read-only root.
+    // Mount points, which runtimes cannot create on a read-only root.
     ...['/proc', '/sys', '/dev'].map((path) => ({ kind: 'directory' as const, path, mode: 0o755 })),
     { kind: 'directory', path: '/var/lib/etcd', mode: 0o700, owner: USER_ID },
   ];
@@ -159,7 +152,7 @@ function wantedFiles(root: string): readonly Entry[] {
   return entries;
 }
 
-/** One file of all authorities, as the package's own script makes it when it is installed. */
+/** Builds the CA bundle as the package's install script does. */
 function certificates(packages: readonly DebianPackage[]): string {
   const root = packages.find(({ name }) => name === 'ca-certificates')?.root;
   if (root === undefined) throw new Error('ca-certificates is not among the packages');
@@ -216,8 +209,8 @@ export function missingPrograms(root: string): readonly string[] {
 }
 
 /**
- * The kernel hands one argument of the first line on: the server's is the one that cannot be given
- * later (bin/etcd).
+ * A shebang allows one argument. The server uses it for the flag that cannot be set later (see
+ * bin/etcd).
  */
 function launcher(name: string, module: string): string {
   const flag = name === 'etcd' ? ' --max-semi-space-size=16' : '';

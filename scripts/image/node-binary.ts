@@ -1,5 +1,5 @@
-// Owns bringing the Node.js binary of the image from npm's registry, for any architecture: the
-// packages that "node" on npm installs. npm checks them against the registry's digests.
+// Downloads the image's Node.js binary for any architecture from the packages that npm's "node"
+// installs. npm verifies them against the registry's digests.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,26 +1,20 @@
-// Owns which packages of node_modules go into the image: what package-lock.json says the
-// dependencies need, less what is only needed to build them, and of each package only what is
-// loaded.
+// Selects the node_modules files for the image: production dependencies from package-lock.json,
+// without build-only packages and files that are never loaded.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { APP_ROOT, type Architecture, NODE_ARCHITECTURES } from './image-config.ts';
 import type { Entry } from './tar-writer.ts';
 
 interface LockedPackage {
-  /** What depends on it works without it. */
   readonly optional?: boolean;
   readonly cpu?: readonly string[];
   readonly os?: readonly string[];
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
-  /** What npm installs beside it. */
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
-/**
- * Named as dependencies by the packages that use them, and never loaded by a program that runs in a
- * container: what builds native code.
- */
+/** Dependencies that are needed only to build native code, never at run time. */
 const UNUSED: ReadonlySet<string> = new Set([
   'prebuildify',
   'napi-macros',
@@ -57,7 +51,7 @@ export function productionPackages(
   return [...reached].sort();
 }
 
-/** Node's own way: the nearest node_modules on the way up. */
+/** Resolves as Node does, using the nearest enclosing node_modules. */
 function resolvePackage(
   packages: Readonly<Record<string, LockedPackage>>,
   from: string,
@@ -83,7 +77,7 @@ export function packageEntries(root: string, architecture: Architecture): readon
     const { optional = false, cpu, os } = packages[path] ?? {};
     if (os !== undefined && !os.includes('linux')) return false;
     if (cpu !== undefined && !cpu.includes(NODE_ARCHITECTURES[architecture])) return false;
-    // npm installs those for this machine only.
+    // npm installs optional packages only for this machine's platform.
     return !optional || existsSync(join(root, path));
   });
   return paths.flatMap((path) => filesOf(root, path, architecture));
@@ -95,7 +89,7 @@ function filesOf(root: string, path: string, architecture: Architecture): readon
   const directory = join(root, path);
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' });
   for (const file of files) {
-    // Packages inside of packages are reached on their own.
+    // Nested packages are visited separately.
     if (/(?:^|\/)node_modules(?:\/|$)/.test(file) || LEFT_OUT.test(file)) continue;
     if (/^prebuilds\//.test(file) && !file.startsWith(`prebuilds/${platform}/`)) continue;
     // The image has Debian's C library.

@@ -1,5 +1,5 @@
-// Owns writing the layers into a directory: what the Dockerfile's last stage copies. Owners are set
-// when run as root.
+// Writes the layers to a directory for the Dockerfile's last stage to copy. Owners are set only
+// when running as root.
 import {
   chmodSync,
   copyFileSync,
@@ -22,8 +22,7 @@ export function writeRootFileSystem(layers: readonly Layer[], target: string): v
     else if (entry.kind === 'copy') copyFileSync(entry.source, path);
     else writeFileSync(path, entry.content);
     if (isRoot) lchownSync(path, entry.owner ?? 0, entry.owner ?? 0);
-    // After the owner, and apart from creation: changing the owner clears bits, and the umask does
-    // too.
+    // Set the mode last, because both chown and the umask clear bits.
     if (entry.kind !== 'link') chmodSync(path, entry.mode);
   }
 }

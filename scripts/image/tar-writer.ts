@@ -1,5 +1,5 @@
-// Owns writing a tar archive (POSIX ustar) as a stream of chunks. Sorted entries, one time, numeric
-// owners: the same entries give the same bytes, and so the same layer digest.
+// Streams a tar archive (POSIX ustar). Sorted entries, a fixed timestamp and numeric owners make
+// the bytes and the layer digest reproducible.
 import { createReadStream, statSync } from 'node:fs';
 
 interface Placed {
@@ -23,10 +23,7 @@ const PREFIX_BYTES = 155;
 const SIZE_MAX = 8 ** 11 - 1;
 const TYPE_FLAGS = { file: '0', copy: '0', link: '2', directory: '5' } as const;
 
-/**
- * Sorted by path, with the directories on the way to each entry that nobody named. The last of two
- * equal paths wins.
- */
+/** Sorts by path and adds missing parent directories. For duplicate paths, the last entry wins. */
 export function completeEntries(entries: readonly Entry[]): readonly Entry[] {
   const byPath = new Map<string, Entry>();
   for (const entry of entries) {
@@ -63,8 +60,7 @@ async function* fileChunks(source: string, size: number): AsyncGenerator<Buffer>
     read += chunk.length;
     yield chunk;
   }
-  // The header with the size is out already: an archive with another amount of data would be
-  // garbage from here on.
+  // The header is already written, so a different size would corrupt the rest of the archive.
   if (read !== size) throw new Error(`${source} changed while it was read`);
 }
 

@@ -1,5 +1,5 @@
-// Owns the JavaScript of the package: one CommonJS bundle that modules and programs share. The ES
-// modules pass its names on, so `import` and `require` give the same classes.
+// Builds the package's JavaScript as one CommonJS bundle shared by modules and programs. The ES
+// modules re-export it, so `import` and `require` return the same classes.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
@@ -30,7 +30,7 @@ const KUBERNETES_CHECK = `try {
 }
 `;
 
-/** Code to stand before a file that needs these peers: its error says what to install. */
+/** A preamble for files that need peer dependencies. Its error says what to install. */
 function peerCheck(peers: readonly string[]): string {
   const install = peers.map((name) => `${name}@${versionOf(name)}`).join(' ');
   const message = `this feature needs packages that are not installed: npm install ${install}`;

@@ -1,4 +1,4 @@
-// Owns the notices that the licenses of bundled packages require.
+// Collects the license notices of bundled packages.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,4 +1,4 @@
-// Owns the package.json that is published, which follows from the repository's.
+// Derives the published package.json from the repository's.
 import { readFileSync } from 'node:fs';
 
 type Table = Readonly<Record<string, string>>;
@@ -10,7 +10,7 @@ type Manifest = Record<'name' | 'version' | 'description' | 'license', string> &
 export interface PublicModule {
   /** As in `exports`: "./testing". */
   readonly subpath: string;
-  /** Of its bundled files: "testing". */
+  /** The base name of its bundled files, such as "testing". */
   readonly name: string;
   /** Its source, without the extension. */
   readonly path: string;
@@ -21,7 +21,7 @@ const SOURCE: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 /** Native code: npm installs it where it can. */
 const OPTIONAL = /^(?:@nxtedition\/rocksdb|@node-rs\/crc32|bcrypt|koffi)$/;
 
-/** Tens of megabytes for one feature each: installed by those who use it. */
+/** Each adds tens of megabytes for one feature, so users install them only if needed. */
 export const PEERS: RegExp = /^@(?:kubernetes|aws-sdk|opentelemetry)\//;
 
 export const PUBLIC_MODULES: readonly PublicModule[] = Object.entries(SOURCE.exports).flatMap(

@@ -1,5 +1,5 @@
-// Owns the tools that only packaging needs. Several use the JavaScript API of TypeScript 5, which
-// our compiler does not have, so they are installed in a project of their own.
+// Installs the packaging tools in a separate project, because several need the JavaScript API of
+// TypeScript 5, which our compiler lacks.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

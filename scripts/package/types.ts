@@ -1,4 +1,4 @@
-// Owns the declarations of the package: only what public names reach, gRPC's types included.
+// Bundles the type declarations reachable from the public API, including gRPC's.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';

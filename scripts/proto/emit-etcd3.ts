@@ -1,5 +1,5 @@
-// Owns the text of client/etcd3/gen/rpc.ts: etcd's messages, enums and services under the names
-// that the npm package etcd3 gives them.
+// Generates client/etcd3/gen/rpc.ts: etcd's messages, enums and services, named as in the npm
+// package etcd3.
 import { memberName } from '../../client/etcd3/enum.ts';
 import { RPCS, type Rpc } from '../../client/etcd3/methods.ts';
 import { ENUMS } from '../../lib/proto/gen/json-table.ts';
