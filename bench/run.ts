@@ -1,5 +1,5 @@
-// Owns the comparison of our server with etcd: `npm run bench -- [options]`. Rounds alternate
-// between the programs, each on a new cluster, the load generator in a process of its own.
+// Compares our server with etcd: `npm run bench -- [options]`. Rounds alternate between the
+// programs. Each uses a new cluster and a separate load generator process.
 
 import { messageOf } from '../lib/base/message-of.ts';
 import { printErrorLine, printLine } from '../lib/process/output.ts';

@@ -1,6 +1,6 @@
-// Owns the soak: `npm run soak -- --hours 8`. One member under reads, writes and leases that come
-// and go, with automatic compaction; clients and watchers reconnect for every window. A failed
-// request fails the run. Memory, tails and disk are printed beside their targets.
+// The soak test: `npm run soak -- --hours 8`. One member serves reads, writes and short-lived
+// leases with automatic compaction. Clients and watchers reconnect for every window, and any failed
+// request fails the run. Memory, tail latency and disk usage are printed with their targets.
 
 import { parseArgs } from 'node:util';
 import { messageOf } from '../lib/base/message-of.ts';
@@ -27,7 +27,7 @@ const OPTIONS = {
 
 const KEY_COUNT = 100_000;
 const FLAGS = ['--auto-compaction-mode', 'periodic', '--auto-compaction-retention', '20s'];
-/** About so long; a run has the same number of windows in each of its parts. */
+/** Approximate, because each part of a run has the same number of windows. */
 const WINDOW_SECONDS = 30;
 /** Transactions for each lease that is granted, used and revoked. */
 const TXNS_PER_LEASE = 50;

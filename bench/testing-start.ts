@@ -1,5 +1,5 @@
-// Owns `npm run bench:testing`: what an etcd inside a test costs a new process, step by step. The
-// package is imported by its name, so that the figures are of the files that users load.
+// `npm run bench:testing`: measures each step of running etcd inside a new test process. The
+// package is imported by name, so that the files that users load are measured.
 import { printLine } from '../lib/process/output.ts';
 import type * as Testing from '../server/testing/index.ts';
 
@@ -17,7 +17,7 @@ await row(`each of ${FURTHER_COUNT} more startEtcd`, FURTHER_COUNT, async () => 
 });
 await Promise.all(all.map(({ stop }) => stop()));
 
-/** Prints what `step` costs for each of the `count` things that it does. */
+/** Prints the cost of `step` divided by `count`. */
 async function row<T>(name: string, count: number, step: () => Promise<T>): Promise<T> {
   const rssBytes = process.memoryUsage.rss();
   const cpu = process.cpuUsage();

@@ -1,5 +1,5 @@
-// Owns the same three operations in each client library. A library is loaded only when chosen, so
-// that the memory of a process is that of one.
+// Implements the same three operations for each client library. Only the chosen library is loaded,
+// so that the others do not affect the memory figures.
 
 export interface Driver {
   put(key: string, value: string): Promise<unknown>;

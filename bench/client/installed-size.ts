@@ -1,4 +1,4 @@
-// Owns the bytes that a package takes once installed, with all that it requires.
+// Computes the installed size of a package, including its dependencies.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Owns one round of one client library in a process of its own. Arguments: library, endpoint, and
-// the number of events under `events/`. Prints the figures as JSON, by the titles of their rows.
+// Runs one round for one client library in a separate process. Arguments: library, endpoint and the
+// number of events under `events/`. Prints the figures as JSON, keyed by row title.
 import { flushOutput, writeOut } from '../../lib/process/output.ts';
 import { DRIVERS } from './drivers.ts';
 

@@ -1,5 +1,5 @@
-// Owns `npm run bench:client`: our client and npm's etcd3 in turn on one member, and a Markdown
-// table of the medians of their rounds.
+// `npm run bench:client`: runs our client and npm's etcd3 alternately against one member and prints
+// the medians as a Markdown table.
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

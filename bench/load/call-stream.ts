@@ -1,14 +1,14 @@
-// Owns one call in flight: its messages out, as far as the windows allow, and its messages in,
-// whatever the frames.
+// One in-flight call. Sends messages subject to flow control, and reassembles received messages
+// from frames.
 
 import { writeUint32 } from '../../server/http2/frames.ts';
 import type { CallEvents, Connection } from './connection.ts';
 
 const PREFIX_BYTES = 5;
 const NO_PREFIX = new Uint8Array(0);
-/** Copied at once, so one serves all calls. */
+/** Shared by all calls, because it is copied immediately. */
 const prefix = new Uint8Array(PREFIX_BYTES);
-/** Buffers in which earlier messages were gathered. */
+/** Reusable reassembly buffers. */
 const spare: Uint8Array[] = [];
 
 export class CallStream {
@@ -20,7 +20,7 @@ export class CallStream {
   /** Framed messages that wait for window. */
   readonly #waiting: Uint8Array[];
   #endsAfterWaiting: boolean;
-  /** A message cut by frames: what has come of it, prefix included. */
+  /** The received part of a message that spans frames, including its prefix. */
   #partial: Uint8Array;
   #partialBytes: number;
   #consumedBytes: number;
@@ -56,7 +56,7 @@ export class CallStream {
     this.resume();
   }
 
-  /** Sends what waits, as far as it goes. */
+  /** Sends queued messages as far as the windows allow. */
   resume(): void {
     this.#isBlocked = false;
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
@@ -79,7 +79,7 @@ export class CallStream {
     this.#sendWindow += increment;
   }
 
-  /** Takes received bytes; returns how many have come since `acknowledge`. */
+  /** Consumes received bytes. Returns the total since the last `acknowledge`. */
   take(bytes: Uint8Array, start: number, end: number): number {
     this.#consumedBytes += end - start;
     let at = start;
@@ -94,10 +94,7 @@ export class CallStream {
     return this.#consumedBytes;
   }
 
-  /**
-   * Adds to the message under way; hands it on when it is whole. Returns the offset behind what was
-   * used.
-   */
+  /** Extends the partial message and delivers it if complete. Returns the next unread offset. */
   #complete(bytes: Uint8Array, start: number, end: number): number {
     const isPrefixKnown = this.#partialBytes >= PREFIX_BYTES;
     const wanted = isPrefixKnown ? PREFIX_BYTES + lengthAt(this.#partial, 0) : PREFIX_BYTES;
@@ -119,8 +116,7 @@ export class CallStream {
     if (this.#partialBytes === 0) this.#partial = spare.pop() ?? NO_PREFIX;
     const sizeBytes = this.#partialBytes + end - start;
     if (sizeBytes > this.#partial.length) {
-      // Room for the whole message once its length is known, or a long one would be copied again
-      // and again.
+      // Allocate the full message size once it is known, to avoid repeated copying.
       const isKnown = this.#partialBytes === 0 && end - start >= PREFIX_BYTES;
       const wholeBytes = isKnown ? PREFIX_BYTES + lengthAt(bytes, start) : 2 * sizeBytes;
       const grown = new Uint8Array(Math.max(sizeBytes, wholeBytes));

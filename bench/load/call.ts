@@ -1,8 +1,8 @@
-// Owns single calls for preparations: a promise per call, nothing for hot loops.
+// Promise-based calls for setup code. Not meant for hot loops.
 
 import type { Connection } from './connection.ts';
 
-/** One unary call; the answer's bytes. */
+/** Makes a unary call and returns the encoded response. */
 export function call(
   connection: Connection,
   path: string,

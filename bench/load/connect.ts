@@ -1,4 +1,4 @@
-// Owns opening the socket of a load's connection, with TLS where the endpoint says so.
+// Opens the load generator's sockets, with TLS for https endpoints.
 
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -13,8 +13,8 @@ export function addressOf(endpoint: string): string {
 }
 
 /**
- * Connects to `host:port`, or to `https://host:port`; small writes leave at once. What `onData` is
- * given is valid only during the call.
+ * Connects to `host:port` or `https://host:port` with Nagle's algorithm off. The chunk passed to
+ * `onData` is valid only during the call.
  */
 export async function connectTo(
   endpoint: string,
@@ -28,7 +28,7 @@ export async function connectTo(
     return true;
   };
   const isTls = endpoint.startsWith(TLS_SCHEME);
-  // The servers make their own certificates (--auto-tls), which nobody has signed.
+  // The servers use self-signed certificates (--auto-tls).
   const socket = isTls
     ? connectTls({ ...target, ALPNProtocols: ['h2'], rejectUnauthorized: false }).on('data', onData)
     : connect({ ...target, onread: { buffer, callback } });

@@ -1,6 +1,6 @@
-// Owns one gRPC connection of the load generator: HTTP/2 in the client's role over the server's own
-// frame codec. It knows no deadlines and no retries; what it is for is costing little, so that
-// on a small machine the server is what is measured. A call costs about 2 us of this process.
+// The load generator's gRPC connection: an HTTP/2 client built on the server's frame codec. It has
+// no deadlines or retries, to stay cheap enough that the server is the bottleneck on a small
+// machine. A call costs this process about 2 us.
 
 import type { Socket } from 'node:net';
 import { NumberMap } from '../../lib/base/number-map.ts';
@@ -31,11 +31,11 @@ export interface CallEvents {
   onEnd(status: number, message: string): void;
 }
 
-/** What clients make their calls on. */
+/** The connection interface that clients use. */
 export interface Caller {
-  /** Sends a request with one message; the peer answers with one message and the end. */
+  /** Makes a unary call. */
   unary(path: string, message: Uint8Array, events: CallEvents): void;
-  /** Opens a call; messages are sent on what it returns. */
+  /** Opens a call and returns the stream for sending messages. */
   stream(path: string, events: CallEvents): CallStream;
 }
 
@@ -71,7 +71,7 @@ export class Connection implements FrameSink, Caller {
     this.#flush = () => this.#writeOutput();
   }
 
-  /** Connects to `host:port` or `https://host:port`. `token`: of a user, for all calls. */
+  /** Connects to `host:port` or `https://host:port`. `token` is sent with every call. */
   static async open(endpoint: string, token?: string): Promise<Connection> {
     const socket = await connectTo(endpoint, (chunk) => connection.#reader.feed(chunk, 0));
     const connection: Connection = new Connection(socket, addressOf(endpoint), token);

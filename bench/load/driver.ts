@@ -1,6 +1,6 @@
-// Owns running tasks against the clock: each client has one operation in flight and starts the next
-// when it ends; with a rate, operations start at fixed times instead, and one that had to wait for
-// a free client counts from its time. Only what begins after the warm-up is counted.
+// Runs and times tasks. Each client has one operation in flight and starts the next when it
+// completes. With a rate, operations follow a fixed schedule, and latency includes any wait for a
+// free client. Operations that start during the warm-up are not counted.
 
 import { performance } from 'node:perf_hooks';
 import type { CallStream } from './call-stream.ts';
@@ -63,15 +63,15 @@ export class Driver {
     this.#timer = undefined;
   }
 
-  /** Runs the tasks to the end, `connections` shared among them in turn. */
+  /** Runs the tasks to completion, assigning `connections` round-robin. */
   run(tasks: readonly Task[], connections: readonly Caller[]): Promise<DriverResult> {
     const finished = new Promise<DriverResult>((resolve) => {
       this.#resolve = resolve;
     });
     this.#startedAt = performance.now();
     const hasRate = this.#options.rate > 0;
-    // Without a rate the timer only makes sure of an end: clients without a connection do not look
-    // at the clock.
+    // Without a rate, the timer only ensures that the run ends, because disconnected clients never
+    // check the clock.
     this.#timer = hasRate
       ? setInterval(() => this.#release(), RATE_TIMER_MS)
       : setInterval(() => this.#turnTo(performance.now()), END_TIMER_MS);
@@ -82,10 +82,7 @@ export class Driver {
     return finished;
   }
 
-  /**
-   * When the next operation of a free client counts as started; undefined: it waits, or all is
-   * over.
-   */
+  /** The start time of an idle client's next operation, or undefined if none is due. */
   nextStart(client: ClientLoop): number | undefined {
     const now = performance.now();
     this.#turnTo(now);
@@ -97,8 +94,7 @@ export class Driver {
       return undefined;
     }
     this.#scheduled += 1;
-    // A client was free all the time: it is late only by the timer, which is not the server's
-    // fault.
+    // Such a small delay is caused by our timer and does not count against the server.
     return now - due < 2 * RATE_TIMER_MS ? now : due;
   }
 
@@ -110,7 +106,7 @@ export class Driver {
     this.#turnTo(now);
   }
 
-  /** Ends the run before its time. */
+  /** Ends the run early. */
   stop(): void {
     if (this.#state !== 'over') this.#end(performance.now());
   }
@@ -119,7 +115,7 @@ export class Driver {
     if (this.#state === 'over') return;
     this.#errorCount += 1;
     if (this.#firstError === '') this.#firstError = reason;
-    // Without this a server that refuses everything would be asked in an endless loop.
+    // Avoids retrying endlessly against a server that rejects everything.
     if (this.#errorCount > 1000) this.#end(performance.now());
   }
 
@@ -193,7 +189,7 @@ class ClientLoop implements CallEvents {
     }
     this.#stream = undefined;
     this.#driver.failed(`status ${status}: ${message}`);
-    // A lost connection ends all its calls at once, and new ones at once again.
+    // Do not retry on a lost connection, where new calls would fail immediately.
     if (status >= 0) this.startNext();
   }
 

@@ -1,5 +1,4 @@
-// Owns putting all keys of the key space before a load that reads them: transactions of 100 puts,
-// several at once.
+// Writes the whole key space before a read workload, in concurrent transactions of 100 puts.
 
 import {
   createPutRequest,
@@ -64,7 +63,7 @@ class PutBatch {
     this.#places = made.map((key) => placeOf(this.#message, key));
   }
 
-  /** With the keys from a number on; valid until the next call. */
+  /** The message for the keys starting at `number`. Valid until the next call. */
   from(number: number): Uint8Array {
     for (const [i, place] of this.#places.entries())
       this.#keys.write(number + i, this.#message, place);

@@ -1,5 +1,5 @@
-// Owns one HTTP/1.1 connection for the JSON form of the API, with one request at a time: scripts
-// and browsers do not have more on one.
+// An HTTP/1.1 connection to the JSON gateway. Like scripts and browsers, it has one request in
+// flight at a time.
 
 import type { Socket } from 'node:net';
 import { connectTo } from './connect.ts';
@@ -25,7 +25,7 @@ export class JsonConnection implements Caller {
     return connection;
   }
 
-  /** `request` is one of HTTP, complete with its head. */
+  /** `request` is a complete HTTP request, including headers. */
   unary(_path: string, request: Uint8Array, events: CallEvents): void {
     this.#events = events;
     this.#socket.write(request);

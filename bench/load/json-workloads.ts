@@ -1,5 +1,5 @@
-// Owns the loads of the JSON form of the API: put and range of one key, each a whole HTTP request
-// that is patched for every call.
+// JSON gateway workloads: single-key put and range. Each is a prebuilt HTTP request that is patched
+// for every call.
 
 import { type Keys, makeValue, placeOf, Random } from './keys.ts';
 import type { LoadOptions, Task, Workload } from './task.ts';

@@ -1,6 +1,5 @@
-// Owns the keys and values of the load: keys of one length that end in a number, written in place,
-// and a small generator of random numbers, seeded, so that two runs ask for the same keys in the
-// same order.
+// Generates values and fixed-length keys whose numeric suffix is written in place. Random numbers
+// are seeded, so every run requests the same keys in the same order.
 
 const DIGITS = 10;
 const ZERO = 0x30;
@@ -8,7 +7,7 @@ const ZERO = 0x30;
 /** Keys `k000...<number>` of one length. */
 export class Keys {
   readonly keyBytes: number;
-  /** Numbers go from 0 to below this. */
+  /** The exclusive upper bound of key numbers. */
   readonly count: number;
 
   constructor(keyBytes: number, count: number) {
@@ -17,14 +16,13 @@ export class Keys {
     this.count = count;
   }
 
-  /** A new key. */
   make(number: number): Uint8Array {
     const key = new Uint8Array(this.keyBytes).fill(0x6b);
     this.write(number, key, 0);
     return key;
   }
 
-  /** Puts the digits of a key that is at `at`. */
+  /** Writes the digits of the key that starts at offset `at`. */
   write(number: number, bytes: Uint8Array, at: number): void {
     let rest = number;
     for (let place = at + this.keyBytes - 1; place >= at + this.keyBytes - DIGITS; place--) {
@@ -59,7 +57,7 @@ export function makeValue(valueBytes: number, seed: number): Uint8Array {
   return Uint8Array.from({ length: valueBytes }, () => 0x20 + random.below(95));
 }
 
-/** Where a part lies in a message that was encoded once and is patched for every call. */
+/** The offset of `part` in an encoded message, for patching it later. */
 export function placeOf(message: Uint8Array, part: Uint8Array): number {
   return Buffer.from(message.buffer, message.byteOffset, message.length).indexOf(part);
 }

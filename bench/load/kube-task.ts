@@ -1,6 +1,5 @@
-// Owns the transaction an API server of Kubernetes writes with: put the key if its revision is the
-// one last seen, else read it. All clients share what they have seen, so most writes succeed and
-// some meet another's.
+// The Kubernetes API server's write transaction: put the key if its revision is the last one seen,
+// otherwise read it. Clients share the revisions, so most writes succeed and some conflict.
 
 import {
   CompareResult,
@@ -17,8 +16,7 @@ import { type Keys, makeValue, Random } from './keys.ts';
 import { type LoadOptions, Path, type Task } from './task.ts';
 
 /**
- * The revision that stands in the template: four bytes as a varint, patched with any smaller number
- * in four bytes.
+ * The revision in the template. It is a four-byte varint, so any smaller number fits in its place.
  */
 const PLACEHOLDER = 2 ** 28 - 1;
 const PLACEHOLDER_BYTES: Uint8Array = Uint8Array.of(0xff, 0xff, 0xff, 0x7f);
@@ -61,7 +59,7 @@ export class KubeTask implements Task {
     }
     const revision = this.#revisions[this.#number] as number;
     const at = this.#revisionPlace;
-    // A varint may be longer than it must be.
+    // Varints may be padded.
     this.#message[at] = (revision & 0x7f) | 0x80;
     this.#message[at + 1] = ((revision >> 7) & 0x7f) | 0x80;
     this.#message[at + 2] = ((revision >> 14) & 0x7f) | 0x80;

@@ -1,5 +1,5 @@
-// Owns the workloads over keys: put, range in its kinds, and transactions. Messages are encoded
-// once per client and patched for each call.
+// Key-value workloads: puts, ranges and transactions. Messages are encoded once per client and
+// patched for each call.
 
 import { must } from '../../lib/base/assert.ts';
 import { concatBytes } from '../../lib/base/bytes.ts';
@@ -24,7 +24,7 @@ class PatchedTask implements Task {
   readonly #message: Uint8Array;
   readonly #keys: Keys;
   readonly #places: readonly number[];
-  /** What is added to the number at each place. */
+  /** The increment to the key number at each position. */
   readonly #offsets: readonly number[];
   readonly #numbersBelow: number;
   readonly #random: Random;

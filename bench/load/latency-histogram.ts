@@ -1,5 +1,5 @@
-// Owns counting latencies: buckets of 1 us up to 256 us, then 128 per doubling, so every percentile
-// is off by at most 0.8 %, in a fixed amount of memory and with a few nanoseconds per value.
+// A latency histogram with 1 us buckets up to 256 us and 128 buckets per doubling above that.
+// Percentiles are accurate to 0.8 %, memory is fixed, and adding a value takes a few nanoseconds.
 
 const LINEAR_US = 256;
 const PER_DOUBLING = 128;

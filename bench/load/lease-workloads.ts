@@ -1,4 +1,4 @@
-// Owns the workloads over leases: keeping one alive, and its whole life.
+// Lease workloads: keep-alive, and the full cycle from grant to revoke.
 
 import {
   createLeaseGrantRequest,

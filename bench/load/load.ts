@@ -1,6 +1,6 @@
-// Owns the command of the load generator: `node dist/bench/load/load.js <workload> [--option
-// value]...`. Prints one line of JSON, or a table with --text. The options have the meaning of
-// etcd's tools/benchmark where it has them.
+// The load generator's command: `node dist/bench/load/load.js <workload> [--option value]...`.
+// Prints one line of JSON, or a table with --text. Options shared with etcd's tools/benchmark have
+// the same meaning.
 
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -28,7 +28,7 @@ const WORKLOADS: readonly Workload[] = [
   ...JSON_WORKLOADS,
 ];
 
-/** What one run measured; the runner reads it back. */
+/** The results of one run, which the runner parses. */
 export interface LoadReport {
   readonly workload: string;
   readonly operations: number;
@@ -40,12 +40,12 @@ export interface LoadReport {
   readonly maxUs: number;
   readonly errorCount: number;
   readonly firstError: string;
-  /** Of the processes named by --pids, per operation. */
+  /** CPU time per operation of the processes named by --pids. */
   readonly serverCpuUs: number;
   readonly serverMainThreadUs: number;
   readonly serverPeakRssBytes: number;
   readonly serverRssBytes: number;
-  /** Of this process, per operation. */
+  /** CPU time per operation of this process. */
   readonly clientCpuUs: number;
 }
 
@@ -141,7 +141,7 @@ function readSettings(argv: readonly string[]): Settings {
   };
 }
 
-/** Processor time and memory between the two ends of the counted time. */
+/** CPU time and memory over the measured interval. */
 class UsageWindow {
   readonly #pids: readonly number[];
   #server: Usage;

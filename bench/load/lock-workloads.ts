@@ -1,4 +1,4 @@
-// Owns the workload over the lock service: a lock taken and given back, of each client's own.
+// The lock workload: each client acquires and releases its own lock.
 
 import {
   createLockRequest,

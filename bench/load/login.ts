@@ -1,6 +1,5 @@
-// Owns loads of users: authentication is enabled for as long as they run, in a store with a
-// thousand users, as many roles and ten thousand grants. Every connection has the token of a user
-// who is not root, because no permission of root is ever looked up.
+// Enables authentication for the duration of a workload, with 1,000 users, 1,000 roles and 10,000
+// grants. Connections use non-root tokens, because root skips permission checks.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { PermissionType } from '../../lib/proto/gen/auth.ts';
@@ -30,7 +29,7 @@ const CALLERS = USERS.filter((_, i) => i % 100 === 0);
 const OTHER_PREFIXES = [...'acegimoqs'];
 const CHANGES_AT_ONCE = 25;
 
-/** Enables authentication, adding its users at the first time; answers a token of each caller. */
+/** Enables authentication, creating the users if needed. Returns a token for each caller. */
 export async function logIn(endpoint: string): Promise<readonly string[]> {
   const connection = await Connection.open(endpoint);
   const listed = await call(connection, `${AUTH}UserList`, encodeAuthUserListRequest({}));
@@ -53,7 +52,7 @@ export async function logIn(endpoint: string): Promise<readonly string[]> {
   return tokens;
 }
 
-/** For the loads that come after. */
+/** Disables authentication for later workloads. */
 export async function logOut(endpoint: string): Promise<void> {
   const anonymous = await Connection.open(endpoint);
   const connection = await Connection.open(endpoint, await tokenOf(anonymous, ROOT));

@@ -1,4 +1,4 @@
-// Owns what the kernel says of the servers under load: processor time and memory, from /proc.
+// Reads the servers' CPU time and memory from /proc.
 
 import { readFileSync } from 'node:fs';
 
@@ -8,7 +8,7 @@ const TICKS_PER_SECOND = 100;
 export interface Usage {
   /** User and system time of all the processes together. */
   readonly cpuSeconds: number;
-  /** Of their first threads alone: the event loop, in our server. */
+  /** CPU time of the main threads only, which is the event loop in our server. */
   readonly mainThreadSeconds: number;
   /** Largest resident size so far, summed. */
   readonly peakRssBytes: number;

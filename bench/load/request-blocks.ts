@@ -1,6 +1,5 @@
-// Owns the header blocks of the requests of one connection, as grpc-go would send them: a path's
-// first call spells its fields out and puts them into the peer's dynamic table, later calls are
-// seven bytes of references.
+// Encodes a connection's request headers as grpc-go does. The first call to a path adds literal
+// fields to the peer's dynamic table, and later calls send seven bytes of references.
 
 const STATIC_POST = 0x83;
 const STATIC_HTTP = 0x86;
@@ -8,7 +7,7 @@ const INDEXING = 0x40;
 const INDEXED = 0x80;
 const FIRST_DYNAMIC = 62;
 
-/** Static table places of names (RFC 7541 appendix A); 0: the name is spelled out. */
+/** Static table indexes (RFC 7541 appendix A). 0 means a literal name. */
 const NAME_INDEX: Readonly<Record<string, number>> = {
   ':authority': 1,
   ':path': 4,
@@ -37,7 +36,7 @@ export class RequestBlocks {
     this.#blocks = new Map();
   }
 
-  /** The block of the next request to a path. Must be sent in the order asked for. */
+  /** The header block for the next request. Blocks must be sent in the order they are returned. */
   next(path: string): Uint8Array {
     const known = this.#blocks.get(path);
     if (known !== undefined) return known;

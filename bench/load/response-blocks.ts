@@ -1,6 +1,5 @@
-// Owns what the header blocks of responses say: the gRPC status, if there is one. A server repeats
-// the same few bytes, so blocks are remembered by their bytes and decoded once, as long as the
-// dynamic table does not change.
+// Extracts the gRPC status from response header blocks. Servers repeat the same few blocks, so
+// decoded results are cached until the dynamic table changes.
 
 import { HpackDecoder } from '../../server/http2/hpack-decoder.ts';
 

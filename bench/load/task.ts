@@ -1,5 +1,5 @@
-// Owns what a workload is to the driver: a name, a preparation, and for each client a task that
-// makes one operation after another out of calls.
+// The interface between workloads and the driver. A workload creates one task per client, and a
+// task performs operations that consist of calls.
 
 import type { Connection } from './connection.ts';
 import type { Keys } from './keys.ts';
@@ -24,7 +24,7 @@ export interface Task {
   readonly isStream: boolean;
   /** The first message of a new operation. */
   begin(): Uint8Array;
-  /** Takes an answer; the bytes are valid only during the call. */
+  /** Receives a response. The bytes are valid only during the call. */
   take(bytes: Uint8Array, start: number, end: number): void;
   /** The message of the operation's next call, or undefined when it is complete. */
   next(): Uint8Array | undefined;
@@ -33,7 +33,7 @@ export interface Task {
 export interface Workload {
   readonly name: string;
   readonly about: string;
-  /** True when the keys must be there before. */
+  /** Whether the key space must be filled first. */
   readonly needsKeys: boolean;
   /** Its messages are HTTP requests: each client has a connection of its own. */
   readonly isJson?: true;

@@ -1,6 +1,6 @@
-// Owns the watch load: every client watches all keys on a stream of its own, one connection puts
-// keys at a rate, and the latency counted is from a put's start to each watcher's event. The start
-// travels in the value.
+// The watch workload. Each client watches all keys on its own stream while one connection puts keys
+// at a fixed rate. Latency runs from the start of a put, recorded in its value, to each watcher's
+// event.
 
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,7 +15,7 @@ import { type EventListener, openWatchers } from './watchers.ts';
 const START_BYTES = 8;
 const START = new DataView(new ArrayBuffer(START_BYTES));
 const DEFAULT_RATE = 100;
-/** Beyond this puts are left out: a server that is behind shows a lower rate, not refusals. */
+/** Puts beyond this are skipped, so a lagging server shows a lower rate instead of errors. */
 const UNANSWERED_MAX = 1000;
 const TIMER_MS = 1;
 
@@ -45,7 +45,7 @@ export async function runWatchLoad(
   return { histogram, elapsedMs, errorCount, firstError };
 }
 
-/** Counts events, and from some time on their latencies. */
+/** Counts events, and records their latencies once measuring starts. */
 export class EventCounter implements EventListener {
   eventCount = 0;
   readonly histogram: LatencyHistogram;

@@ -1,5 +1,5 @@
-// Owns the watchers of the loads: opening many, and finding the values in their events without
-// decoding them, which would cost more than the server spends on sending them.
+// Opens many watchers and locates the values in their events. Fully decoding the events would cost
+// more than the server spends sending them.
 
 import {
   createWatchCreateRequest,
@@ -33,13 +33,13 @@ export interface EventListener {
 
 export interface Watchers {
   readonly count: number;
-  /** Default: 100, as an API server's cache and its clients leave them. */
+  /** Defaults to 100, which is typical of an API server's cache and its clients. */
   readonly perStream?: number;
   readonly requestOf: (number: number) => Partial<WatchCreateRequest>;
   readonly listener?: EventListener;
 }
 
-/** Resolves when all watchers are there. They live as long as their connections. */
+/** Resolves when all watchers are created. They last as long as their connections. */
 export async function openWatchers(
   connections: readonly Connection[],
   watchers: Watchers,

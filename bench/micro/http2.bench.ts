@@ -100,16 +100,14 @@ const BATCH = 50;
 function measureUnary(count: number, deadline: boolean): number {
   const connection = open();
   const block = [0x83, 0x86, 0xc3, 0xc2, 0xc1, 0xc0, 0xbf, 0xbe];
-  // As a client sends it: the name is an index, by now that of the deadline before, the value is
-  // new.
+  // As a client sends it: the name references the previous deadline's entry, and the value is new.
   const deadlines = [0x7e, 8, ...literal('', '0000000u').slice(3)];
   const exchange = [
     ...frame(FrameType.headers, Flag.endHeaders, 0, deadline ? [0x83, 0x86, ...deadlines] : block),
     ...frame(FrameType.data, Flag.endStream, 0, REQUEST_BODY),
   ];
   if (deadline) {
-    // With an entry added per request the indexes move, so these requests spell out the little they
-    // need.
+    // Each request adds a table entry and shifts the indexes, so the path is sent as a literal.
     const path = [0x04, 1, 0x2f];
     connection.receive(
       Uint8Array.from([

@@ -10,13 +10,13 @@ import { KeyIndex } from '../../server/mvcc/key-index.ts';
 const KEY_BYTES = 40;
 const BUDGET_BYTES = 150;
 
-/** Operations between two looks at the processor time. */
+/** Operations between CPU time samples. */
 const SAMPLE_OPERATIONS = 64;
 
 interface Timing {
   readonly name: string;
   readonly operations: number;
-  /** Processor time, which a busy machine does not spoil. */
+  /** CPU time, which is unaffected by other load on the machine. */
   readonly cpuMs: number;
   readonly worstMs: number;
 }
@@ -40,10 +40,7 @@ function main(): void {
   for (const timing of exercise(index, count, key)) print(timing);
 }
 
-/**
- * Names the keys 0..count-1; one buffer for all, so that the measured memory holds no keys but the
- * index's.
- */
+/** Generates keys in one shared buffer, so that only the index's copies are measured. */
 function makeKeys(order: 'sorted' | 'random'): (i: number) => Uint8Array {
   const bytes = new TextEncoder().encode('/registry/pods/namespace/'.padEnd(KEY_BYTES, '0'));
   const first = '/registry/pods/namespace/'.length;
@@ -103,8 +100,7 @@ function time(name: string, operations: number, act: (i: number) => void): Timin
     const now = performance.now();
     const elapsed = now - last;
     last = now;
-    // Waiting for a processor is no stall of ours: no operation took longer than the processor time
-    // since the sample.
+    // Exclude time spent descheduled by capping at the CPU time since the last sample.
     if (elapsed > worstMs) worstMs = Math.max(worstMs, Math.min(elapsed, cpuMs() - sampled));
   }
   return { name, operations, cpuMs: cpuMs() - begin, worstMs };
@@ -115,7 +111,7 @@ function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-/** Resident bytes after everything that can go is gone. */
+/** Resident bytes after garbage collection. */
 function memory(): number {
   globalThis.gc?.();
   globalThis.gc?.();

@@ -1,5 +1,5 @@
-// Owns what the experiments ask of a member beside the load: its status, compaction, snapshot,
-// defragmentation, members.
+// Administrative calls for experiments: status, compaction, snapshot, defragmentation and
+// membership.
 
 import {
   createCompactionRequest,
@@ -34,7 +34,7 @@ import { Path } from '../load/task.ts';
 
 const MAINTENANCE = '/etcdserverpb.Maintenance';
 const CLUSTER = '/etcdserverpb.Cluster';
-/** A key beside those of the loads. */
+/** A key outside the workloads' key space. */
 const PROBE_KEY: Uint8Array = Buffer.from('probe');
 
 export async function statusOf(connection: Connection): Promise<StatusResponse> {
@@ -98,7 +98,7 @@ export async function hashKv(connection: Connection): Promise<void> {
   await call(connection, `${MAINTENANCE}/HashKV`, encodeHashKVRequest(createHashKVRequest()));
 }
 
-/** One read of a key that does not exist, which waits for nothing but the server's attention. */
+/** Reads a missing key, which measures only how responsive the server is. */
 export async function probeRead(connection: Connection): Promise<void> {
   const request = createRangeRequest({ key: PROBE_KEY, serializable: true });
   await call(connection, Path.range, encodeRangeRequest(request));

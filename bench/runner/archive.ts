@@ -1,5 +1,5 @@
-// Owns the experiments with the archive of the log: what it costs writers, how far it lags, and how
-// long a restore takes. Of our server alone; the archive is a folder on the same disk.
+// Log archive experiments: the cost to writers, the lag and the restore time. They run only on our
+// server, with the archive in a folder on the same disk.
 
 import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
@@ -69,7 +69,7 @@ export async function runArchiveRestore(
       '--val-size',
       `${BASE_VALUE_BYTES}`,
     ]);
-    // A member keeps 64 MiB for the archive, which the puts below are in some seconds.
+    // A member buffers 64 MiB for the archive, which the puts below would fill in seconds.
     emit(
       'base and verification seconds',
       await startArchive(cluster, ['--archive-interval', '200ms']),
@@ -108,7 +108,7 @@ function archiveOf(cluster: Cluster): string {
   return path.join(cluster.directory, 'archive');
 }
 
-/** Of a metric of the archive, over all members. */
+/** The maximum of an archive metric over all members. */
 async function largest(cluster: Cluster, name: string): Promise<number> {
   const figures = cluster.endpoints.map(async (endpoint) => {
     const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();

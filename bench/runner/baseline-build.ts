@@ -1,5 +1,5 @@
-// Owns the build that `bench:compare` measures ours beside: that of the commit which
-// bench/baseline.json names, kept under .cache.
+// Builds the baseline for `bench:compare` from the commit in bench/baseline.json, and caches it
+// under .cache.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';

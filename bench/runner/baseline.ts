@@ -1,22 +1,21 @@
-// Owns the regression gate: which figures of ours are worse than those of the baseline's build in
-// the same run (ADR 16). Every round counts for itself, and only what is worse in all of them is
-// worse: a p99 of one round may well be twice that of the next.
+// The regression gate: compares our figures with the baseline build's from the same run (ADR 16). A
+// figure regresses only if it is worse in every round, because a p99 can double between rounds.
 
 import type { Samples } from './samples.ts';
 import { BASELINE, OURS } from './systems.ts';
 import { isRatio, TARGETS, type Target } from './targets.ts';
 
-/** A rate may fall to this share of the baseline's before it counts as worse, a cost rise alike. */
+/** A rate regresses below this fraction of the baseline, and a cost above its inverse. */
 const KEPT_SHARE_MIN = 0.85;
 
 export interface Comparison {
   readonly target: Target;
-  /** Ours to the baseline's, round by round. */
+  /** Our figure divided by the baseline's, for each round. */
   readonly ratios: readonly number[];
   readonly isWorse: boolean;
 }
 
-/** Of each target that is a ratio to etcd, where both builds were measured. */
+/** Compares each ratio target for which both builds were measured. */
 export function comparisonsOf(samples: Samples): Comparison[] {
   return TARGETS.filter(isRatio).flatMap((target) => {
     const { row, figure, kind } = target;
@@ -34,10 +33,7 @@ export function comparisonText({ target, ratios }: Comparison): string {
   return `${target.work}: ${ratios.map((ratio) => ratio.toFixed(2)).join(', ')}`;
 }
 
-/**
- * One line for each row of a target that one of the builds did not get through: it has no ratio,
- * and must not pass for that.
- */
+/** Lists the rows that either build failed. They have no ratio and would otherwise pass. */
 export function findFailures(samples: Samples): string[] {
   const rows = [...new Set(TARGETS.map(({ row }) => row))];
   return rows.flatMap((row) =>

@@ -17,7 +17,7 @@ import { MANY } from './scenarios.ts';
 import { withCluster } from './server-processes.ts';
 
 const MIB = 2 ** 20;
-/** Lets ours begin an image of its index, which a member that has run for a while has. */
+/** Lets our server start an index checkpoint, which a long-running member would have. */
 const AFTER_FILL_MS = 12_000;
 const PUTS_BEFORE_RESTART = 50_000;
 const CHURN_KEYS = 100_000;

@@ -10,7 +10,7 @@ import { fill, runLoad, runLoadDuring } from './load-process.ts';
 import type { Emit } from './samples.ts';
 import { type Cluster, withCluster } from './server-processes.ts';
 
-/** It may return what is to be done after its time is taken. */
+/** May return a cleanup function, which is not timed. */
 type Task = (connection: Connection, cluster: Cluster) => Promise<unknown>;
 
 export const BULK_TASKS: readonly (readonly [name: string, task: Task])[] = [
@@ -24,7 +24,7 @@ export const BULK_TASKS: readonly (readonly [name: string, task: Task])[] = [
 
 const SIZES = ['--val-size', '1024'];
 const CLIENTS = ['--conns', '10', '--clients', '1000'];
-/** Writes that a task has held up are answered after it, and count. */
+/** Writes delayed by a task complete after it and must still be counted. */
 const AFTER_TASK_MS = 100;
 
 /** Half of the records are the keys in order, and half overwrite them at random. */

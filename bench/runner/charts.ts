@@ -1,4 +1,4 @@
-// Owns the pictures of the page, as SVG: bars of the programs side by side, and curves over time.
+// Draws the SVG charts: grouped bars that compare programs, and time series.
 
 import { short } from './statistics.ts';
 import { SYSTEM_NAMES } from './systems.ts';
@@ -11,7 +11,7 @@ export interface BarGroup {
 
 export interface Curve {
   readonly label: string;
-  /** At equal distances in time. */
+  /** Evenly spaced in time. */
   readonly values: readonly number[];
 }
 

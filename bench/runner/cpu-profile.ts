@@ -1,5 +1,4 @@
-// Owns reading a CPU profile of V8 by the folders of the server: how much of the time each layer
-// took. Pure.
+// Attributes the time in a V8 CPU profile to server layers, by source folder. Pure.
 
 /** The part of V8's .cpuprofile that is used here. */
 export interface CpuProfile {
@@ -46,15 +45,15 @@ const LAYER_OF_FOLDER: Readonly<Record<string, Layer>> = {
   'storage/rocks': 'store',
 };
 
-/** V8's names for what is no function. */
+/** V8's names for time outside any function. */
 const SPECIAL: Readonly<Record<string, Layer | undefined>> = {
   '(garbage collector)': 'garbage collection',
   '(program)': 'event loop',
 };
 
 /**
- * Microseconds of the profile by layer, waiting left out. Code outside the server's folders (Node's
- * own, RocksDB's binding, system calls) counts for the layer that called it.
+ * Microseconds by layer, excluding idle time. Code outside the server's folders (Node, the RocksDB
+ * binding, system calls) is attributed to the calling layer.
  */
 export function timeByLayer(profile: CpuProfile): Map<Layer, number> {
   const layers = layersOfNodes(profile);
@@ -67,7 +66,7 @@ export function timeByLayer(profile: CpuProfile): Map<Layer, number> {
   return times;
 }
 
-/** Each node's layer; none for waiting. */
+/** Each node's layer. Idle nodes have none. */
 function layersOfNodes({ nodes }: CpuProfile): Map<number, Layer> {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const layers = new Map<number, Layer>();

@@ -1,4 +1,4 @@
-// Owns what a result must be read with: machine, versions, commit.
+// Describes the environment of a run: machine, versions and commit.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -15,7 +15,7 @@ export function rootDirectory(): string {
   }
 }
 
-/** To be asked before the first round, when the load average is that of other work. */
+/** Call before the first round, while the load average reflects only other work. */
 export function describeRun(root: string, systems: readonly System[], command: string): Run {
   const versions = systems.map(({ name, binary }) => `${name} ${versionText(binary)}`);
   return {

@@ -1,5 +1,5 @@
-// Owns the table of experiments: measurements that need a cluster of their own. `--experiments`
-// chooses among them by name.
+// The table of experiments, which are measurements that need their own cluster. `--experiments`
+// selects them by name.
 
 import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
@@ -25,7 +25,7 @@ export interface Experiment {
   /** The size that its targets are meant for; `--experiments name=N` gives another. */
   readonly size?: number;
   readonly isOursOnly?: true;
-  /** It runs beside the released build instead of etcd. */
+  /** Compares with the released build instead of etcd. */
   readonly isBesideBaseline?: true;
   /** It is so long that it runs once, or has rounds of its own. */
   readonly isOnce?: true;

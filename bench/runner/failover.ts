@@ -1,4 +1,4 @@
-// Owns the experiments in which the leader changes: killed under load, or asked to hand over.
+// Leader change experiments: killing the leader under load, and transferring leadership.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
@@ -47,7 +47,7 @@ export function runHandOvers(binary: string, emit: Emit, count: number): Promise
       const successor = await Connection.open(cluster.endpoints[(member + 1) % MEMBERS] ?? '');
       const id = (await statusOf(successor)).header?.memberId ?? 0n;
       const askedAt = performance.now();
-      // etcd answers a heartbeat interval late, so its answer does not tell when writes go on.
+      // etcd responds a heartbeat interval late, so the response does not show when writes resume.
       const written = untilLeader(successor, id).then(() => firstWrite([successor]));
       const [writtenAt] = await Promise.all([written, moveLeader(leader, id)]);
       emit('first write ms', writtenAt - askedAt);
@@ -61,7 +61,7 @@ async function untilLeader(connection: Connection, id: bigint): Promise<void> {
   while ((await statusOf(connection)).leader !== id) await sleep(1);
 }
 
-/** The member that all say leads. */
+/** Waits until all members agree on a leader, and returns its position. */
 async function findLeader(cluster: Cluster): Promise<number> {
   const deadline = performance.now() + FAILOVER_MS_MAX;
   while (performance.now() < deadline) {
@@ -81,7 +81,7 @@ async function findLeader(cluster: Cluster): Promise<number> {
   throw new Error('the cluster agrees on no leader');
 }
 
-/** When the first of many writes, begun one after another at every member, was accepted. */
+/** Keeps sending writes to every member, and returns the time of the first success. */
 async function firstWrite(connections: readonly Connection[]): Promise<number> {
   const deadline = performance.now() + FAILOVER_MS_MAX;
   let acceptedAt: number | undefined;

@@ -1,4 +1,4 @@
-// Owns the experiments with many watchers: busy ones, idle ones, and ones that stop reading.
+// Experiments with many busy, idle or stalled watchers.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../load/connection.ts';
@@ -11,7 +11,7 @@ import { LoneMember } from './lone-member.ts';
 import type { Emit } from './samples.ts';
 import { MANY } from './scenarios.ts';
 
-/** 1 % over the target of a million, so that the edges of the counted time do not decide. */
+/** 1 % above the target of a million, so that edge effects of the interval do not cause a miss. */
 const EVENTS_PER_SECOND = 1_010_000;
 const VALUE_BYTES = 256;
 const POLL_MS = 10;

@@ -1,5 +1,4 @@
-// Owns the experiments on what a member takes from its machine: time and memory at its first start,
-// and bytes written to the disk for each byte that a client stores.
+// Resource footprint experiments: time and memory at first start, and write amplification.
 
 import { Connection } from '../load/connection.ts';
 import { usageOf, writtenBytesOf } from '../load/process-usage.ts';

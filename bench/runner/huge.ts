@@ -1,5 +1,5 @@
-// Owns the experiment with very many keys: does a put cost more than in a store with none, and a
-// key more memory than in a store with a tenth of them; and how long do a stop and a start take.
+// The experiment with very many keys. It compares the put rate with an empty store and the memory
+// per key with a store a tenth the size, and times shutdown and startup.
 
 import { Connection } from '../load/connection.ts';
 import { fillKeys } from '../load/fill.ts';
@@ -16,11 +16,11 @@ import { figureOf } from './statistics.ts';
 const QUOTA = ['--quota-backend-bytes', String(64 * 1024 ** 3)];
 const FILL_PARTS = 10;
 const RATE_SECONDS = 3;
-/** The keys of a store that counts as empty: those of every other row. */
+/** The key space of the "empty" store, the same as in all other rows. */
 const HANDFUL = ['--key-space-size', '10000', ...SIZES];
 /** The keys of the small store, as a share of all. */
 const FEW = 0.1;
-/** Puts for each key between the image of the index and a kill: half of what makes one due. */
+/** Puts per key between the index checkpoint and the kill: half of what triggers a checkpoint. */
 const PUTS_BEFORE_KILL = 1 / 16;
 
 export async function runHuge(binary: string, emit: Emit, keyCount: number): Promise<void> {
@@ -74,10 +74,7 @@ async function fillInParts(cluster: Cluster, keyCount: number, emit: Emit): Prom
   emit('fill rate, slowest tenth', Math.min(...rates));
 }
 
-/**
- * The rate of the full store is taken right after the fill: whatever the fill left to be done
- * is part of it.
- */
+/** Measures the full store right after the fill, so that deferred work is included. */
 async function compareRates(
   binary: string,
   full: Cluster,
@@ -86,7 +83,7 @@ async function compareRates(
 ): Promise<void> {
   const fullRate = await putRate(full, allOf(keyCount), RATE_SECONDS);
   const emptyRate = await withCluster(binary, 1, async (empty) => {
-    // Uncounted: the full store's code was compiled long ago, and its keys are there.
+    // Warm up first, since the full store already has compiled code and existing keys.
     await putRate(empty, HANDFUL, RATE_SECONDS);
     return putRate(empty, HANDFUL, RATE_SECONDS);
   });
@@ -96,8 +93,8 @@ async function compareRates(
 }
 
 /**
- * Milliseconds of a planned stop; memory is looked at after the start. Single puts first: a member
- * holds thousands of log entries, and those of the fill are of a hundred puts each.
+ * Times a graceful stop. Single puts come first, because memory is measured after the restart: a
+ * member retains thousands of log entries, and those from the fill hold a hundred puts each.
  */
 async function stop(cluster: Cluster): Promise<number> {
   await putRate(cluster, HANDFUL, RATE_SECONDS);

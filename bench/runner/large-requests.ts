@@ -1,5 +1,4 @@
-// Owns the experiments with requests over very many keys: a RangeStream, a deletion, and many large
-// ranges at once.
+// Experiments with very large requests: a RangeStream, a deletion and many concurrent ranges.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -36,7 +35,7 @@ interface Reading {
 export function runRangeStream(binary: string, emit: Emit, keyCount: number): Promise<void> {
   return LoneMember.run(binary, async (member) => {
     const connection = await member.connect();
-    // An etcd without the call says so before the fill.
+    // Fail before the fill if this etcd lacks the call.
     await readAll(connection, Path.rangeStream, 0);
     await fill(member.cluster, keyCount, SIZES);
     const growthBytes = await member.growthDuring(async () => {

@@ -1,5 +1,5 @@
-// Owns the experiment with a large store: memory, restart, and the longest stall while everything
-// happens at once.
+// The large store experiment: memory, restart time and the longest stall under combined load and
+// maintenance.
 
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
@@ -44,7 +44,7 @@ export function runLarge(binary: string, emit: Emit, stallSeconds: number): Prom
   });
 }
 
-/** Milliseconds until a member serves again that was killed right after a second of puts. */
+/** Kills a member after a second of puts and returns the milliseconds until it serves again. */
 export async function restartKilled(cluster: Cluster, space: readonly string[]): Promise<number> {
   await putRate(cluster, space, 0.5);
   await cluster.kill(0);
@@ -98,7 +98,7 @@ export async function directoryBytes(directory: string): Promise<number> {
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const found = await stat(path.join(entry.parentPath, entry.name)).catch(() => undefined);
-    // Blocks on disk: both programs reserve files ahead.
+    // Count allocated blocks, because both programs preallocate files.
     sizeBytes += (found?.blocks ?? 0) * 512;
   }
   return sizeBytes;

@@ -1,6 +1,5 @@
-// Owns the experiment that says where the time of an operation goes: one member of ours under load,
-// a CPU profile of it by layer, and what the kernel counted meanwhile. The profiler costs a tenth
-// or so: shares matter, not sums.
+// Breaks down the cost of an operation on one loaded member, using a CPU profile by layer and
+// kernel counters. The profiler adds about a tenth, so compare shares, not totals.
 
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
@@ -13,9 +12,7 @@ const WARMUP_SECONDS = 2;
 const SECONDS = 4;
 const FLAGS = ['--enable-pprof'];
 
-/**
- * What a process has asked of the kernel so far; /proc/PID/io and the server's own count of syncs.
- */
+/** Cumulative I/O counts from /proc/PID/io, and the server's own fsync count. */
 interface Counts {
   readonly reads: number;
   readonly writes: number;
@@ -28,7 +25,7 @@ export async function runLayers(
   load: readonly string[],
   emit: Emit,
 ): Promise<void> {
-  // Layers are told by the paths of modules, which a bundle does not have.
+  // Layers are identified by module paths, which a bundle does not have.
   process.env['ETCD_TS_UNBUNDLED'] = '1';
   const cluster = await Cluster.start(binary, 1, FLAGS).finally(() => {
     delete process.env['ETCD_TS_UNBUNDLED'];
@@ -69,7 +66,7 @@ async function countsOf(cluster: Cluster): Promise<Counts> {
 }
 
 async function takeProfile(cluster: Cluster, seconds: number): Promise<CpuProfile> {
-  // The format of this very Node.js.
+  // The profile comes from this same Node.js version.
   return JSON.parse(
     await fetchText(cluster, `/debug/pprof/profile?seconds=${seconds}`),
   ) as CpuProfile;

@@ -1,4 +1,4 @@
-// Owns the experiment in which a learner joins a cluster under load.
+// The experiment in which a learner joins a cluster under load.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
@@ -16,7 +16,7 @@ const POLL_MS = 200;
 const APPLIED_POLL_MS = 25;
 const JOIN_MS_MAX = 300_000;
 
-/** Writers' latency before and while a learner takes over all the data; elections meanwhile. */
+/** Measures write latency before and during a learner's catch-up, and counts elections. */
 export function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
   return withCluster(binary, MEMBERS, async (cluster) => {
     const keyCount = Math.round((mebibytes * 2 ** 20) / VALUE_BYTES);
@@ -60,7 +60,7 @@ async function waitForPromotion(connection: Connection, id: bigint): Promise<voi
   }
 }
 
-/** A learner receives all that the member had when it was added. Returns what removes it. */
+/** Adds a learner and waits for it to catch up. Returns a function that removes it. */
 export async function joinAsLearner(
   connection: Connection,
   cluster: Cluster,

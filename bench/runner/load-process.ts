@@ -1,5 +1,4 @@
-// Owns running the load generator and the prober in processes of their own, so that no one's pauses
-// are another's.
+// Runs the load generator and the prober in separate processes, to isolate their pauses.
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -49,7 +48,7 @@ export function startLoad(endpoints: readonly string[], argv: readonly string[])
   return () => child.kill();
 }
 
-/** Asks the first member for its attention, a hundred times per second for so long. */
+/** Probes the first member a hundred times per second. */
 export async function runProber(cluster: Cluster, seconds: number): Promise<ProbeReport> {
   const [endpoint = ''] = cluster.endpoints;
   // The prober prints one line, which is a ProbeReport.

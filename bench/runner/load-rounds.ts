@@ -1,4 +1,4 @@
-// Owns the rounds of the loads: which program runs which load when, and on what cluster.
+// Schedules workload rounds across programs and clusters.
 
 import { messageOf } from '../../lib/base/message-of.ts';
 import { printErrorLine } from '../../lib/process/output.ts';
@@ -14,7 +14,8 @@ import { OURS, type System } from './systems.ts';
 
 const WARMING = ['txn-mixed', '--conns', '100', '--clients', '1000'];
 /**
- * One client goes other ways, a thousand times more slowly: half a second of it compiles nothing.
+ * A single client uses other code paths a thousand times less often, so half a second of warm-up
+ * does not get them compiled.
  */
 const LONE_WARMING = ['put', '--conns', '1', '--clients', '1'];
 
@@ -23,8 +24,8 @@ export function scenariosOf(settings: Settings, members: number): readonly Scena
 }
 
 /**
- * A program has the machine to itself for all its loads. Two builds of ours take turns load by
- * load instead, so that a host whose speed changes within a minute is the same for both.
+ * Each program runs all its workloads alone on the machine. Two of our builds instead alternate per
+ * workload, so that changes in host speed within a minute affect both equally.
  */
 export async function runLoadRounds(
   settings: Settings,
@@ -45,7 +46,7 @@ export async function runLoadRounds(
   }
 }
 
-/** One good round clears a load: a further round ends after the last load that has had none. */
+/** One good round passes a workload, so the next round stops after the last one still failing. */
 function stillWorse(scenarios: readonly Scenario[], members: number, samples: Samples): Scenario[] {
   const worse = comparisonsOf(samples).filter(({ isWorse }) => isWorse);
   const last = scenarios.findLastIndex(({ name }) =>
@@ -70,7 +71,7 @@ class Round {
     this.#samples = samples;
   }
 
-  /** A load that fails costs the rest their cluster, not the page their rows. */
+  /** After a failure, the remaining workloads continue on a new cluster. */
   async run(scenario: Scenario): Promise<void> {
     const { name } = this.#system;
     const row = `${scenario.name}/${this.#members}`;
@@ -102,10 +103,7 @@ class Round {
   }
 }
 
-/**
- * A cluster that has worked for a moment, as one in use has: code compiled, connections between
- * members open.
- */
+/** Starts a cluster and warms it up, so that code is compiled and peer connections are open. */
 async function startWarm(binary: string, members: number): Promise<Cluster> {
   const cluster = await Cluster.start(binary, members, ['--auto-tls']);
   try {

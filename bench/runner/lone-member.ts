@@ -1,5 +1,5 @@
-// Owns the setting of experiments whose clients run in the runner's own process: one member,
-// connections that end with it, and limits of time and memory that hold for any program.
+// The fixture for experiments whose clients run in the runner's process: one member, its
+// connections, and time and memory limits that apply to every program.
 
 import { freemem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,7 +9,7 @@ import { type Cluster, withCluster } from './server-processes.ts';
 
 const SAMPLE_MS = 10;
 const EXPERIMENT_SECONDS_MAX = 180;
-/** Of the memory that was free at the start, the share a member may take. */
+/** The fraction of initially free memory that a member may use. */
 const MEMORY_SHARE = 0.8;
 
 export class LoneMember {

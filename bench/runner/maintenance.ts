@@ -1,5 +1,5 @@
-// Owns the experiment on the tail of latency during maintenance: a member with a million keys at
-// half of its own highest rate, while one task follows another.
+// Measures tail latency during a series of maintenance tasks, on a member with a million keys at
+// half its maximum rate.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../lib/base/assert.ts';

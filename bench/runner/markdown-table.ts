@@ -1,5 +1,4 @@
-// Owns tables in Markdown with columns of even width, as the formatter of this repository wants
-// them.
+// Formats Markdown tables with aligned columns.
 
 export type Alignment = 'left' | 'right';
 

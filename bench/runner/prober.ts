@@ -1,7 +1,6 @@
-// Owns the process that watches a server's attention from outside: `node
-// dist/bench/runner/prober.js ENDPOINT SECONDS`. It asks for a missing key a hundred times per
-// second and does nothing else, because whatever else a process does would make it read an answer
-// late that was there in time. Prints one line of JSON, a ProbeReport.
+// Measures a server's responsiveness from outside: `node dist/bench/runner/prober.js ENDPOINT
+// SECONDS`. It reads a missing key a hundred times per second and does nothing else, because other
+// work would inflate the latencies. Prints a ProbeReport as one line of JSON.
 
 import { constants, setPriority } from 'node:os';
 import { messageOf } from '../../lib/base/message-of.ts';
@@ -13,13 +12,10 @@ const PROBE_MS = 10;
 
 export interface ProbeReport {
   readonly answers: number;
-  /** The longest answer, asked for at fixed times whether or not the last one has come. */
+  /** The highest latency. Probes are sent on schedule, even while earlier ones are pending. */
   readonly worstMs: number;
   readonly p999Ms: number;
-  /**
-   * The longest this process itself was late at a timer. It is part of `worstMs` when both happen
-   * at once.
-   */
+  /** This process's worst timer delay. It is included in `worstMs` if the two coincide. */
   readonly lateMs: number;
 }
 
@@ -35,7 +31,7 @@ async function probe(connection: Connection, seconds: number): Promise<ProbeRepo
     await sleep(waitMs);
     const sentAt = performance.now();
     if (waitMs > 0) lateMs = Math.max(lateMs, sentAt - dueAt);
-    // A late timer of this process is not the server's.
+    // Do not count our own timer delay against the server.
     dueAt = Math.max(dueAt, sentAt - PROBE_MS);
     const answer = probeRead(connection).then(() => {
       answersMs.push(performance.now() - sentAt);
@@ -53,15 +49,12 @@ async function probe(connection: Connection, seconds: number): Promise<ProbeRepo
   };
 }
 
-/**
- * On a machine with work for more processors than it has, an answer would lie unread while others
- * run.
- */
+/** On an overloaded machine, responses would otherwise sit unread while other processes run. */
 function askForPriority(): void {
   try {
     setPriority(constants.priority.PRIORITY_HIGHEST);
   } catch {
-    // Not everybody may; how late the process was is in the report.
+    // This needs privileges. The report includes the process's own delay anyway.
   }
 }
 

@@ -1,4 +1,4 @@
-// Owns what `--publish` writes into docs: the results, the charts drawn from them, and the tables.
+// Implements `--publish`: writes results, charts and tables to docs.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

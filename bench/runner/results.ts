@@ -1,12 +1,12 @@
-// Owns the results behind the page. All rows together take hours, so a run replaces only the rows
-// that it measured, or adds rounds to them, each time with all their programs: both sides of a
-// ratio are from the same runs.
+// Stores the published results. Measuring all rows takes hours, so a run replaces or extends only
+// the rows it measured. A row always includes all its programs, so both sides of a ratio come from
+// the same runs.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { must } from '../../lib/base/assert.ts';
 import { createSamples, type RowSamples, type Samples } from './samples.ts';
 
-/** What a figure must be read with. */
+/** The environment in which figures were measured. */
 export interface Run {
   readonly date: string;
   readonly commit: string;
@@ -23,7 +23,7 @@ export interface RowName {
 }
 
 export interface RowResult extends RowName {
-  /** Those that its rounds are from. */
+  /** The runs that contributed rounds. */
   readonly runs: readonly Run[];
   readonly samples: RowSamples;
 }
@@ -41,7 +41,7 @@ export function mergeResults(kept: readonly RowResult[], fresh: readonly RowResu
   return [...new Map([...kept, ...fresh].map((result) => [result.row, result])).values()];
 }
 
-/** Throws unless rounds of this row with these programs measure what its kept rounds did. */
+/** Throws unless new rounds have the same description and programs as the stored ones. */
 export function checkAddable(
   kept: readonly RowResult[],
   { row, about }: RowName,

@@ -1,4 +1,4 @@
-// Owns what the rounds of loads and of experiments share: who begins, and the time that has passed.
+// Helpers for workload and experiment rounds: program order and elapsed time.
 
 /** The programs in an order that changes from round to round, so that none always comes last. */
 export function orderOf<T>(systems: readonly T[], round: number): readonly T[] {
@@ -10,5 +10,5 @@ export function elapsedText(): string {
   return `${Math.round(performance.now() / 1000)} s`;
 }
 
-/** Rounds of an experiment whose fill takes much longer than they do, so that they share it. */
+/** The number of rounds that share one fill when filling takes much longer than measuring. */
 export const SHARED_FILL_ROUNDS = 3;

@@ -1,8 +1,7 @@
-// Owns what the experiments measured: numbers by row, program and figure, one per round, and the
-// rows that failed.
+// Collects failures and measurements, one per round, by row, program and figure.
 import { printErrorLine } from '../../lib/process/output.ts';
 
-/** Takes one number of one round. */
+/** Records one measurement. */
 export type Emit = (figure: string, value: number) => void;
 
 export interface Measured {
@@ -15,7 +14,7 @@ export type RowSamples = Record<string, Measured>;
 
 export interface Samples {
   readonly rows: Readonly<Record<string, RowSamples>>;
-  /** One number of one round. */
+  /** Records one measurement. */
   add(system: string, row: string, figure: string, value: number): void;
   fail(system: string, row: string, reason: string): void;
   values(system: string, row: string, figure: string): readonly number[];

@@ -1,19 +1,18 @@
-// Owns the loads the runner measures: those of a Kubernetes control plane, at the settings of
-// etcd's own published figures where there are some (100 connections, 1000 clients, 256-byte
-// values).
+// The measured workloads. They model a Kubernetes control plane and, where possible, use the
+// settings of etcd's published figures (100 connections, 1000 clients, 256-byte values).
 
 export interface Scenario {
   readonly name: string;
   readonly about: string;
-  /** Arguments of bench/load, beside endpoints, processes and time. */
+  /** Arguments for bench/load, other than endpoints, process IDs and duration. */
   readonly load: readonly string[];
-  /** Left out on clusters: the row is one of a single member. */
+  /** Runs only on single-member clusters. */
   readonly isSingleOnly?: true;
-  /** On a new cluster, because its memory is looked at; no load may follow. */
+  /** Runs on a new cluster, because memory is measured. No workload may follow it. */
   readonly isAlone?: true;
   /** On the port that has TLS. */
   readonly isTls?: true;
-  /** An earlier load that is the same but for one feature: its rate to this one's is a figure. */
+  /** An earlier workload that differs in one feature. The ratio of their rates is reported. */
   readonly plain?: string;
 }
 
@@ -136,7 +135,7 @@ export const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
-/** The loads whose way through the server is shown layer by layer. */
+/** The workloads that are profiled by layer. */
 export const LAYER_SCENARIOS: readonly Scenario[] = SCENARIOS.filter(({ name }) =>
   ['put', 'put-1', 'range', 'range-serializable', 'txn-kube', 'lease-keepalive'].includes(name),
 );

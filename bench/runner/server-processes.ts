@@ -1,6 +1,5 @@
-// Owns starting and stopping the servers that are measured: a cluster of one or more members on
-// free local ports, with the same flags for every program, in a directory that is removed at the
-// end.
+// Starts and stops the clusters under test. They use free local ports, the same flags for every
+// program, and a temporary directory.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,9 +13,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { usageOf } from '../load/process-usage.ts';
 
 const READY_MS = 180_000;
-/** Leaves a member with very many keys the time for an image of its index. */
+/** Gives a member with very many keys time to write an index checkpoint. */
 const STOP_MS = 300_000;
-/** Members are idle that take less than a fifth of a processor for so long. */
+/** Members count as idle after using less than a fifth of a core for this long. */
 const IDLE_MS = 250;
 const POLL_MS = 10;
 const PORTS_OF_A_MEMBER = 3;
@@ -27,7 +26,7 @@ const QUOTA_BYTES = 8 * 1024 ** 3;
 interface Member {
   readonly name: string;
   readonly clientPort: number;
-  /** Has TLS; open with `--auto-tls` among the flags. */
+  /** The TLS port, open only with `--auto-tls`. */
   readonly securePort: number;
   readonly peerPort: number;
   readonly dataDir: string;
@@ -52,10 +51,7 @@ export class Cluster {
     this.#members = members;
   }
 
-  /**
-   * Starts a new cluster, its members with `flags` beside the usual ones, and waits until every
-   * member serves.
-   */
+  /** Starts a new cluster with extra `flags`, and waits until every member is serving. */
   static async start(
     binary: string,
     memberCount: number,
@@ -95,7 +91,7 @@ export class Cluster {
     return performance.now() - startedAt;
   }
 
-  /** Resident bytes once the members have done what their start left for later. */
+  /** Resident bytes once the members have finished their deferred startup work. */
   async idleRssBytes(): Promise<number> {
     for (;;) {
       const before = usageOf(this.pids).cpuSeconds;
@@ -105,7 +101,7 @@ export class Cluster {
     }
   }
 
-  /** Ends a member at once, as a crash would. */
+  /** Kills a member to simulate a crash. */
   async kill(member: number): Promise<void> {
     const child = this.#members[member]?.process;
     if (child === undefined) return;
@@ -122,10 +118,7 @@ export class Cluster {
     await this.#waitUntilServing(found);
   }
 
-  /**
-   * Makes room for one more member: its peer address, to tell the cluster, and a function that then
-   * starts it.
-   */
+  /** Prepares another member. Returns its peer URL and a function that starts it. */
   async prepareMember(): Promise<{ peerUrl: string; start: () => void }> {
     const ports = await freePorts(PORTS_OF_A_MEMBER);
     const member = memberOf(this.#directory, this.#members.length, ports);
@@ -144,7 +137,7 @@ export class Cluster {
     await rm(member.dataDir, { recursive: true, force: true });
   }
 
-  /** Ends all members as an operator would. */
+  /** Stops all members gracefully. */
   async stopMembers(): Promise<void> {
     await Promise.all(this.#members.map((member) => stopProcess(member, 'SIGTERM')));
   }

@@ -1,4 +1,4 @@
-// Owns the options of the comparison.
+// Parses the options of `npm run bench`.
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -127,7 +127,7 @@ function chosenSystems(
   return systems;
 }
 
-/** The command without its paths, which say nothing to a reader on another machine. */
+/** The command without its machine-specific paths. */
 export function commandText(argv: readonly string[]): string {
   const words = argv.filter(
     (word, i) => !PATH_OPTIONS.includes(word) && !PATH_OPTIONS.includes(argv[i - 1] ?? ''),

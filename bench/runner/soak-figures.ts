@@ -1,4 +1,5 @@
-// Owns what the curves of a soak say. A run is cut in eighths, which are hours in a run of eight.
+// Computes trends from a soak test. A run is split into eight parts, an hour each in an eight-hour
+// run.
 
 import { curveChart } from './charts.ts';
 import { figureOf } from './statistics.ts';

@@ -1,4 +1,4 @@
-// Owns medians and spreads of a few rounds.
+// Computes medians and ranges over rounds.
 
 /** A figure over the rounds. */
 export interface Figure {
@@ -15,7 +15,7 @@ export function figureOf(values: readonly number[]): Figure {
   return { median: (upper + lower) / 2, min: sorted[0] ?? 0, max: sorted.at(-1) ?? 0 };
 }
 
-/** Three digits that matter. */
+/** Formats a number with about three significant digits. */
 export function short(value: number): string {
   if (value >= 1000) return Math.round(value).toLocaleString('en-US').replaceAll(',', ' ');
   if (value >= 100) return value.toFixed(0);

@@ -1,9 +1,9 @@
-// Owns the names of the programs that are compared.
+// The names of the compared programs.
 
 export const OURS = 'etcd-ts';
-/** Of Debian's stable suite. */
+/** From Debian's stable suite. */
 export const STABLE_ETCD = 'etcd';
-/** Of Debian's newest suite; targets are judged against it where it was measured. */
+/** From Debian's newest suite. Targets are judged against it if it was measured. */
 export const NEWEST_ETCD = 'newest etcd';
 /** The released build of ours, which bench/baseline.json names. */
 export const BASELINE = 'baseline';

@@ -1,5 +1,5 @@
-// Owns the table of targets: what of the measured is compared with etcd, and how far ours must
-// come. A run reports those of the rows that it measured.
+// The performance targets, absolute or relative to etcd. A run reports the targets of the rows it
+// measured.
 
 import { BULK_TASKS } from './bulk-tasks.ts';
 import { REQUEST_LOADS } from './requests.ts';
@@ -12,8 +12,8 @@ export interface Target {
   readonly figure: string;
   readonly unit: string;
   /**
-   * 'rate': ours to etcd's at least the limit; 'cost': at most; 'value': ours alone at most,
-   * whatever etcd's; 'floor': ours alone at least.
+   * 'rate': a minimum ratio to etcd; 'cost': a maximum ratio; 'value': an absolute maximum;
+   * 'floor': an absolute minimum.
    */
   readonly kind: 'rate' | 'cost' | 'value' | 'floor';
   readonly limit: number;
