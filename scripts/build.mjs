@@ -1,4 +1,4 @@
-// Owns `npm run build`: compiles the sources to dist/ and bundles parts, unless dist/ was built from the same sources. It is
+// `npm run build`: compiles the sources to dist/ and bundles parts, unless dist/ was built from the same sources. It is
 // JavaScript because it runs before anything is compiled.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
-/** Written last and removed first: a build that was broken off is done again. */
+/** Written last and removed first, so that an interrupted build is repeated. */
 const STAMP = join(ROOT, 'dist/built-from');
 
-/** What the compiler knows of dist/: it writes anew only what has changed since. */
+/** The compiler's incremental state, which lets it rewrite only changed files. */
 const COMPILED = join(ROOT, 'dist/.tsbuildinfo');
 
 const { include } = JSON.parse(readFileSync(join(ROOT, 'tsconfig.build.json'), 'utf8'));
@@ -28,7 +28,7 @@ if (!isWhole || built !== wanted) {
   writeFileSync(STAMP, `${wanted} ${countBuilt()}`);
 }
 
-/** Names and bytes of all that the result depends on. */
+/** Covers the names and contents of all build inputs. */
 function fingerprint() {
   const hash = createHash('sha256').update(process.version);
   const files = SOURCES.flatMap((folder) =>
@@ -42,7 +42,7 @@ function fingerprint() {
   return hash.digest('hex');
 }
 
-/** Who removed a part of dist/ gets it back. */
+/** Counts the output files, so that deleting part of dist/ triggers a rebuild. */
 function countBuilt() {
   const folders = [...SOURCES, 'bundle']
     .map((folder) => join(ROOT, 'dist', folder))

@@ -1,9 +1,9 @@
-// Owns a TypeDoc plugin: exported functions, classes and their methods need an example.
+// A TypeDoc plugin: exported functions, classes and their methods need an example.
 
 /** The etcd3 facade follows that package's documentation, and the operator's API is data. */
 const MODULES = ['client', 'server/testing', 'server/embed'];
 
-/** Of TypeDoc's ReflectionKind, which is installed where this file cannot import it. */
+/** Values of TypeDoc's ReflectionKind, which is installed where this file cannot import it. */
 const CLASS = 128;
 const METHOD = 2048;
 

@@ -1,9 +1,8 @@
-// Owns the table behind the JSON form of the messages: names, numbers and types of the fields of
-// every message that the JSON gateway takes or gives, and where it serves which method.
+// Generates the JSON gateway's tables: its routes, and the field names, numbers and types of every
+// message it accepts or returns.
 
 import type { EnumType, Field, Message, Schema } from './schema.ts';
 
-/** The TypeScript file for all schemas together. */
 /** The union of all paths, by which the compiler checks tables of methods. */
 export function emitMethodPaths(schemas: readonly Schema[]): string {
   const paths = schemas.flatMap(({ methods }) => methods.map(({ path }) => `\n  | '${path}'`));
@@ -44,7 +43,7 @@ export function emitJsonTable(schemas: readonly Schema[]): string {
   return `${text}};\n`;
 }
 
-/** "number name type", with "repeated" or the full name of its oneof behind it. */
+/** "number name type", followed by "repeated" or the full name of its oneof. */
 function fieldText(field: Field, owner: Schema): string {
   const { number, name, type, repeated, oneof } = field;
   const oneofName = oneof === undefined ? '' : ` ${owner.package}.${oneof.replace('/', '.')}`;

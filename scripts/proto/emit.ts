@@ -1,6 +1,5 @@
-// Owns turning a schema into TypeScript: interfaces, and functions that read and write them without
-// any table or reflection at run time, because both are what the optimizer of the engine
-// understands best.
+// Generates TypeScript interfaces, encoders and decoders from a schema. They use no tables or
+// reflection at run time, so that V8 can optimize them well.
 import type { EnumType, Field, Message, Schema } from './schema.ts';
 
 interface Scalar {
@@ -25,9 +24,7 @@ const SCALARS: Readonly<Record<string, Scalar>> = {
   string: { ts: 'string', zero: "''", read: 'string', codec: 'String', wire: 2 },
 };
 
-/**
- * One field with what the emitter has to know about its type; `scalar` undefined means a message.
- */
+/** A field and its type information. `scalar` is undefined for a message. */
 interface Slot {
   readonly field: Field;
   readonly scalar: Scalar | undefined;
@@ -191,7 +188,7 @@ function readCase(slot: Slot, slots: readonly Slot[]): string {
       ? `        ${property}.push(${value});\n`
       : `        ${property} = ${value};\n`;
     text += '        r.depth--;\n';
-    // Of a oneof, the member that comes last counts.
+    // The last member of a oneof wins.
     for (const other of slots) {
       if (field.oneof === undefined || other === slot || other.field.oneof !== field.oneof)
         continue;
@@ -204,7 +201,7 @@ function readCase(slot: Slot, slots: readonly Slot[]): string {
   }
   text += '        break;\n      }\n';
   if (scalar === undefined || !field.repeated || scalar.wire === 2) return text;
-  // Both the packed and the plain form of a list of numbers are to be accepted.
+  // Repeated numbers must be accepted both packed and unpacked.
   return (
     `${text}      case ${field.number * 8 + 2}: {\n        const packedEnd = r.end();\n` +
     `        while (r.pos < packedEnd) ${property}.push(r.${scalar.read}());\n` +

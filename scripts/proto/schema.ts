@@ -1,5 +1,5 @@
-// Owns reading our own .proto files: one declaration per line, the few constructs they use, and the
-// marks in trailing comments that choose the TypeScript side (@id, @always, @zero, @presence).
+// Parses the subset of .proto that our files use: one declaration per line, with annotations in
+// trailing comments that control the generated TypeScript (@id, @always, @zero, @presence).
 
 export interface Field {
   /** As in the .proto file. */
@@ -34,7 +34,7 @@ export interface Method {
   readonly request: string;
   readonly response: string;
   readonly kind: 'unary' | 'serverStream' | 'bidi';
-  /** Where the JSON gateway serves it, from the comment behind it; empty: nowhere. */
+  /** The JSON gateway's routes, if any, from the trailing comment. */
   readonly routes: readonly string[];
 }
 

@@ -1,5 +1,5 @@
-// The reference page of a member's metrics. It is made from what a running member exposes, so that
-// it cannot name what is not there.
+// Generates the member metrics page by scraping a running member, so that it lists only metrics
+// that exist.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
