@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns bringing the etcd of Debian's newest suite into the cache, where `npm run bench` finds it.
+# Downloads etcd from Debian's newest suite into the cache, where `npm run bench` finds it.
 set -eu
 
 root=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd -P)
