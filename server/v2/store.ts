@@ -3,7 +3,7 @@
 // etcd 3.5 members.
 //
 //   set /1/a    index 4    /1/a created 4, modified 4
-//   set /1/a    index 5    /1/a created 5, modified 5: a set makes the file anew
+//   set /1/a    index 5    /1/a created 5, modified 5: a set recreates the file
 //   swap /1/a   index 6    /1/a created 5, modified 6
 //
 // Keys are under /1, and users and roles under /2. etcd keeps the membership under /0. Ours is in

@@ -2,8 +2,8 @@
 // watchers of an event. etcd: server/etcdserver/api/v2store/watcher_hub.go.
 //
 //   watching  /1/a            /1/a, recursive      event at /1/a/_b/c
-//             told of /1/a    told of /1/a/x       reaches only who watches below /1/a/_b:
-//                                                  hidden from everybody above
+//             sees /1/a       sees /1/a/x          reaches only watchers at or below /1/a/_b
+//                                                  and is hidden from those above
 
 import { changeIndex, removesDirectory, type V2Event } from './event.ts';
 import type { TreeNode } from './tree.ts';
