@@ -1,5 +1,6 @@
 // Implements `etcdctl check`, which tests a cluster's throughput and memory usage. The output and
 // thresholds match etcd's check.go.
+
 import type { EtcdClient } from '../../client/client.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
@@ -200,7 +201,7 @@ async function withCheck(
   check: (check: Check) => Promise<() => void>,
 ): Promise<void> {
   const { flags } = invocation;
-  const size = SIZES[flags.text('load')];
+  const size = new Map(Object.entries(SIZES)).get(flags.text('load'));
   if (size === undefined) {
     throw new ExitError(Exit.badFeature, `unknown load option ${flags.text('load')}`);
   }

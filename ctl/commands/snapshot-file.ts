@@ -1,5 +1,6 @@
 // Saves a snapshot to a file, which gets its final name only when it is complete. etcd:
 // client/v3/snapshot.
+
 import { createHash } from 'node:crypto';
 import { type FileHandle, rename, rm } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/client.ts';
@@ -59,7 +60,8 @@ async function copyParts(
     how.progress.add(part.blob.length);
     version = version === '' ? part.version : version;
     sizeBytes += part.blob.length;
-    await file.write(part.blob);
+    // Unlike `write`, this cannot succeed with only some of the bytes written.
+    await file.appendFile(part.blob);
     // The hash covers all but the last bytes, whichever parts they come in.
     const held = Buffer.concat([tail, part.blob]);
     const cut = Math.max(held.length - SHA256_BYTES, 0);

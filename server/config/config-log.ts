@@ -38,7 +38,7 @@ export function buildLog(values: FlagValues): LogConfig {
     ? readRotation(outputs, values.text('log-rotation-config-json'))
     : undefined;
   const levelText = values.text('log-level');
-  const level = LOG_LEVELS[levelText.toLowerCase()];
+  const level = new Map(Object.entries(LOG_LEVELS)).get(levelText.toLowerCase());
   if (level === undefined) throw new ConfigError(`unrecognized level: "${levelText}"`);
   const format = values.text('log-format');
   if (format !== 'json' && format !== 'console' && format !== '') {
