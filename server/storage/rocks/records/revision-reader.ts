@@ -3,6 +3,7 @@
 import { at } from '../../../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
 import { isFullScan } from '../../../../lib/base/backend.ts';
+import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import type { Layout, ScanRange } from './layout.ts';
 import type { StagedRevisions } from './staged-revisions.ts';
 
@@ -40,6 +41,13 @@ export class RevisionReader {
     const records =
       staged.deletions.length === 0 ? layout.scan(range) : this.#scanLive(layout, range);
     staged.appendTo(records, range);
+    // Several reads together can pass the byte limit.
+    let sizeBytes = 0;
+    let count = 0;
+    while (count < records.length && sizeBytes < STORE_READ_BYTES) {
+      sizeBytes += (records[count++] as RevisionRecord).value.length;
+    }
+    records.length = count;
     return records;
   }
 

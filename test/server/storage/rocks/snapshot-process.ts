@@ -28,6 +28,7 @@ while (main < 10_000) {
 let isRunning = true;
 let viewMain = 0;
 let turns = 0;
+let defragmenting: Promise<void> | undefined;
 
 async function writeMeanwhile(): Promise<void> {
   while (isRunning) {
@@ -49,7 +50,7 @@ async function run(): Promise<object> {
       onView: () => {
         viewMain = main;
         if (mode === 'close') void store.close();
-        if (mode === 'defragment') void store.defragment();
+        if (mode === 'defragment') defragmenting = store.defragment();
       },
     });
     // The event loop waits some milliseconds for the thread, which a busy machine may exceed.
@@ -95,5 +96,6 @@ const result = await (mode.startsWith('abort') ? runAborted() : run()).catch((er
 }));
 isRunning = false;
 await writer;
+await defragmenting;
 await store.close();
 writeOut(`${JSON.stringify({ ...result, turns })}\n`);

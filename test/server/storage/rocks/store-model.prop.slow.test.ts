@@ -19,6 +19,7 @@ import {
 } from '../../../../server/storage/rocks/bulk/snapshot-file.ts';
 import { hashStore } from '../../../../server/storage/rocks/bulk/store-hash.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { allRevisions } from '../../../support/all-revisions.ts';
 import { hashKv, range } from '../../../support/mvcc-harness.ts';
 import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
@@ -30,19 +31,17 @@ const VALUE_BYTES = [0, 5, 5, 60, 300, 300, 1100, 1100, 5000, 20_000];
 
 const keyOf = (n: number) => `k${String(n).padStart(4, '0')}`;
 
-function restored(backend: Backend) {
-  const store = new MvccStore(backend, {
-    valueCacheBytes: 0,
-    engines: { compaction: 'sweep', hash: 'sweep' },
-  });
+const WALK = { compaction: 'records', hash: 'records' };
+const SWEEP = { compaction: 'sweep', hash: 'sweep' };
+
+function restored(backend: Backend, engines = WALK) {
+  const store = new MvccStore(backend, { valueCacheBytes: 0, engines: { ...engines } });
   store.restore().run();
   return store;
 }
 
-function linesOf(backend: Backend, main: number, sub: number, toMain: number, limit: number) {
-  return backend
-    .scanRevisions(main, sub, toMain, limit)
-    .map((one) => `${one.main}_${one.sub} ${one.tombstone} ${crc32c(0, one.value)}`);
+function linesOf(records) {
+  return records.map((one) => `${one.main}_${one.sub} ${one.tombstone} ${crc32c(0, one.value)}`);
 }
 
 class Model {
@@ -52,7 +51,7 @@ class Model {
   rocks: RocksBackend;
   stores: [MvccStore, MvccStore];
   hasSwept = false;
-  defragmenting: Promise<void> | undefined;
+  defragmenting: Promise<unknown> | undefined;
 
   constructor(directory: string, rocks: RocksBackend, memory: MemoryStore, seed: number) {
     this.memory = memory;
@@ -120,10 +119,12 @@ class Model {
     const [own, other] = this.stores;
     const oldest = Math.max(1, own.compactRevision);
     const revision = oldest + this.random.below(own.revision - oldest + 1);
+    Object.assign(own.engines, SWEEP);
     const hash = own.hashKv(revision);
     await this.finish(hash);
     expect(hash.result).toEqual(hashKv(other, revision));
     if (revision > oldest) for (const store of this.stores) store.scheduleCompaction(revision);
+    Object.assign(own.engines, WALK);
     while (own.pendingCompaction !== undefined) await this.finish(own.pendingCompaction);
     while (other.pendingCompaction !== undefined) other.pendingCompaction.step(1000);
     this.same((store) => [store.compactionHashes(), store.stats.compactedRecords]);
@@ -153,7 +154,7 @@ class Model {
     this.same((store) => range(store, keyOf(first), '', at));
     this.same((store) => range(store, keyOf(first), keyOf(first + 60), at));
     const [main, sub, limit] = [random.below(revision + 1), random.below(3), random.below(200)];
-    this.same(({ backend }) => linesOf(backend, main, sub, at, limit));
+    this.same(({ backend }) => linesOf(backend.scanRevisions(main, sub, at, limit)));
     this.same(({ backend }) => backend.sizeInUseBytes());
   }
 
@@ -180,7 +181,7 @@ class Model {
   }
 
   async compareAll() {
-    this.same(({ backend }) => linesOf(backend, 0, 0, Number.MAX_SAFE_INTEGER, 1e9));
+    this.same(({ backend }) => linesOf(allRevisions(backend)));
     this.same((store) => [hashKv(store, 0), store.compactionHashes(), store.revision]);
     this.commit();
     expect(await hashStore(this.rocks)).toBe(await hashStore(this.memory));
@@ -196,7 +197,8 @@ class Model {
     else if (choice < 76) await this.transfer();
     else if (choice < 79) await this.compareAll();
     else if (choice < 81) await this.settle();
-    else if (choice < 86) this.defragmenting = this.rocks.defragment();
+    else if (choice < 86)
+      this.defragmenting = Promise.all([this.defragmenting, this.rocks.defragment()]);
     else if (choice < 94) await this.sweep();
     for (let turns = this.random.below(12); turns > 0; turns--) await setImmediate();
     this.read();
@@ -225,7 +227,7 @@ it.each(Array.from({ length: SEEDS }, (_, i) => i + 1))('equals memory, seed %i'
 
 it('merges the small blocks of a slow writer in a compaction', async () => {
   const rocks = await openStore();
-  const store = restored(rocks);
+  const store = restored(rocks, SWEEP);
   for (let key = 0; key < KEYS; key++) {
     const txn = store.beginWrite();
     txn.put(utf8Bytes(keyOf(key)), new Uint8Array(100), 0n);
