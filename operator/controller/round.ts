@@ -1,6 +1,6 @@
 // Runs one round for one cluster: observe, plan, execute, write the status. It makes no decisions.
 // The status is written even if an action failed.
-import { seedIdOf } from './seed-id.ts';
+
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { type EtcdMember, isLeavingPhase } from '../api/etcd-member.ts';
@@ -30,6 +30,7 @@ import { observeArchive } from './observe-archive.ts';
 import { loginOf, observeAuth } from './observe-auth.ts';
 import { observeRestored } from './restored.ts';
 import type { RollSlots } from './roll-slots.ts';
+import { seedIdOf } from './seed-id.ts';
 
 export type RoundResult =
   | { readonly kind: 'gone' }

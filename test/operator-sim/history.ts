@@ -158,7 +158,9 @@ function note(trace: string[], world: World, line: string | undefined): void {
 }
 
 function checkPlan({ api }: World, observed: Observed, result: Plan): void {
-  const changes = result.actions.filter((action) => /^member(Add|Promote|Remove|Update)$/.test(action.kind));
+  const changes = result.actions.filter((action) =>
+    /^member(Add|Promote|Remove|Update)$/.test(action.kind),
+  );
   if (changes.length > 1) throw new Violation('two membership changes in one plan');
   if (changes.length > 0 && observed.memberList.kind === 'unknown') {
     throw new Violation('membership is changed without a member list');

@@ -14,8 +14,8 @@ import {
   TestCluster,
   type TestMember,
 } from '../cluster/test-cluster.ts';
-import { InvariantViolation } from '../support/failure.ts';
 import { hangablePrefix } from '../support/bad-disk.ts';
+import { InvariantViolation } from '../support/failure.ts';
 import { pick } from '../support/pick.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { run } from '../support/run.ts';
