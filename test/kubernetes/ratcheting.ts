@@ -4,6 +4,7 @@
 // on. A failure means that new definitions leave clusters without status, or undeletable.
 
 import { isDeepStrictEqual } from 'node:util';
+import { printLine } from '../../lib/process/output.ts';
 import { recordAt } from '../../operator/kube/decode.ts';
 import { exampleCluster, STORED_SPECS } from '../support/cluster-examples.ts';
 import type { Tally } from '../support/tally.ts';
@@ -20,7 +21,7 @@ const TOO_LARGE = { options: { quotaBackendBytes: '9Gi' } };
 /** `version`: of Kubernetes. */
 export async function runRatcheting(tally: Tally, kube: Kube, version: string): Promise<void> {
   if (minorOf(version) >= SINCE) await checkOlderClusters(tally, kube);
-  else process.stdout.write(`not run: ratcheting, which Kubernetes ${version} lacks\n`);
+  else printLine(`not run: ratcheting, which Kubernetes ${version} lacks`);
   await checkNulls(tally, kube);
 }
 
