@@ -91,10 +91,12 @@ export class Scrubber implements DiskChecks {
   }
 
   async #watchTables(): Promise<void> {
-    for (; ; await this.#sleep(SCRUB_LOOK_MS)) {
+    // The first round does not rest: RocksDB has just verified these bytes, and they are cached.
+    for (let restParts = 0; ; restParts = CHECK_REST_PARTS) {
       const { path } = this.#files.backend.liveGeneration;
       // The generation may be replaced meanwhile.
-      await this.#tails.refresh(path, this.#pacer(CHECK_REST_PARTS)).catch(() => undefined);
+      await this.#tails.refresh(path, this.#pacer(restParts)).catch(() => undefined);
+      await this.#sleep(SCRUB_LOOK_MS);
     }
   }
 

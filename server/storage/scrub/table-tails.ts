@@ -20,15 +20,18 @@ export class TableTails {
     for (const path of this.#checksums.keys()) if (!paths.has(path)) this.#checksums.delete(path);
     for (const path of paths) {
       if (this.#checksums.has(path)) continue;
-      const checksum = await checksumOf(path).catch(() => undefined);
-      if (checksum !== undefined) this.#checksums.set(path, checksum);
+      await this.verify(path).catch(() => undefined);
       await pause();
     }
   }
 
+  /** Takes the checksum of a table that has none yet. */
   async verify(path: string): Promise<string | undefined> {
+    if (!path.endsWith('.sst')) return undefined;
     const known = this.#checksums.get(path);
-    if (known === undefined || known === (await checksumOf(path))) return undefined;
+    const checksum = await checksumOf(path);
+    if (checksum !== undefined && !this.#checksums.has(path)) this.#checksums.set(path, checksum);
+    if (known === undefined || known === checksum) return undefined;
     return 'the table has changed since it was written';
   }
 }
