@@ -24,6 +24,8 @@ const FILES = {
   raftLog: [/\.wal$/, 'WARM-VALUE'],
   raftSnapshot: [/\.snap$/, 50],
 };
+/** Only a store with many keys has one. */
+const CHECKPOINT = [/index\.image$/, 5000];
 
 export async function runDamagedDisks(tally: Tally): Promise<void> {
   const check = (name: string, flags: string[], body) =>
@@ -32,6 +34,7 @@ export async function runDamagedDisks(tally: Tally): Promise<void> {
     await check(`a running ${role} repairs each kind of file`, [], (c) => whileRunning(c, role));
     await check(`a ${role} repairs its store at start`, [], (c) => atStart(c, role));
   }
+  await check('a damaged index checkpoint is set aside', ['--max-txn-ops=1000'], inCheckpoint);
   await check('one command replaces a member with a damaged log', [], replaceMember);
   await check(
     'the corruption check reads the data',
@@ -85,7 +88,7 @@ function keptFiles({ dataDir }: TestMember) {
 
 async function expectRepair(member: TestMember, kind: string, find: () => Promise<unknown>) {
   const [sinceMs, kept] = [Date.now(), keptFiles(member)];
-  flipBit(member.dataDir, ...FILES[kind]);
+  flipBit(member.dataDir, ...(kind === 'checkpoint' ? CHECKPOINT : FILES[kind]));
   await find();
   await retried(`the repair of ${kind}`, async () => {
     const { damage, lastRepairMs } = await diskOf(member);
@@ -133,6 +136,29 @@ async function atStart(cluster: TestCluster, role: string) {
   await member.kill();
   flipBit(member.dataDir, ...FILES.table);
   await assert.rejects(cluster.restart(member), /5 repairs within a day/);
+}
+
+async function inCheckpoint(cluster: TestCluster) {
+  await found(cluster);
+  const members = [await inRole(cluster, 'leader'), await inRole(cluster, 'follower')];
+  for (let batch = 0; batch < 101; batch++) {
+    const success = Array.from({ length: 1000 }, (_, i) => putOp(`many/${batch}/${i}`, ''));
+    await members[0].client.kv.txn({ success });
+  }
+  for (const { dataDir } of members) {
+    await retried('a checkpoint', async () => {
+      const names = readdirSync(dataDir, { recursive: true });
+      if (!names.some((name) => CHECKPOINT[0].test(name))) throw new Error('not yet');
+    });
+  }
+  await underLoad(cluster, async () => {
+    for (const member of members) {
+      assert.deepEqual(await member.client.maintenance.scrub(member.endpoint), { findings: [] });
+      await expectRepair(member, 'checkpoint', async () =>
+        assert.match(await etcdctl([member], 'scrub'), /^Repaired damage.*index\.image/),
+      );
+    }
+  });
 }
 
 async function replaceMember(cluster: TestCluster) {
