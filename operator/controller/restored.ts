@@ -25,11 +25,9 @@ export async function observeRestored(
   }
   const signal = AbortSignal.any([stopping, clock.deadline(RESTORED_HASH_DEADLINE_MS)]);
   const hash = await member.hashKv(asked, restored.revision, signal).catch((error: unknown) => {
-    // A compaction means that the hash matched earlier and the member has served since, but the
-    // status that recorded this was lost.
     const isCompacted = error instanceof Error && Reflect.get(error, 'code') === 'compacted';
     // If the member does not respond yet, the next round retries.
-    return isCompacted ? restored.hash : undefined;
+    return isCompacted ? ('compacted' as const) : undefined;
   });
   return hash === undefined ? {} : { restoring: { ...restoring, hash } };
 }

@@ -156,8 +156,8 @@ export interface Restoring {
   readonly backup?: EtcdBackup;
   /** Image with etcd-ts-backup. */
   readonly agentImage: string;
-  /** The first member's key hash at the restored revision. */
-  readonly hash?: number;
+  /** The first member's key hash at the restored revision, unless it has compacted that. */
+  readonly hash?: number | 'compacted';
   readonly progress?: RestoreProgress;
 }
 

@@ -30,6 +30,18 @@ describe('a cluster from a backup', () => {
     expect(world.api.cluster?.status?.clusterID).toBeUndefined();
   });
 
+  it.each([
+    [7, 'Normal', /at revision 15$/],
+    ['compacted', 'Warning', /its hash was not compared$/],
+  ] as const)('says whether the hash %s was compared', (hash, type, message) => {
+    const world = new RestoringWorld(new Prng(1));
+    world.hash = hash;
+    world.rounds(20, []);
+    expect(world.events.filter(({ reason }) => reason === 'Restored')).toMatchObject([
+      { type, message: expect.stringMatching(message) },
+    ]);
+  });
+
   it('has the progress in its status until the data is there', () => {
     const world = new RestoringWorld(new Prng(1));
     const shown = (): unknown => world.api.cluster?.status?.restoreProgress;

@@ -44,7 +44,7 @@ interface OldCluster {
 export class RestoringWorld extends World {
   backup: EtcdBackup | undefined = BACKUP;
   /** Of the keys that the first member has. */
-  hash: number = HASH;
+  hash: number | 'compacted' = HASH;
   /** While it is set the container that restores has not ended. */
   progress: RestoreProgress | 'busy' | undefined = undefined;
   /** What the Pod of a restore in place does. */

@@ -9,7 +9,7 @@ import type { EtcdClusterSpec, EtcdClusterStatus } from '../../api/etcd-cluster.
 import type { Pod } from '../../api/kube-objects.ts';
 import { LABEL_ROLE } from '../../api/labels.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
-import { normal } from '../../model/action.ts';
+import { normal, warning } from '../../model/action.ts';
 import { type RestoreSource, withRestore } from '../../specs/restoring-pod.ts';
 import { fetchPod, sourceOfRestoring } from '../lifecycle/restore-fetch.ts';
 import { ownLogin } from '../users/auth.ts';
@@ -100,7 +100,9 @@ export function awaitRestored(view: ClusterView): Step | undefined {
   }
   const { hash } = view.observed.restoring ?? {};
   if (hash === undefined) return wait(`waiting for ${withSymptom(view, seed)} to start`);
-  if (hash === restored.hash) return undefined;
+  // A member that has run for a while, as before a lost status, can never be compared. The restore
+  // container has checked the hash of the directory.
+  if (hash === restored.hash || hash === 'compacted') return undefined;
   const message = `${seed.name} does not have the keys of the backup: hash ${hash}, not ${restored.hash}`;
   return { actions: [], reason: 'RestoreFailed', message, isMoving: false };
 }
@@ -128,6 +130,10 @@ export function noteRestored(view: ClusterView): Pick<Step, 'actions' | 'latches
   const restored = pod && restoredBy(pod);
   if (sourceOf(view) === undefined || restored === undefined) return { actions: [] };
   const { file, revision } = restored;
-  const event = normal('Restored', `the cluster starts from ${file} at revision ${revision}`);
+  const message = `the cluster starts from ${file} at revision ${revision}`;
+  const event =
+    view.observed.restoring?.hash === 'compacted'
+      ? warning('Restored', `${message}; the member has compacted it, so its hash was not compared`)
+      : normal('Restored', message);
   return { actions: [{ kind: 'recordEvent', event }], latches: { restored } };
 }
