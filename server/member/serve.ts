@@ -29,6 +29,7 @@ import {
   HASH_QUESTION_MS,
   REMOVED_GRACE_MS,
   REMOVED_LEADER_MS_MAX,
+  REMOVED_LOOK_MS,
 } from './parts/limits.ts';
 import type { MemberHost } from './parts/member-host.ts';
 import type { MemberParts } from './parts/member-parts.ts';
@@ -284,6 +285,8 @@ export class RunningServer {
     await this.#consoleListeners?.close(0);
     const closed = this.#open.map((listeners) => listeners.close(CALLS_GRACE_MS));
     this.#services?.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
+    // Nothing answers a removed member's proposals and reads, so they fail now.
+    if (this.#isRemoved && member.node.stalls.state === 'healthy') member.node.stop();
     await Promise.all(closed);
     this.#services?.close();
     await this.#archiver?.stop();
@@ -349,7 +352,6 @@ export class RunningServer {
     if (book?.member(book.localId)?.name === this.#config.name) duties?.confirmPublished();
   }
 
-  /** etcd: a removed member stops a second later, so that its last responses are delivered. */
   #onRemoved(isTold: boolean): void {
     if (isTold) this.#isRemovalKnown = true;
     if (this.#isRemoved) return;
@@ -358,18 +360,19 @@ export class RunningServer {
       error: 'the member has been permanently removed from the cluster',
     });
     this.#logger.warn('data-dir used by this member must be removed');
-    this.#stopRemoved(REMOVED_LEADER_MS_MAX);
+    this.#stopRemoved(0);
   }
 
   /**
-   * A removed leader waits until a remaining member rejects it, which proves that the removal is
-   * known. Otherwise the survivor of a two-member cluster would wait for its vote forever.
+   * A removed member cannot serve its clients, so it stops once a remaining member has rejected it,
+   * which proves that the removal is known. A leader waits longer for that, since the survivor of a
+   * two-member cluster would otherwise wait for its vote forever.
    */
-  #stopRemoved(patienceMs: number): void {
-    this.#host.scheduler.after(REMOVED_GRACE_MS, () => {
-      const isWaiting = this.#member?.node.isLeader === true && !this.#isRemovalKnown;
-      if (isWaiting && patienceMs > 0) {
-        this.#stopRemoved(patienceMs - REMOVED_GRACE_MS);
+  #stopRemoved(waitedMs: number): void {
+    this.#host.scheduler.after(REMOVED_LOOK_MS, () => {
+      const limitMs = this.#member?.node.isLeader ? REMOVED_LEADER_MS_MAX : REMOVED_GRACE_MS;
+      if (!this.#isRemovalKnown && waitedMs < limitMs) {
+        this.#stopRemoved(waitedMs + REMOVED_LOOK_MS);
         return;
       }
       this.stop().then(

@@ -33,6 +33,9 @@ export async function runMembership(tally: Tally): Promise<void> {
   await tally.runBeside('a removed member stops and cannot come back', () =>
     TestCluster.run([], removedStops),
   );
+  await tally.runBeside('a removed member answers its removal, and fails waiting calls', () =>
+    TestCluster.run([], removedLetsGo),
+  );
   await tally.runBeside('a member is added with the URL of a removed one that still runs', () =>
     TestCluster.run([], reuseUrl),
   );
@@ -248,6 +251,23 @@ async function removedStops(cluster: TestCluster): Promise<string> {
   await removeThrough(leader, asleepId);
   await expectRefusedStart(asleep);
   await leader.client.kv.put('after', 'both');
+  return '';
+}
+
+/** Left to the shutdown's deadline, a waiting call would end with a lost connection. */
+async function removedLetsGo(cluster: TestCluster): Promise<string> {
+  await cluster.found('ours', ['a', 'b', 'c', 'd']);
+  await delay(HEALTH_WAIT_MS);
+  const [leader, asked, frozen] = await cluster.leaderFirst();
+  await asked.client.cluster.memberRemove(await idOf(asked));
+  const id = await idOf(frozen);
+  frozen.process.signal('SIGSTOP');
+  await removeThrough(leader, id);
+  const put = refused('server stopped', () => frozen.client.kv.put('too', 'late'));
+  // The put reaches the socket before the answer to a later call arrives.
+  await leader.client.kv.put('after', 'both');
+  frozen.process.signal('SIGCONT');
+  await put;
   return '';
 }
 

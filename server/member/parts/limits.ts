@@ -6,8 +6,14 @@
  */
 export const CALLS_GRACE_MS = 5000;
 
-/** How long a removed member keeps serving before it stops. etcd: server.go, one second. */
+/** How long a removed follower serves unless a peer rejects it. etcd: server.go, one second. */
 export const REMOVED_GRACE_MS = 1000;
+
+/**
+ * How often a removed member checks whether it may stop. The first wait lets it apply its removal
+ * and answer the call that asked for it.
+ */
+export const REMOVED_LOOK_MS = 50;
 
 /**
  * How long a removed leader waits for the remaining members to learn of its removal. A partition
