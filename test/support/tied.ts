@@ -4,3 +4,6 @@ import { existsSync } from 'node:fs';
 const SETPRIV = '/usr/bin/setpriv';
 
 export const TIED: readonly string[] = existsSync(SETPRIV) ? [SETPRIV, '--pdeathsig', 'KILL'] : [];
+
+/** The same for all its descendants, which also end with the child. Needs root. */
+export const TIED_TREE: readonly string[] = [...TIED, 'unshare', '--pid', '--kill-child'];

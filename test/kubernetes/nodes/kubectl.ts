@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ROOT } from '../../support/paths.ts';
+import { TIED } from '../../support/tied.ts';
 
 const run = promisify(execFile);
 
@@ -21,7 +22,8 @@ export class Kubectl {
   /** What it printed. Throws with what it complained about. */
   async run(...args: readonly string[]): Promise<string> {
     const env = { ...process.env, KUBECONFIG: this.#kubeconfig };
-    const { stdout } = await run(this.#program, args, { cwd: ROOT, env });
+    const [file = '', ...rest] = [...TIED, this.#program, ...args];
+    const { stdout } = await run(file, rest, { cwd: ROOT, env });
     return stdout;
   }
 

@@ -9,6 +9,7 @@ import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/deco
 import { CONTAINER } from '../../support/azurite.ts';
 import { ROOT } from '../../support/paths.ts';
 import { mustRun, type RunResult, run } from '../../support/run.ts';
+import { TIED_TREE } from '../../support/tied.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubectl } from '../nodes/kubectl.ts';
 import { until } from '../until.ts';
@@ -79,16 +80,22 @@ export class Workspace {
   }
 
   async plugin(...args: readonly string[]): Promise<RunResult> {
-    return await run('kubectl', ['etcd-ts', ...args], this.#asUser);
+    return await run(...tied('kubectl', 'etcd-ts', ...args), this.#asUser);
   }
 
   async etcdctl(cluster: string, ...args: readonly string[]): Promise<string> {
-    return await mustRun('kubectl', ['etcd-ts', 'run', cluster, '--', ...args], this.#asUser);
+    return await mustRun(
+      ...tied('kubectl', 'etcd-ts', 'run', cluster, '--', ...args),
+      this.#asUser,
+    );
   }
 
   /** Every command has to succeed. */
   async shell(script: string, cwd: string = ROOT): Promise<string> {
-    return await mustRun('bash', ['-euo', 'pipefail', '-c', script], { ...this.#asUser, cwd });
+    return await mustRun(...tied('bash', '-euo', 'pipefail', '-c', script), {
+      ...this.#asUser,
+      cwd,
+    });
   }
 
   /** With the plugin installed, and this namespace as the current one. */
@@ -219,4 +226,10 @@ export function ours(kind: string, name: string, spec: Json): Json {
 
 export function nameOf(object: Json): string {
   return textAt(recordAt(object, 'metadata'), 'name') ?? '';
+}
+
+/** A command that outlived the nodes would send to their addresses over the default route. */
+function tied(...command: readonly string[]): [file: string, args: readonly string[]] {
+  const [file = '', ...args] = [...TIED_TREE, ...command];
+  return [file, args];
 }
