@@ -36,14 +36,17 @@ async function writeDuring(
   const acknowledged = new Map<string, number>();
   const started: Promise<void>[] = [];
   let [lastMs, pauseMs, slowestMs] = [performance.now(), 0, 0];
+  // For finding the pause in the logs.
+  let pauseEnd = '';
+  const failures = new Set<string>();
   const one = async (name: string): Promise<void> => {
     const sinceMs = performance.now();
-    const revision = await write(name).catch(() => undefined);
+    const revision = await write(name).catch((error) => void failures.add(messageOf(error)));
     const nowMs = performance.now();
     slowestMs = Math.max(slowestMs, nowMs - sinceMs);
     if (revision === undefined) return;
     acknowledged.set(name, revision);
-    pauseMs = Math.max(pauseMs, nowMs - lastMs);
+    if (nowMs - lastMs > pauseMs) [pauseMs, pauseEnd] = [nowMs - lastMs, new Date().toISOString()];
     lastMs = nowMs;
   };
   const timer = setInterval(() => started.push(one(`written-${started.length}`)), WRITE_MS);
@@ -56,7 +59,12 @@ async function writeDuring(
   }
   const longestMs = Math.round(pauseMs);
   await Promise.all(started);
-  const summary = `${acknowledged.size} of ${started.length} writes acknowledged, longest pause ${longestMs} ms, slowest request ${Math.round(slowestMs)} ms`;
+  const summary = [
+    `${acknowledged.size} of ${started.length} writes acknowledged`,
+    `longest pause ${longestMs} ms until ${pauseEnd}`,
+    `slowest request ${Math.round(slowestMs)} ms`,
+    ...[...failures].slice(0, 3).map((message) => `failed with "${message.slice(0, 80)}"`),
+  ].join(', ');
   return { acknowledged, pauseMs: longestMs, summary };
 }
 
