@@ -3,10 +3,10 @@
 import { loadAll } from 'js-yaml';
 import { expect, it } from 'vitest';
 import { readExport } from '../../console/prefix/export-file.ts';
-import { PAGES } from '../kubernetes/docs.ts';
 import { remediesOf } from '../kubernetes/remedies.ts';
 import { findExamples } from '../kubernetes/shipped/examples.ts';
 import { type Block, block, blocksOf, commandsOf, manualBlocks, placeOf } from './blocks.ts';
+import { PAGES, printedCommands } from './command-outcomes.ts';
 import { NOT_RUN, RUN_ELSEWHERE } from './elsewhere.ts';
 import { NODE_STEPS } from './node-steps.ts';
 import { OPERATOR_STEPS } from './operator-steps.ts';
@@ -44,6 +44,10 @@ it('accounts for every block of the manual', () => {
     unknown.map((each) => `${placeOf(each)}: ${each.text.split('\n')[0]}`),
     ADVICE,
   ).toEqual([]);
+});
+
+it('has an outcome for each indented kubectl command', () => {
+  expect(printedCommands()).not.toEqual([]);
 });
 
 it('finds fenced, nested, unlabelled and indented blocks', () => {
