@@ -22,6 +22,8 @@ interface StatusDeps {
 }
 
 export class PeerStatus {
+  /** Whether all streams in both directions are established. A remote has none. */
+  hasStreams: () => boolean = () => false;
   readonly #id: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -59,6 +61,14 @@ export class PeerStatus {
       'peer-id': this.#id,
       error,
     });
+  }
+
+  /**
+   * A POST may fail long after the streams were established. No further one follows then, so
+   * nothing would activate the peer again, and membership changes would be refused as unhealthy.
+   */
+  postFailed(failure: Failure): void {
+    if (!this.hasStreams()) this.deactivate(failure);
   }
 
   /** Deactivates a peer that is stopped deliberately. */

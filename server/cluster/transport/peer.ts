@@ -41,6 +41,9 @@ export class Peer {
       message: new StreamReader(context, 'message'),
     };
     this.#prober = new Prober(context);
+    context.status.hasStreams = (): boolean =>
+      Object.values(this.#writers).every(({ isAttached }) => isAttached) &&
+      Object.values(this.#readers).every(({ isReading }) => isReading);
   }
 
   /** Starts dialing the peer. Until then only its incoming requests are served. */

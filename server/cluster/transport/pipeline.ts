@@ -92,7 +92,7 @@ export class Pipeline {
     if (this.#isStopped) return;
     const { id, status, raft, metrics, onRemovedHere } = this.#peer;
     const reason = messageOf(error);
-    status.deactivate({ source: 'pipeline', action: 'write', reason });
+    status.postFailed({ source: 'pipeline', action: 'write', reason });
     raft.reportUnreachable(id);
     metrics.sentFailures.inc();
     // A forwarded request keeps its first sender, which may be the removed one.

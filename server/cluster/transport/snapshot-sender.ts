@@ -92,7 +92,7 @@ export class SnapshotSender {
     if (peer.cancel.aborted) return;
     if (!(error instanceof NotMadeError)) {
       const reason = messageOf(error);
-      status.deactivate({ source: 'sendMsgSnap', action: 'post', reason });
+      status.postFailed({ source: 'sendMsgSnap', action: 'post', reason });
       raft.reportUnreachable(id);
     }
     raft.reportSnapshot(id, false);

@@ -74,6 +74,10 @@ export class StreamReader {
     };
   }
 
+  get isReading(): boolean {
+    return this.#isReading;
+  }
+
   start(): void {
     this.#peer.logger.info('started stream reader with remote peer', this.#fields);
     this.#dial();
