@@ -130,11 +130,6 @@ export interface World {
    * "http://10.1.2.3:2379". Undefined when its Pod does not run. Asked ten times a second.
    */
   clientUrl(member: MemberRef): string | undefined;
-  /**
-   * Nothing was heard over this URL for longer than a member needs: the world may look for another
-   * way to it.
-   */
-  noteSilence(member: MemberRef, url: string): void;
 
   /**
    * Kills the process of a member (SIGKILL), as running out of memory would. Kubelet starts it

@@ -39,21 +39,20 @@ export class KubeconfigWorld implements World {
     readonly kube: Kube;
     readonly version: string;
     readonly operator: InstalledOperator;
-    readonly folder: string;
   }) {
     this.kube = options.kube;
     this.version = options.version;
     this.operator = options.operator;
     this.#pods = new PodDirectory(options.kube, MEMBERS);
-    this.#ways = new PortForwards(options.folder);
+    this.#ways = new PortForwards();
   }
 
-  /** `folder` keeps the logs. Installs the operator where there is none. */
-  static async start(folder: string): Promise<KubeconfigWorld> {
+  /** Installs the operator where there is none. */
+  static async start(): Promise<KubeconfigWorld> {
     const kube = new Kube(new Rest(openConnection()));
     const version = textAt(await kube.get('/version'), 'gitVersion') ?? '';
     const operator = await InstalledOperator.findOrInstall(kube);
-    const world = new KubeconfigWorld({ kube, version, operator, folder });
+    const world = new KubeconfigWorld({ kube, version, operator });
     world.#pods.start();
     return world;
   }
@@ -87,7 +86,7 @@ export class KubeconfigWorld implements World {
       },
       REMOVED_MS,
     );
-    await this.#ways.closeAll(namespace);
+    this.#ways.closeAll(namespace);
     await removeObject(this.kube, `/api/v1/namespaces/${namespace}`, REMOVED_MS);
   }
 
@@ -97,12 +96,7 @@ export class KubeconfigWorld implements World {
 
   clientUrl(member: MemberRef): string | undefined {
     const pod = this.#pods.running(member.namespace, member.name);
-    const uid = textAt(recordAt(pod, 'metadata'), 'uid');
-    return uid === undefined ? undefined : this.#ways.urlOf(member, uid);
-  }
-
-  noteSilence(member: MemberRef, url: string): void {
-    this.#ways.giveUp(member, url);
+    return pod && this.#ways.urlOf(member);
   }
 
   async nodeOf({ namespace, name }: MemberRef): Promise<string> {

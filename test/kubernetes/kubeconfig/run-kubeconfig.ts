@@ -27,18 +27,16 @@ function isPart(word: string): boolean {
 }
 
 interface KubeconfigOptions {
-  /** Keeps the logs. */
-  readonly folder: string;
   readonly chosen: readonly string[];
   /** Of single scenarios. */
   readonly ids: readonly string[];
 }
 
 export async function runKubeconfig(tally: Tally, options: KubeconfigOptions): Promise<void> {
-  const { folder, chosen, ids } = options;
+  const { chosen, ids } = options;
   if (chosen.includes('rules')) await runRulesThere(tally);
   if (!chosen.includes('scenarios') && ids.length === 0) return;
-  const world = await KubeconfigWorld.start(folder);
+  const world = await KubeconfigWorld.start();
   printLine(`Kubernetes ${world.version} of KUBECONFIG; operator ${world.operator.inWords}`);
   try {
     await runScenarios(tally, world, chooseScenarios(ids), WIDTH);

@@ -2,9 +2,11 @@
 // programs: what the operator does about root and about itself must be nothing to them.
 
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
+import { once } from 'node:events';
+import { get } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
-import { PORTS } from '../../../operator/api/names.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
@@ -219,24 +221,29 @@ const limited: Scenario = {
     await until('its quota is removed', async () =>
       (await put(stage, root, '/noisy/d')) === '' ? true : undefined,
     );
-    ok((await auditedCount(stage)) >= 200);
+    ok((await auditedCount(stage, root)) >= 200);
     return '';
   },
 };
 
-function readMany(stage: Stage, tls: TlsOptions, key: string) {
-  return withClient(stage, tls, ({ kv }) =>
-    Promise.all(Array.from({ length: 200 }, () => kv.get(key))),
-  );
+/** The client retries a rate refusal, so these need more time than they get at 20 a second. */
+async function readMany(stage: Stage, tls: TlsOptions, key: string) {
+  const client = new EtcdClient({ endpoints: secureUrlsOf(stage).slice(0, 1), tls });
+  try {
+    await client.kv.get(key);
+    await Promise.all(Array.from({ length: 200 }, () => client.kv.get(key, { timeoutMs: 5_000 })));
+  } finally {
+    client.close();
+  }
 }
 
-async function auditedCount(stage: Stage) {
+/** From the client port, the only one that every world reaches. */
+async function auditedCount(stage: Stage, { ca, cert, key, serverName }: TlsOptions) {
   let count = 0;
-  for (const url of urlsOf(stage)) {
-    const page = await (
-      await fetch(`http://${new URL(url).hostname}:${PORTS.metrics}/metrics`)
-    ).text();
-    count += Number(/^etcd_audit_lines_total (\d+)/m.exec(page)?.[1]);
+  for (const url of secureUrlsOf(stage)) {
+    const request = get(`${url}/metrics`, { ca, cert, key, servername: serverName, agent: false });
+    const [response] = await once(request, 'response');
+    count += Number(/^etcd_audit_lines_total (\d+)/m.exec(await text(response))?.[1]);
   }
   return count;
 }

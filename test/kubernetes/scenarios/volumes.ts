@@ -13,30 +13,51 @@ import { until } from '../until.ts';
 import { grown } from './growth.ts';
 
 const ADMISSION = '/apis/admissionregistration.k8s.io/v1';
+const CLASSES = '/apis/storage.k8s.io/v1/storageclasses';
+const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
 
 const moved: Scenario = {
   id: 'S24a',
   title: 'volumes are to be smaller and of another class: members are replaced one at a time',
   needs: ['operator'],
   isWatched: true,
-  play: async (stage) => {
-    await stage.settle(3, { storage: { size: '2Gi' } });
-    const before = stage.voters();
-    await stage.patch({ storage: { size: '1Gi', storageClassName: 'local' } });
-    await stage.within(30_000, 'it has begun', () => stage.condition('Ready')?.status === 'False');
-    const took = await stage.ready(3, 300_000);
-    await stage.leftNothing(3);
-    if (stage.voters().some((name) => before.includes(name))) throw new Error('one has stayed');
-    const claims = await stage.world.kube.list(`${stage.core}/persistentvolumeclaims`);
-    for (const claim of claims) {
-      const spec = recordAt(claim, 'spec');
-      const size = textAt(recordAt(spec, 'resources', 'requests'), 'storage');
-      if (size === '1Gi' && textAt(spec, 'storageClassName') === 'local') continue;
-      throw new Error(`a volume is ${size} of ${textAt(spec, 'storageClassName')}`);
-    }
-    return `three members on other volumes after ${took.toFixed(1)} s`;
-  },
+  play: (stage) => withOtherClass(stage, (storageClassName) => moveTo(stage, storageClassName)),
 };
+
+async function moveTo(stage: Stage, storageClassName: string): Promise<string> {
+  await stage.settle(3, { storage: { size: '2Gi' } });
+  const before = stage.voters();
+  await stage.patch({ storage: { size: '1Gi', storageClassName } });
+  await stage.within(30_000, 'it has begun', () => stage.condition('Ready')?.status === 'False');
+  const took = await stage.ready(3, 300_000);
+  await stage.leftNothing(3);
+  if (stage.voters().some((name) => before.includes(name))) throw new Error('one has stayed');
+  const claims = await stage.world.kube.list(`${stage.core}/persistentvolumeclaims`);
+  for (const claim of claims) {
+    const spec = recordAt(claim, 'spec');
+    const size = textAt(recordAt(spec, 'resources', 'requests'), 'storage');
+    if (size === '1Gi' && textAt(spec, 'storageClassName') === storageClassName) continue;
+    throw new Error(`a volume is ${size} of ${textAt(spec, 'storageClassName')}`);
+  }
+  return `three members on other volumes after ${took.toFixed(1)} s`;
+}
+
+/** A copy of the default class. The loopback world has no default, and binds "local". */
+async function withOtherClass(
+  { world: { kube }, namespace: name }: Stage,
+  use: (name: string) => Promise<string>,
+): Promise<string> {
+  const usual = (await kube.list(CLASSES)).find(
+    (each) => textAt(recordAt(each, 'metadata', 'annotations'), IS_DEFAULT) === 'true',
+  );
+  if (usual === undefined) return await use('local');
+  await kube.createOnce(CLASSES, { ...usual, metadata: { name } });
+  try {
+    return await use(name);
+  } finally {
+    await kube.delete(`${CLASSES}/${name}`);
+  }
+}
 
 const deletedByMistake: Scenario = {
   id: 'S24b',
