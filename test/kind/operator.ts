@@ -1,6 +1,7 @@
 // The newcomer's path: kind:up, kind:test, Helm and kind:down. These steps share one cluster.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync } from 'node:fs';
+import { printLine } from '../../lib/process/output.ts';
 import { block, inline, read } from '../docs/blocks.ts';
 import { until } from '../kubernetes/until.ts';
 import type { Tally } from '../support/tally.ts';
@@ -48,7 +49,9 @@ export async function runInterrupt(tally: Tally): Promise<void> {
 export async function runScenarios(tally: Tally, ids: readonly string[]): Promise<void> {
   const command = ['kind:test -- scenarios', ...ids].join(' ');
   await check(tally, command, async () => {
-    await sh(`npm run --silent ${command}`, { minutes: 60, isShown: true });
+    const output = await sh(`npm run --silent ${command}`, { minutes: 60, isShown: true });
+    // The output is shown indented, where CI's summary would miss these lines.
+    for (const line of output.match(/^flaky: .*/gm) ?? []) printLine(line);
     assert.deepEqual(await testNamespaces(), []);
   });
 }
