@@ -174,7 +174,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@opentelemetry/exporter-trace-otlp-proto': ['server/tracing'],
   '@opentelemetry/resources': ['server/tracing'],
   '@opentelemetry/sdk-trace-base': ['server/tracing'],
-  '@kubernetes/client-node': ['operator/kube'],
+  '@kubernetes/client-node': ['operator/kube', 'test'],
   croner: ['operator/controller'],
   '@peculiar/asn1-schema': ['operator/certificates'],
   '@peculiar/asn1-x509': ['operator/certificates'],
