@@ -2,8 +2,10 @@
 // etcd 3.5: whoever is asked, whoever leads, after kills and snapshots, and down to the bytes that
 // are stored.
 
+import { rejects } from 'node:assert';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { EtcdClient } from '../../client/client.ts';
 import { must } from '../../lib/base/assert.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import {
@@ -51,6 +53,21 @@ export async function runUsers(tally: Tally): Promise<void> {
   await tally.runBeside('users and roles travel in snapshots between ours and etcd', () =>
     TestCluster.run(ARGS, bySnapshot, ROOT),
   );
+  await tally.runBeside('ETCD_ROOT_PASSWORD closes three members that start together', () =>
+    TestCluster.run(ARGS, closedFromTheStart),
+  );
+}
+
+async function closedFromTheStart(cluster: TestCluster): Promise<string> {
+  const prefix = ['env', `ETCD_ROOT_PASSWORD=${ROOT.password}`];
+  for (const name of ['a', 'b', 'c']) await cluster.create({ name, kind: 'ours', prefix });
+  await cluster.foundWith(cluster.members);
+  for (const { client, endpoint } of cluster.members) {
+    await rejects(client.kv.put('by', 'anyone'), /user name is empty/);
+    const root = new EtcdClient({ endpoints: [endpoint], credentials: ROOT });
+    await root.kv.put('by', 'root').finally(() => root.close());
+  }
+  return '';
 }
 
 /** `dropped`: what a token answers whose user has another password now. */
