@@ -46,6 +46,7 @@ export class PasswordTokens implements TokenSource {
   #current: Promise<string | undefined> | undefined;
   /** The resolved value of `#current`. */
   #fetched: string | undefined;
+  #isFetching = false;
 
   constructor(request: AuthenticateRequest, authenticate: Authenticator) {
     this.#request = request;
@@ -61,12 +62,13 @@ export class PasswordTokens implements TokenSource {
 
   forget(refused: string | undefined = this.#fetched): boolean {
     // Concurrent calls fail together, and only one of them should fetch a new token.
-    if (refused === this.#fetched) this.#current = undefined;
+    if (!this.#isFetching && refused === this.#fetched) this.#current = undefined;
     return true;
   }
 
   async #fetch(options: CallOptions): Promise<string | undefined> {
     this.#fetched = undefined;
+    this.#isFetching = true;
     try {
       const { token } = await this.#authenticate(AUTHENTICATE, this.#request, options);
       this.#fetched = token;
@@ -76,6 +78,8 @@ export class PasswordTokens implements TokenSource {
       if (isEtcdError(error) && error.code === 'authNotEnabled') return undefined;
       this.#current = undefined;
       throw error;
+    } finally {
+      this.#isFetching = false;
     }
   }
 }
