@@ -110,6 +110,9 @@ export const ZERO_COPY_BYTES_MIN = 8192;
 export const SLAB_BYTES_MIN = 2048;
 export const SLAB_BYTES_MAX = 131_072;
 
+/** Full slabs that are kept for reuse: those of OUTPUT_HIGH_BYTES, and one in the socket. */
+export const FULL_SLABS_MAX = 4;
+
 /** A larger slab is given up at the next tick, also by a connection with open streams. */
 export const SLAB_BYTES_KEPT = 32_768;
 

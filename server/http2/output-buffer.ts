@@ -6,7 +6,7 @@
 //   slab:  [ handed out | pending | free ]      pieces: older pending parts, taken first
 //          0            start     at     length
 
-import { SLAB_BYTES_MAX, SLAB_BYTES_MIN } from './limits.ts';
+import { FULL_SLABS_MAX, SLAB_BYTES_MAX, SLAB_BYTES_MIN } from './limits.ts';
 
 export class OutputBuffer {
   /** Where to write after `reserve`; the writer advances `at`. */
@@ -20,6 +20,10 @@ export class OutputBuffer {
   readonly #pieces: Uint8Array[] = [];
   #piecesBytes = 0;
   #slabBytes: number = SLAB_BYTES_MIN;
+  #takenBytes = 0;
+  /** Full slabs, oldest first. Each is free once the output up to its `endBytes` is written. */
+  readonly #full: { readonly slab: Uint8Array; readonly endBytes: number }[] = [];
+  #writtenBytes = 0;
 
   /** Bytes written and not taken yet. */
   get pendingBytes(): number {
@@ -32,7 +36,7 @@ export class OutputBuffer {
     this.#seal();
     const isFirst = this.slab.length === 0;
     if (!isFirst && this.#slabBytes < SLAB_BYTES_MAX) this.#slabBytes *= 2;
-    this.slab = new Uint8Array(Math.max(sizeBytes, this.#slabBytes));
+    this.slab = this.#nextSlab(Math.max(sizeBytes, this.#slabBytes));
     this.#start = 0;
     this.at = 0;
   }
@@ -48,11 +52,13 @@ export class OutputBuffer {
     const piece = this.#pieces.shift();
     if (piece !== undefined) {
       this.#piecesBytes -= piece.length;
+      this.#takenBytes += piece.length;
       return piece;
     }
     if (this.at === this.#start) return undefined;
     const view = this.slab.subarray(this.#start, this.at);
     this.#start = this.at;
+    this.#takenBytes += view.length;
     return view;
   }
 
@@ -61,6 +67,7 @@ export class OutputBuffer {
    * collection: without reuse, 100,000 events a second cause four collections a second.
    */
   reuse(): void {
+    this.#writtenBytes = this.#takenBytes;
     if (this.pendingBytes > 0) return;
     this.#start = 0;
     this.at = 0;
@@ -68,11 +75,25 @@ export class OutputBuffer {
 
   /** Frees the slab of an idle connection. */
   trim(): void {
+    this.#full.length = 0;
     if (this.pendingBytes > 0) return;
     this.slab = new Uint8Array(0);
     this.#start = 0;
     this.at = 0;
     this.#slabBytes = SLAB_BYTES_MIN;
+  }
+
+  /** A long response never leaves the buffer empty, so it rotates through a few slabs. */
+  #nextSlab(sizeBytes: number): Uint8Array {
+    const full = this.#full;
+    const oldest = full[0];
+    const isFree =
+      sizeBytes === SLAB_BYTES_MAX && oldest !== undefined && oldest.endBytes <= this.#writtenBytes;
+    if (isFree) full.shift();
+    if (this.slab.length === SLAB_BYTES_MAX && full.length < FULL_SLABS_MAX) {
+      full.push({ slab: this.slab, endBytes: this.#takenBytes + this.pendingBytes });
+    }
+    return isFree ? oldest.slab : new Uint8Array(sizeBytes);
   }
 
   #seal(): void {

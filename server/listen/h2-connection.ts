@@ -19,7 +19,7 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { GrpcSession } from '../rpc/grpc/grpc-session.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { H2HttpExchange } from './h2-http-exchange.ts';
-import { LINGER_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
+import { LINGER_MS, LONE_WRITE_BYTES_MIN, SOCKET_BUFFER_BYTES } from './limits.ts';
 import type { PumpedConnection } from './socket-pump.ts';
 import type { ServedConnection } from './types.ts';
 
@@ -115,7 +115,12 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     if (this.#blocked || this.#socket.destroyed || !this.#socket.writable) return;
     this.#flushing = true;
     const engine = this.#engine;
-    const first = engine.takeOutput();
+    this.#reuseOutput();
+    let first = engine.takeOutput();
+    if (first !== undefined && first.length >= LONE_WRITE_BYTES_MIN) {
+      this.#blocked = !this.#socket.write(first);
+      first = this.#blocked ? undefined : engine.takeOutput();
+    }
     if (first !== undefined) {
       const second = engine.takeOutput();
       if (second === undefined) this.#blocked = !this.#socket.write(first);

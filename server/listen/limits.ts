@@ -62,6 +62,9 @@ export const LISTEN_BACKLOG: number = 4096;
 /** The socket's high-water mark. It fits a turn of responses but detects a slow reader quickly. */
 export const SOCKET_BUFFER_BYTES: number = 128 * 1024;
 
+/** A piece of output this large is written alone, because node:tls copies a vectored write. */
+export const LONE_WRITE_BYTES_MIN: number = 96 * 1024;
+
 /** etcd: client/pkg/transport/keepalive_listener.go: TCP keepalive after this much silence. */
 export const TCP_KEEP_ALIVE_MS: number = 30_000;
 

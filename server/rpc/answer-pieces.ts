@@ -15,6 +15,7 @@ import {
   writeLeaseTimeToLiveResponse,
 } from '../../lib/proto/gen/rpc.ts';
 import { sizeRows } from '../../lib/proto/row-bytes.ts';
+import { writeUint32 } from '../../lib/proto/writer.ts';
 import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 import {
@@ -37,6 +38,7 @@ import {
   ANSWER_PIECE_BYTES,
   ANSWER_ROWS_AT_ONCE,
   LEASES_PER_PIECE,
+  ROW_PIECE_BYTES_MIN,
 } from './limits.ts';
 
 export type Pieces = Generator<Uint8Array, void, undefined>;
@@ -48,24 +50,34 @@ const HEAD_BYTES_MAX = 128;
 class Piece {
   out: Uint8Array = EMPTY_BYTES;
   at = 0;
+  #start = 0;
 
   /** If `sizeBytes` do not fit, starts a new piece and returns the filled one. */
   full(sizeBytes: number): Uint8Array | undefined {
     if (this.at + sizeBytes <= this.out.length) return undefined;
-    const filled = this.filled;
+    const filled = this.take();
     this.out = new Uint8Array(Math.max(ANSWER_PIECE_BYTES, sizeBytes));
     this.at = 0;
+    this.#start = 0;
     return filled.length === 0 ? undefined : filled;
   }
 
-  get filled(): Uint8Array {
-    return this.out.subarray(0, this.at);
+  /** The bytes that were written since the last call. */
+  take(): Uint8Array {
+    const filled = this.out.subarray(this.#start, this.at);
+    this.#start = this.at;
+    return filled;
   }
 }
 
 /** Whether encoding a response at once would block the event loop for too long. */
 export function isLargeAnswer(result: OpResult, sizeBytes: number): boolean {
   return sizeBytes > ANSWER_BYTES_AT_ONCE || rowsOf(result) > ANSWER_ROWS_AT_ONCE;
+}
+
+/** Whether pieces would save a copy of most bytes of a range. */
+export function hasLargeRows(result: RangeResult, sizeBytes: number): boolean {
+  return sizeBytes >= ROW_PIECE_BYTES_MIN * result.kvs.length;
 }
 
 function rowsOf(result: OpResult): number {
@@ -80,19 +92,19 @@ function rowsOf(result: OpResult): number {
 export function* rangePieces(header: HeaderEncoder, result: RangeResult): Pieces {
   const piece = new Piece();
   yield* range(piece, header, result);
-  yield piece.filled;
+  yield piece.take();
 }
 
 export function* deleteRangePieces(header: HeaderEncoder, result: DeleteRangeResult): Pieces {
   const piece = new Piece();
   yield* deleteRange(piece, header, result);
-  yield piece.filled;
+  yield piece.take();
 }
 
 export function* txnPieces(header: HeaderEncoder, result: TxnResult): Pieces {
   const piece = new Piece();
   yield* txn(piece, header, result);
-  yield piece.filled;
+  yield piece.take();
 }
 
 /** A lease may have all keys of the store. They are the last field of the message. */
@@ -104,7 +116,7 @@ export const TIME_TO_LIVE_ENCODER: MessageEncoder<LeaseTimeToLiveResponse> = {
     yield encodeLeaseTimeToLiveResponse({ ...response, keys: [] });
     const piece = new Piece();
     yield* rows(piece, 0x2a, response.keys);
-    yield piece.filled;
+    yield piece.take();
   },
 };
 
@@ -177,9 +189,15 @@ function* operation(piece: Piece, result: OpResult): Pieces {
 function* rows(piece: Piece, tag: number, kvs: readonly Uint8Array[]): Pieces {
   for (let i = 0; i < kvs.length; i++) {
     const kv = kvs[i] as Uint8Array;
-    const filled = piece.full(sizeField(kv.length));
+    const isOwnPiece = kv.length >= ROW_PIECE_BYTES_MIN;
+    const filled = piece.full(isOwnPiece ? HEAD_BYTES_MAX : sizeField(kv.length));
     if (filled !== undefined) yield filled;
-    piece.at = writeField(tag, kv, piece.out, piece.at);
+    if (isOwnPiece) {
+      piece.out[piece.at] = tag;
+      piece.at = writeUint32(kv.length, piece.out, piece.at + 1);
+      yield piece.take();
+      yield kv;
+    } else piece.at = writeField(tag, kv, piece.out, piece.at);
   }
 }
 

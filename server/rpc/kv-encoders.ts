@@ -1,7 +1,13 @@
 // Encoders for KV responses. Large responses are encoded in pieces.
 
 import type { DeleteRangeResult, PutResult, RangeResult, TxnResult } from '../apply/result.ts';
-import { deleteRangePieces, isLargeAnswer, rangePieces, txnPieces } from './answer-pieces.ts';
+import {
+  deleteRangePieces,
+  hasLargeRows,
+  isLargeAnswer,
+  rangePieces,
+  txnPieces,
+} from './answer-pieces.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 import {
   createRangeEncoder,
@@ -27,7 +33,9 @@ export function createKvEncoders(header: ResponseHeaderWriter): KvEncoders {
     range: {
       ...createRangeEncoder(header),
       pieces: (result, sizeBytes) =>
-        isLargeAnswer(result, sizeBytes) ? rangePieces(header, result) : undefined,
+        isLargeAnswer(result, sizeBytes) || hasLargeRows(result, sizeBytes)
+          ? rangePieces(header, result)
+          : undefined,
     },
     put: {
       sizeBytes: (result) => sizePut(header, result),

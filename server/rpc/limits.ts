@@ -16,6 +16,9 @@ export const SMALL_ANSWER_BYTES: number = 64 * 1024;
 /** The size of one piece of a large response, equal to the largest frame sent. */
 export const ANSWER_PIECE_BYTES: number = 64 * 1024;
 
+/** A row of this size is a piece of its own, because copying it costs more than one more piece. */
+export const ROW_PIECE_BYTES_MIN = 2048;
+
 /**
  * Responses with more rows (up to 0.5 us each) or bytes (up to 1 ms per newly allocated megabyte)
  * are encoded in pieces.

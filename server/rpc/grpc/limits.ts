@@ -86,3 +86,6 @@ export const MESSAGES_PER_TURN = 16_384;
  * ns a byte.
  */
 export const MESSAGE_BYTES_PER_TURN: number = 256 * 1024;
+
+/** A local call takes about this much of a large response in one turn. */
+export const LOCAL_TURN_BYTES: number = 48 * 1024;

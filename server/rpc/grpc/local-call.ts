@@ -16,7 +16,12 @@ import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { BodyOpener, CallHost, SessionServer } from './host.ts';
-import { LOCAL_HELD_BYTES_MIN, LOCAL_UNREAD_BYTES_MAX, MESSAGE_PREFIX_BYTES } from './limits.ts';
+import {
+  LOCAL_HELD_BYTES_MIN,
+  LOCAL_TURN_BYTES,
+  LOCAL_UNREAD_BYTES_MAX,
+  MESSAGE_PREFIX_BYTES,
+} from './limits.ts';
 import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcPeer, LocalCaller } from './types.ts';
@@ -161,7 +166,7 @@ export class LocalCall implements ServerStream, CallHost {
   ): void {
     if (this.closed) return;
     this.#gather(sizeBytes);
-    this.#takePiece(pieces);
+    this.#takePieces(pieces);
   }
 
   reset(): void {
@@ -243,15 +248,18 @@ export class LocalCall implements ServerStream, CallHost {
   }
 
   /** Takes one piece per turn, as a connection would. */
-  #takePiece(pieces: Iterator<Uint8Array, void>): void {
-    if (this.closed) return;
-    const { value } = pieces.next();
-    if (value === undefined) {
-      this.#finish(GrpcStatus.ok, '');
-      return;
+  #takePieces(pieces: Iterator<Uint8Array, void>): void {
+    for (let takenBytes = 0; takenBytes < LOCAL_TURN_BYTES; ) {
+      if (this.closed) return;
+      const { value } = pieces.next();
+      if (value === undefined) {
+        this.#finish(GrpcStatus.ok, '');
+        return;
+      }
+      this.sendData(value);
+      takenBytes += value.length;
     }
-    this.sendData(value);
-    setImmediate(() => this.#takePiece(pieces));
+    setImmediate(() => this.#takePieces(pieces));
   }
 }
 

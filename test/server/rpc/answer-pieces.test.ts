@@ -67,6 +67,15 @@ describe('an answer in pieces', () => {
     expect(check(encoders.range, large, rangePieces)).toBe(3);
   });
 
+  it('has large rows as they are stored, and copies small ones', () => {
+    const sized = (bytes: number): Uint8Array[] => {
+      const result = { ...range(1, 1), kvs: [new Uint8Array(bytes), new Uint8Array(bytes)] };
+      const pieces = encoders.range.pieces?.(result, encoders.range.sizeBytes(result)) ?? [];
+      return [...(pieces as Pieces)].filter((piece) => result.kvs.includes(piece));
+    };
+    expect([sized(4096).length, sized(256).length]).toEqual([2, 0]);
+  });
+
   it('is that of a long list of leases', () => {
     const ids = Array.from({ length: 2 * LEASES_PER_PIECE + 1 }, (_, i) => BigInt(i + 1) << 40n);
     const list = { header: header.header(7), ids };
