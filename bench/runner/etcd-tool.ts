@@ -12,7 +12,7 @@ export interface ToolLoad {
   readonly about: string;
   readonly members: number;
   readonly command: string;
-  /** Requests of the first warm-up run. */
+  /** Requests of the first warm-up run: enough for V8 to compile what each of them runs. */
   readonly first: number;
   readonly filled?: readonly [keys: number, valueBytes: number];
 }
@@ -51,21 +51,21 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     about: 'put of 4 KiB, 3 members, 200 clients',
     members: 3,
     command: `${PUT} 4096 --conns 10 --clients 200`,
-    first: 5000,
+    first: 10_000,
   },
   {
     row: 'tool-put-lone',
     about: 'put, 3 members, 1 client',
     members: 3,
     command: `${PUT} 256`,
-    first: 1000,
+    first: 8000,
   },
   {
     row: 'tool-page',
     about: 'list of 500 values of 4 KiB, 3 members, 8 clients',
     members: 3,
     command: 'range k l --limit 500 --conns 8 --clients 8',
-    first: 200,
+    first: 800,
     filled: LISTED,
   },
   {
@@ -73,7 +73,7 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     about: 'list of 20,000 values of 4 KiB, 3 members, 1 client',
     members: 3,
     command: 'range k l',
-    first: 3,
+    first: 6,
     filled: LISTED,
   },
 ];
