@@ -72,7 +72,7 @@ async function changeMembers(site: Site): Promise<void> {
   await first.follow(MEMBERS.promote, consistsOf(first, second, third, fourth), ofFourth);
   await first.sh(`etcdctl move-leader ${await cluster.id(fourth)}`);
   await first.follow(MEMBERS.shrink, consistsOf(first, second, third), {
-    '<leader>': fourth.endpoint,
+    '<leader>': async () => (await cluster.leader()).endpoint,
     '<id of another member>': await cluster.id(first),
     '<id>': await cluster.id(fourth),
   });
