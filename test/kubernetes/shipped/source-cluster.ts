@@ -1,10 +1,7 @@
 // The source of a takeover: the StatefulSet "etcd" with its Services. Clients on this machine reach
-// it only through the Service, by a relay on loopback to its node port.
+// it only through the Service, at its node port.
 
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
 import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
@@ -16,6 +13,7 @@ import type { Authority } from './authority.ts';
 import { API_VERSION, STEP_MS, type Workspace } from './workspace.ts';
 
 export const ROOT_LOGIN = { user: 'root', password: 'root-secret' };
+export const SERVICE_HOST = planNode(1).address;
 const APP_LOGIN = { user: 'app', password: 'app-secret' };
 const LABELS = { app: 'old-etcd' };
 
@@ -35,10 +33,6 @@ export class SourceCluster {
   readonly #clients: EtcdClient[] = [];
   #nodePort = 0;
   #tls: TlsOptions | undefined;
-  readonly #relay = createServer({ noDelay: true }, (socket) => {
-    const inner = connect({ port: this.#nodePort, host: planNode(1).address, noDelay: true });
-    pipeline(socket, inner, socket, () => {});
-  });
 
   private constructor(space: Workspace, options: SourceOptions) {
     this.space = space;
@@ -56,7 +50,6 @@ export class SourceCluster {
       return await use(source);
     } finally {
       for (const client of source.#clients) client.close();
-      source.#relay.close();
       await source.#goWithCluster();
     }
   }
@@ -76,7 +69,7 @@ export class SourceCluster {
   }
 
   get url(): string {
-    return `${this.#scheme}://127.0.0.1:${(this.#relay.address() as AddressInfo).port}`;
+    return `${this.#scheme}://${SERVICE_HOST}:${this.#nodePort}`;
   }
 
   get #scheme(): string {
@@ -157,7 +150,7 @@ export class SourceCluster {
     const { space } = this;
     const { size, authority } = this.#options;
     const pods = `*.etcd-headless.${space.namespace}.svc.cluster.local`;
-    const files = await authority?.issue('etcd', [pods, '127.0.0.1']);
+    const files = await authority?.issue('etcd', [pods, '127.0.0.1', SERVICE_HOST]);
     this.#tls = files && { ca: files['ca.crt'], cert: files['tls.crt'], key: files['tls.key'] };
     await space.secret('etcd', {
       ...files,
@@ -182,7 +175,6 @@ export class SourceCluster {
     this.#nodePort = Number(
       await space.kubectl('get', 'service/etcd', '--output=jsonpath={..nodePort}'),
     );
-    await once(this.#relay.listen(0, '127.0.0.1'), 'listening');
     await this.#ready(size);
     const { auth, kv } = this.client();
     await until('the Service leads to the source', () => kv.get('any'));

@@ -15,7 +15,7 @@ import { Inconclusive } from '../../support/failure.ts';
 import { until } from '../until.ts';
 import { Authority } from './authority.ts';
 import { shellBlocks } from './examples.ts';
-import { newJwtKey, ROOT_LOGIN, SourceCluster } from './source-cluster.ts';
+import { newJwtKey, ROOT_LOGIN, SERVICE_HOST, SourceCluster } from './source-cluster.ts';
 import { underApiServer, underProgram, type Writes } from './takeover-clients.ts';
 import { ours, STEP_MS, type Workspace } from './workspace.ts';
 
@@ -30,7 +30,10 @@ export async function runUnderApiServer(space: Workspace): Promise<string> {
   writeFileSync(join(folder, 'ca.crt'), authority.pair.certificate);
   writeFileSync(join(folder, 'ca.key'), authority.pair.key);
   return await SourceCluster.with(space, { size: 3, authority }, async (source) => {
-    await space.shell(certificates.replace('ns=default', `ns=${space.namespace}`), folder);
+    const filledIn = certificates
+      .replace('ns=default', `ns=${space.namespace}`)
+      .replace('names=', `names=IP:${SERVICE_HOST},`);
+    await space.shell(filledIn, folder);
     const direct: Writes[] = [];
     const follow = async (): Promise<void> => {
       const before = await source.describe();
@@ -203,7 +206,7 @@ export async function runAborts(space: Workspace): Promise<string> {
 export async function runWrongSecrets(space: Workspace): Promise<string> {
   const [authority, other] = [await Authority.create('company'), await Authority.create('other')];
   const members = `*.main-peers.${space.namespace}.svc`;
-  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1'];
+  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', SERVICE_HOST];
   const correct = (name: string, stringData: Json) =>
     space.rig.kube.patch(`${space.core}/secrets/${name}`, { stringData });
   return await SourceCluster.with(space, { size: 1, authority }, async () => {
