@@ -17,6 +17,8 @@ import type { Emit } from './samples.ts';
 
 const MEMBERS = 3;
 const MINUTE_MS = 60_000;
+/** A control plane runs for months, so the first seconds of its members are not its usual case. */
+const WARM_UP_MS = 20_000;
 const WRITE_MS_MAX = 100;
 const EVENT_MS_MAX = 1000;
 const RESOURCES = [
@@ -71,27 +73,39 @@ export function holdsNodes(binary: string, nodes: number): Promise<boolean> {
       await objects.create(connections);
       resources.push({ objects, connections, writesPerMs: objects.count / intervalMs });
     }
+    const events = new EventCounter();
+    for (const { objects, connections } of resources) {
+      for (const connection of connections) await objects.watch(connection, events);
+    }
+    const follower = ((await findLeader(cluster)) + 1) % MEMBERS;
+    await new Period(resources, events, WARM_UP_MS).warmUp(follower);
     await cluster.idleRssBytes();
-    const minute = new Minute(resources);
-    const problem = await minute.run(((await findLeader(cluster)) + 1) % MEMBERS);
+    const minute = new Period(resources, events, MINUTE_MS);
+    const problem = await minute.run(follower);
     printErrorLine(`  ${nodes} nodes: ${problem ?? 'in time'}; ${minute.figures}`);
     return problem === undefined;
   });
 }
 
-/** One minute of load, which ends early once it has failed. */
-class Minute {
+/** The load for some time, with each task of maintenance once. */
+class Period {
   readonly #resources: readonly Resource[];
-  readonly #events = new EventCounter();
+  readonly #events: EventCounter;
+  readonly #durationMs: number;
   readonly #writes = new LatencyHistogram();
   readonly #over = new AbortController();
   readonly #plannedCount: number;
+  readonly #lastEventCount: number;
+  #isMaintained = false;
   #slowCount = 0;
   #startMs = 0;
 
-  constructor(resources: readonly Resource[]) {
+  constructor(resources: readonly Resource[], events: EventCounter, durationMs: number) {
     this.#resources = resources;
-    this.#plannedCount = resources.reduce((sum, resource) => sum + writesOf(resource), 0);
+    this.#events = events;
+    this.#durationMs = durationMs;
+    this.#plannedCount = resources.reduce((sum, resource) => sum + this.#writesOf(resource), 0);
+    this.#lastEventCount = events.eventCount + MEMBERS * this.#plannedCount;
   }
 
   get figures(): string {
@@ -105,26 +119,42 @@ class Minute {
     return performance.now() - this.#startMs;
   }
 
-  /** Returns why the cluster did not keep up, if it did not. */
-  async run(follower: number): Promise<string | undefined> {
-    for (const { objects, connections } of this.#resources) {
-      for (const connection of connections) await objects.watch(connection, this.#events);
+  /** Ends when all work is done, even if it was late, or at an error. */
+  async warmUp(follower: number): Promise<void> {
+    this.#start(follower);
+    while (!this.#isComplete && this.#events.errorCount === 0) {
+      if (this.#elapsedMs > MINUTE_MS) this.#events.fail('the warm-up did not end');
+      await sleep(WRITE_MS_MAX);
     }
-    this.#startMs = performance.now();
-    this.#events.countFrom(this.#startMs);
-    let isMaintained = false;
-    this.#maintain(follower).then(() => {
-      isMaintained = true;
-    }, this.#fail);
-    for (const resource of this.#resources) void this.#write(resource);
-    while (this.#problem() === undefined && this.#elapsedMs < MINUTE_MS + EVENT_MS_MAX)
+    this.#over.abort();
+  }
+
+  /** Returns why the cluster did not keep up, as soon as that is certain. */
+  async run(follower: number): Promise<string | undefined> {
+    this.#events.countFrom(performance.now());
+    this.#start(follower);
+    while (this.#problem() === undefined && this.#elapsedMs < this.#durationMs + EVENT_MS_MAX)
       await sleep(WRITE_MS_MAX);
     this.#over.abort();
-    const isComplete =
-      isMaintained &&
+    return this.#problem() ?? (this.#isComplete ? undefined : 'work was left unfinished');
+  }
+
+  #start(follower: number): void {
+    this.#startMs = performance.now();
+    this.#maintain(follower).catch(this.#fail);
+    for (const resource of this.#resources) void this.#write(resource);
+  }
+
+  get #isComplete(): boolean {
+    return (
+      this.#isMaintained &&
       this.#writes.count === this.#plannedCount &&
-      this.#events.eventCount === MEMBERS * this.#plannedCount;
-    return this.#problem() ?? (isComplete ? undefined : 'work was left unfinished');
+      this.#events.eventCount === this.#lastEventCount
+    );
+  }
+
+  #writesOf({ writesPerMs }: Resource): number {
+    return Math.round(writesPerMs * this.#durationMs);
   }
 
   #problem(): string | undefined {
@@ -138,7 +168,7 @@ class Minute {
   /** Latency counts from the planned time, and no write waits for an earlier one. */
   async #write(resource: Resource): Promise<void> {
     const { objects, connections, writesPerMs } = resource;
-    for (let i = 0; i < writesOf(resource) && !this.#over.signal.aborted; i++) {
+    for (let i = 0; i < this.#writesOf(resource) && !this.#over.signal.aborted; i++) {
       const dueMs = this.#startMs + i / writesPerMs;
       while (performance.now() < dueMs) await sleep(1);
       objects.write(at(connections, i % MEMBERS), i % objects.count, dueMs).then(() => {
@@ -153,20 +183,17 @@ class Minute {
   async #maintain(follower: number): Promise<void> {
     const { objects, connections } = at(this.#resources, this.#resources.length - 1);
     // A watcher that is still in time must not find its revisions compacted.
-    const keptRevisions = Math.round((this.#plannedCount * 2 * EVENT_MS_MAX) / MINUTE_MS);
+    const keptRevisions = Math.round((this.#plannedCount * 2 * EVENT_MS_MAX) / this.#durationMs);
     const tasks = [
       ...connections.map((connection) => () => objects.list(connection)),
       () => compact(at(connections, follower), true, keptRevisions),
       () => defragment(at(connections, follower)),
     ];
     for (const [i, task] of tasks.entries()) {
-      const waitMs = ((i + 0.5) * MINUTE_MS) / (tasks.length + 1) - this.#elapsedMs;
+      const waitMs = ((i + 0.5) * this.#durationMs) / (tasks.length + 1) - this.#elapsedMs;
       await sleep(Math.max(0, waitMs), undefined, { signal: this.#over.signal });
       await task();
     }
+    this.#isMaintained = true;
   }
-}
-
-function writesOf({ writesPerMs }: Resource): number {
-  return Math.round(writesPerMs * MINUTE_MS);
 }

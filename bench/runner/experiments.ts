@@ -116,7 +116,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     row: 'control-plane',
     section: 'A Kubernetes control plane',
     about: 'three members with mutual TLS; the search begins at SIZE nodes',
-    size: 1000,
+    size: 700,
     isOnce: true,
     run: runControlPlane,
   },
