@@ -1,19 +1,17 @@
 // Renders the table of docs/performance.md from the published results.
 
 import { must } from '../../lib/base/assert.ts';
+import { TOOL_LOADS } from './etcd-tool.ts';
 import { tableLines } from './markdown-table.ts';
-import { type RowResult, samplesOf } from './results.ts';
+import { etcdVersionOf, type RowResult, samplesOf } from './results.ts';
 import { figureOf, short } from './statistics.ts';
 import { NEWEST_ETCD, OURS } from './systems.ts';
 
 type Headline = readonly [work: string, row: string, figure: string, unit: string];
 
 const HEADLINES: readonly Headline[] = [
-  ['put, 1 member, 1,000 clients', 'put/1', 'rate', '/s'],
-  ['put, 3 members, 1,000 clients', 'put/3', 'rate', '/s'],
-  ['put, 3 members, 1 client', 'put-1/3', 'rate', '/s'],
-  ['linearizable read of one key', 'range/1', 'rate', '/s'],
-  ['read of 1,000 keys', 'range-many/1', 'rate', '/s'],
+  ['nodes of a control plane', 'control-plane', 'nodes', ''],
+  ...TOOL_LOADS.map(({ about, row }): Headline => [about, row, 'rate', '/s']),
   ["Kubernetes' transaction, 3 members", 'txn-kube/3', 'rate', '/s'],
   ['watch events, 1 million/s offered', 'fan-out', 'rate', '/s'],
   ['p99 at 10,000 puts/s, 3 members', 'put-paced/3', 'p99 ms', 'ms'],
@@ -35,10 +33,12 @@ export function withHeadlines(page: string, results: readonly RowResult[]): stri
     const median = (system: string): number => figureOf(samples.values(system, row, figure)).median;
     const [ours, theirs] = [median(OURS), median(NEWEST_ETCD)];
     const ratio = (ours / theirs).toFixed(2);
-    return [work, `${short(ours)} ${unit}`, `${short(theirs)} ${unit}`, ratio];
+    const run = results.find((result) => result.row === row)?.runs.at(-1);
+    const cells = [ours, theirs].map((value) => `${short(value)} ${unit}`.trim());
+    return [work, ...cells, ratio, (run && etcdVersionOf(run)) ?? ''];
   });
-  const head = ['work', 'etcd-ts', 'etcd', 'ratio'];
-  const table = tableLines(['left', 'right', 'right', 'right'], head, rows);
+  const head = ['work', 'etcd-ts', 'etcd', 'ratio', 'etcd version'];
+  const table = tableLines(['left', 'right', 'right', 'right', 'left'], head, rows);
   const [old] = must(/(?:^\|.*\n)+/m.exec(page) ?? undefined, 'the page has a table');
   return page.replace(old, () => `${table.join('\n')}\n`);
 }

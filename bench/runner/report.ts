@@ -1,7 +1,7 @@
 // Renders results as Markdown: the published tables, and the report of a run with its targets.
 
 import { tableLines } from './markdown-table.ts';
-import { type RowResult, samplesOf } from './results.ts';
+import { etcdVersionOf, type RowResult, samplesOf } from './results.ts';
 import type { RowSamples } from './samples.ts';
 import { figureOf, short } from './statistics.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, SYSTEM_NAMES } from './systems.ts';
@@ -17,8 +17,8 @@ export function renderPage(results: readonly RowResult[]): string {
   for (const result of results) {
     const run = result.runs.at(-1);
     if (run === undefined || BASELINE in result.samples) continue;
-    const version = /newest (etcd [\d.]+)/.exec(run.programs)?.[1];
-    const source = `Commit ${run.commit}${version ? ` beside ${version}` : ''}, on ${run.machine.replace(/, load .*/, '')}.`;
+    const version = etcdVersionOf(run);
+    const source = `Commit ${run.commit}${version ? ` beside etcd ${version}` : ''}, on ${run.machine.replace(/, load .*/, '')}.`;
     const title = `## ${result.section}: ${run.commit}\n\n${source}`;
     const rows = detailRows(result, [OURS, NEWEST_ETCD])
       .filter(([, figure = '']) => !DETAIL.test(figure))

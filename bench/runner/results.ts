@@ -15,6 +15,11 @@ export interface Run {
   readonly command: string;
 }
 
+/** The version that published rows are compared with, if the run had one. */
+export function etcdVersionOf({ programs }: Run): string | undefined {
+  return /newest etcd ([\d.]+)/.exec(programs)?.[1];
+}
+
 /** A row as the page names it. */
 export interface RowName {
   readonly row: string;
