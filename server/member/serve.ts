@@ -370,8 +370,11 @@ export class RunningServer {
    */
   #stopRemoved(waitedMs: number): void {
     this.#host.scheduler.after(REMOVED_LOOK_MS, () => {
-      const limitMs = this.#member?.node.isLeader ? REMOVED_LEADER_MS_MAX : REMOVED_GRACE_MS;
-      if (!this.#isRemovalKnown && waitedMs < limitMs) {
+      const node = this.#member?.node;
+      const limitMs = node?.isLeader ? REMOVED_LEADER_MS_MAX : REMOVED_GRACE_MS;
+      // The rejection can arrive before this member has applied the removal that it was asked for.
+      const owesAnswer = (node?.pendingConfChanges ?? 0) > 0;
+      if ((owesAnswer || !this.#isRemovalKnown) && waitedMs < limitMs) {
         this.#stopRemoved(waitedMs + REMOVED_LOOK_MS);
         return;
       }

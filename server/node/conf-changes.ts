@@ -26,6 +26,10 @@ export class ConfChanges {
     this.#propose = propose;
   }
 
+  get pendingCount(): number {
+    return this.#waiters.size;
+  }
+
   /**
    * Queues a change with a fresh id. `done` is called once, when it is applied, refused or timed
    * out.

@@ -321,6 +321,10 @@ export class Node implements Proposer {
     return this.#proposals.pendingCount;
   }
 
+  get pendingConfChanges(): number {
+    return this.#confChanges.pendingCount;
+  }
+
   get appliedIndex(): number {
     return this.#entries.appliedIndex;
   }

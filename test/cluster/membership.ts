@@ -36,6 +36,9 @@ export async function runMembership(tally: Tally): Promise<void> {
   await tally.runBeside('a removed member answers its removal, and fails waiting calls', () =>
     TestCluster.run([], removedLetsGo),
   );
+  await tally.runBeside('a member with a slow disk answers its removal', () =>
+    TestCluster.run([], slowAnswersRemoval),
+  );
   await tally.runBeside('a member is added with the URL of a removed one that still runs', () =>
     TestCluster.run([], reuseUrl),
   );
@@ -268,6 +271,19 @@ async function removedLetsGo(cluster: TestCluster): Promise<string> {
   await leader.client.kv.put('after', 'both');
   frozen.process.signal('SIGCONT');
   await put;
+  return '';
+}
+
+/** Its peers reject it before it has applied the change. */
+async function slowAnswersRemoval(cluster: TestCluster): Promise<string> {
+  for (const name of ['a', 'b']) await cluster.create({ name, kind: 'ours' });
+  const prefix = ['env', 'GOFAIL_FAILPOINTS=raftBeforeSave=sleep(400)'];
+  const slow = await cluster.create({ name: 'c', kind: 'ours', prefix, hasFailpoints: true });
+  await cluster.foundWith(cluster.members);
+  const [leader, follower] = await cluster.leaderFirst();
+  if (leader === slow) await slow.client.maintenance.moveLeader(await idOf(follower));
+  await delay(HEALTH_WAIT_MS);
+  await slow.client.cluster.memberRemove(await idOf(slow));
   return '';
 }
 

@@ -9,10 +9,7 @@ export const CALLS_GRACE_MS = 5000;
 /** How long a removed follower serves unless a peer rejects it. etcd: server.go, one second. */
 export const REMOVED_GRACE_MS = 1000;
 
-/**
- * How often a removed member checks whether it may stop. The first wait lets it apply its removal
- * and answer the call that asked for it.
- */
+/** How often a removed member checks whether it may stop. */
 export const REMOVED_LOOK_MS = 50;
 
 /**

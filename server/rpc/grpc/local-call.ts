@@ -247,7 +247,7 @@ export class LocalCall implements ServerStream, CallHost {
     if (this.closed) this.#server.room.admit();
   }
 
-  /** Takes one piece per turn, as a connection would. */
+  /** Takes a part of the response in each turn, as a connection would. */
   #takePieces(pieces: Iterator<Uint8Array, void>): void {
     for (let takenBytes = 0; takenBytes < LOCAL_TURN_BYTES; ) {
       if (this.closed) return;
