@@ -460,7 +460,14 @@ describe('a configuration that cannot work', () => {
   }
 
   it('ends with a message: a cluster without this member', () => {
-    const args = ['--name=me', '--initial-cluster=you=http://127.0.0.1:2380'];
+    // The default ports may be taken, as by `npm start`.
+    const listen = ['peer', 'client'].map((port) => `--listen-${port}-urls=http://127.0.0.1:0`);
+    const args = [
+      '--name=me',
+      '--initial-cluster=you=http://127.0.0.1:2380',
+      '--advertise-client-urls=http://127.0.0.1:2379',
+      ...listen,
+    ];
     const { status, text } = run(`--data-dir=${directory()}`, ...args);
     expect(status).toBe(1);
     expect(text).toContain('couldn\'t find local name \\"me\\"');
