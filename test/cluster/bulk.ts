@@ -11,6 +11,8 @@ import { debianEtcd, retried, TestCluster, type TestMember } from './test-cluste
 
 const FLAGS = ['--snapshot-catchup-entries=10'];
 const KEYS = 12_000;
+/** A compaction may have to wait for a whole defragmentation. */
+const PHYSICAL = { physical: true, timeoutMs: 120_000 };
 
 export async function runBulk(tally: Tally): Promise<void> {
   await tally.run('snapshots, compactions and defragmentations agree with etcd', () =>
@@ -60,7 +62,7 @@ async function besideEtcd(cluster: TestCluster): Promise<string> {
   for (const key of ['leased', 'freed', 'deleted']) await first.client.kv.put(key, '', { lease });
   await first.client.kv.put('freed', '');
   await first.client.kv.delete('deleted');
-  await first.client.kv.compact((await first.status()).header.revision, { physical: true });
+  await first.client.kv.compact((await first.status()).header.revision, PHYSICAL);
   for (const kind of ['etcd', 'ours'] as const) {
     const joiner = await cluster.create({ name: kind, kind });
     const [id] = await Promise.all([cluster.join(joiner, true), churn(first, random)]);
@@ -73,7 +75,7 @@ async function besideEtcd(cluster: TestCluster): Promise<string> {
     const { revision } = (await first.status()).header;
     await Promise.all([
       churn(first, random),
-      first.client.kv.compact(revision - round, { physical: true }),
+      first.client.kv.compact(revision - round, PHYSICAL),
       first.hashKv(0),
       first.client.maintenance.defragment(cluster.members[round].endpoint),
     ]);

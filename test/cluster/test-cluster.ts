@@ -196,7 +196,9 @@ export class TestMember {
   /** The hash of the history up to `revision`. Learners tell it on their peer port only. */
   async hashKv(revision: number): Promise<{ hash: number; compactRevision: number }> {
     if (!(await this.status()).isLearner) {
-      return await this.client.maintenance.hashKv(this.endpoint, revision);
+      return await this.client.maintenance.hashKv(this.endpoint, revision, {
+        timeoutMs: WAIT_TIMEOUT_MS,
+      });
     }
     return await peerHashKv(this.peerPort, revision);
   }
