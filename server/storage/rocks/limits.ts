@@ -197,7 +197,7 @@ export const CATCH_UP_RECORDS = 64;
 /** A received file up to this size is a pointer to a generation, not a database. */
 export const POINTER_BYTES_MAX = 64;
 
-/** A block that takes longer came from the disk: one in the system's cache takes about 10 us. */
+/** A block that takes longer may be from the disk: one in the system's cache takes about 10 us. */
 export const COLD_BLOCK_MS = 0.05;
 
 /** A walk is preloaded in pieces of this size, two or three of them ahead of its reader. */

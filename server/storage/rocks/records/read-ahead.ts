@@ -13,9 +13,19 @@ import {
 
 type Preloader = Pick<Generation, 'preload'>;
 
+/**
+ * A number that changes when the process has read from a disk. Only Linux counts that reliably, so
+ * elsewhere it always changes.
+ */
+function countDiskReads(): number {
+  return process.platform === 'linux' ? process.resourceUsage().fsRead : performance.now();
+}
+
 export class ReadAhead {
   readonly #directory: BlockDirectory;
   readonly #generation: Preloader;
+  readonly #countDiskReads: () => number;
+  #diskReadCount: number;
   #lastRead: BlockEntry | undefined = undefined;
   #lastPreloaded: BlockEntry | undefined = undefined;
   /** Preloaded and not yet read. */
@@ -23,7 +33,13 @@ export class ReadAhead {
   /** Bytes that may still be preloaded without another slow read. */
   #creditBytes = 0;
 
-  constructor(directory: BlockDirectory, generation: Preloader) {
+  constructor(
+    directory: BlockDirectory,
+    generation: Preloader,
+    diskReads: () => number = countDiskReads,
+  ) {
+    this.#countDiskReads = diskReads;
+    this.#diskReadCount = diskReads();
     this.#directory = directory;
     this.#generation = generation;
   }
@@ -40,9 +56,20 @@ export class ReadAhead {
       this.#lastPreloaded = last;
     }
     if (!isWalk) this.#creditBytes = 0;
-    else if (tookMs > entries.length * COLD_BLOCK_MS) this.#creditBytes = COLD_RUN_BYTES;
+    else if (this.#wasCold(entries.length, tookMs)) this.#creditBytes = COLD_RUN_BYTES;
     if (this.#creditBytes > 0 && this.#aheadBytes < 2 * READ_AHEAD_BYTES)
       this.#preloadAfter(this.#lastPreloaded ?? last);
+  }
+
+  /**
+   * A collection or a busy processor also makes a read slow, and preloading cached blocks would
+   * double the work of the walk.
+   */
+  #wasCold(blockCount: number, tookMs: number): boolean {
+    if (tookMs <= blockCount * COLD_BLOCK_MS) return false;
+    const before = this.#diskReadCount;
+    this.#diskReadCount = this.#countDiskReads();
+    return this.#diskReadCount !== before;
   }
 
   #follows(entry: BlockEntry): boolean {
