@@ -60,11 +60,11 @@ export const SECTOR_BYTES: number = 512;
 export const SLOW_SYNC_MS: number = 1000;
 
 /**
- * A disk with slower typical fsyncs is synced only on the thread pool. Blocking the loop for longer
- * is not worth saving two thread switches (0.05 ms on an idle machine). Three members sharing a
- * 0.13 ms disk take 0.3 to 0.5 ms each.
+ * A disk with slower typical fsyncs is synced only on the thread pool. Its two thread switches take
+ * 0.05 ms on an idle machine, and a sixth of a lone write's processor time on a busy virtual one.
+ * This blocks the loop no longer than a slice of a compaction does.
  */
-export const LOOP_SYNC_MS_MAX: number = 0.6;
+export const LOOP_SYNC_MS_MAX: number = 2;
 
 /**
  * On a slower disk, one in this many lone fsyncs still runs on the loop, to measure the disk again.
