@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
-/** Never fails. On Linux, `pid` 0 means the calling thread. */
+/** Never fails. On Linux, `pid` may be a thread's, and 0 means the calling thread. */
 export function lowerPriority(pid: number, steps: number): void {
   try {
     if (mayBeKilledForIt()) return;

@@ -1,4 +1,4 @@
-// Limits for garbage collection, failpoints and the watchdog.
+// Limits for garbage collection, helper threads, failpoints and the watchdog.
 
 /** A heap up to this size is small. A 20 MB heap grows to it, including the young generation. */
 export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
@@ -20,6 +20,15 @@ export const HEAP_LIMIT_BYTES_MIN: number = 512 << 20;
 
 /** Interval between heap checks. A burst of watchers adds about 70 MB a second. */
 export const HEAP_LOOK_MS = 500;
+
+/**
+ * Added to the nice value of helper threads. Beside a busy event loop they still get a quarter of a
+ * processor. A flush needs a tenth to keep up, and would stall writes with less.
+ */
+export const HELPER_PRIORITY = 5;
+
+/** The threads that Node starts before any other: one for V8's timers and four for its tasks. */
+export const V8_THREAD_COUNT = 5;
 
 /** Terms of a failpoint are a line. */
 export const FAILPOINT_TERMS_BYTES_MAX = 4096;

@@ -19,6 +19,7 @@ import { checkCertificates } from '../member/sockets/check-certificates.ts';
 import { checkListeners } from '../member/sockets/check-listeners.ts';
 import { configFields } from './config-print.ts';
 import { openFailpointServer } from './failpoint-server.ts';
+import { lowerHelperThreads } from './helper-threads.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /**
@@ -58,6 +59,7 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
     expiryClock: SYSTEM_CLOCK,
     onBuilt: ({ book }) => {
       stopOnSignal(logger, () => running.stop());
+      lowerHelperThreads();
       // etcd's tests block the event loop with failpoints, and expect clients to stay.
       startWatchdog(config, () => failpoints === '' && book.members().length > 1, logger);
     },
