@@ -41,14 +41,14 @@ async function runExperiment(
       },
     }));
     if (typeof run !== 'function') {
-      await run.together(sides).catch((error) => samples.fail(OURS, row, messageOf(error)));
+      await run
+        .together(sides, settings)
+        .catch((error) => samples.fail(OURS, row, messageOf(error)));
       printErrorLine(`${elapsedText()}: ${row}, round ${round + 1}`);
       continue;
     }
     for (const { name, binary, emit } of sides) {
-      await run(binary, emit, size, settings).catch((error) =>
-        samples.fail(name, row, messageOf(error)),
-      );
+      await run(binary, emit, size).catch((error) => samples.fail(name, row, messageOf(error)));
       printErrorLine(`${elapsedText()}: ${row}, round ${round + 1}, ${name}`);
     }
   }
@@ -58,11 +58,11 @@ function rowNamesOf(settings: Settings): RowName[] {
   const loads = settings.memberCounts.flatMap((members) =>
     scenariosOf(settings, members).map(({ name, about }) => ({
       row: `${name}/${members}`,
-      section: members === 1 ? 'One member' : `${members} members`,
+      section: members === 1 ? 'Loads on one member' : `Loads on ${members} members`,
       about,
     })),
   );
-  return [...loads, ...settings.experiments];
+  return [...settings.experiments, ...loads];
 }
 
 /** Prints the ratios to the baseline, and fails the run for those that are worse. */
@@ -86,8 +86,8 @@ async function main(argv: readonly string[]): Promise<void> {
   const samples = createSamples();
   const run = describeRun(settings.root, settings.systems, commandText(argv));
   const parts = [
-    ...settings.memberCounts.map((members) => () => runLoadRounds(settings, members, samples)),
     ...settings.experiments.map((one) => () => runExperiment(settings, one, samples)),
+    ...settings.memberCounts.map((members) => () => runLoadRounds(settings, members, samples)),
   ];
   const measured = () => withKeptRounds(kept, resultsOf(rowNamesOf(settings), samples, run));
   for (const part of parts) {
@@ -95,8 +95,15 @@ async function main(argv: readonly string[]): Promise<void> {
     // After each part, so that an interrupted run keeps what it has finished.
     if (settings.isPublishing) publish(settings.root, measured());
   }
-  if (settings.isComparing) gate(samples);
-  else if (!settings.isPublishing) printLine(renderMeasured(measured()));
+  if (settings.isComparing) {
+    gate(samples);
+    return;
+  }
+  printLine(renderMeasured(measured()));
+  const hasFailed = Object.values(samples.rows).some((row) =>
+    Object.values(row).some(({ failure }) => failure !== undefined),
+  );
+  if (hasFailed) process.exitCode = 1;
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {

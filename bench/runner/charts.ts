@@ -1,11 +1,10 @@
 // Draws the SVG charts: grouped bars that compare programs, and time series.
 
 import { short } from './statistics.ts';
-import { SYSTEM_NAMES } from './systems.ts';
 
 export interface BarGroup {
   readonly label: string;
-  /** In the order of SYSTEM_NAMES; 0 where a program was not measured. */
+  /** In the order of the chart's programs; 0 where a program was not measured. */
   readonly values: readonly number[];
 }
 
@@ -17,24 +16,28 @@ export interface Curve {
 
 const WIDTH = 760;
 const TOP = 60;
-const LEFT = 270;
-const PLOT_WIDTH = 420;
+const LEFT = 350;
+const PLOT_WIDTH = 340;
 const BAR_HEIGHT = 14;
 const CURVE_HEIGHT = 70;
 const GAP = 18;
-const COLORS = ['#1f6feb', '#afb8c1', '#57606a'];
+const COLORS = ['#1f6feb', '#8c959f'];
 
 /** Each group has its own scale, from zero: bars compare programs, not loads. */
-export function barChart(title: string, groups: readonly BarGroup[]): string {
-  const step = SYSTEM_NAMES.length * BAR_HEIGHT + GAP;
-  const legend = SYSTEM_NAMES.map((name, i) => bar(LEFT + 110 * i, 34, 12, i, name));
+export function barChart(
+  title: string,
+  programs: readonly string[],
+  groups: readonly BarGroup[],
+): string {
+  const step = programs.length * BAR_HEIGHT + GAP;
+  const legend = programs.map((name, i) => bar(LEFT + 110 * i, 34, 12, i, name));
   const bars = groups.flatMap(({ label, values }, row) => {
     const top = TOP + row * step;
     const scale = PLOT_WIDTH / Math.max(...values);
     const drawn = values.flatMap((value, i) =>
       value > 0 ? [bar(LEFT, top + i * BAR_HEIGHT, value * scale, i, short(value))] : [],
     );
-    return [text(16, top + 24, label), ...drawn];
+    return [text(16, top + BAR_HEIGHT + 3, label), ...drawn];
   });
   return picture(title, TOP + groups.length * step, [...legend, ...bars]);
 }

@@ -38,8 +38,8 @@ function machineText(): string {
 }
 
 function commitText(directory: string): string {
-  const head = firstLine('git', ['-C', directory, 'rev-parse', '--short', 'HEAD']);
-  const changes = firstLine('git', [
+  const head = outputOf('git', ['-C', directory, 'rev-parse', '--short', 'HEAD']);
+  const changes = outputOf('git', [
     '-C',
     directory,
     'status',
@@ -51,16 +51,17 @@ function commitText(directory: string): string {
 }
 
 function versionText(binary: string): string {
-  return firstLine(binary, ['--version']).replace('etcd Version: ', '');
+  const text = outputOf(binary, ['--version']);
+  // Ours prints the version of etcd that it matches, and then its own.
+  return [...text.matchAll(/^etcd(?:-ts)? Version: (.*)/gm)].at(-1)?.[1] ?? 'unknown';
 }
 
-function firstLine(command: string, argv: readonly string[]): string {
+function outputOf(command: string, argv: readonly string[]): string {
   try {
-    return (
-      execFileSync(command, argv, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
-        .trim()
-        .split('\n')[0] ?? ''
-    );
+    return execFileSync(command, argv, {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).trim();
   } catch {
     return 'unknown';
   }

@@ -2,10 +2,13 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { fill } from './load-process.ts';
-import { withSecureCluster } from './mutual-tls.ts';
-import type { Emit } from './samples.ts';
+import { type TlsFiles, withSecureCluster } from './mutual-tls.ts';
+import type { Side } from './requests.ts';
+import { orderOf } from './rounds.ts';
+import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
 
 export interface ToolLoad {
   readonly row: string;
@@ -15,12 +18,14 @@ export interface ToolLoad {
   /** Requests of the first warm-up run: enough for V8 to compile what each of them runs. */
   readonly first: number;
   readonly filled?: readonly [keys: number, valueBytes: number];
+  readonly flags?: readonly string[];
 }
 
 export interface ToolOptions {
   /** The path of `benchmark`. */
   readonly tool: string;
   readonly seconds: number;
+  readonly rounds: number;
 }
 
 const PUT = 'put --key-size 32 --key-space-size 100000 --val-size';
@@ -37,6 +42,15 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     members: 1,
     command: `${PUT} 256 ${MANY}`,
     first: 20_000,
+  },
+  {
+    // On a shared port with TLS, etcd serves gRPC through net/http, at a third of this rate.
+    row: 'tool-put-split',
+    about: 'the same with HTTP on a separate port',
+    members: 1,
+    command: `${PUT} 256 ${MANY}`,
+    first: 20_000,
+    flags: [SEPARATE_HTTP],
   },
   {
     row: 'tool-get',
@@ -78,13 +92,24 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
   },
 ];
 
+/** One program's cluster, and the tool's last rate on it. */
+interface Contender {
+  readonly side: Side;
+  readonly cluster: Cluster;
+  readonly argv: readonly string[];
+  rate: number;
+}
+
+/** All programs run at once and take the load in turn, so that a slow minute affects each. */
 export function runTool(
-  binary: string,
-  emit: Emit,
+  sides: readonly Side[],
   load: ToolLoad,
-  { tool, seconds }: ToolOptions,
+  options: ToolOptions,
+  started: readonly Contender[] = [],
 ): Promise<void> {
-  return withSecureCluster(binary, load.members, async (cluster, { cert, key }) => {
+  const side = sides[started.length];
+  if (side === undefined) return runRounds(started, load, options);
+  const use = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<void> => {
     if (load.filled !== undefined)
       await fill(cluster, load.filled[0], ['--val-size', `${load.filled[1]}`]);
     const argv = [
@@ -92,22 +117,48 @@ export function runTool(
       ...['--endpoints', cluster.secureEndpoints.join(), '--precise'],
       ...['--cacert', cert, '--cert', cert, '--key', key],
     ];
-    const run = async (count: number): Promise<ToolReport & { readonly cpuUs: number }> => {
-      const total = Math.ceil(count);
-      const before = usageOf(cluster.pids).cpuSeconds;
-      const { stdout } = await promisify(execFile)(tool, [...argv, '--total', `${total}`]);
-      return {
-        ...readReport(stdout),
-        cpuUs: (1e6 * (usageOf(cluster.pids).cpuSeconds - before)) / total,
-      };
-    };
-    let report = await run(WARM_UP_SECONDS * (await run(load.first)).rate);
-    do report = await run(COUNT_MARGIN * seconds * report.rate);
-    while (report.seconds < seconds);
-    emit('rate', report.rate);
-    if (report.p99Ms !== undefined) emit('p99 ms', report.p99Ms);
-    emit('CPU us per operation', report.cpuUs);
-  });
+    await runTool(sides, load, options, [...started, { side, cluster, argv, rate: 0 }]);
+  };
+  return withSecureCluster(side.binary, load.members, use, load.flags);
+}
+
+async function runRounds(
+  contenders: readonly Contender[],
+  load: ToolLoad,
+  { tool, seconds, rounds }: ToolOptions,
+): Promise<void> {
+  for (const one of contenders) {
+    await runOnce(tool, one, load.first);
+    await runOnce(tool, one, WARM_UP_SECONDS * one.rate);
+  }
+  for (let round = 0; round < rounds; round++) {
+    for (const one of orderOf(contenders, round)) {
+      let report: MeasuredRun;
+      do report = await runOnce(tool, one, COUNT_MARGIN * seconds * one.rate);
+      while (report.seconds < seconds);
+      one.side.emit('rate', report.rate);
+      if (report.p99Ms !== undefined) one.side.emit('p99 ms', report.p99Ms);
+      one.side.emit('CPU us per operation', report.cpuUs);
+    }
+  }
+}
+
+type MeasuredRun = ToolReport & { readonly cpuUs: number };
+
+async function runOnce(tool: string, one: Contender, count: number): Promise<MeasuredRun> {
+  const { cluster, side } = one;
+  const total = Math.ceil(count);
+  const before = usageOf(cluster.pids).cpuSeconds;
+  try {
+    const { stdout } = await promisify(execFile)(tool, [...one.argv, '--total', `${total}`]);
+    const report = readReport(stdout);
+    one.rate = report.rate;
+    // Work that the members put off counts for them, and must not slow down the next program.
+    await cluster.idleRssBytes();
+    return { ...report, cpuUs: (1e6 * (usageOf(cluster.pids).cpuSeconds - before)) / total };
+  } catch (cause) {
+    throw new Error(`against ${side.name}: ${messageOf(cause)}`, { cause });
+  }
 }
 
 interface ToolReport {

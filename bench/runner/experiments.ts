@@ -33,8 +33,8 @@ export interface Experiment {
   readonly isOnce?: true;
   /** One round, of one program or of all together. */
   readonly run:
-    | ((binary: string, emit: Emit, size: number, options: ToolOptions) => Promise<void>)
-    | { readonly together: (sides: readonly Side[]) => Promise<void> };
+    | ((binary: string, emit: Emit, size: number) => Promise<void>)
+    | { readonly together: (sides: readonly Side[], options: ToolOptions) => Promise<void> };
 }
 
 const SIZE = 'Size';
@@ -52,7 +52,7 @@ export const BULK_EXPERIMENTS: readonly Experiment[] = [
     (rate): Experiment => ({
       row: `tasks-${rate}`,
       section: BULK,
-      about: `SIZE records of 1 KiB, beside ${rate} puts/s`,
+      about: `one member with SIZE records of 1 KiB, ${rate === 0 ? 'idle' : `beside ${rate} puts/s`}`,
       size: 400_000,
       run: (binary, emit, size) => runBulkTasks(binary, emit, size, rate),
     }),
@@ -106,7 +106,8 @@ export const TOOL_EXPERIMENTS: readonly Experiment[] = TOOL_LOADS.map((load) => 
   row: load.row,
   section: "etcd's own benchmark, with mutual TLS",
   about: load.about,
-  run: (binary, emit, _, options) => runTool(binary, emit, load, options),
+  isOnce: true,
+  run: { together: (sides, options) => runTool(sides, load, options) },
 }));
 
 export const EXPERIMENTS: readonly Experiment[] = [
@@ -115,7 +116,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     row: 'control-plane',
     section: 'A Kubernetes control plane',
-    about: 'three members with mutual TLS; the search begins at SIZE nodes',
+    about: 'three members with mutual TLS, tried from SIZE nodes',
     size: 700,
     isOnce: true,
     run: runControlPlane,
@@ -131,7 +132,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     row: 'large',
     section: SIZE,
-    about: '1 M keys of 40 bytes, values of 256, SIZE s of churn; MB',
+    about: 'a million keys of 40 bytes with values of 256, then SIZE s of churn',
     size: 20,
     run: runLarge,
   },

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '../load/connection.ts';
-import { addLearner, promote, removeMember, statusOf } from './admin.ts';
+import { addLearner, probePut, promote, removeMember, statusOf } from './admin.ts';
 import { fill, runLoad, runLoadDuring } from './load-process.ts';
 import type { Emit } from './samples.ts';
 import { type Cluster, withCluster } from './server-processes.ts';
@@ -15,6 +15,7 @@ const JOIN_SECONDS_MAX = 120;
 const POLL_MS = 200;
 const APPLIED_POLL_MS = 25;
 const JOIN_MS_MAX = 300_000;
+const NUDGE_MS = 1000;
 
 /** Measures write latency before and during a learner's catch-up, and counts elections. */
 export function runLearner(binary: string, emit: Emit, mebibytes: number): Promise<void> {
@@ -71,10 +72,16 @@ export async function joinAsLearner(
   start();
   const deadline = performance.now() + JOIN_MS_MAX;
   const endpoint = cluster.endpoints.at(-1) ?? '';
-  // The learner refuses connections until it has started.
-  while ((await appliedIndexOf(endpoint).catch(() => 0)) < raftAppliedIndex) {
+  // The learner refuses connections until it has started, and holds them until it is ready.
+  const poll = (): Promise<number> =>
+    Promise.race([appliedIndexOf(endpoint).catch(() => 0), sleep(NUDGE_MS, 0)]);
+  for (let nudgedAt = performance.now(); (await poll()) < raftAppliedIndex; ) {
     if (performance.now() > deadline) throw new Error('the learner did not catch up');
-    await sleep(APPLIED_POLL_MS);
+    if (performance.now() - nudgedAt >= NUDGE_MS) {
+      // etcd: 3.7.1 is never ready until an entry follows its snapshot (server.go setAppliedIndex).
+      await probePut(connection);
+      nudgedAt = performance.now();
+    } else await sleep(APPLIED_POLL_MS);
   }
   return async () => {
     await removeMember(connection, id);

@@ -16,6 +16,7 @@ export async function withSecureCluster<T>(
   binary: string,
   memberCount: number,
   use: (cluster: Cluster, files: TlsFiles) => Promise<T>,
+  moreFlags: readonly string[] = [],
 ): Promise<T> {
   const folder = await mkdtemp(path.join(tmpdir(), 'etcd-bench-tls-'));
   const [cert, key] = [path.join(folder, 'cert.pem'), path.join(folder, 'key.pem')];
@@ -30,7 +31,10 @@ export async function withSecureCluster<T>(
   ]);
   try {
     execFileSync('openssl', request, { stdio: 'pipe' });
-    return await withCluster(binary, memberCount, (cluster) => use(cluster, { cert, key }), flags);
+    return await withCluster(binary, memberCount, (cluster) => use(cluster, { cert, key }), [
+      ...flags,
+      ...moreFlags,
+    ]);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -2,13 +2,15 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { BULK_TASKS } from './bulk-tasks.ts';
 import { barChart } from './charts.ts';
+import { TOOL_LOADS } from './etcd-tool.ts';
 import { withHeadlines } from './headlines.ts';
-import { renderPage } from './report.ts';
+import { programsOf, renderPage } from './reference-page.ts';
 import { mergeResults, type RowResult, readResults, samplesOf, writeResults } from './results.ts';
 import { soakChart } from './soak-figures.ts';
 import { figureOf } from './statistics.ts';
-import { OURS, SYSTEM_NAMES } from './systems.ts';
+import { NEWEST_ETCD, OURS } from './systems.ts';
 
 interface Chart {
   readonly name: string;
@@ -19,23 +21,15 @@ interface Chart {
 const CHARTS: readonly Chart[] = [
   {
     name: 'rate',
-    title: 'Operations a second (more is better)',
-    groups: [
-      ['put, 1 member', 'put/1', 'rate'],
-      ['put, 3 members', 'put/3', 'rate'],
-      ['linearizable read', 'range/1', 'rate'],
-      ["an API server's transaction", 'txn-kube/1', 'rate'],
-      ['range of 1000 keys', 'range-many/1', 'rate'],
-    ],
+    title: "Requests a second by etcd's benchmark, with mutual TLS (more is better)",
+    groups: TOOL_LOADS.map(({ about, row }) => [about, row, 'rate']),
   },
   {
     name: 'tail',
-    title: 'p99 at equal offered load, ms (less is better)',
+    title: 'p99 of writers at 4,000 puts a second, ms (less is better)',
     groups: [
-      ['10 000 puts/s, 1 member', 'put-paced/1', 'p99 ms'],
-      ['10 000 puts/s, 3 members', 'put-paced/3', 'p99 ms'],
-      ['one client after a change of load', 'put-1-changed/3', 'p99 ms'],
-      ['put to event, 100 watchers', 'watch-latency/1', 'p99 ms'],
+      ['no task', 'tasks-4000', 'p99 without a task, ms'],
+      ...BULK_TASKS.map(([name]) => [name, 'tasks-4000', `${name}, p99 ms`] as const),
     ],
   },
   {
@@ -43,9 +37,8 @@ const CHARTS: readonly Chart[] = [
     title: 'Resident memory, MB (less is better)',
     groups: [
       ['a new member', 'fresh', 'memory MB'],
-      ['10 000 idle watchers, under load', 'put-idle-watchers/1', 'memory MB'],
-      ['1 M keys after a restart', 'large', 'memory after restart'],
-      ['1 M keys after churn', 'large', 'memory after churn'],
+      ['a million keys, idle after a restart', 'large', 'memory after restart'],
+      ['a million keys, after churn', 'large', 'memory after churn'],
     ],
   },
 ];
@@ -66,9 +59,12 @@ export function publish(root: string, fresh: readonly RowResult[]): void {
   const pictures = CHARTS.map(({ name, title, groups }) => {
     const bars = groups.map(([label, row, figure]) => ({
       label,
-      values: SYSTEM_NAMES.map((system) => figureOf(samples.values(system, row, figure)).median),
+      values: [OURS, NEWEST_ETCD].map(
+        (system) => figureOf(samples.values(system, row, figure)).median,
+      ),
     }));
-    return { name, svg: barChart(title, bars) };
+    const run = results.find(({ row }) => row === groups[0]?.[1])?.runs.at(-1);
+    return { name, svg: barChart(title, run === undefined ? [] : programsOf(run), bars) };
   });
   const soak = results.find(({ row }) => row === 'soak');
   if (soak !== undefined) {

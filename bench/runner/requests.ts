@@ -13,6 +13,7 @@ import type { Emit } from './samples.ts';
 import { Cluster } from './server-processes.ts';
 
 export interface Side {
+  readonly name: string;
   readonly binary: string;
   readonly emit: Emit;
 }

@@ -23,6 +23,9 @@ const PORTS_OF_A_MEMBER = 3;
 /** 8 GiB: the largest etcd advises, so that no load meets the quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
+/** As a flag without a value, moves HTTP to each member's plain port, and leaves gRPC on TLS. */
+export const SEPARATE_HTTP = '--listen-client-http-urls';
+
 interface Member {
   readonly name: string;
   readonly clientPort: number;
@@ -159,15 +162,16 @@ export class Cluster {
       .map((each) => `${each.name}=${this.#peerUrl(each)}`)
       .join(',');
     const hasTls = this.#flags.includes('--auto-tls') || this.#flags.includes('--cert-file');
+    const plainUrls = this.#flags.includes(SEPARATE_HTTP) ? [] : [clientUrl];
     const log = openSync(`${member.dataDir}.log`, 'a');
     const argv = [
       ...['--name', member.name, '--data-dir', member.dataDir],
-      ...['--listen-client-urls', hasTls ? `${clientUrl},${secureUrl}` : clientUrl],
+      ...['--listen-client-urls', hasTls ? [...plainUrls, secureUrl].join() : clientUrl],
       ...['--advertise-client-urls', clientUrl],
       ...['--listen-peer-urls', peerUrl, '--initial-advertise-peer-urls', peerUrl],
       ...['--initial-cluster', initialCluster, '--initial-cluster-token', this.#directory],
       ...['--quota-backend-bytes', String(QUOTA_BYTES), '--log-level', 'error'],
-      ...this.#flags,
+      ...this.#flags.flatMap((flag) => (flag === SEPARATE_HTTP ? [flag, clientUrl] : flag)),
       ...more,
     ];
     member.process = spawn(this.#binary, argv, { stdio: ['ignore', log, log] });

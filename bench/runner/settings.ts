@@ -9,6 +9,7 @@ import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
 const USAGE = `usage: npm run bench -- [options]
+  --standard          the rows that docs/ publishes, in under 45 minutes; needs --newest and --tool
   --rounds N          rounds per program (5)
   --seconds N         counted time of a load (5), after --warmup seconds (1)
   --workloads a,b     only these: ${SCENARIOS.map(({ name }) => name).join(', ')}
@@ -19,10 +20,21 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
   --tool PATH         etcd's tools/benchmark, for the experiments "tool" (benchmark on the PATH)
   --ours PATH         our launcher (bin/etcd); "none" for a program leaves it out
-  --publish           put the measured rows into docs/ instead of printing them
+  --publish           put the measured rows into docs/ as well
   --add               with --publish and experiments alone: add the rounds to those on the page
   --compare           beside the commit of bench/baseline.json instead of etcd; fail when a rate is
                       under 0.85 of its rate in every round, or a cost as much higher`;
+
+/** The defaults of `--standard`. */
+const STANDARD = {
+  rounds: '3',
+  members: '3',
+  workloads: 'put,put-1,range,range-many,txn-kube,put-1-changed,lease-keepalive,list',
+  experiments: 'tool,control-plane,tasks-0,tasks-4000,leader-kill=3,hand-over,fresh,large,fan-out',
+  etcd: 'none',
+};
+/** Three rounds of it would take a quarter of the standard set's time. */
+const ONCE_IN_STANDARD = 'large';
 
 const PATH_OPTIONS = ['--etcd', '--newest', '--ours', '--tool'];
 
@@ -46,16 +58,22 @@ const text = { type: 'string' } as const;
 const flag = { type: 'boolean', default: false } as const;
 
 export function readSettings(argv: readonly string[], root: string): Settings {
-  const { values } = parseArgs({
+  const { values: given } = parseArgs({
     args: [...argv],
     options: {
-      ...{ help: flag, publish: flag, add: flag, compare: flag },
+      ...{ help: flag, publish: flag, add: flag, compare: flag, standard: flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
       ...{ experiments: text, etcd: text, newest: text, ours: text, tool: text },
     },
   });
+  const values = given.standard ? { ...STANDARD, ...given } : given;
   if (values.help) throw new Error(USAGE);
   if (values.compare && values.publish) throw new Error('--compare has no rows to publish');
+  if (values.standard && [values.newest, values.tool].some((file) => !existsSync(file ?? ''))) {
+    throw new Error(
+      '--standard needs the paths of etcd in --newest, and of its benchmark in --tool',
+    );
+  }
   const hasLoads = values.experiments === undefined || values.workloads !== undefined;
   const members = values.members ?? (hasLoads ? '1' : 'none');
   if (values.add && !(values.publish && members === 'none')) {
@@ -69,7 +87,9 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     tool: values.tool ?? 'benchmark',
     scenarios: scenariosOf(values.workloads),
     memberCounts: members === 'none' ? [] : members.split(',').map(numberOf),
-    experiments: experimentsOf(values.experiments),
+    experiments: experimentsOf(values.experiments).map((one) =>
+      values.standard && one.row === ONCE_IN_STANDARD ? { ...one, isOnce: true } : one,
+    ),
     systems: chosenSystems(root, values),
     isPublishing: values.publish,
     isAdding: values.add,

@@ -67,6 +67,13 @@ function bulkTask(name: string): Target[] {
     { ...cost(`${name} at 4000 puts/s`, 'tasks-4000', `${name}, ms`, 'ms'), limit },
     cost(`${name} at 10 000 puts/s: p99`, 'tasks-10000', `${name}, p99 ms`, 'ms'),
     atMost(`${name}: p99 to that without`, 'tasks-10000', `${name}, p99 to that without`, 3, 'x'),
+    atMost(
+      `${name} at 4000 puts/s: p99 to that without`,
+      'tasks-4000',
+      `${name}, p99 to that without`,
+      4,
+      'x',
+    ),
     atMost(`${name}: share of the event loop`, 'tasks-0', `${name}, first thread, %`, 20, '%'),
   ];
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { withHeadlines } from '../../bench/runner/headlines.ts';
 import { readPublished } from '../../bench/runner/publish.ts';
-import { renderPage } from '../../bench/runner/report.ts';
+import { renderPage } from '../../bench/runner/reference-page.ts';
 import { CONCERNS } from '../../operator/reconcile/concerns.ts';
 import { referencePages } from '../../scripts/reference/pages.ts';
 import { ROOT } from '../support/paths.ts';
