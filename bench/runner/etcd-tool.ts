@@ -111,7 +111,7 @@ export function runTool(
   if (side === undefined) return runRounds(started, load, options);
   const use = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<void> => {
     if (load.filled !== undefined)
-      await fill(cluster, load.filled[0], ['--val-size', `${load.filled[1]}`]);
+      await fill(cluster, load.filled[0], ['--val-size', `${load.filled[1]}`]).catch(blame(side));
     const argv = [
       ...load.command.split(' '),
       ...['--endpoints', cluster.secureEndpoints.join(), '--precise'],
@@ -149,16 +149,20 @@ async function runOnce(tool: string, one: Contender, count: number): Promise<Mea
   const { cluster, side } = one;
   const total = Math.ceil(count);
   const before = usageOf(cluster.pids).cpuSeconds;
-  try {
-    const { stdout } = await promisify(execFile)(tool, [...one.argv, '--total', `${total}`]);
-    const report = readReport(stdout);
-    one.rate = report.rate;
-    // Work that the members put off counts for them, and must not slow down the next program.
-    await cluster.idleRssBytes();
-    return { ...report, cpuUs: (1e6 * (usageOf(cluster.pids).cpuSeconds - before)) / total };
-  } catch (cause) {
-    throw new Error(`against ${side.name}: ${messageOf(cause)}`, { cause });
-  }
+  const report = await promisify(execFile)(tool, [...one.argv, '--total', `${total}`])
+    .then(({ stdout }) => readReport(stdout))
+    .catch(blame(side));
+  one.rate = report.rate;
+  // Work that the members put off counts for them, and must not slow down the next program.
+  await cluster.idleRssBytes();
+  return { ...report, cpuUs: (1e6 * (usageOf(cluster.pids).cpuSeconds - before)) / total };
+}
+
+/** A failure ends the row for all programs, so its message names the one that caused it. */
+function blame({ name }: Side): (cause: unknown) => never {
+  return (cause) => {
+    throw new Error(`against ${name}: ${messageOf(cause)}`, { cause });
+  };
 }
 
 interface ToolReport {

@@ -78,6 +78,9 @@ async function runScript(argv: readonly string[]): Promise<string> {
   const command = [...process.execArgv, ...argv];
   const { stdout } = await promisify(execFile)(process.execPath, command, {
     maxBuffer: OUTPUT_BYTES_MAX,
+  }).catch((cause: Error & { readonly stderr?: string }) => {
+    // The message begins with the command line, which says nothing and would be published.
+    throw new Error(cause.stderr?.trim() || 'the load generator was killed', { cause });
   });
   return stdout;
 }
