@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import { beginEncryption, decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
 import { Exit } from '../../lib/command-line/exit-error.ts';
+import { dispatchPendingSignals } from '../../lib/process/pending-signals.ts';
 import { checkRoom } from '../backup/disk-room.ts';
 import { openPartFile } from '../part-file.ts';
 
@@ -83,6 +84,7 @@ async function inTemporary<Result>(use: (directory: string) => Promise<Result>):
   try {
     return await use(directory);
   } finally {
+    await dispatchPendingSignals();
     remove();
   }
 }

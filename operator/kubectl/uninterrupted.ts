@@ -1,5 +1,6 @@
 // Postpones signals during a change that takes several requests and must not stop halfway.
 import { flushOutput } from '../../lib/process/output.ts';
+import { dispatchPendingSignals } from '../../lib/process/pending-signals.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -17,6 +18,7 @@ export async function uninterrupted(work: () => Promise<void>): Promise<void> {
   try {
     await work();
     await flushOutput();
+    await dispatchPendingSignals();
   } finally {
     for (const signal of SIGNALS) process.off(signal, postpone);
   }

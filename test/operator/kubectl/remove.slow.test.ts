@@ -37,6 +37,18 @@ it.each([
   expect(rig.child?.signalCode).toBe(signal);
 });
 
+it('obeys a signal that it learns of together with the last response', async () => {
+  const end = await remove((count) => {
+    if (count !== 3) return;
+    rig.child.kill('SIGSTOP');
+    rig.child.kill('SIGHUP');
+    // The response is sent in this turn of the event loop.
+    setImmediate(() => rig.child.kill('SIGCONT'));
+  });
+  expect(end).toMatchObject({ spec: { replicas: 2, paused: false }, isKept: false });
+  expect(rig.child.signalCode).toBe('SIGHUP');
+});
+
 it.each([1, 2])('restores the spec when write %i times out after the pause', async (at) => {
   const end = await remove((count) => {
     if (count !== at) return undefined;
