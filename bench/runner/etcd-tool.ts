@@ -44,7 +44,7 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     first: 20_000,
   },
   {
-    // On a shared port with TLS, etcd serves gRPC through net/http, at a third of this rate.
+    // On a shared port with TLS, etcd serves gRPC through net/http, at half of this rate.
     row: 'tool-put-split',
     about: 'the same with HTTP on a separate port',
     members: 1,

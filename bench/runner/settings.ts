@@ -33,7 +33,7 @@ const STANDARD = {
   experiments: 'tool,control-plane,tasks-0,tasks-4000,leader-kill=3,hand-over,fresh,large,fan-out',
   etcd: 'none',
 };
-/** Three rounds of it would take a quarter of the standard set's time. */
+/** Three rounds of it would take an eighth of the standard set's time. */
 const ONCE_IN_STANDARD = 'large';
 
 const PATH_OPTIONS = ['--etcd', '--newest', '--ours', '--tool'];

@@ -6,7 +6,7 @@ import { opendirSync, readFileSync } from 'node:fs';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { HELPER_PRIORITY, V8_THREAD_COUNT } from './limits.ts';
 
-export interface Thread {
+interface Thread {
   readonly id: number;
   readonly name: string;
 }
@@ -21,7 +21,7 @@ export function lowerHelperThreads(): void {
  * `threads` are in the order of their creation. Node 20 does not name V8's, but starts them first.
  * If `nodeOptions` change their number, they could be confused with libuv's, which sync the log.
  */
-export function helpersAmong(threads: readonly Thread[], nodeOptions: string): Thread[] {
+function helpersAmong(threads: readonly Thread[], nodeOptions: string): Thread[] {
   const v8Count = /--v8[-_]pool[-_]size/.test(nodeOptions) ? 0 : V8_THREAD_COUNT;
   return threads.slice(1).filter(({ name }, i) => i < v8Count || name.startsWith('rocksdb:'));
 }

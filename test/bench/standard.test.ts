@@ -7,6 +7,7 @@ import { expect, it } from 'vitest';
 import { readPublished } from '../../bench/runner/publish.ts';
 import { samplesOf } from '../../bench/runner/results.ts';
 import { readSettings } from '../../bench/runner/settings.ts';
+import { figureOf } from '../../bench/runner/statistics.ts';
 import { NEWEST_ETCD, OURS } from '../../bench/runner/systems.ts';
 import { ROOT } from '../support/paths.ts';
 
@@ -46,12 +47,7 @@ it.each([
   const lines = readFileSync(join(ROOT, 'README.md'), 'utf8').split('\n');
   const cells = lines.find((line) => line.startsWith(`| ${label}`)).split('|');
   for (const [i, system] of [OURS, NEWEST_ETCD].entries()) {
-    const values = samplesOf(results)
-      .values(system, row, figure)
-      .toSorted((a, b) => a - b);
-    expect(Number(cells[2 + i].replaceAll(',', '')) / values[values.length >> 1]).toBeCloseTo(
-      1,
-      1.7,
-    );
+    const { median } = figureOf(samplesOf(results).values(system, row, figure));
+    expect(Number(cells[2 + i].replaceAll(',', '')) / median).toBeCloseTo(1, 1.7);
   }
 });
