@@ -23,6 +23,11 @@ describe('SyncPace', () => {
     expect(run(new SyncPace(), 1000, FAST_MS)).toBe(1000);
   });
 
+  it('draws the line at 2 ms, which a virtual disk shared by three members stays below', () => {
+    expect(run(new SyncPace(), 1000, 1.9)).toBe(1000);
+    expect(run(new SyncPace(), 1000, 2.1)).toBeLessThan(100);
+  });
+
   it('forgives one hiccup of a fast disk, however long', () => {
     const pace = new SyncPace();
     run(pace, 100, FAST_MS);
