@@ -96,6 +96,37 @@ describe('the oracle', () => {
     expect(rulesBroken(change)).toEqual(['quorum']);
   });
 
+  it.each([
+    ['no Pod', undefined, undefined],
+    ['terminating', { isTerminating: true }, 0],
+    ['not Ready, never answered', { isReady: false }, undefined],
+    ['Ready, never answered', { uid: 'pod-new' }, 0],
+    ['Ready, silent for 4000 ms', {}, 4_000],
+  ])('says why a voter is down: %s', (why, state, ageMs) => {
+    const change = (sample: Sample): Sample => {
+      const [a, b] = sample.pods;
+      const answers = new Map(without(sample, 'b').answers);
+      if (ageMs !== undefined) answers.set('b', answerOf('b', sample.atMs - ageMs));
+      return { ...sample, answers, pods: state === undefined ? [a] : [a, { ...b, ...state }] };
+    };
+    expect(play(change).broken.map(({ what }) => what)).toEqual([
+      `1 of 3 voters; down: b (${why}), c (no Pod)`,
+    ]);
+  });
+
+  it('takes a Pod that has just become Ready for serving, for three seconds', () => {
+    const change = (sample: Sample): Sample => ({
+      ...without(sample, 'b'),
+      pods: sample.pods.map((pod) => ({
+        ...pod,
+        isReady: pod.name !== 'b' || sample.atMs > 1_000,
+        isTerminating: pod.name === 'c' && sample.atMs > 1_000,
+      })),
+    });
+    expect(rulesBroken(change, 3_000)).toEqual([]);
+    expect(rulesBroken(change, 4_000)).toEqual(['quorum']);
+  });
+
   it('blames nobody for a quorum that the fault itself has taken', () => {
     const change = (sample: Sample): Sample => ({
       ...without(sample, 'b', 'c'),

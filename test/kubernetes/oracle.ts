@@ -162,7 +162,10 @@ export class Oracle {
     const mayBeJudged = voters.length > 2 && spared.length >= quorum;
     this.#quorumMissed = mayBeJudged && healthy.length < quorum ? this.#quorumMissed + 1 : 0;
     if (this.#quorumMissed !== QUORUM_SAMPLES) return;
-    const down = voters.filter((voter) => !healthy.includes(voter)).map(({ name }) => name);
+    const down = voters
+      .filter((voter) => !healthy.includes(voter))
+      .map(({ name }) => `${name} (${whyDown(sample, name)})`)
+      .join(', ');
     this.#report('quorum', atMs, `${healthy.length} of ${voters.length} voters; down: ${down}`);
   }
 
@@ -272,6 +275,17 @@ export function isUp(sample: Sample, name: string): boolean {
   if (pod === undefined || pod.isTerminating) return false;
   const answer = sample.answers.get(name);
   return answer !== undefined && isFresh(sample, answer) && answer.podUid === pod.uid;
+}
+
+/** Tells a Pod that was taken down from one that only the observer cannot reach. */
+function whyDown({ pods, answers, atMs }: Sample, name: string): string {
+  const pod = pods.find((each) => each.name === name);
+  if (pod === undefined) return 'no Pod';
+  if (pod.isTerminating) return 'terminating';
+  const state = pod.isReady ? 'Ready' : 'not Ready';
+  const answer = answers.get(name);
+  if (answer?.podUid !== pod.uid) return `${state}, never answered`;
+  return `${state}, silent for ${atMs - answer.atMs} ms`;
 }
 
 function isFresh({ atMs, patience }: Sample, answer: AnswerSample): boolean {
