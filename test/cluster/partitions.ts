@@ -16,8 +16,8 @@ import { delay, expect, retried, TestCluster, type TestMember } from './test-clu
  * timeouts.
  */
 const NOTICE_MS = 3000;
-/** Longer than a stream may be silent. After it a member looks for other ways. */
-const LOOK_MS = 7000;
+/** A member redials a silent stream every 5 s, and may need two tries to find a way for both. */
+const LOOK_MS = 12_000;
 /** Far more than heartbeats and probes add up to. */
 const VALUE_BYTES = 200_000;
 

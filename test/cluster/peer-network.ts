@@ -1,5 +1,5 @@
 // Owns a network between members that a test can break: every member's advertised peer port is a
-// proxy's. A connection's first request names its sender (X-Server-From), so that each direction
+// proxy's. A connection's requests name their sender (X-Server-From), so that each direction
 // between two members is a link of its own. Links hold bytes back or deliver them late, as TCP does
 // over a bad network; they never lose a part of a stream. Only a blackhole does.
 
@@ -32,7 +32,7 @@ export class PeerNetwork {
   readonly #pipes: Set<Pipe>;
   readonly #servers: Server[];
   readonly #blackholes: Set<string>;
-  /** Bytes passed on, by sender, receiver and first request: `a>b GET /raft/stream/msgapp`. */
+  /** Bytes passed on, by sender, receiver and request: `a>b GET /raft/stream/msgapp`. */
   readonly traffic: Map<string, number>;
 
   constructor(random: Prng) {
@@ -127,12 +127,20 @@ export class PeerNetwork {
   }
 
   #join(client: Socket, head: Buffer, { to, port }: { to: string; port: number }): void {
-    const id = /\r\nx-server-from: ([0-9a-f]+)/i.exec(head.toString('latin1'))?.[1] ?? '';
+    let id = '';
+    let request = 'other';
+    // A probe names nobody, and its connection is kept for a later stream or POST.
+    const identify = (chunk: Buffer): void => {
+      const text = chunk.toString('latin1', 0, HEAD_BYTES_MAX);
+      request = /^\w+ \/raft(?:\/[a-z]+){0,2}/.exec(text)?.[0] ?? request;
+      id ||= /\r\nx-server-from: ([0-9a-f]+)/i.exec(text)?.[1] ?? '';
+    };
+    identify(head);
+    client.on('data', identify);
     const server = new Socket();
     server.on('error', () => server.destroy());
     server.connect(port, '127.0.0.1');
     const from = (): string => this.#names.get(id) ?? '';
-    const request = /^\w+ \/raft(?:\/[a-z]+){0,2}/.exec(head.toString('latin1'))?.[0] ?? 'other';
     const way = (sender: () => string, receiver: () => string): Way => ({
       link: () => this.#link(sender(), receiver()),
       random: this.#random,
