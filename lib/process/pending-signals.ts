@@ -1,5 +1,5 @@
-// Node tells listeners of a signal only at the end of a poll for I/O, and forgets the signal if they
-// have been removed by then.
+// Node tells listeners of a signal only at the end of a poll for I/O, and forgets the signal if
+// they have been removed by then.
 import { nextTurn } from './real-timers.ts';
 
 /** Await this before removing a listener that has to act on every signal received so far. */
