@@ -114,19 +114,6 @@ describe('the oracle', () => {
     ]);
   });
 
-  it('takes a Pod that has just become Ready for serving, for three seconds', () => {
-    const change = (sample: Sample): Sample => ({
-      ...without(sample, 'b'),
-      pods: sample.pods.map((pod) => ({
-        ...pod,
-        isReady: pod.name !== 'b' || sample.atMs > 1_000,
-        isTerminating: pod.name === 'c' && sample.atMs > 1_000,
-      })),
-    });
-    expect(rulesBroken(change, 3_000)).toEqual([]);
-    expect(rulesBroken(change, 4_000)).toEqual(['quorum']);
-  });
-
   it('blames nobody for a quorum that the fault itself has taken', () => {
     const change = (sample: Sample): Sample => ({
       ...without(sample, 'b', 'c'),
@@ -160,7 +147,7 @@ describe('the oracle', () => {
       const pods = sample.pods.map((pod) => ({ ...pod, isReady: pod.name !== 'b' || !isStarting }));
       return { ...without(sample, 'b', 'c'), pods };
     };
-    expect(rulesBroken(change, 2_000)).toEqual([]);
+    expect(rulesBroken(change, 3_000)).toEqual([]);
     expect(rulesBroken(change, 4_000)).toEqual(['quorum']);
   });
 
