@@ -84,6 +84,13 @@ describe.each([1, 2, 3, 4])('seed %i', (seed) => {
   });
 });
 
+it('ends a lease that a transfer renewed after the last fault', async () => {
+  const { failure, world } = await simulate({ seed: 300010, ticks: 600, priorities: true });
+  expect(failure).toBeUndefined();
+  // Without a late transfer, this seed would end 30 s after the clients, at about 92 s.
+  expect(world.queue.nowUs).toBeGreaterThan(100e6);
+});
+
 it('never moves to a member whose link fails every few seconds', async () => {
   const { world, run, cut } = await start(1, [1, 0, 0]);
   for (let round = 0; round < 20; round++) {

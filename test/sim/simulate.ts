@@ -172,8 +172,7 @@ class Run {
       await this.#world.run(100_000);
     }
     if (this.#world.failure !== undefined) return;
-    // Long enough for every lease to end and every watcher to be told.
-    await this.#world.run(LEASE_END_US);
+    await this.#outlastLeases();
     if (this.#world.failure !== undefined) return;
     const { overdue } = this.#leases;
     if (overdue.length > 0) this.#world.fail(`leases ${overdue.join(' ')} never end`, undefined);
@@ -183,6 +182,21 @@ class Run {
       storeChecker.checkContent(process);
       storeChecker.checkHash(process);
       this.#membership.check(process);
+    }
+  }
+
+  /** Waits long enough for every lease to end and every watcher to be told. */
+  async #outlastLeases(): Promise<void> {
+    const { queue, scenario, leaderListeners } = this.#world;
+    let untilUs = queue.nowUs + LEASE_END_US;
+    // Priorities move leadership without any fault, each time to a higher one, and a new leader
+    // gives every lease its whole time again.
+    let movesLeft = new Set(scenario.priorities.map((priority) => priority ?? 0)).size;
+    leaderListeners.add(() => {
+      if (movesLeft-- > 0) untilUs = queue.nowUs + LEASE_END_US;
+    });
+    while (queue.nowUs < untilUs && this.#world.failure === undefined) {
+      await this.#world.run(untilUs - queue.nowUs);
     }
   }
 
