@@ -1,0 +1,72 @@
+// Goal: a failed CI run can be repeated from its commit, and its last lines name the cause. Method:
+// .ci/run in a repository of its own, with a stand-in for npm. A failure means a red run that
+// nobody can explain.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { ROOT } from '../support/paths.ts';
+
+const NPM = `#!/bin/sh
+echo "npm $*"
+case "$*" in *--priorities*) ;; *) exit 0 ;; esac
+echo 'seed 7 failed: leases 1 never end'
+echo 'replay: sim --seed 7'
+seq 100
+exit 1
+`;
+
+let folder: string;
+
+function commit(message: string) {
+  const who = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  const args = [...who, '-c', 'commit.gpgsign=false', 'commit', '-q', '--allow-empty'];
+  execFileSync('git', [...args, '-m', message], { cwd: folder });
+}
+
+function ci(settings: Record<string, string>) {
+  const env = { PATH: `${folder}:${process.env.PATH}`, ...settings };
+  const { status, stdout, stderr } = spawnSync(join(folder, '.ci/run'), { env, encoding: 'utf8' });
+  return {
+    status,
+    stderr,
+    lines: stdout.trim().split('\n'),
+    seed: /--seeds (\d+)/.exec(stdout)?.[1],
+  };
+}
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'etcd-ts-ci-'));
+  cpSync(join(ROOT, '.ci'), join(folder, '.ci'), { recursive: true });
+  writeFileSync(join(folder, 'npm'), NPM, { mode: 0o755 });
+  execFileSync('git', ['init', '-q'], { cwd: folder });
+  commit('first');
+});
+
+afterEach(() => rmSync(folder, { recursive: true }));
+
+it('ends with the cause of a failure, and how to repeat it', () => {
+  const { status, lines } = ci({ CI_ONLY: 'sim-priorities client', CI_SEED: '5' });
+  expect(status).toBe(1);
+  expect(lines.slice(-4)).toEqual([
+    'seed 7 failed: leases 1 never end',
+    'replay: sim --seed 7',
+    'ci: in 0 minutes, with CI_SEED=5; failed: sim-priorities',
+    '1 passed, 1 failed',
+  ]);
+});
+
+it('takes the same seed in each run of a commit, and another for the next commit', () => {
+  const { status, seed } = ci({ CI_ONLY: 'sim-quotas' });
+  expect([status, seed]).toEqual([0, expect.stringMatching(/^\d+$/)]);
+  expect(ci({ CI_ONLY: 'sim-quotas' }).seed).toBe(seed);
+  commit('second');
+  expect(ci({ CI_ONLY: 'sim-quotas' }).seed).not.toBe(seed);
+  expect(ci({ CI_ONLY: 'sim-quotas', CI_SEED: `${seed}` }).seed).toBe(seed);
+});
+
+it.each(['x', '-1', '08', '1234567890'])('refuses the seed %s', (seed) => {
+  const { status, stderr } = ci({ CI_ONLY: 'sim-quotas', CI_SEED: seed });
+  expect([status, stderr]).toEqual([2, expect.stringContaining('CI_SEED is a number')]);
+});
