@@ -1,7 +1,8 @@
 // Owns leases while leaders change: kept alive through followers they live on, and left alone they
 // end, not before their time, by whoever leads then.
 
-import { inTime, invariant } from '../support/failure.ts';
+import { isEtcdError } from '../../lib/base/errors.ts';
+import { Inconclusive, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
@@ -98,6 +99,24 @@ async function moveAway(cluster: TestCluster, from: TestMember): Promise<void> {
   if (other !== undefined) await cluster.moveLeader(other);
 }
 
+/** A lease with a key, renewed once. On a busy machine its time may be over before that. */
+async function renewedLease({ client }: TestMember): Promise<{ id: bigint; renewedMs: number }> {
+  const grantedMs = performance.now();
+  const { id } = await client.leases.grant(TTL_SECONDS);
+  try {
+    await client.kv.put('leased', 'key', { lease: id });
+    await delay(1000);
+    const renewedMs = performance.now();
+    await client.leases.keepAliveOnce(id);
+    return { id, renewedMs };
+  } catch (error) {
+    if (!isEtcdError(error) || error.code !== 'leaseNotFound') throw error;
+    const ageMs = performance.now() - grantedMs;
+    invariant(ageMs > TTL_SECONDS * 1000 - CLOCK_MS, `the lease was gone after ${ageMs} ms`);
+    throw new Inconclusive(`the lease ran out before its renewal, after ${ageMs} ms`);
+  }
+}
+
 async function leftAlone(
   cluster: TestCluster,
   end: 'killed' | 'stopped' | 'moved',
@@ -105,13 +124,10 @@ async function leftAlone(
   await cluster.found('ours', ['a', 'b', 'c']);
   const [asked, other] = await cluster.followers();
   if (asked === undefined || other === undefined) throw new Error('no followers');
-  const { id } = await asked.client.leases.grant(TTL_SECONDS);
-  await asked.client.kv.put('leased', 'key', { lease: id });
-  await delay(1000);
-  const renewedMs = performance.now();
-  await asked.client.leases.keepAliveOnce(id);
+  const { id, renewedMs } = await renewedLease(asked);
   const leader = await cluster.leader();
   const changedMs = performance.now();
+  inTime(changedMs - renewedMs < TTL_SECONDS * 1000, 'the lease ran out before its leader ended');
   if (end === 'killed') await leader.kill();
   else if (end === 'stopped') await leader.stop();
   else await cluster.moveLeader(other);
