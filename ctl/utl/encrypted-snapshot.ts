@@ -8,11 +8,9 @@ import { pipeline } from 'node:stream/promises';
 import { beginEncryption, decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
 import { Exit } from '../../lib/command-line/exit-error.ts';
-import { dispatchPendingSignals } from '../../lib/process/pending-signals.ts';
+import { dispatchPendingSignals, ENDING_SIGNALS } from '../../lib/process/pending-signals.ts';
 import { checkRoom } from '../backup/disk-room.ts';
 import { openPartFile } from '../part-file.ts';
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** False also for a path that cannot be read, which its reader reports in etcd's words. */
 export async function isEncryptedFile(path: string): Promise<boolean> {
@@ -76,11 +74,11 @@ export async function saveWithKeys(
 async function inTemporary<Result>(use: (directory: string) => Promise<Result>): Promise<Result> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdutl-'));
   const remove = (signal?: NodeJS.Signals): void => {
-    for (const each of SIGNALS) process.off(each, remove);
+    for (const each of ENDING_SIGNALS) process.off(each, remove);
     rmSync(directory, { recursive: true, force: true });
     if (signal !== undefined) process.kill(process.pid, signal);
   };
-  for (const signal of SIGNALS) process.on(signal, remove);
+  for (const signal of ENDING_SIGNALS) process.on(signal, remove);
   try {
     return await use(directory);
   } finally {

@@ -1,8 +1,6 @@
 // Postpones signals during a change that takes several requests and must not stop halfway.
 import { flushOutput } from '../../lib/process/output.ts';
-import { dispatchPendingSignals } from '../../lib/process/pending-signals.ts';
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+import { dispatchPendingSignals, ENDING_SIGNALS } from '../../lib/process/pending-signals.ts';
 
 /**
  * `work` must be bounded in time. If it succeeds, a postponed signal then ends the process, so that
@@ -14,13 +12,13 @@ export async function uninterrupted(work: () => Promise<void>): Promise<void> {
   const postpone = (signal: NodeJS.Signals): void => {
     received ??= signal;
   };
-  for (const signal of SIGNALS) process.on(signal, postpone);
+  for (const signal of ENDING_SIGNALS) process.on(signal, postpone);
   try {
     await work();
     await flushOutput();
     await dispatchPendingSignals();
   } finally {
-    for (const signal of SIGNALS) process.off(signal, postpone);
+    for (const signal of ENDING_SIGNALS) process.off(signal, postpone);
   }
   if (received !== undefined) process.kill(process.pid, received);
 }
