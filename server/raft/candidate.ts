@@ -4,7 +4,7 @@ import type { RaftCore } from './core.ts';
 import { recordVote } from './election.ts';
 import { handleAppend, handleHeartbeat, handleSnapshot } from './follower.ts';
 import { ignored, type StepResult, TAKEN } from './step-result.ts';
-import { type Message, MessageType } from './types.ts';
+import { type Message, MessageType, NO_MEMBER } from './types.ts';
 
 export function stepCandidate(core: RaftCore, message: Message): StepResult {
   switch (message.type) {
@@ -22,8 +22,7 @@ export function stepCandidate(core: RaftCore, message: Message): StepResult {
       return handlePreVoteResp(core, message);
     case MessageType.voteResp:
       if (core.role !== 'candidate') return ignored('notForThisRole');
-      recordVote(core, message.from, !message.reject);
-      return TAKEN;
+      return takeAnswer(core, message);
     case MessageType.prop:
       return core.holdProposal(message) ? TAKEN : ignored('dropped');
     case MessageType.readIndex:
@@ -38,6 +37,15 @@ function handlePreVoteResp(core: RaftCore, message: Message): StepResult {
   if (core.role !== 'preCandidate') return ignored('notForThisRole');
   // A grant carries the requested term. Ignore grants from earlier rounds.
   if (!message.reject && message.term !== core.term + 1) return ignored('oldTerm');
-  recordVote(core, message.from, !message.reject);
+  return takeAnswer(core, message);
+}
+
+function takeAnswer(core: RaftCore, { from, reject, commit, logTerm }: Message): StepResult {
+  // A removed member's rejection names its last committed entry. With that entry, this log has the
+  // same ones before it (paper 5.3). They change the voters, so this campaign must not go on.
+  if (reject && commit > core.log.committed && core.log.matches(commit, logTerm)) {
+    core.log.commitTo(commit);
+    core.becomeFollower(core.term, NO_MEMBER);
+  } else recordVote(core, from, !reject);
   return TAKEN;
 }

@@ -164,5 +164,11 @@ export function sendVoteAnswer(core: RaftCore, request: Message, granted: boolea
   const term = granted ? request.term : core.term;
   const answer = newDraft(type, { to: request.from, from: core.id, term });
   answer.reject = !granted;
+  // A removed member never campaigns. If its log is the longer one, the last of two members can win
+  // only once it knows that the removal is committed. Go etcd ignores these fields.
+  if (!granted && core.members.find(core.id) === undefined) {
+    answer.commit = core.log.committed;
+    answer.logTerm = core.log.term(answer.commit);
+  }
   core.send(answer);
 }

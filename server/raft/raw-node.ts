@@ -59,6 +59,8 @@ export class RawNode {
   #softState: SoftState;
   /** As of the last Ready that carried one. */
   #hardState: HardState;
+  /** The commit index as of the last Ready with `mustSync`. */
+  #syncedCommit: number;
   #lastToken: number;
   #persistedToken: number;
 
@@ -73,6 +75,7 @@ export class RawNode {
     this.#core.members.restore(initial.confState, log.lastIndex + 1);
     this.#softState = { leader: NO_MEMBER, role: 'follower' };
     this.#hardState = initial.hardState;
+    this.#syncedCommit = initial.hardState.commit;
     this.#lastToken = 0;
     this.#persistedToken = 0;
   }
@@ -237,7 +240,8 @@ export class RawNode {
       core.vote !== this.#hardState.vote ||
       // In a two-member cluster the removed member soon stops, so the other could not relearn this
       // commit from it.
-      (hardState !== undefined && committed.some(isConfChange));
+      (core.log.committed > this.#syncedCommit && committed.some(isConfChange));
+    if (mustSync) this.#syncedCommit = core.log.committed;
     const free = log.durability.handOut(token, log.lastIndex, mustSync);
     for (const message of free) this.#release(message);
     this.#reduceUncommitted(committed);

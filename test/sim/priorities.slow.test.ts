@@ -84,11 +84,15 @@ describe.each([1, 2, 3, 4])('seed %i', (seed) => {
   });
 });
 
-it('ends a lease that a transfer renewed after the last fault', async () => {
-  const { failure, world } = await simulate({ seed: 300010, ticks: 600, priorities: true });
+it.each([300010, 701857])('seed %i ends a lease that a late transfer renewed', async (seed) => {
+  const { failure, world } = await simulate({ seed, ticks: 600, priorities: true });
   expect(failure).toBeUndefined();
-  // Without a late transfer, this seed would end 30 s after the clients, at about 92 s.
+  // Without a late transfer, the run would end 30 s after the clients, at about 92 s.
   expect(world.queue.nowUs).toBeGreaterThan(100e6);
+});
+
+it('goes on with one of two members, which lost the commit of the removal', async () => {
+  expect((await simulate({ seed: 705159, ticks: 600, priorities: true })).failure).toBeUndefined();
 });
 
 it('never moves to a member whose link fails every few seconds', async () => {

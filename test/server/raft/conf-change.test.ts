@@ -5,8 +5,10 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { applyChange, confStateProblem } from '../../../server/raft/conf-change.ts';
-import { MAX_MEMBERS } from '../../../server/raft/limits.ts';
+import { MAX_COMMITTED_PER_READY, MAX_MEMBERS } from '../../../server/raft/limits.ts';
 import { Members } from '../../../server/raft/members.ts';
+import { newDraft } from '../../../server/raft/messages.ts';
+import { MessageType } from '../../../server/raft/types.ts';
 import { EMPTY_CONF_STATE } from '../../support/empty-conf-state.ts';
 import { parseConfChange, TestCluster } from './cluster.ts';
 
@@ -115,6 +117,70 @@ describe('a leader', () => {
     expect(cluster.get(1).node.status().transferee).toBe(3n);
     cluster.settle();
     expect(cluster.get(1).node.status().transferee).toBe(0n);
+  });
+});
+
+describe('the last of two members', () => {
+  /** 1 removes itself, logs more, and restarts. 2 has the removal, but not that it is committed. */
+  function stranded(preVote: boolean) {
+    const cluster = new TestCluster({ voters: [1, 2], raft: { preVote } });
+    cluster.elect(1);
+    cluster.proposeConfChange(1, 'remove 1');
+    for (const id of [1, 2, 2]) {
+      cluster.ready(id);
+      while (cluster.get(id).writes.length > 0) cluster.get(id).persistOne();
+      if (id === 1) cluster.deliver(0);
+    }
+    cluster.propose(1, 'later');
+    cluster.deliver(0);
+    cluster.partition([1], [2]);
+    cluster.settle();
+    for (const id of [1, 2]) {
+      cluster.get(id).crash(0);
+      cluster.get(id).restart();
+    }
+    cluster.heal();
+    cluster.settle();
+    const [removed, last] = [cluster.get(1).node, cluster.get(2).node];
+    expect([removed.confState().voters, last.confState().voters]).toEqual([[2n], [1n, 2n]]);
+    expect(removed.lastIndex).toBeGreaterThan(last.lastIndex);
+    return { cluster, last };
+  }
+
+  it.each([true, false])('learns of the removal from a refused vote (pre-vote: %s)', (preVote) => {
+    const { cluster, last } = stranded(preVote);
+    last.campaign();
+    cluster.settle();
+    expect(last.confState().voters).toEqual([2n]);
+    cluster.elect(2);
+  });
+
+  it.each([
+    ['of another term', 0, -1],
+    ['beyond its log', 1, 0],
+  ])('takes no commit index %s', (_, indexOffset, termOffset) => {
+    const { last } = stranded(true);
+    const { committed, lastIndex, currentTerm: term } = last;
+    last.campaign();
+    const refusal = newDraft(MessageType.preVoteResp, { from: 1n, to: 2n, term });
+    const commit = lastIndex + indexOffset;
+    last.step({ ...refusal, reject: true, commit, logTerm: term + termOffset });
+    expect([last.role, last.committed]).toEqual(['follower', committed]);
+  });
+
+  it('syncs the commit of a removal that waits behind other entries', () => {
+    const cluster = new TestCluster({ voters: [1, 2] });
+    cluster.elect(1);
+    const member = cluster.get(1);
+    cluster.propose(1, ...Array(MAX_COMMITTED_PER_READY).fill('a'));
+    cluster.proposeConfChange(1, 'remove 2');
+    cluster.ready(1);
+    member.persistOne();
+    const { lastIndex: index, currentTerm: term } = member.node;
+    member.node.step({ ...newDraft(MessageType.appResp, { from: 2n, to: 1n, term }), index });
+    const [first, second] = [cluster.ready(1), cluster.ready(1)];
+    expect([first.hardState?.commit, first.mustSync]).toEqual([index, false]);
+    expect([second.committed.at(-1)?.index, second.mustSync]).toEqual([index, true]);
   });
 });
 
