@@ -47,6 +47,9 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 it('ends with the cause of a failure, and how to repeat it', () => {
+  // As on a busy machine, the output of a step is copied after the step has ended.
+  const tee = `#!/bin/sh\nsleep 0.3\nPATH='${process.env.PATH}' exec tee "$@"\n`;
+  writeFileSync(join(folder, 'tee'), tee, { mode: 0o755 });
   const { status, lines } = ci({ CI_ONLY: 'sim-priorities client', CI_SEED: '5' });
   expect(status).toBe(1);
   expect(lines.slice(-4)).toEqual([
