@@ -290,13 +290,24 @@ export class Lessor {
     for (const lease of this.#leases) lease.expiryMs = FOREVER;
   }
 
+  /**
+   * Keeps a lease from running out while its renewal waits. `cutoffMs`, here and below, is the time
+   * by which a lease must have run out to count as expired.
+   */
+  prolong(id: bigint, nowMs: number, cutoffMs: number): void {
+    const lease = this.#leases.get(id);
+    if (lease === undefined) return;
+    const { expiryMs } = lease;
+    if (expiryMs > cutoffMs && expiryMs < nowMs + lifeMs(lease)) this.#start(lease, 0, nowMs);
+  }
+
   /** Starts the countdown over. */
-  renew(id: bigint, nowMs: number): RenewResult {
+  renew(id: bigint, nowMs: number, cutoffMs: number = nowMs): RenewResult {
     if (!this.#primary) return { kind: 'notPrimary' };
     this.#startFresh(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined) return { kind: 'notFound' };
-    if (lease.expiryMs <= nowMs) return { kind: 'expired' };
+    if (lease.expiryMs <= cutoffMs) return { kind: 'expired' };
     if (this.#options.checkpoints && lease.remainingTtlSeconds > 0) {
       return { kind: 'checkpointed' };
     }
@@ -308,11 +319,13 @@ export class Lessor {
   /**
    * Returns undefined for an unknown lease. The remaining time is meaningful only on the leader.
    */
-  timeToLive(id: bigint, nowMs: number): TimeToLive | undefined {
+  timeToLive(id: bigint, nowMs: number, cutoffMs: number = nowMs): TimeToLive | undefined {
     this.#startFresh(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
-    const ttlSeconds = Math.trunc((lease.expiryMs - nowMs) / 1000);
+    const leftSeconds = Math.trunc((lease.expiryMs - nowMs) / 1000);
+    // Clients take a negative time for the end of the lease.
+    const ttlSeconds = lease.expiryMs > cutoffMs ? Math.max(0, leftSeconds) : leftSeconds;
     return { ttlSeconds, grantedTtlSeconds: lease.ttlSeconds };
   }
 
@@ -332,13 +345,17 @@ export class Lessor {
    * Returns up to `limit` expired leases for the caller to revoke. Any not revoked is returned
    * again after EXPIRED_RETRY_MS. Call every 500 ms.
    */
-  expired(nowMs: number, limit: number = LEASES_REVOKED_PER_SECOND / 2): bigint[] {
+  expired(
+    nowMs: number,
+    limit: number = LEASES_REVOKED_PER_SECOND / 2,
+    cutoffMs: number = nowMs,
+  ): bigint[] {
     const ids: bigint[] = [];
     if (!this.#primary) return ids;
     this.#startFresh(nowMs);
     while (ids.length < limit) {
       const lease = this.#expiries.peek();
-      if (lease === undefined || lease.dueMs > nowMs) break;
+      if (lease === undefined || lease.dueMs > cutoffMs) break;
       this.#expiries.schedule(lease, nowMs + EXPIRED_RETRY_MS);
       ids.push(lease.id);
     }

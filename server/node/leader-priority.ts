@@ -29,6 +29,8 @@ export class LeaderPriority {
   /** The last transfer to each member, and the wait before another. */
   readonly #attempts: Map<bigint, { readonly atMs: number; readonly waitMs: number }> = new Map();
   #term = 0;
+  /** The last leader that this member knew of. */
+  #leader = 0n;
   #yieldUntilMs = Number.NEGATIVE_INFINITY;
   /** The commit index at the previous look. */
   #committed = 0;
@@ -38,6 +40,20 @@ export class LeaderPriority {
     this.#deps = deps;
   }
 
+  /** `leader` is 0n while there is none. */
+  onLeaderChanged(leader: bigint): void {
+    if (leader === 0n) return;
+    const { raft, clock } = this.#deps;
+    const before = this.#leader;
+    this.#leader = leader;
+    if (!raft.isTransferredTerm) this.#yieldUntilMs = Number.NEGATIVE_INFINITY;
+    // Somebody chose this leader: move-leader, a roll, or a leader whose disk hangs. A move to a
+    // higher priority is no such choice, and must not hold up a still higher one.
+    else if (before !== 0n && raft.priorities.of(leader) <= raft.priorities.of(before)) {
+      this.#yieldUntilMs = clock.monotonicMs() + PRIORITY_YIELD_MS;
+    }
+  }
+
   /** To be called once per election timeout. `isFit`: this member could serve as the leader. */
   look(isFit: boolean): void {
     const { raft, clock, logger } = this.#deps;
@@ -45,8 +61,6 @@ export class LeaderPriority {
     if (raft.currentTerm !== this.#term) {
       this.#term = raft.currentTerm;
       this.#steadyLooks.clear();
-      // Somebody chose this leader: move-leader, a roll, or a leader whose disk hangs.
-      this.#yieldUntilMs = raft.isTransferredTerm ? nowMs + PRIORITY_YIELD_MS : nowMs;
     }
     const current = raft.role === 'leader' ? this.#currentPeers() : this.#currentSelf(isFit);
     this.#committed = raft.committed;

@@ -11,6 +11,7 @@ import { keysInSteps } from '../apply/revoke-steps.ts';
 import { RowSort } from '../apply/row-sort.ts';
 import type { Lessor } from '../lease/lessor.ts';
 import type { Proposer } from './api.ts';
+import type { LeaseTime } from './lease-clock.ts';
 import { BACKGROUND_SLICE_MS, LEADER_RETRY_MS, LEASE_EXPIRED_RETRY_MS } from './limits.ts';
 import type { RequestIdGenerator } from './request-id.ts';
 
@@ -25,7 +26,7 @@ export interface LeaseAccessDeps {
   readonly ids: RequestIdGenerator;
   readonly clock: Clock;
   /** The clock by which leases expire. */
-  readonly leaseClock: Clock;
+  readonly leaseClock: LeaseTime;
   readonly scheduler: Scheduler;
   /** Proposes a checkpoint of zero, so that the next leader uses the full TTL. */
   readonly resetCheckpoint: (id: bigint, done: (error?: EtcdError) => void) => void;
@@ -94,8 +95,16 @@ export class LeaseAccess {
 
   /** Renews locally. Fails with notLeader unless this member is the leader. */
   renewHere(id: bigint, done: (result: number | EtcdError) => void): void {
-    const deadlineMs = this.#deps.clock.monotonicMs() + this.#deps.requestTimeoutMs;
-    this.#asLeader(done, () => this.#renew(id, deadlineMs, done));
+    const { lessor, clock, leaseClock, requestTimeoutMs } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + requestTimeoutMs;
+    let isAnswered = false;
+    const answer = (result: number | EtcdError): void => {
+      isAnswered = true;
+      done(result);
+    };
+    this.#asLeader(answer, () => this.#renew(id, deadlineMs, answer));
+    // The answer may wait for a slow disk, although the holder has asked in time.
+    if (!isAnswered) lessor.prolong(id, leaseClock.monotonicMs(), leaseClock.cutoffMs());
   }
 
   timeToLiveHere(
@@ -105,7 +114,7 @@ export class LeaseAccess {
   ): void {
     const { lessor, leaseClock } = this.#deps;
     this.#asLeader(done, () => {
-      const times = lessor.timeToLive(id, leaseClock.monotonicMs());
+      const times = lessor.timeToLive(id, leaseClock.monotonicMs(), leaseClock.cutoffMs());
       if (times === undefined) done(new EtcdError('leaseNotFound'));
       else if (!withKeys) done({ ...times, keys: [] });
       else if (lessor.attachedTo(id) <= APPLY_ROWS_MAX) done({ ...times, keys: lessor.keysOf(id) });
@@ -222,7 +231,7 @@ export class LeaseAccess {
 
   #renewNow(id: bigint, deadlineMs: number, done: (result: number | EtcdError) => void): void {
     const { lessor, clock, leaseClock, scheduler } = this.#deps;
-    const result = lessor.renew(id, leaseClock.monotonicMs());
+    const result = lessor.renew(id, leaseClock.monotonicMs(), leaseClock.cutoffMs());
     const again = (): void => this.#renew(id, deadlineMs, done);
     switch (result.kind) {
       case 'renewed':

@@ -1,9 +1,9 @@
 // The leader's lease duties: counting down, revoking expired leases and checkpointing the remaining
 // time of long ones. Lease state is in server/lease. etcd: server/lease/lessor.go runLoop.
 
-import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import type { LeaseCheckpoint, Lessor } from '../lease/lessor.ts';
+import type { LeaseTime } from './lease-clock.ts';
 import {
   LEASE_CHECKPOINTS_PER_ENTRY,
   LEASE_EXPIRY_INTERVAL_MS,
@@ -19,7 +19,7 @@ export interface LeaseProposals {
 
 export class LeaseKeeper {
   readonly #lessor: Lessor;
-  readonly #clock: Clock;
+  readonly #clock: LeaseTime;
   readonly #scheduler: Scheduler;
   readonly #extendMs: number;
   readonly #proposals: LeaseProposals;
@@ -34,7 +34,7 @@ export class LeaseKeeper {
   /** `extendMs` is the time that a new leader adds to every lease: one election timeout. */
   constructor(
     lessor: Lessor,
-    time: { readonly clock: Clock; readonly scheduler: Scheduler },
+    time: { readonly clock: LeaseTime; readonly scheduler: Scheduler },
     extendMs: number,
     proposals: LeaseProposals,
   ) {
@@ -66,7 +66,12 @@ export class LeaseKeeper {
   }
 
   expire(): void {
-    const expired = this.#lessor.expired(this.#clock.monotonicMs(), LEASES_REVOKED_PER_PASS);
+    const clock = this.#clock;
+    const expired = this.#lessor.expired(
+      clock.monotonicMs(),
+      LEASES_REVOKED_PER_PASS,
+      clock.cutoffMs(),
+    );
     for (const id of expired) this.#proposals.revoke(id);
   }
 

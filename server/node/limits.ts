@@ -190,8 +190,33 @@ export const STALL_MS_MIN = 1000;
  */
 export const LEFT_BEHIND_FACTOR = 3;
 
-/** Leases pause during stalls longer than this. Shorter ones are normal on a busy machine. */
+/**
+ * A disk that ends a stall within this time is slow, not hung: a request that waits for two such
+ * syncs is still answered. For SLOW_SYNC_MEMORY_MS its syncs may then take this long.
+ */
+export const SLOW_SYNC_MS_MAX = 3500;
+export const SLOW_SYNC_MEMORY_MS = 60_000;
+
+/**
+ * A member lags if its disk gets an entry this long after the commit, and this many times as long
+ * as the commit took. It is slow after lagging for SLOW_MS, which a burst of writes does not cause.
+ */
+export const SLOW_LAG_MS_MIN = 200;
+export const SLOW_LAG_FACTOR = 2;
+export const SLOW_MS = 15_000;
+
+/** The wait between two handovers of one slow member doubles, since each extends all leases. */
+export const SLOW_HAND_OVER_MS_MIN: number = 5 * 60_000;
+export const SLOW_HAND_OVER_MS_MAX: number = 60 * 60_000;
+
+/** Longer stalls defer the expiry of leases. Shorter ones are normal on a busy machine. */
 export const LEASE_PAUSE_AFTER_MS = 500;
+
+/** After a pause, holders get up to this long to renew. gRPC reconnects after a second. */
+export const LEASE_GRACE_MS_MAX = 2000;
+
+/** A leader that takes no renewals defers expiry for this long while the cluster takes writes. */
+export const LEASE_PAUSE_WRITES_MS_MAX = 5000;
 
 /** Election timeouts for which a member must be current before priority makes it the leader. */
 export const PRIORITY_STEADY_LOOKS: number = 10;

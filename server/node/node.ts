@@ -286,6 +286,7 @@ export class Node implements Proposer {
 
   /** Revokes expired leases now instead of at the next pass. */
   expireLeases(): void {
+    this.stalls.leaseClock.endGrace();
     this.#leases.expire();
   }
 
@@ -399,6 +400,7 @@ export class Node implements Proposer {
     if (before.role === 'leader' && state.role !== 'leader') this.#leases.demote();
     if (before.leader !== state.leader) {
       this.#foreign.forget();
+      this.priority.onLeaderChanged(state.leader);
       if (state.leader !== 0n) this.#deps.metrics.leaderChangesSeen.inc();
       if (before.leader !== 0n) this.#reads.failAll(new EtcdError('leaderChanged'));
       if (state.role === 'leader') this.#electedMs = this.#deps.clock.monotonicMs();

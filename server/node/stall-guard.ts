@@ -1,5 +1,5 @@
-// Acts on a stalled log: pauses leases, and once the others commit without this member, hands over
-// leadership and fails waiting requests. While all disks are slow, leadership stays where it is.
+// Acts on a stalled or slow log. Once the others commit much faster, it hands over leadership, and
+// fails waiting requests if the disk hangs. While all disks are slow, leadership stays where it is.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { Clock } from '../../lib/base/clock.ts';
@@ -7,7 +7,13 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { LeaseClock } from './lease-clock.ts';
-import { LEASE_PAUSE_AFTER_MS, STALL_MS_MIN } from './limits.ts';
+import {
+  LEASE_PAUSE_AFTER_MS,
+  LEASE_PAUSE_WRITES_MS_MAX,
+  SLOW_HAND_OVER_MS_MAX,
+  SLOW_HAND_OVER_MS_MIN,
+  STALL_MS_MIN,
+} from './limits.ts';
 import { StallDetector, type StallState } from './stall-detector.ts';
 
 export interface StallGuardDeps {
@@ -20,10 +26,15 @@ export interface StallGuardDeps {
 
 export class StallGuard {
   readonly leaseClock: LeaseClock;
-  /** The member refuses clients for another reason, which pauses leases too. */
+  /** The member refuses clients for another reason, so it takes no renewals either. */
   isSuspended = false;
   readonly #deps: StallGuardDeps;
   readonly #detector: StallDetector;
+  #committed = 0;
+  /** The first and the latest commit since renewals could last be taken. */
+  #pausedWrites: { readonly firstMs: number; readonly lastMs: number } | undefined = undefined;
+  /** The last handover because of a slow disk, and the wait before another. */
+  #slowHandOver = { atMs: Number.NEGATIVE_INFINITY, waitMs: 0 };
 
   constructor(deps: StallGuardDeps, tickMs: number, electionTimeoutMs: number) {
     this.#deps = deps;
@@ -33,6 +44,11 @@ export class StallGuard {
 
   get state(): StallState {
     return this.#detector.state;
+  }
+
+  /** The disk has long been much slower than those of a quorum. */
+  get isSlow(): boolean {
+    return this.#detector.isSlow;
   }
 
   /** How long the current stall has lasted; 0 without one. */
@@ -45,15 +61,34 @@ export class StallGuard {
     const { raft } = this.#deps;
     const before = this.state;
     if (!isHeld) this.#detector.tick(raft);
-    const { state, waitMs } = this.#detector;
-    // A renewal waits until everything committed is applied, and so for this member's disk.
-    const isBlocked = waitMs > 0 && raft.committed > raft.durableIndex;
-    this.leaseClock.setPaused(this.isSuspended || isBlocked || waitMs >= LEASE_PAUSE_AFTER_MS);
-    if (state !== before) this.#onChange(before);
-    if (state === 'healthy' || raft.leadingTerm === 0) return;
-    if (state === 'leftBehind') this.#handOver();
+    this.leaseClock.setPaused(this.#defersExpiry());
+    if (this.state !== before) this.#onChange(before);
+    if (raft.leadingTerm === 0) return;
+    const { isOvertaken, isWaiting, isSlow } = this.#detector;
+    if (isOvertaken) this.#handOver('stalled');
     // Without clients that write, this entry shows how fast the others are.
-    else if (raft.committed === raft.lastIndex) raft.propose([EMPTY_BYTES]);
+    else if (isWaiting && raft.committed === raft.lastIndex) raft.propose([EMPTY_BYTES]);
+    // At this moment the members that have the last commit are known to be the fast ones.
+    else if (isSlow && raft.committed > raft.durableIndex) this.#handOverIfDue();
+  }
+
+  #defersExpiry(): boolean {
+    const { raft, clock } = this.#deps;
+    const hasCommitted = raft.committed > this.#committed;
+    this.#committed = raft.committed;
+    // A renewal is answered once the committed entries are applied, which needs this disk.
+    const isBlocked =
+      this.#detector.waitMs >= LEASE_PAUSE_AFTER_MS && raft.committed > raft.durableIndex;
+    if (!isBlocked && !this.isSuspended) {
+      this.#pausedWrites = undefined;
+      return false;
+    }
+    if (hasCommitted) {
+      const lastMs = clock.monotonicMs();
+      this.#pausedWrites = { firstMs: this.#pausedWrites?.firstMs ?? lastMs, lastMs };
+    }
+    const { firstMs = 0, lastMs = 0 } = this.#pausedWrites ?? {};
+    return lastMs - firstMs < LEASE_PAUSE_WRITES_MS_MAX;
   }
 
   #onChange(before: StallState): void {
@@ -67,17 +102,27 @@ export class StallGuard {
     failRequests(new EtcdError('timeout'));
   }
 
-  #handOver(): void {
+  /** Backs off, because a load that slows down whoever leads would pass leadership around. */
+  #handOverIfDue(): void {
+    const atMs = this.#deps.clock.monotonicMs();
+    const { atMs: lastMs, waitMs } = this.#slowHandOver;
+    if (atMs - lastMs < waitMs || !this.#handOver('slow')) return;
+    const isRecent = atMs - lastMs < waitMs + SLOW_HAND_OVER_MS_MAX;
+    const nextMs = isRecent ? Math.min(2 * waitMs, SLOW_HAND_OVER_MS_MAX) : SLOW_HAND_OVER_MS_MIN;
+    this.#slowHandOver = { atMs, waitMs: nextMs };
+  }
+
+  #handOver(reason: 'stalled' | 'slow'): boolean {
     const { raft, logger } = this.#deps;
     const { id: self, members, committed } = raft.status();
     const [next] = members
       .filter(({ id, isLearner, recentActive }) => id !== self && !isLearner && recentActive)
       .sort((a, b) => raft.priorities.compare(a.id, b.id) || b.match - a.match)
       .sort((a, b) => Number(a.match < committed) - Number(b.match < committed));
-    if (next === undefined) return;
-    logger.warn('handing over leadership because the disk is stalled', {
+    if (next === undefined) return false;
+    logger.warn(`handing over leadership because the disk is ${reason}`, {
       'transferee-member-id': next.id.toString(16),
     });
-    raft.transferLeadership(next.id);
+    return raft.transferLeadership(next.id);
   }
 }

@@ -163,10 +163,7 @@ export interface PeerNodePort {
   promote(id: MemberId, authorization: string | undefined, done: Done<readonly Member[]>): void;
   /** Revision 0: the current one. Expected errors: compacted, futureRev. */
   hashKv(revision: number, done: Done<PeerHashKv>): void;
-  /**
-   * Only the leader knows lease TTLs. It first waits up to a second for committed entries to be
-   * applied, or fails with timeout. Other errors: leaseNotFound, notLeader.
-   */
+  /** Only the leader knows lease TTLs. Expected errors: leaseNotFound, notLeader, timeout. */
   renewLease(id: bigint, done: Done<LeaseRenewal>): void;
   leaseTimeToLive(id: bigint, wantsKeys: boolean, done: Done<LeaseTimes>): void;
   /** After a linearizable read. */

@@ -18,7 +18,7 @@ export function startPriorityDuties(member: MemberParts): Cancel {
     const isCorrupt = alarms
       .list()
       .some(({ alarm, memberId }) => alarm === AlarmType.corrupt && memberId === book.localId);
-    node.priority.look(disk.problem === undefined && !isCorrupt);
+    node.priority.look(disk.problem === undefined && !node.stalls.isSlow && !isCorrupt);
     node.wake();
   });
 }

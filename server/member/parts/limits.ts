@@ -105,13 +105,6 @@ export const HAND_OVER_POLL_MS = 10;
  */
 export const LEARNER_LOOK_INTERVAL_MS = 500;
 
-/**
- * How long a peer's request waits for committed entries to be applied, and the polling interval.
- * etcd: leasehttp waits for one second.
- */
-export const APPLY_WAIT_MS = 1000;
-export const APPLY_POLL_MS = 10;
-
 /** The amount by which a gRPC message may exceed --max-request-bytes. etcd: grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 

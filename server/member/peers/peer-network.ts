@@ -4,7 +4,7 @@
 
 import type { Server } from 'node:http';
 import { must } from '../../../lib/base/assert.ts';
-import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
 import { MIN_CLUSTER_VERSION, minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import type { ConfChangeOutcome, MembershipBook } from '../../cluster/membership-book.ts';
@@ -13,7 +13,6 @@ import { maybeServeRenewals } from '../../cluster/transport/lease-port.ts';
 import { createPeerServer } from '../../cluster/transport/peer-handler.ts';
 import { PeerTransport } from '../../cluster/transport/peer-transport.ts';
 import type {
-  Done,
   OutgoingSnapshot,
   PeerNodePort,
   PeerTiming,
@@ -30,8 +29,6 @@ import { type Message, MessageType, type SnapshotMetadata } from '../../raft/typ
 import { v2SnapshotData } from '../boot/v2-content.ts';
 import { checkPromotion } from '../parts/call-access.ts';
 import {
-  APPLY_POLL_MS,
-  APPLY_WAIT_MS,
   SMALL_INDEX_RECORDS_MAX,
   SNAPSHOT_CATCH_UP_MS,
   SNAPSHOT_LOOK_MS,
@@ -303,31 +300,16 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
       }
     },
     renewLease: (id, done) =>
-      afterApply(member, done, () =>
-        leases.renewHere(id, (ttl) => done(isEtcdError(ttl) ? ttl : { id, ttl })),
-      ),
+      leases.renewHere(id, (ttl) => done(isEtcdError(ttl) ? ttl : { id, ttl })),
     leaseTimeToLive: (id, wantsKeys, done) =>
-      afterApply(member, done, () =>
-        leases.timeToLiveHere(id, wantsKeys, (times) => {
-          if (isEtcdError(times)) done(times);
-          else {
-            const { ttlSeconds: ttl, grantedTtlSeconds: grantedTtl, keys } = times;
-            done({ id, ttl, grantedTtl, keys });
-          }
-        }),
-      ),
+      leases.timeToLiveHere(id, wantsKeys, (times) => {
+        if (isEtcdError(times)) done(times);
+        else {
+          const { ttlSeconds: ttl, grantedTtlSeconds: grantedTtl, keys } = times;
+          done({ id, ttl, grantedTtl, keys });
+        }
+      }),
     downgradeEnabled: (done) =>
       node.readIndex({ onReadable: (error) => done(error ?? book.downgrade.enabled) }),
   };
-}
-
-/** Runs `act` once all committed entries are applied. etcd: leasehttp waits for one second. */
-function afterApply<T>({ node, raft, host }: MemberParts, done: Done<T>, act: () => void): void {
-  const deadlineMs = SYSTEM_CLOCK.monotonicMs() + APPLY_WAIT_MS;
-  const attempt = (): void => {
-    if (node.appliedIndex >= raft.committed) act();
-    else if (SYSTEM_CLOCK.monotonicMs() >= deadlineMs) done(new EtcdError('timeout'));
-    else host.scheduler.after(APPLY_POLL_MS, attempt);
-  };
-  attempt();
 }

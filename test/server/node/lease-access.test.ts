@@ -27,6 +27,7 @@ let leaderAsked: number;
 /** What a read index comes to. */
 let readAnswer: EtcdError | undefined;
 let readsAsked: number;
+let readDelayMs: number;
 /** What this member knows of its leadership. */
 let term: number;
 let isCaughtUp: boolean;
@@ -38,7 +39,8 @@ function setUp(checkpoints: boolean): void {
   resets = [];
   leaderSays = [];
   leaderAsked = 0;
-  keeper = new LeaseKeeper(lessor, { clock: time, scheduler: time }, ELECTION_MS, {
+  const leaseClock = { monotonicMs: () => time.monotonicMs(), cutoffMs: () => time.monotonicMs() };
+  keeper = new LeaseKeeper(lessor, { clock: leaseClock, scheduler: time }, ELECTION_MS, {
     revoke: (id) => {
       revoked.push(id);
     },
@@ -46,18 +48,20 @@ function setUp(checkpoints: boolean): void {
   });
   readAnswer = undefined;
   readsAsked = 0;
+  readDelayMs = 0;
   term = 7;
   isCaughtUp = true;
   access = new LeaseAccess({
     lessor,
     readIndex: (listener) => {
       readsAsked++;
-      listener.onReadable(readAnswer);
+      if (readDelayMs === 0) listener.onReadable(readAnswer);
+      else time.after(readDelayMs, () => listener.onReadable(readAnswer));
     },
     leadership: { term: () => term, isCaughtUp: () => isCaughtUp, proofMs: 500 },
     ids: new RequestIdGenerator(5n, 0),
     clock: time,
-    leaseClock: time,
+    leaseClock,
     scheduler: time,
     requestTimeoutMs: 7000,
     resetCheckpoint: (id, done) => {
@@ -206,6 +210,19 @@ describe('keep-alive', () => {
     isCaughtUp = true;
     renewed(1n);
     expect(readsAsked).toBe(2);
+  });
+
+  it('counts from its arrival when the answer waits for a slow disk', () => {
+    keeper.promote();
+    lessor.grant(1n, 10);
+    lessor.grant(2n, 10);
+    time.advance(10_000);
+    readDelayMs = 3000;
+    const inTime = renewed(1n);
+    time.advance(1000);
+    const late = renewed(2n);
+    time.advance(3000);
+    expect([inTime, late, new Set(revoked)]).toEqual([[10], [], new Set([2n])]);
   });
 
   it('of a lease that has run out waits for the revocation', () => {

@@ -5,6 +5,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { LeaseCheckpoint } from '../../../server/lease/lessor.ts';
 import { Lessor } from '../../../server/lease/lessor.ts';
+import { LeaseClock } from '../../../server/node/lease-clock.ts';
 import { LeaseKeeper } from '../../../server/node/lease-keeper.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
@@ -21,20 +22,25 @@ beforeEach(() => {
   lessor = new Lessor(new MemoryBackend(), { minTtlSeconds: 2, checkpoints: true });
   proposed = [];
   answers = [];
-  const keeper = new LeaseKeeper(lessor, { clock: time, scheduler: time }, 0, {
-    revoke: () => undefined,
-    checkpoint: (checkpoints, done) => {
-      proposed.push(checkpoints);
-      answers.push((isApplied) => {
-        if (isApplied) {
-          for (const { id, remainingTtlSeconds } of checkpoints) {
-            lessor.checkpoint(id, remainingTtlSeconds, true);
+  const keeper = new LeaseKeeper(
+    lessor,
+    { clock: new LeaseClock(time, time, Infinity), scheduler: time },
+    0,
+    {
+      revoke: () => undefined,
+      checkpoint: (checkpoints, done) => {
+        proposed.push(checkpoints);
+        answers.push((isApplied) => {
+          if (isApplied) {
+            for (const { id, remainingTtlSeconds } of checkpoints) {
+              lessor.checkpoint(id, remainingTtlSeconds, true);
+            }
           }
-        }
-        done(isApplied);
-      });
+          done(isApplied);
+        });
+      },
     },
-  });
+  );
   keeper.promote();
 });
 

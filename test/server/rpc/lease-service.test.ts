@@ -41,7 +41,7 @@ beforeEach(() => {
     leadership: { term: () => 1, isCaughtUp: () => true, proofMs: 500 },
     ids: node.ids,
     clock: time,
-    leaseClock: time,
+    leaseClock: { monotonicMs: () => time.monotonicMs(), cutoffMs: () => time.monotonicMs() },
     scheduler: time,
     requestTimeoutMs: 7000,
     resetCheckpoint: (_id, done) => done(),
