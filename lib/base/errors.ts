@@ -66,7 +66,7 @@ export const ERROR_TABLE = {
   // Not in etcd, which compares without a limit and blocks other writes meanwhile.
   txnTooExpensive: ['resourceExhausted', 'etcdserver: too many keys to compare in txn request'],
   // grpc-go's own text, with both sizes after it: server.go sendResponse.
-  answerTooLarge: ['resourceExhausted', 'grpc: trying to send message larger than max'],
+  responseTooLarge: ['resourceExhausted', 'grpc: trying to send message larger than max'],
   // Not in etcd, which creates no file for a snapshot. Its clients retry only on Unavailable.
   noSpaceForSnapshot: ['resourceExhausted', 'etcdserver: not enough disk space for a snapshot'],
   // etcd: grpc-go is handed the client-side error here, which carries no status, and sends Unknown.

@@ -78,5 +78,5 @@ export function taken(name: string, cause?: unknown): BucketError {
  */
 export function checkName(name: string): void {
   if (/^[A-Za-z0-9_-][-\w.]*(?:\/[A-Za-z0-9_-][-\w.]*)*$/.test(name)) return;
-  throw new BucketError('invalid', `${JSON.stringify(name)} is no name for a file in a bucket`);
+  throw new BucketError('invalid', `${JSON.stringify(name)} is not a valid file name in a bucket`);
 }

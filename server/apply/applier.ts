@@ -168,12 +168,12 @@ export class Applier {
   }
 
   /**
-   * Applies a command synchronously. Unless `isAnswered`, skips work that only the response needs.
+   * Applies a command synchronously. Unless `needsResponse`, skips work that only the response needs.
    * `identity` is the caller, and matters only while authentication is enabled.
    */
-  apply(command: Command, isAnswered: boolean = true, identity?: Identity): ApplyOutcome {
+  apply(command: Command, needsResponse: boolean = true, identity?: Identity): ApplyOutcome {
     try {
-      return this.#applyChecked(command, isAnswered, identity);
+      return this.#applyChecked(command, needsResponse, identity);
     } catch (error) {
       if (isEtcdError(error)) return error;
       throw error;
@@ -181,7 +181,7 @@ export class Applier {
   }
 
   /** Returns a job for a command that is too large to apply at once, otherwise undefined. */
-  begin(command: Command, isAnswered: boolean, identity?: Identity): ApplyJob | undefined {
+  begin(command: Command, needsResponse: boolean, identity?: Identity): ApplyJob | undefined {
     const { store, lessor, auth } = this.#deps;
     // Permission on a lease requires permission on all of its keys.
     const leaseRows = auth.isEnabled ? this.access.uncheckedKeys(identity, command) : 0;
@@ -189,26 +189,26 @@ export class Applier {
       if (command.kind === 'put') return undefined;
       if (command.kind === 'txn' && isPlainTxn(command.request, valuesAtOnce(store)))
         return undefined;
-      if (commandRows(store, lessor, command, isAnswered) <= APPLY_ROWS_MAX) return undefined;
+      if (commandRows(store, lessor, command, needsResponse) <= APPLY_ROWS_MAX) return undefined;
     }
-    return this.inSteps(command, isAnswered, identity);
+    return this.inSteps(command, needsResponse, identity);
   }
 
   /** Creates a job for a put, transaction, deletion or lease revocation of any size. */
-  inSteps(command: Command, isAnswered: boolean, identity?: Identity): ApplyJob {
-    return new ApplyJob(this.#deps.store, this.#applyInSteps(command, isAnswered, identity));
+  inSteps(command: Command, needsResponse: boolean, identity?: Identity): ApplyJob {
+    return new ApplyJob(this.#deps.store, this.#applyInSteps(command, needsResponse, identity));
   }
 
   #applyChecked(
     command: Command,
-    isAnswered: boolean,
+    needsResponse: boolean,
     identity: Identity | undefined,
   ): ApplyOutcome {
     const refusal = this.#refusal(command);
     if (refusal !== undefined) return refusal;
     if (this.#deps.auth.isEnabled) this.access.check(identity, command);
     const fits = this.fits(command);
-    const result = this.#run(command, isAnswered);
+    const result = this.#run(command, needsResponse);
     if (identity !== undefined && result.kind === 'leaseGrant') {
       this.tenants.afterGrant(result.id, identity.name);
     }
@@ -217,20 +217,20 @@ export class Applier {
 
   *#applyInSteps(
     command: Command,
-    isAnswered: boolean,
+    needsResponse: boolean,
     identity: Identity | undefined,
   ): Steps<Applied> {
     const refusal = this.#refusal(command);
-    if (refusal !== undefined) return { outcome: refusal, answer: undefined };
+    if (refusal !== undefined) return { outcome: refusal, response: undefined };
     try {
       if (this.#deps.auth.isEnabled) yield* this.access.checkInSteps(identity, command);
       yield* this.#measureInSteps(command);
       const fits = this.fits(command);
-      const applied = yield* this.#runInSteps(command, isAnswered);
+      const applied = yield* this.#runInSteps(command, needsResponse);
       if (command.kind === 'leaseRevoke') this.tenants.leases.remove(command.request.id);
-      return fits ? applied : { outcome: this.#overQuota(), answer: undefined };
+      return fits ? applied : { outcome: this.#overQuota(), response: undefined };
     } catch (error) {
-      if (isEtcdError(error)) return { outcome: error, answer: undefined };
+      if (isEtcdError(error)) return { outcome: error, response: undefined };
       throw error;
     }
   }
@@ -241,15 +241,15 @@ export class Applier {
     return new EtcdError('noSpace');
   }
 
-  #runInSteps(command: Command, isAnswered: boolean): Steps<Applied> {
+  #runInSteps(command: Command, needsResponse: boolean): Steps<Applied> {
     const { store, lessor } = this.#deps;
     switch (command.kind) {
       case 'put':
         return this.#putInSteps(command.request);
       case 'txn':
-        return applyTxnInSteps(store, this.#writer, command.request, isAnswered);
+        return applyTxnInSteps(store, this.#writer, command.request, needsResponse);
       case 'deleteRange':
-        return deleteRangeInSteps(store, this.#writer, command.request, isAnswered);
+        return deleteRangeInSteps(store, this.#writer, command.request, needsResponse);
       case 'leaseRevoke':
         return revokeInSteps(store, lessor, this.#writer, command.request.id);
       default:
@@ -274,7 +274,7 @@ export class Applier {
   /** Used when the put's permission or quota check needed steps. */
   *#putInSteps(request: PutRequest): Steps<Applied> {
     yield;
-    return { outcome: this.#put(request), answer: undefined };
+    return { outcome: this.#put(request), response: undefined };
   }
 
   #refusal(command: Command): EtcdError | undefined {
@@ -283,14 +283,14 @@ export class Applier {
     return undefined;
   }
 
-  #run(command: Command, isAnswered: boolean): ApplyResult {
+  #run(command: Command, needsResponse: boolean): ApplyResult {
     switch (command.kind) {
       case 'put':
         return this.#put(command.request);
       case 'txn':
-        return applyTxn(this.#deps.store, this.#writer, command.request, isAnswered);
+        return applyTxn(this.#deps.store, this.#writer, command.request, needsResponse);
       case 'range':
-        return isAnswered ? executeRange(this.#deps.store, command.request) : EMPTY_RANGE;
+        return needsResponse ? executeRange(this.#deps.store, command.request) : EMPTY_RANGE;
       case 'deleteRange':
         return this.#deleteRange(command.request);
       case 'compaction':

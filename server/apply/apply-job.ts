@@ -3,7 +3,7 @@
 
 import { must } from '../../lib/base/assert.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import type { AnswerJob } from './answer-job.ts';
+import type { ResponseJob } from './response-job.ts';
 import type { ApplyOutcome } from './result.ts';
 
 /** Work that can pause at each `yield`. A step takes about a millisecond. */
@@ -13,7 +13,7 @@ export type Steps<T> = Generator<undefined, T, undefined>;
 export interface Applied {
   readonly outcome: ApplyOutcome;
   /** Reads the ranges missing from the outcome. If set, the client gets this job's response. */
-  readonly answer: AnswerJob | undefined;
+  readonly response: ResponseJob | undefined;
 }
 
 export class ApplyJob {

@@ -16,9 +16,9 @@ import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
 import {
-  ANSWER_PARTS_AT_ONCE,
   APPLY_ROWS_MAX,
   READ_SLICE_VALUES,
+  RESPONSE_PARTS_AT_ONCE,
   VALUE_COMPARISON_COST,
 } from './limits.ts';
 
@@ -30,10 +30,10 @@ function valueRows(store: MvccStore): number {
 /**
  * How many values of unknown size may be loaded at once. More are read in steps that count bytes.
  */
-export function valuesAtOnce({ answerBytesMax }: MvccStore): number {
+export function valuesAtOnce({ responseBytesMax }: MvccStore): number {
   return Math.min(
     READ_SLICE_VALUES,
-    Math.ceil(answerBytesMax / ANSWER_PARTS_AT_ONCE / LARGE_VALUE_BYTES),
+    Math.ceil(responseBytesMax / RESPONSE_PARTS_AT_ONCE / LARGE_VALUE_BYTES),
   );
 }
 
@@ -62,11 +62,11 @@ export function commandRows(
   store: MvccStore,
   lessor: Lessor,
   command: Command,
-  isAnswered: boolean,
+  needsResponse: boolean,
 ): number {
   switch (command.kind) {
     case 'txn':
-      return txnRows(store, command.request, isAnswered);
+      return txnRows(store, command.request, needsResponse);
     case 'deleteRange':
       return deletionCost(store, command.request);
     case 'leaseRevoke':
@@ -101,28 +101,30 @@ function nestedCost(store: MvccStore, ops: readonly RequestOp[]): number {
   return cost;
 }
 
-function txnRows(store: MvccStore, request: TxnRequest, isAnswered: boolean): number {
+function txnRows(store: MvccStore, request: TxnRequest, needsResponse: boolean): number {
   const { compare, success, failure } = request;
   let rows = compare.length;
   for (let i = 0; i < compare.length; i++) {
     const { key, rangeEnd, target } = compare[i] as Compare;
     rows += rangeRows(store, key, rangeEnd) * (readsRecords(target) ? valueRows(store) : 1);
   }
-  return rows + branchRows(store, success, isAnswered) + branchRows(store, failure, isAnswered);
+  return (
+    rows + branchRows(store, success, needsResponse) + branchRows(store, failure, needsResponse)
+  );
 }
 
-function branchRows(store: MvccStore, ops: readonly RequestOp[], isAnswered: boolean): number {
+function branchRows(store: MvccStore, ops: readonly RequestOp[], needsResponse: boolean): number {
   let rows = ops.length;
   for (let i = 0; i < ops.length; i++) {
     const { requestPut, requestRange, requestDeleteRange, requestTxn } = ops[i] as RequestOp;
     if (requestPut !== undefined) {
       if (requestPut.ignoreValue || requestPut.prevKv) rows += valueRows(store);
     } else if (requestRange !== undefined) {
-      if (isAnswered) rows += readCost(store, requestRange, readRows(store, requestRange));
+      if (needsResponse) rows += readCost(store, requestRange, readRows(store, requestRange));
     } else if (requestDeleteRange !== undefined) {
       rows += deletionCost(store, requestDeleteRange);
     } else if (requestTxn !== undefined) {
-      rows += txnRows(store, requestTxn, isAnswered);
+      rows += txnRows(store, requestTxn, needsResponse);
     }
   }
   return rows;

@@ -34,7 +34,7 @@ export const TOP_ROWS_MAX = 1000;
 export const SORT_RUN_ROWS = 16;
 
 /** etcd: server/etcdserver/api/v3rpc/grpc.go maxSendBytes. Loading stops at this size too. */
-export const ANSWER_BYTES_MAX = 0x7fff_ffff;
+export const RESPONSE_BYTES_MAX = 0x7fff_ffff;
 
 /** Maximum keys for a command applied without steps: 2 ms to read, 5 ms to delete. */
 export const APPLY_ROWS_MAX = 1000;
@@ -82,4 +82,4 @@ export const USER_SLICE_MS = 0.5;
 export const MEASURE_RETRY_MS = 10;
 
 /** A read that does not count bytes may load the maximum response size divided by this. */
-export const ANSWER_PARTS_AT_ONCE = 8;
+export const RESPONSE_PARTS_AT_ONCE = 8;

@@ -13,10 +13,10 @@ import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { valuesAtOnce } from './command-rows.ts';
 import {
-  ANSWER_BYTES_MAX,
   READ_SLICE_BYTES,
   READ_SLICE_KEYS,
   READ_SLICE_VALUES,
+  RESPONSE_BYTES_MAX,
   ROW_BYTES,
   SORT_SLICE_ROWS,
   TOP_ROWS_MAX,
@@ -88,7 +88,7 @@ export class RangeJob {
     return this.#sizeBytes + (this.#values?.heldBytes ?? 0) + ROW_BYTES * this.#columns.count;
   }
 
-  /** Returns the result once complete. Throws compacted or answerTooLarge, which ends the job. */
+  /** Returns the result once complete. Throws compacted or responseTooLarge, which ends the job. */
   step(): RangeResult | undefined {
     switch (this.#phase) {
       case 'select':
@@ -223,7 +223,7 @@ export class RangeJob {
       const { length } = kvs[i] as Uint8Array;
       this.#sizeBytes += 1 + sizeUint32(length) + length;
     }
-    checkAnswerSize(this.#store, this.#sizeBytes);
+    checkResponseSize(this.#store, this.#sizeBytes);
   }
 }
 
@@ -231,18 +231,18 @@ export class RangeJob {
  * Throws if a response is too large to send. grpc-go reports the full size; this reports the size
  * so far.
  */
-export function checkAnswerSize(store: MvccStore, sizeBytes: number): void {
+export function checkResponseSize(store: MvccStore, sizeBytes: number): void {
   const refusal = refusalOfSize(store, sizeBytes);
   if (refusal !== undefined) throw refusal;
 }
 
 export function refusalOfSize(
-  { answerBytesMax }: MvccStore,
+  { responseBytesMax }: MvccStore,
   sizeBytes: number,
 ): EtcdError | undefined {
-  const bytesMax = Math.min(answerBytesMax, ANSWER_BYTES_MAX);
+  const bytesMax = Math.min(responseBytesMax, RESPONSE_BYTES_MAX);
   if (sizeBytes <= bytesMax) return undefined;
   const advice =
-    bytesMax < ANSWER_BYTES_MAX ? ": read in pages, or raise the member's memory limit" : '';
-  return new EtcdError('answerTooLarge', { detail: `(${sizeBytes} vs. ${bytesMax})${advice}` });
+    bytesMax < RESPONSE_BYTES_MAX ? ": read in pages, or raise the member's memory limit" : '';
+  return new EtcdError('responseTooLarge', { detail: `(${sizeBytes} vs. ${bytesMax})${advice}` });
 }

@@ -36,7 +36,7 @@ export function* revokeInSteps(
   };
   return {
     outcome: { kind: 'leaseRevoke', keys: sorted, revision: store.revision },
-    answer: undefined,
+    response: undefined,
   };
 }
 

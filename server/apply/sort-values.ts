@@ -34,7 +34,7 @@ export class SortValues {
     this.#store.loadSome(this.#columns, from, to, loaded);
     for (const stored of loaded) {
       const value = valueIn(stored);
-      const isKept = 2 * this.heldBytes < this.#store.answerBytesMax;
+      const isKept = 2 * this.heldBytes < this.#store.responseBytesMax;
       this.prefixes[this.#stored.length] = prefixNumber(value);
       this.#stored.push(isKept ? stored : undefined);
       this.#values.push(isKept ? value : undefined);

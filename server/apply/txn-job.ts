@@ -4,7 +4,7 @@
 import type { TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { CompareJob } from './compare.ts';
-import { checkAnswerSize, RangeJob } from './range-job.ts';
+import { checkResponseSize, RangeJob } from './range-job.ts';
 import type { OpResult, TxnResult } from './result.ts';
 import { checkRangeRevision } from './txn.ts';
 
@@ -104,7 +104,7 @@ export class TxnJob {
       return;
     }
     const result = range.step();
-    checkAnswerSize(this.#store, this.#sizeBytes + range.sizeBytes);
+    checkResponseSize(this.#store, this.#sizeBytes + range.sizeBytes);
     if (result === undefined) return;
     this.#sizeBytes += range.sizeBytes;
     this.#responses.push(result);

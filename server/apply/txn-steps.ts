@@ -1,5 +1,5 @@
 // Applies a large transaction in steps, in the same order as txn.ts: all comparisons, checks, then
-// operations. Large ranges in the response are deferred to an AnswerJob.
+// operations. Large ranges in the response are deferred to an ResponseJob.
 
 import type { EtcdError } from '../../lib/base/errors.ts';
 import {
@@ -13,7 +13,6 @@ import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
-import { AnswerJob, type ReadPlace } from './answer-job.ts';
 import type { Applied, Steps } from './apply-job.ts';
 import { rangeRows, readCost, readRows, valuesAtOnce } from './command-rows.ts';
 import { CompareJob, holds } from './compare.ts';
@@ -21,6 +20,7 @@ import type { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE } from './limits.ts';
 import { executeRange } from './range.ts';
 import { refusalOfSize } from './range-job.ts';
+import { type ReadPlace, ResponseJob } from './response-job.ts';
 import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from './result.ts';
 import { type Choice, checkOp, EMPTY_RANGE, runOp, withoutEtcdErrors } from './txn.ts';
 
@@ -29,12 +29,12 @@ export function* applyTxnInSteps(
   store: MvccStore,
   writer: KeyWriter,
   request: TxnRequest,
-  isAnswered: boolean,
+  needsResponse: boolean,
 ): Steps<Applied> {
   const choice = yield* chooseInSteps(store, request);
   yield* checkInSteps(store, writer, choice);
   writer.quotaCheck.txn(choice);
-  const run = new TxnRun(store, writer, isAnswered);
+  const run = new TxnRun(store, writer, needsResponse);
   return run.end(choice, yield* run.ops(choice));
 }
 
@@ -43,9 +43,9 @@ export function* deleteRangeInSteps(
   store: MvccStore,
   writer: KeyWriter,
   request: DeleteRangeRequest,
-  isAnswered: boolean,
+  needsResponse: boolean,
 ): Steps<Applied> {
-  const run = new TxnRun(store, writer, isAnswered);
+  const run = new TxnRun(store, writer, needsResponse);
   return run.endAlone(yield* run.deleteRange(request));
 }
 
@@ -102,14 +102,14 @@ class TxnRun {
   readonly #writer: KeyWriter;
   readonly #txn: WriteTxn;
   /** Undefined if no response is needed, or it has grown too large. */
-  #answer: AnswerJob | undefined;
+  #response: ResponseJob | undefined;
   #refusal: EtcdError | undefined = undefined;
 
-  constructor(store: MvccStore, writer: KeyWriter, isAnswered: boolean) {
+  constructor(store: MvccStore, writer: KeyWriter, needsResponse: boolean) {
     this.#store = store;
     this.#writer = writer;
     this.#txn = store.beginWrite();
-    this.#answer = isAnswered ? new AnswerJob(store) : undefined;
+    this.#response = needsResponse ? new ResponseJob(store) : undefined;
   }
 
   end({ succeeded }: Choice, responses: readonly OpResult[]): Applied {
@@ -157,7 +157,8 @@ class TxnRun {
       rangeEnd.length === 0 ||
       total <= (prevKv ? valuesAtOnce(this.#store) : DELETE_SLICE_KEYS)
     ) {
-      const asked = this.#answer === undefined && prevKv ? { ...request, prevKv: false } : request;
+      const asked =
+        this.#response === undefined && prevKv ? { ...request, prevKv: false } : request;
       return this.#writer.deleteRange(txn, asked);
     }
     const prevKvs: readonly Uint8Array[] = [];
@@ -178,7 +179,7 @@ class TxnRun {
 
   /** Reads a small range now. A large one gets a placeholder that is filled later. */
   #range(request: RangeRequest, results: OpResult[]): void {
-    if (this.#answer === undefined) {
+    if (this.#response === undefined) {
       results.push(EMPTY_RANGE);
       return;
     }
@@ -200,7 +201,7 @@ class TxnRun {
 
   #put(op: RequestOp): OpResult {
     const result = withoutEtcdErrors(() => runOp(this.#writer, this.#txn, op));
-    return result.kind === 'put' && this.#answer === undefined
+    return result.kind === 'put' && this.#response === undefined
       ? { ...result, prevKv: undefined }
       : result;
   }
@@ -210,9 +211,9 @@ class TxnRun {
    * too.
    */
   #count(result: OpResult): void {
-    if (this.#answer === undefined) return;
-    this.#refusal = refusalOfSize(this.#store, this.#answer.addBytes(valueBytesOf(result)));
-    if (this.#refusal !== undefined) this.#answer = undefined;
+    if (this.#response === undefined) return;
+    this.#refusal = refusalOfSize(this.#store, this.#response.addBytes(valueBytesOf(result)));
+    if (this.#refusal !== undefined) this.#response = undefined;
   }
 
   #readLater(request: RangeRequest, total: number, fill: (result: RangeResult) => void): void {
@@ -222,14 +223,14 @@ class TxnRun {
       changes: this.#txn.count === 0 ? ALL_CHANGES : this.#txn.count,
       total,
     };
-    this.#answer?.add(request, place, fill);
+    this.#response?.add(request, place, fill);
   }
 
   #applied(outcome: TxnResult | DeleteRangeResult, changes: number): Applied {
-    const answer = this.#answer;
-    if (answer === undefined || answer.isEmpty)
-      return { outcome: this.#refusal ?? outcome, answer: undefined };
-    answer.begin(outcome, changes);
-    return { outcome, answer };
+    const response = this.#response;
+    if (response === undefined || response.isEmpty)
+      return { outcome: this.#refusal ?? outcome, response: undefined };
+    response.begin(outcome, changes);
+    return { outcome, response };
   }
 }

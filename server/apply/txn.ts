@@ -36,11 +36,11 @@ export function applyTxn(
   store: MvccStore,
   writer: KeyWriter,
   request: TxnRequest,
-  isAnswered: boolean = true,
+  needsResponse: boolean = true,
 ): TxnResult {
   const choice = checkedChoice(store, writer, request);
   const txn = store.beginWrite();
-  const reader = isAnswered ? store : undefined;
+  const reader = needsResponse ? store : undefined;
   const responses = withoutEtcdErrors(() => runOps(reader, writer, txn, choice));
   const revision = txn.end();
   return { kind: 'txn', revision, succeeded: choice.succeeded, responses };

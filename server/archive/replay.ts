@@ -68,7 +68,7 @@ export class Replay {
       onTermStarted: nothing,
       onConfChange: nothing,
       commandOf: decodeCommand,
-      onAnswerDue: nothing,
+      onResponseDue: nothing,
       onAnswered: nothing,
       requestIdPrefix: -1,
     };

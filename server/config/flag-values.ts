@@ -217,5 +217,5 @@ function readUrlItems(
 }
 
 function wrongKind(name: string): never {
-  throw new TypeError(`flag ${name} was read as a kind it is not`);
+  throw new TypeError(`flag ${name} was read as the wrong type`);
 }

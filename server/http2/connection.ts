@@ -72,7 +72,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
       spread: options.spread,
     };
     const queuedBytesMax = options.queuedBytesMax ?? limits.CONNECTION_QUEUE_BYTES_MAX;
-    this.#sender = new Sender(this, queuedBytesMax, options.room);
+    this.#sender = new Sender(this, queuedBytesMax, options.budget);
     this.#reader = new FrameReader(this, limits.RECEIVED_PAYLOAD_BYTES_MAX);
     this.#streams = new StreamTable(this, this.#sender, events, this.#options);
   }
@@ -257,7 +257,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   onExcess(stream: Stream, reason: string, isHoarding: boolean): void {
     this.#events.onDropped?.(stream.id, reason, stream.heldBytes);
     this.#streams.drop(stream);
-    if (isHoarding) this.spendReset(limits.HOARDED_ANSWER_PRICE);
+    if (isHoarding) this.spendReset(limits.HOARDED_RESPONSE_PRICE);
   }
 
   /** Returns the offset of the chunk's first frame, or -1 if there is none yet. Section 3.4. */

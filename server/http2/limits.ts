@@ -150,7 +150,7 @@ export const RESET_BUDGET = 1000;
 export const RESET_EARNED_PER_TICK = 500;
 
 /** Cost of a response dropped because its client does not read. A hundred exhaust the budget. */
-export const HOARDED_ANSWER_PRICE = 10;
+export const HOARDED_RESPONSE_PRICE = 10;
 
 /** Streams we reset lately whose late frames are ignored instead of answered. */
 export const RESET_MEMORY_COUNT = 256;

@@ -2,9 +2,9 @@
 // the windows and output buffer allow. Otherwise the body is queued on its stream, and ready
 // streams are served round-robin, one frame at a time.
 
-import { AnswerRoom, type ConnectionRoom } from '../../lib/base/answer-room.ts';
 import { broken } from '../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
+import { type ConnectionBudget, ResponseBudget } from '../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
@@ -47,7 +47,7 @@ export interface SenderOwner {
 }
 
 /** For connections without a memory budget. */
-const NO_LIMIT = new AnswerRoom(Number.POSITIVE_INFINITY);
+const NO_LIMIT = new ResponseBudget(Number.POSITIVE_INFINITY);
 
 export class Sender implements StreamSender {
   /** For control frames. Call `wrote` afterwards. */
@@ -59,7 +59,7 @@ export class Sender implements StreamSender {
   readonly #owner: SenderOwner;
   readonly #encoder: HpackEncoder = new HpackEncoder();
   readonly #queuedBytesMax: number;
-  readonly #room: ConnectionRoom;
+  readonly #budget: ConnectionBudget;
   #queuedBytes = 0;
   #tickCount = 0;
   #window: number = DEFAULT_WINDOW_BYTES;
@@ -77,10 +77,14 @@ export class Sender implements StreamSender {
   #isPumping = false;
   #isSignalled = false;
 
-  constructor(owner: SenderOwner, queuedBytesMax: number, room: ConnectionRoom = NO_LIMIT.open()) {
+  constructor(
+    owner: SenderOwner,
+    queuedBytesMax: number,
+    budget: ConnectionBudget = NO_LIMIT.open(),
+  ) {
     this.#owner = owner;
     this.#queuedBytesMax = queuedBytesMax;
-    this.#room = room;
+    this.#budget = budget;
   }
 
   /** Body bytes waiting in all queues. */
@@ -174,7 +178,7 @@ export class Sender implements StreamSender {
     this.#makeReady(stream);
     this.pump();
     if (stream.closed || stream.queuedBytes === 0) return true;
-    if (stream.queuedBytes <= STREAM_QUEUE_HIGH_BYTES && !this.#room.isFull) return true;
+    if (stream.queuedBytes <= STREAM_QUEUE_HIGH_BYTES && !this.#budget.isFull) return true;
     stream.wantsDrain = true;
     return false;
   }
@@ -256,12 +260,11 @@ export class Sender implements StreamSender {
   tick(): void {
     this.#tickCount++;
     if (this.#queuedBytes === 0) return;
-    const ticksMax = this.#room.isWanted ? STALLED_TICKS_WANTED_MAX : STALLED_TICKS_MAX;
+    const ticksMax = this.#budget.isWanted ? STALLED_TICKS_WANTED_MAX : STALLED_TICKS_MAX;
     const since = this.#tickCount - ticksMax;
     const isStalled = (stream: Stream): boolean => stream.endQueued && stream.movedTick <= since;
     const stalled = [...this.#ready.filter(isStalled), ...this.#blocked.filter(isStalled)];
-    for (const stream of stalled)
-      this.#owner.onExcess(stream, 'its client takes nothing of it', false);
+    for (const stream of stalled) this.#owner.onExcess(stream, 'the client stopped reading', false);
   }
 
   /** To be called after frames were written: asks for the output to be taken, once. */
@@ -344,9 +347,9 @@ export class Sender implements StreamSender {
   #enqueue(stream: Stream, bytes: Uint8Array): void {
     // Only bytes already queued count, so a single response may exceed the limits.
     if (this.#queuedBytes > this.#queuedBytesMax) {
-      this.#owner.onExcess(stream, 'too many answers of its connection are not read', true);
-    } else if (this.#room.isOverfull && bytes.length >= ZERO_COPY_BYTES_MIN) {
-      this.#owner.onExcess(stream, 'too many answers of all clients are not read', true);
+      this.#owner.onExcess(stream, 'too many unread responses on the connection', true);
+    } else if (this.#budget.isOverfull && bytes.length >= ZERO_COPY_BYTES_MIN) {
+      this.#owner.onExcess(stream, 'too many unread responses', true);
     }
     if (!stream.closed) this.#push(stream, bytes);
   }
@@ -364,7 +367,7 @@ export class Sender implements StreamSender {
 
   #hold(stream: Stream, sizeBytes: number): void {
     stream.heldBytes += sizeBytes;
-    this.#room.hold(sizeBytes);
+    this.#budget.hold(sizeBytes);
   }
 
   /** Keeps more than a frame in the queue until the pieces end, so that the last

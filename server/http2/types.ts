@@ -1,7 +1,7 @@
 // The interfaces between the HTTP/2 engine, the socket layer and gRPC. The engine is synchronous
 // and does no I/O: it consumes bytes and produces events and bytes.
 
-import type { ConnectionRoom } from '../../lib/base/answer-room.ts';
+import type { ConnectionBudget } from '../../lib/base/response-budget.ts';
 
 /** Decoded request headers. Immutable, because requests with identical blocks share one object. */
 export interface RequestHead {
@@ -145,5 +145,5 @@ export interface ConnectionOptions {
   /** For NumberMap: keeps clients from choosing stream ids that are slow to look up. */
   readonly spread?: number;
   /** This connection's share of the server-wide response memory budget. */
-  readonly room?: ConnectionRoom;
+  readonly budget?: ConnectionBudget;
 }

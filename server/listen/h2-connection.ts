@@ -50,13 +50,13 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#context = context;
     this.#socket = socket;
     this.#identity = identity;
-    const room = grpc.room.open();
+    const budget = grpc.budget.open();
     this.#engine = new ServerConnection(this, {
       ...grpc.connectionOptions,
-      room,
+      budget,
       spread: SECRET_SPREAD,
     });
-    this.#session = grpc.openSession(identity, this.#engine, room);
+    this.#session = grpc.openSession(identity, this.#engine, budget);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => {
       this.#blocked = false;

@@ -169,7 +169,7 @@ function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberS
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
-    answerBytesMax: findMemoryBudget(config).answerBytes,
+    responseBytesMax: findMemoryBudget(config).answerBytes,
     watchSeed: randomInt(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });

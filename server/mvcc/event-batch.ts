@@ -14,7 +14,7 @@ export interface WatchSource {
   readonly revision: number;
   readonly compactRevision: number;
   readonly isReady: boolean;
-  readonly answerBytesMax: number;
+  readonly responseBytesMax: number;
   readonly stats: WatchCounters;
   valueAt(row: number, revision: number): Uint8Array | undefined;
 }

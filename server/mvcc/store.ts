@@ -39,7 +39,7 @@ export interface MvccOptions extends WatchOptions {
   /** Records a compaction slice handles. */
   readonly compactionBatchLimit?: number;
   /** The largest response that there is memory for (default: any). */
-  readonly answerBytesMax?: number;
+  readonly responseBytesMax?: number;
   /** By default, jobs walk record by record. */
   readonly engines?: WalkEngines;
 }
@@ -50,7 +50,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Records a compaction slice should be given. */
   readonly compactionBatchLimit: number;
   readonly watchHub: WatchHub;
-  readonly answerBytesMax: number;
+  readonly responseBytesMax: number;
   readonly engines: WalkEngines;
   #backend: Backend;
   #index: KeyIndex = new KeyIndex();
@@ -76,7 +76,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.cache = new ValueCache(options.valueCacheBytes ?? VALUE_CACHE_BYTES);
     this.compactionBatchLimit = options.compactionBatchLimit ?? COMPACTION_BATCH_LIMIT;
     this.engines = options.engines ?? { compaction: 'records', hash: 'records' };
-    this.answerBytesMax = options.answerBytesMax ?? Infinity;
+    this.responseBytesMax = options.responseBytesMax ?? Infinity;
     this.#backend = backend;
     this.#txn = new WriteTxn(this);
     this.#cursor = new SelectCursor(this, this.#columns);

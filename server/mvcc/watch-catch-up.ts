@@ -178,7 +178,7 @@ export class WatchCatchUp {
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
     const isCut = this.#collect(records, members) || isFullScan(records, limit);
     long.take(this.#batch, this.#host.prepare);
-    for (const watcher of long.shed(this.#source.answerBytesMax / EVENT_COPIES)) {
+    for (const watcher of long.shed(this.#source.responseBytesMax / EVENT_COPIES)) {
       if (isReady(watcher)) watcher.owner.cancelTooLarge(watcher, main);
     }
     if (isCut && lists.size > 0) {
@@ -191,10 +191,10 @@ export class WatchCatchUp {
 
   /** One scan, and more while large values keep the slice short and memory allows. */
   #read(from: number, limit: number): { records: RevisionRecord[]; hasMore: boolean } {
-    const { backend, revision, answerBytesMax } = this.#source;
+    const { backend, revision, responseBytesMax } = this.#source;
     const records = backend.scanRevisions(from, 0, revision, limit);
     let hasMore = isFullScan(records, limit);
-    const scansMax = Math.floor((answerBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
+    const scansMax = Math.floor((responseBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
     for (let i = 1; hasMore && i < scansMax && records.length < WATCH_SLICE_RECORDS_MIN; i++) {
       const { main, sub } = records[records.length - 1] as RevisionRecord;
       const wanted = WATCH_SLICE_RECORDS_MIN - records.length;

@@ -220,7 +220,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
    */
   #isTooLarge(changes: TxnChanges): boolean {
     if (changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) return true;
-    const bytesMax = this.#source.answerBytesMax / EVENT_COPIES;
+    const bytesMax = this.#source.responseBytesMax / EVENT_COPIES;
     if (changes.count * LARGE_VALUE_BYTES <= bytesMax) return false;
     const trial = new EventBatch(this.#source);
     const needs = new Map<RangePlace, boolean>();

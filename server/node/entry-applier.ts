@@ -7,10 +7,10 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
-import type { AnswerJob } from '../apply/answer-job.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ApplyJob } from '../apply/apply-job.ts';
 import { type Command, readIdentity } from '../apply/command.ts';
+import type { ResponseJob } from '../apply/response-job.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import { type Entry, EntryType } from '../raft/types.ts';
 import { APPLY_BYTES_MAX, APPLY_ENTRIES_MAX } from './limits.ts';
@@ -25,7 +25,11 @@ export interface EntryEvents {
   /** Applies a configuration change and responds to its caller. */
   onConfChange(entry: Entry): void;
   /** Reads the response to a local proposal and passes it to `done`. */
-  onAnswerDue(answer: AnswerJob, caller: Proposal, done: (outcome: ApplyOutcome) => void): void;
+  onResponseDue(
+    response: ResponseJob,
+    caller: Proposal,
+    done: (outcome: ApplyOutcome) => void,
+  ): void;
   /** A local proposal received its response. */
   onAnswered(proposal: Proposal): void;
   /** The upper bits of this member's request ids. */
@@ -136,11 +140,12 @@ export class EntryApplier {
       throw applyError(entry, cause);
     }
     this.#begun = undefined;
-    const { outcome, answer } = job.applied;
+    const { outcome, response } = job.applied;
     this.#lastOutcome = outcome;
     if (proposal !== undefined && !proposal.settled) {
-      if (answer === undefined) this.#settle(proposal, outcome);
-      else this.#events.onAnswerDue(answer, proposal, (result) => this.#settle(proposal, result));
+      if (response === undefined) this.#settle(proposal, outcome);
+      else
+        this.#events.onResponseDue(response, proposal, (result) => this.#settle(proposal, result));
     }
     this.#appliedIndex = entry.index;
     this.#appliedTerm = entry.term;
@@ -217,18 +222,18 @@ export class EntryApplier {
     }
     const proposal = this.#proposals.ofEntry(entry) ?? this.#forwardedProposal(entry);
     const command: Command = proposal?.command ?? this.#events.commandOf(entry.data);
-    const isAnswered = proposal !== undefined && !proposal.settled;
+    const needsResponse = proposal !== undefined && !proposal.settled;
     const identity = this.#applier.access.isEnabled
       ? (proposal?.identity ?? readIdentity(entry.data))
       : undefined;
-    const job = this.#applier.begin(command, isAnswered, identity);
+    const job = this.#applier.begin(command, needsResponse, identity);
     if (job !== undefined) {
       this.#begun = { job, entry, proposal };
       return false;
     }
-    const outcome: ApplyOutcome = this.#applier.apply(command, isAnswered, identity);
+    const outcome: ApplyOutcome = this.#applier.apply(command, needsResponse, identity);
     this.#lastOutcome = outcome;
-    if (isAnswered) this.#settle(proposal, outcome);
+    if (needsResponse) this.#settle(proposal, outcome);
     return true;
   }
 

@@ -512,7 +512,7 @@ export class Node implements Proposer {
           onTermStarted: (term) => this.#onTermStarted(term),
           onConfChange: (entry) => this.#onConfChange(entry),
           commandOf: (data) => this.#foreign.take(data),
-          onAnswerDue: (answer, caller, done) => this.#answers.begin(answer, done, caller),
+          onResponseDue: (answer, caller, done) => this.#answers.begin(answer, done, caller),
           onAnswered: (proposal) => this.#onAnswered(proposal),
           requestIdPrefix: this.ids.prefix,
         },

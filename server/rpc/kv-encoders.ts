@@ -1,13 +1,6 @@
 // Encoders for KV responses. Large responses are encoded in pieces.
 
 import type { DeleteRangeResult, PutResult, RangeResult, TxnResult } from '../apply/result.ts';
-import {
-  deleteRangePieces,
-  hasLargeRows,
-  isLargeAnswer,
-  rangePieces,
-  txnPieces,
-} from './answer-pieces.ts';
 import type { MessageEncoder } from './grpc/types.ts';
 import {
   createRangeEncoder,
@@ -19,6 +12,13 @@ import {
   writeTxn,
 } from './kv-responses.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
+import {
+  deleteRangePieces,
+  hasLargeRows,
+  isLargeResponse,
+  rangePieces,
+  txnPieces,
+} from './response-pieces.ts';
 
 /** Encoders for the four KV responses, with this member's header. */
 export interface KvEncoders {
@@ -33,7 +33,7 @@ export function createKvEncoders(header: ResponseHeaderWriter): KvEncoders {
     range: {
       ...createRangeEncoder(header),
       pieces: (result, sizeBytes) =>
-        isLargeAnswer(result, sizeBytes) || hasLargeRows(result, sizeBytes)
+        isLargeResponse(result, sizeBytes) || hasLargeRows(result, sizeBytes)
           ? rangePieces(header, result)
           : undefined,
     },
@@ -45,13 +45,13 @@ export function createKvEncoders(header: ResponseHeaderWriter): KvEncoders {
       sizeBytes: (result) => sizeDeleteRange(header, result),
       write: (result, out, offset) => writeDeleteRange(header, result, out, offset),
       pieces: (result, sizeBytes) =>
-        isLargeAnswer(result, sizeBytes) ? deleteRangePieces(header, result) : undefined,
+        isLargeResponse(result, sizeBytes) ? deleteRangePieces(header, result) : undefined,
     },
     txn: {
       sizeBytes: (result) => sizeTxn(header, result),
       write: (result, out, offset) => writeTxn(header, result, out, offset),
       pieces: (result, sizeBytes) =>
-        isLargeAnswer(result, sizeBytes) ? txnPieces(header, result) : undefined,
+        isLargeResponse(result, sizeBytes) ? txnPieces(header, result) : undefined,
     },
   };
 }

@@ -1,9 +1,9 @@
 // The KV service: validates requests, passes them to the node and responds. A pending call is one
 // small object, without promises. etcd: server/etcdserver/api/v3rpc/key.go and v3_server.go.
 
-import type { RoomWaiter } from '../../lib/base/answer-room.ts';
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import type { BudgetWaiter } from '../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
 import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
@@ -40,7 +40,7 @@ import {
 } from './kv-checks.ts';
 import type { KvEncoders } from './kv-encoders.ts';
 import { statsOf } from './kv-stats.ts';
-import { SMALL_ANSWER_BYTES, TXN_OPS_IN_ALL_MAX } from './limits.ts';
+import { SMALL_RESPONSE_BYTES, TXN_OPS_IN_ALL_MAX } from './limits.ts';
 import { streamRange } from './range-stream.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith } from './status.ts';
@@ -187,13 +187,13 @@ function propose<R extends ApplyResult>(
 }
 
 /** A range that waits for its read index and, if many responses are unread, for memory. */
-class RangeCall implements ReadListener, RoomWaiter, CallContent {
+class RangeCall implements ReadListener, BudgetWaiter, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: RangeRequest;
   #result: RangeResult | undefined = undefined;
   #askedMs: number | undefined = undefined;
-  #hasRoom = false;
+  #hasBudget = false;
   /** The caller, while authentication is enabled. */
   #identity: Identity | undefined = undefined;
 
@@ -221,19 +221,19 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
   /** A single key is usually small, so it is read without waiting for memory. */
   read(): void {
     const { rangeEnd, countOnly } = this.#request;
-    if (rangeEnd.length === 0 || countOnly || this.#call.hasRoom) this.#read();
-    else this.#awaitRoom();
+    if (rangeEnd.length === 0 || countOnly || this.#call.hasBudget) this.#read();
+    else this.#awaitBudget();
   }
 
-  onRoom(): void {
-    this.#hasRoom = true;
+  onBudget(): void {
+    this.#hasBudget = true;
     this.#read();
   }
 
   /** Time spent waiting for the client to read is excluded from the range's duration. */
-  #awaitRoom(): void {
+  #awaitBudget(): void {
     this.#askedMs = undefined;
-    this.#call.awaitRoom(this);
+    this.#call.awaitBudget(this);
   }
 
   /** Permissions are checked after the read index, so that earlier permission changes apply. */
@@ -247,11 +247,11 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
       }
       this.#identity = caller;
     }
-    const done = (result: RangeResult | EtcdError): void => this.#answer(result);
+    const done = (result: RangeResult | EtcdError): void => this.#respond(result);
     reader.range(this.#request, done, this.#askedMs, this.#call);
   }
 
-  #answer(outcome: RangeResult | EtcdError): void {
+  #respond(outcome: RangeResult | EtcdError): void {
     const result = refusalAfterRead(this.#deps.access, this.#identity) ?? outcome;
     if (result instanceof EtcdError) {
       failCall(this.#call, result);
@@ -259,7 +259,7 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
     }
     if (this.#isTooLarge(result)) {
       // Discard the result and read it again once there is room.
-      this.#awaitRoom();
+      this.#awaitBudget();
       return;
     }
     this.#result = result;
@@ -271,9 +271,9 @@ class RangeCall implements ReadListener, RoomWaiter, CallContent {
    * memory.
    */
   #isTooLarge(result: RangeResult): boolean {
-    if (this.#hasRoom || this.#request.rangeEnd.length > 0) return false;
+    if (this.#hasBudget || this.#request.rangeEnd.length > 0) return false;
     const sizeBytes = result.kvs[0]?.length ?? 0;
-    return sizeBytes > SMALL_ANSWER_BYTES && !this.#call.hasRoom;
+    return sizeBytes > SMALL_RESPONSE_BYTES && !this.#call.hasBudget;
   }
 
   stats(): CallStats {
@@ -322,7 +322,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
 }
 
 /** A read-only transaction, which waits like a range. */
-class ReadTxnCall implements ReadListener, RoomWaiter, CallContent {
+class ReadTxnCall implements ReadListener, BudgetWaiter, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: TxnRequest;
@@ -345,11 +345,11 @@ class ReadTxnCall implements ReadListener, RoomWaiter, CallContent {
   }
 
   read(): void {
-    if (this.#call.hasRoom) this.onRoom();
-    else this.#call.awaitRoom(this);
+    if (this.#call.hasBudget) this.onBudget();
+    else this.#call.awaitBudget(this);
   }
 
-  onRoom(): void {
+  onBudget(): void {
     const { access, reader, encoders } = this.#deps;
     const caller = access.rules.isEnabled
       ? txnReaderOf(access, this.#call, this.#request)

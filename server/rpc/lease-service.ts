@@ -18,10 +18,10 @@ import type { LeaseGrantResult, LeaseRevokeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import { type CallAccess, requireUser, unlessOutdated } from './access.ts';
-import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './answer-pieces.ts';
 import type { BidiCall, BidiListener, GrpcCall, ServiceTable, UnaryCall } from './grpc/types.ts';
 import { KEEP_ALIVES_WAITING_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
+import { LEASES_ENCODER, TIME_TO_LIVE_ENCODER } from './response-pieces.ts';
 import { failCall, withEmptyRequest } from './status.ts';
 
 export interface LeaseLook {

@@ -11,10 +11,10 @@ export const SNAPSHOT_STALL_MS: number = 3 * 60 * 1000;
  * A single value up to this size is returned regardless of the response budget, since it costs less
  * than the read itself.
  */
-export const SMALL_ANSWER_BYTES: number = 64 * 1024;
+export const SMALL_RESPONSE_BYTES: number = 64 * 1024;
 
 /** The size of one piece of a large response, equal to the largest frame sent. */
-export const ANSWER_PIECE_BYTES: number = 64 * 1024;
+export const RESPONSE_PIECE_BYTES: number = 64 * 1024;
 
 /** A row of this size is a piece of its own, because copying it costs more than one more piece. */
 export const ROW_PIECE_BYTES_MIN = 2048;
@@ -23,8 +23,8 @@ export const ROW_PIECE_BYTES_MIN = 2048;
  * Responses with more rows (up to 0.5 us each) or bytes (up to 1 ms per newly allocated megabyte)
  * are encoded in pieces.
  */
-export const ANSWER_ROWS_AT_ONCE = 10_000;
-export const ANSWER_BYTES_AT_ONCE: number = 4 * 1024 * 1024;
+export const RESPONSE_ROWS_AT_ONCE = 10_000;
+export const RESPONSE_BYTES_AT_ONCE: number = 4 * 1024 * 1024;
 
 /** Events per piece of a large watch response, at up to 0.5 us each. */
 export const EVENTS_PER_PIECE = 2000;
@@ -97,7 +97,7 @@ export const SHARED_EVENTS_BYTES_MAX: number = 256 * 1024;
  * Control responses queued on a full watch stream before it stops reading requests. etcd:
  * v3rpc/watch.go ctrlStreamBufLen.
  */
-export const WATCH_ANSWERS_UNREAD_MAX = 128;
+export const WATCH_RESPONSES_UNREAD_MAX = 128;
 
 /** Leases per piece of a long list, at up to 1 us each. */
 export const LEASES_PER_PIECE = 2000;

@@ -2,9 +2,9 @@
 // chunk's revision. Concatenated, they equal the Range response. etcd:
 // server/etcdserver/v3_server.go rangeStream.
 
-import type { RoomWaiter } from '../../lib/base/answer-room.ts';
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { type EtcdError, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
+import type { BudgetWaiter } from '../../lib/base/response-budget.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { decodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
@@ -100,7 +100,7 @@ function start(deps: RangeStreamDeps, call: ServerStreamCall, request: RangeRequ
   });
 }
 
-class RangeStream implements ServerStreamListener, RoomWaiter {
+class RangeStream implements ServerStreamListener, BudgetWaiter {
   readonly #deps: RangeStreamDeps;
   readonly #call: ServerStreamCall;
   readonly #lastEncoder: MessageEncoder<RangeResult>;
@@ -131,7 +131,7 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
     if (!this.#isWaiting) this.next();
   }
 
-  onRoom(): void {
+  onBudget(): void {
     this.#isWaiting = false;
     // Sending may have triggered onDrain, which already scheduled the next chunk.
     if (this.#sendChunk() && !this.#isWaiting) this.next();
@@ -163,8 +163,8 @@ class RangeStream implements ServerStreamListener, RoomWaiter {
     this.#isWaiting = true;
     this.#deps.reader.inTurn(() => {
       if (this.#call.finished) return;
-      if (this.#call.hasRoom) this.onRoom();
-      else this.#call.awaitRoom(this);
+      if (this.#call.hasBudget) this.onBudget();
+      else this.#call.awaitBudget(this);
     }, this.#call);
   }
 

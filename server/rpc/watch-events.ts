@@ -12,7 +12,7 @@ import {
 import { sizeBytes } from '../../lib/proto/writer.ts';
 import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
-import { ANSWER_ROWS_AT_ONCE, EVENTS_PER_PIECE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
+import { EVENTS_PER_PIECE, RESPONSE_ROWS_AT_ONCE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 
 /**
@@ -149,7 +149,7 @@ function createEventsEncoder(header: ResponseHeaderWriter): MessageEncoder<Event
       writeWatchResult(message, out, header.write(message.revision, out, offset)),
     // Decide by the whole list. Otherwise all fragments of a long one would be encoded in one turn.
     pieces: (message) =>
-      message.events.length > ANSWER_ROWS_AT_ONCE ? eventPieces(header, message) : undefined,
+      message.events.length > RESPONSE_ROWS_AT_ONCE ? eventPieces(header, message) : undefined,
   };
 }
 

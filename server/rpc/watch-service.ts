@@ -15,7 +15,7 @@ import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
-import { SHARED_EVENTS_BYTES_MAX, WATCH_ANSWERS_UNREAD_MAX } from './limits.ts';
+import { SHARED_EVENTS_BYTES_MAX, WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import type { WatchShare } from './tenants/watch-share.ts';
@@ -64,7 +64,7 @@ class WatchCall implements BidiListener, WatchSink {
   readonly #stopProgress: () => void;
   #share: WatchShare | undefined = undefined;
   #isFull = false;
-  #awaitsRoom = false;
+  #awaitsBudget = false;
   /** Control responses sent since the call became full. */
   #unreadCount = 0;
   /** Responses delayed by a failpoint. */
@@ -99,7 +99,7 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   onDrain(call: BidiCall): void {
-    const isPaused = this.#unreadCount >= WATCH_ANSWERS_UNREAD_MAX;
+    const isPaused = this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX;
     this.#isFull = false;
     this.#unreadCount = 0;
     if (isPaused) call.resume();
@@ -115,10 +115,10 @@ class WatchCall implements BidiListener, WatchSink {
 
   /** Each stream gets its own copy of large events, so many of them take turns. */
   isFull(events?: readonly WatchEvent[]): boolean {
-    if (this.#isFull || this.#awaitsRoom || this.#held !== undefined) return true;
+    if (this.#isFull || this.#awaitsBudget || this.#held !== undefined) return true;
     if (events === undefined || !this.#call.isCrowded || !areLarge(events)) return false;
-    this.#awaitsRoom = true;
-    this.#call.awaitRoom(this);
+    this.#awaitsBudget = true;
+    this.#call.awaitBudget(this);
     return true;
   }
 
@@ -126,8 +126,8 @@ class WatchCall implements BidiListener, WatchSink {
     return this.#call.finished;
   }
 
-  onRoom(): void {
-    this.#awaitsRoom = false;
+  onBudget(): void {
+    this.#awaitsBudget = false;
     this.#stream.drained();
   }
 
@@ -217,7 +217,7 @@ class WatchCall implements BidiListener, WatchSink {
     });
     if (this.#call.sendBytes(bytes)) return;
     this.#isFull = true;
-    if (++this.#unreadCount >= WATCH_ANSWERS_UNREAD_MAX) this.#call.pause();
+    if (++this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX) this.#call.pause();
   }
 
   #close(): void {

@@ -179,7 +179,7 @@ function applyInSteps(world: ApplyWorld, next: Command, between: () => void): Ap
   const job = world.applier.inSteps(next, true);
   while (!job.step()) between();
   laterWrites(world);
-  const { outcome, answer } = job.applied;
+  const { outcome, response: answer } = job.applied;
   if (answer === undefined) return outcome;
   let result = answer.step();
   while (result === undefined) result = answer.step();

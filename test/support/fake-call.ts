@@ -36,7 +36,7 @@ abstract class FakeCall implements GrpcCall {
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly startedMs = 0;
   cancelled = false;
-  readonly hasRoom = true;
+  readonly hasBudget = true;
   attachment: unknown = undefined;
   /** Undefined while the call goes on. */
   ended: FakeEnd | undefined = undefined;
@@ -57,7 +57,7 @@ abstract class FakeCall implements GrpcCall {
     return this.#metadata[name];
   }
 
-  awaitRoom(): void {
+  awaitBudget(): void {
     throw new Error('there is room');
   }
 

@@ -19,7 +19,7 @@ import type { GatewayCall, GatewayCaller, GatewayPorts } from './types.ts';
 const TIMEOUT_MS_MIN = 1;
 
 /** etcd's gateway passes on the headers of its own gRPC connection; this one is always there. */
-export const ANSWER_HEADERS: Readonly<Record<string, string>> = {
+export const RESPONSE_HEADERS: Readonly<Record<string, string>> = {
   ...JSON_HEADERS,
   'grpc-metadata-content-type': 'application/grpc',
 };

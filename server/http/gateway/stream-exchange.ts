@@ -10,7 +10,7 @@ import type { JsonError } from '../../../lib/proto/json/json-error.ts';
 import { JsonPrinter } from '../../../lib/proto/json/json-printer.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';
 import { type GatewayError, httpStatusOf, JSON_HEADERS, printErrorLine } from './errors.ts';
-import { ANSWER_HEADERS, GatewayExchange } from './exchange.ts';
+import { GatewayExchange, RESPONSE_HEADERS } from './exchange.ts';
 import { withPrefix } from './message-prefix.ts';
 import { RequestFeed } from './request-feed.ts';
 import type { GatewayCall } from './types.ts';
@@ -19,7 +19,7 @@ import type { GatewayCall } from './types.ts';
 const IN_LINES = { escapesHtml: true } as const;
 
 export class StreamExchange extends GatewayExchange implements HttpStreamBody {
-  #isAnswered = false;
+  #hasResponded = false;
   #sink: HttpSink | undefined = undefined;
   #queue: Uint8Array[] = [];
   #printer: JsonPrinter | undefined = undefined;
@@ -112,9 +112,9 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   }
 
   #answer(status: number): void {
-    if (this.#isAnswered) return;
-    this.#isAnswered = true;
-    const headers = status === 200 ? ANSWER_HEADERS : JSON_HEADERS;
+    if (this.#hasResponded) return;
+    this.#hasResponded = true;
+    const headers = status === 200 ? RESPONSE_HEADERS : JSON_HEADERS;
     this.respond({ status, headers, body: this });
   }
 

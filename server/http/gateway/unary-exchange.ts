@@ -6,14 +6,14 @@ import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { JsonPrinter } from '../../../lib/proto/json/json-printer.ts';
 import type { HttpSink, HttpStreamBody } from '../types.ts';
 import { gatewayErrorResponse } from './errors.ts';
-import { ANSWER_HEADERS, GatewayExchange } from './exchange.ts';
+import { GatewayExchange, RESPONSE_HEADERS } from './exchange.ts';
 import { withPrefix } from './message-prefix.ts';
 import type { GatewayCall } from './types.ts';
 
 const PLAIN = { escapesHtml: false } as const;
 
 export class UnaryExchange extends GatewayExchange {
-  #isAnswered = false;
+  #hasResponded = false;
 
   protected override sendRequests(call: GatewayCall, message: Uint8Array): void {
     call.send(withPrefix(message));
@@ -24,8 +24,8 @@ export class UnaryExchange extends GatewayExchange {
     const printer = new JsonPrinter(this.route.response, bytes, PLAIN);
     const text = printer.next();
     const body = printer.isDone ? text : new LongBody(printer, text, () => this.call?.taken());
-    this.#isAnswered = true;
-    this.respond({ status: 200, headers: ANSWER_HEADERS, body });
+    this.#hasResponded = true;
+    this.respond({ status: 200, headers: RESPONSE_HEADERS, body });
     return true;
   }
 
@@ -38,7 +38,7 @@ export class UnaryExchange extends GatewayExchange {
   }
 
   protected override fail(status: GrpcStatusCode, message: string): void {
-    if (this.#isAnswered) return;
+    if (this.#hasResponded) return;
     this.respond(gatewayErrorResponse({ status, message }, this.context.errorForm));
   }
 }

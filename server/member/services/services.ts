@@ -98,7 +98,7 @@ export function createServices(
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
   const tenancy = createTenancy(
     member,
-    () => grpc.room,
+    () => grpc.budget,
     logging.logger('member/services/tenancy.ts'),
   );
   const auditor = audit && createAuditor(member, audit);
@@ -300,7 +300,7 @@ function createGrpcServer(
       intervalMs: config.grpcKeepaliveIntervalMs,
       timeoutMs: config.grpcKeepaliveTimeoutMs,
     },
-    answerBytesMax:
+    unreadResponseBytes:
       Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).responseBytes) ||
       Number.POSITIVE_INFINITY,
     connection: connectionOptions(config.maxConcurrentStreams),

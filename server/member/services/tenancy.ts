@@ -1,9 +1,9 @@
 // Divides a member's budgets among its users, and warns of ways around them.
 
 import { getHeapStatistics } from 'node:v8';
-import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { ResponseBudget } from '../../../lib/base/response-budget.ts';
 import { LOGIN_OWNER } from '../../http/gateway/call-gate.ts';
 import { metadataOf, peerOf } from '../../http/gateway/call-request.ts';
 import { fileDescriptorLimit } from '../../http/proc-files.ts';
@@ -35,7 +35,7 @@ export interface Tenancy {
 
 export function createTenancy(
   member: MemberParts,
-  room: () => AnswerRoom,
+  budget: () => ResponseBudget,
   logger: Logger,
 ): Tenancy {
   const { auth, access, config, registry } = member;
@@ -47,7 +47,7 @@ export function createTenancy(
     ...timeOf(member.host),
     auth,
     settings,
-    room,
+    budget,
     nameOf: access.nameOf,
     requestBytesMax: Math.max(
       findMemoryBudget(config).responseBytes,

@@ -9,7 +9,7 @@ export class ReadTurns {
   #count = 0;
 
   async take<Answer>(call: UnaryCall, read: () => Promise<Answer>): Promise<Answer> {
-    if (!call.hasRoom) await room(call);
+    if (!call.hasBudget) await budget(call);
     if (this.#count < RANGES_AT_ONCE_MAX) this.#count++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
@@ -24,13 +24,13 @@ export class ReadTurns {
 }
 
 /** Never resolves if the call ends first, since its result is no longer needed. */
-function room(call: UnaryCall): Promise<void> {
+function budget(call: UnaryCall): Promise<void> {
   return new Promise((resolve) => {
-    call.awaitRoom({
+    call.awaitBudget({
       get finished(): boolean {
         return call.finished;
       },
-      onRoom: resolve,
+      onBudget: resolve,
     });
   });
 }

@@ -1,7 +1,6 @@
 // The gRPC server: the method table, shared options, deadlines and shutdown. It is independent of
 // sockets and services; server/listen opens a session per connection and calls `tick`.
 
-import { AnswerRoom, type ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import { assert } from '../../../lib/base/assert.ts';
 import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
@@ -9,6 +8,7 @@ import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { addressOwner } from '../../../lib/base/fair-share.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { type ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
 import { DeadlineWheel } from './deadline-wheel.ts';
 import { DecompressQueue } from './decompress-queue.ts';
@@ -18,11 +18,11 @@ import type { BodyOpener, SessionConnection, SessionServer } from './host.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import {
   DEADLINE_TICK_MS,
-  DEFAULT_ANSWER_BYTES_MAX,
   DEFAULT_KEEPALIVE_INTERVAL_MS,
   DEFAULT_KEEPALIVE_MIN_TIME_MS,
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
   DEFAULT_MESSAGE_BYTES_MAX,
+  DEFAULT_RESPONSE_BYTES_MAX,
   KEEPALIVE_TICK_MS,
 } from './limits.ts';
 import { LocalCalls } from './local-calls.ts';
@@ -47,7 +47,7 @@ export interface GrpcServerOptions {
   /** Largest request message: --max-request-bytes + GRPC_OVERHEAD_BYTES. */
   readonly messageBytesMax?: number;
   /** The budget for unread responses across all connections. */
-  readonly answerBytesMax?: number;
+  readonly unreadResponseBytes?: number;
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
@@ -65,7 +65,7 @@ export class GrpcServer implements SessionServer {
   readonly compressed: DecompressQueue = new DecompressQueue();
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly room: AnswerRoom;
+  readonly budget: ResponseBudget;
   readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly connectionOptions: ConnectionOptions;
@@ -91,8 +91,8 @@ export class GrpcServer implements SessionServer {
     this.#registry = options.registry ?? new MetricRegistry();
     this.bytes = buildByteMetrics(this.#registry);
     this.messageBytesMax = options.messageBytesMax ?? DEFAULT_MESSAGE_BYTES_MAX;
-    this.room = new AnswerRoom(options.answerBytesMax ?? DEFAULT_ANSWER_BYTES_MAX);
-    const bodies = new BodyBudget(Math.max(DEFAULT_ANSWER_BYTES_MAX, this.messageBytesMax));
+    this.budget = new ResponseBudget(options.unreadResponseBytes ?? DEFAULT_RESPONSE_BYTES_MAX);
+    const bodies = new BodyBudget(Math.max(DEFAULT_RESPONSE_BYTES_MAX, this.messageBytesMax));
     this.openBody =
       options.openBody ??
       (({ peer }, evict) => new HeldBody(bodies, addressOwner(peer.remoteAddress), evict));
@@ -141,8 +141,12 @@ export class GrpcServer implements SessionServer {
   }
 
   /** Creates the session of a new connection. Its responses are charged to `room`. */
-  openSession(peer: GrpcPeer, connection: SessionConnection, room: ConnectionRoom): GrpcSession {
-    const session = new GrpcSession(this, peer, connection, room);
+  openSession(
+    peer: GrpcPeer,
+    connection: SessionConnection,
+    budget: ConnectionBudget,
+  ): GrpcSession {
+    const session = new GrpcSession(this, peer, connection, budget);
     this.#sessions.add(session);
     return session;
   }
@@ -152,7 +156,7 @@ export class GrpcServer implements SessionServer {
     const nowMs = this.clock.monotonicMs();
     this.#tickedMs = nowMs;
     this.wheel.advance(nowMs);
-    this.room.admit();
+    this.budget.admit();
     if (nowMs - this.#keepaliveMs < KEEPALIVE_TICK_MS) return;
     this.#keepaliveMs = nowMs;
     for (const session of this.#sessions) session.tickKeepalive(nowMs);

@@ -1,9 +1,9 @@
 // The gRPC side of one HTTP/2 connection. Creates a call for each request, enforces keepalive and
 // tracks calls in flight. The socket layer manages the connection and forwards its requests.
 
-import type { ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { ConnectionBudget } from '../../../lib/base/response-budget.ts';
 import {
   ErrorCode,
   type HeaderField,
@@ -38,7 +38,7 @@ export class GrpcSession implements CallHost {
   readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly room: ConnectionRoom;
+  readonly budget: ConnectionBudget;
   nowMs: number;
   readonly #server: SessionServer;
   readonly #connection: SessionConnection;
@@ -53,7 +53,7 @@ export class GrpcSession implements CallHost {
     server: SessionServer,
     peer: GrpcPeer,
     connection: SessionConnection,
-    room: ConnectionRoom,
+    budget: ConnectionBudget,
   ) {
     this.peer = peer;
     this.logger = server.logger;
@@ -61,7 +61,7 @@ export class GrpcSession implements CallHost {
     this.compressed = server.compressed;
     this.bytes = server.bytes;
     this.messageBytesMax = server.messageBytesMax;
-    this.room = room;
+    this.budget = budget;
     this.nowMs = server.clock.monotonicMs();
     this.#server = server;
     this.#connection = connection;
@@ -85,7 +85,7 @@ export class GrpcSession implements CallHost {
 
   /** Called after data is sent, which may free memory for waiting reads. */
   onSent(): void {
-    if (this.room.isWanted) this.#server.room.admit();
+    if (this.budget.isWanted) this.#server.budget.admit();
   }
 
   /** The connection is gone, and every call in flight was cancelled. */

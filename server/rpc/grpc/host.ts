@@ -1,10 +1,10 @@
 // The internal interfaces between calls, sessions, the server and connections.
 
-import type { AnswerRoom, ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import type { HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
 import type { ServerConnection } from '../../http2/connection.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
@@ -25,7 +25,7 @@ export interface CallHost {
   readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly room: ConnectionRoom;
+  readonly budget: ConnectionBudget;
   readonly openBody: BodyOpener;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;
@@ -44,7 +44,7 @@ export interface SessionServer {
   readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly room: AnswerRoom;
+  readonly budget: ResponseBudget;
   readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly tables: MethodTables;

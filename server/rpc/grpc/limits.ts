@@ -64,10 +64,10 @@ export const DEADLINES_PER_TICK = 1000;
  * The budget for unread responses; one connection may use a quarter. It fits a few of the largest
  * common ranges within the 2 GiB of a small member.
  */
-export const DEFAULT_ANSWER_BYTES_MAX: number = 256 * 1024 * 1024;
+export const DEFAULT_RESPONSE_BYTES_MAX: number = 256 * 1024 * 1024;
 
 /** Smaller responses are encoded at once, whatever their row count: 2 ms. */
-export const PIECED_ANSWER_BYTES_MIN: number = 256 * 1024;
+export const PIECED_RESPONSE_BYTES_MIN: number = 256 * 1024;
 
 /**
  * For in-process calls, messages of this size or more count towards the response budget, because

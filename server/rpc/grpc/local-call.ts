@@ -4,10 +4,10 @@
 //   caller --send, end, cancel--> LocalCall --onData, onEnd, onAborted--> ServerCall --> handler
 //   caller <--onMessage, onEnd--- LocalCall <-----as a ServerStream------ ServerCall <-----+
 
-import type { ConnectionRoom } from '../../../lib/base/answer-room.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { ConnectionBudget } from '../../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
@@ -41,7 +41,7 @@ export class LocalCall implements ServerStream, CallHost {
   readonly #keeper: LocalCallKeeper;
   readonly #caller: LocalCaller;
   #call: ServerCall | undefined = undefined;
-  #room: ConnectionRoom | undefined = undefined;
+  #budget: ConnectionBudget | undefined = undefined;
   /** Bytes of large messages that the caller is still processing. */
   #heldBytes = 0;
   #isBlocked = false;
@@ -97,9 +97,9 @@ export class LocalCall implements ServerStream, CallHost {
   /** The caller is done with all messages it was given. */
   taken(): void {
     if (this.#heldBytes > 0) {
-      this.room.release(this.#heldBytes);
+      this.budget.release(this.#heldBytes);
       this.#heldBytes = 0;
-      this.#server.room.admit();
+      this.#server.budget.admit();
     }
     if (!this.#isBlocked) return;
     this.#isBlocked = false;
@@ -196,9 +196,9 @@ export class LocalCall implements ServerStream, CallHost {
   }
 
   /** Created lazily, because small responses do not need it. */
-  get room(): ConnectionRoom {
-    this.#room ??= this.#server.room.open();
-    return this.#room;
+  get budget(): ConnectionBudget {
+    this.#budget ??= this.#server.budget.open();
+    return this.#budget;
   }
 
   get openBody(): BodyOpener {
@@ -218,7 +218,7 @@ export class LocalCall implements ServerStream, CallHost {
 
   #tell(bytes: Uint8Array): boolean {
     if (bytes.length >= LOCAL_HELD_BYTES_MIN) {
-      this.room.hold(bytes.length);
+      this.budget.hold(bytes.length);
       this.#heldBytes += bytes.length;
     }
     const isTaken = this.#caller.onMessage(bytes);
@@ -242,9 +242,9 @@ export class LocalCall implements ServerStream, CallHost {
 
   #holdGathered(sizeBytes: number): void {
     if (sizeBytes === this.#gatheredHeldBytes) return;
-    this.room.hold(sizeBytes - this.#gatheredHeldBytes);
+    this.budget.hold(sizeBytes - this.#gatheredHeldBytes);
     this.#gatheredHeldBytes = sizeBytes;
-    if (this.closed) this.#server.room.admit();
+    if (this.closed) this.#server.budget.admit();
   }
 
   /** Takes a part of the response in each turn, as a connection would. */

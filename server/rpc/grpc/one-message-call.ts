@@ -127,7 +127,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   gatheredBytes = 0;
 
   mayGrow(gatheredBytes: number): boolean {
-    return this.host.room.mayGrow(this, gatheredBytes);
+    return this.host.budget.mayGrow(this, gatheredBytes);
   }
 
   respond<T>(encoder: MessageEncoder<T>, value: T): void {
@@ -164,7 +164,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   }
 
   protected override finish(status: GrpcStatusCode): void {
-    if (this.gatheredBytes > 0) this.host.room.settle(this);
+    if (this.gatheredBytes > 0) this.host.budget.settle(this);
     super.finish(status);
   }
 

@@ -4,12 +4,12 @@
 //   open --(status sent)--> finished
 //   open --(RST_STREAM, deadline, connection lost)--> finished + cancelled, the listener is told once
 
-import type { RoomWaiter } from '../../../lib/base/answer-room.ts';
 import { AssertionError } from '../../../lib/base/assert.ts';
 import { BODY_EVICTED, type HeldBody } from '../../../lib/base/body-budget.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../../lib/base/errors.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import type { BudgetWaiter } from '../../../lib/base/response-budget.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
@@ -18,7 +18,11 @@ import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../..
 import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
 import type { CallHost } from './host.ts';
-import { MESSAGE_PREFIX_BYTES, PIECED_ANSWER_BYTES_MIN, SENT_MESSAGE_BYTES_MAX } from './limits.ts';
+import {
+  MESSAGE_PREFIX_BYTES,
+  PIECED_RESPONSE_BYTES_MIN,
+  SENT_MESSAGE_BYTES_MAX,
+} from './limits.ts';
 import { MessageReader } from './message-reader.ts';
 import { decodeBinaryValue, type MethodEntry, maybeField } from './request-head.ts';
 import { encodeGrpcMessage } from './status-message.ts';
@@ -102,18 +106,18 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return this.host.peer;
   }
 
-  get hasRoom(): boolean {
-    return this.host.room.hasRoom;
+  get hasBudget(): boolean {
+    return this.host.budget.hasBudget;
   }
 
   get isCrowded(): boolean {
-    return this.host.room.isCrowded;
+    return this.host.budget.isCrowded;
   }
 
   charge(account: CallAccount, cost: number): void {
     this.account = account;
     this.#cost = cost;
-    if (account.room !== undefined) this.host.room.assign(account.room);
+    if (account.budget !== undefined) this.host.budget.assign(account.budget);
   }
 
   /** Counts the bytes of requests that the handler has not seen yet. May end the call. */
@@ -125,8 +129,8 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.body.resize(sizeBytes);
   }
 
-  awaitRoom(waiter: RoomWaiter): void {
-    this.host.room.await(waiter);
+  awaitBudget(waiter: BudgetWaiter): void {
+    this.host.budget.await(waiter);
   }
 
   metadata(name: string): string | undefined {
@@ -262,7 +266,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
         return encodeBorrowed(encoder, value, sizeBytes);
       }
       const pieces =
-        sizeBytes < PIECED_ANSWER_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
+        sizeBytes < PIECED_RESPONSE_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
       if (pieces === undefined) return encodeMessage(encoder, value, sizeBytes);
       this.sendPieces(pieces, sizeBytes);
       return undefined;

@@ -2,8 +2,8 @@
 // that notifies its handler through a listener, so neither side needs a closure or promise per
 // call.
 
-import type { Holdings, RoomWaiter } from '../../../lib/base/answer-room.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { BudgetWaiter, Holdings } from '../../../lib/base/response-budget.ts';
 
 /** The remote end of a connection. One object per connection. */
 export interface GrpcPeer {
@@ -44,7 +44,7 @@ export interface CallAccount {
   readonly owner: string;
   /** Empty for an address. */
   readonly user: string;
-  readonly room: Holdings | undefined;
+  readonly budget: Holdings | undefined;
   onSent(sizeBytes: number, isLimited: boolean): void;
   onFinished(cost: number, status: GrpcStatusCode): void;
 }
@@ -73,13 +73,13 @@ export interface GrpcCall {
   /** True when the peer, the deadline or the connection ended the call before the handler did. */
   readonly cancelled: boolean;
   /**
-   * True if a large response may be built now. Otherwise `awaitRoom` calls back once clients have
+   * True if a large response may be built now. Otherwise `awaitBudget` calls back once clients have
    * read enough. Reads that have not started use no memory while they wait.
    */
-  readonly hasRoom: boolean;
+  readonly hasBudget: boolean;
   /** True if so much output is unread that large watch events must also wait. */
   readonly isCrowded?: boolean;
-  awaitRoom(waiter: RoomWaiter): void;
+  awaitBudget(waiter: BudgetWaiter): void;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;
   /** Undefined while authentication is off. */

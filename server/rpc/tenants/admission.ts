@@ -1,10 +1,10 @@
 // Finds the tenant of each call and puts its requests through the fair scheduler. While
 // authentication is off, a call pays one check for this.
 
-import type { AnswerRoom } from '../../../lib/base/answer-room.ts';
 import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { addressOwner, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
+import type { ResponseBudget } from '../../../lib/base/response-budget.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { TenantStore } from '../../apply/tenant-store.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
@@ -22,7 +22,7 @@ export interface AdmissionDeps {
   readonly auth: AuthStore;
   readonly settings: TenantStore;
   readonly nameOf: (call: NamedCall) => string;
-  readonly room: () => AnswerRoom;
+  readonly budget: () => ResponseBudget;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   /** The size of each of two budgets: partly received requests, and queued ones. */
@@ -68,12 +68,12 @@ export class Admission {
   ofUser(user: string): Tenant | undefined {
     let tenant = this.users.get(user);
     if (tenant?.generation === this.#generation) return tenant;
-    const { auth, settings, room } = this.#deps;
+    const { auth, settings, budget } = this.#deps;
     const isRoot = auth.rightsOf(user)?.isRoot;
     if (isRoot === undefined) return undefined;
     if (tenant?.isRoot !== isRoot) {
       const owner = isRoot ? ROOT_OWNER : `user ${user}`;
-      tenant = new Tenant({ owner, user, room: room().openUser(isRoot) }, this.#fair.release);
+      tenant = new Tenant({ owner, user, budget: budget().openUser(isRoot) }, this.#fair.release);
       this.users.set(user, tenant);
     }
     tenant.limits = settings.limitsOf(user);
@@ -152,7 +152,7 @@ export class Admission {
     const owner = label + addressOwner(peer.remoteAddress);
     const tenant =
       this.#addresses.get(owner) ??
-      new Tenant({ owner, user: '', room: undefined }, this.#fair.release);
+      new Tenant({ owner, user: '', budget: undefined }, this.#fair.release);
     this.#addresses.set(owner, tenant);
     return tenant;
   }

@@ -1,8 +1,8 @@
 // A member's state for one user, or for one address before login: usage, rates and queues.
 
-import type { Holdings } from '../../../lib/base/answer-room.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { ROOT_OWNER } from '../../../lib/base/fair-share.ts';
+import type { Holdings } from '../../../lib/base/response-budget.ts';
 import { type AccountLimits, createAccountLimits } from '../../../lib/proto/gen/tenants.ts';
 import type { CallAccount, ServerStreamCall, UnaryCall } from '../grpc/types.ts';
 import { PROMPT_REFUSALS_PER_SECOND, RESPONSE_UNIT_BYTES } from './limits.ts';
@@ -44,7 +44,7 @@ export class Tenant implements CallAccount {
   readonly owner: string;
   readonly user: string;
   readonly isRoot: boolean;
-  readonly room: Holdings | undefined;
+  readonly budget: Holdings | undefined;
   limits: AccountLimits = createAccountLimits();
   /** The count of account changes when `limits` was read. */
   generation = -1;
@@ -67,13 +67,13 @@ export class Tenant implements CallAccount {
   readonly #release: (tenant: Tenant, cost: number) => void;
 
   constructor(
-    { owner, user, room }: Pick<CallAccount, 'owner' | 'user' | 'room'>,
+    { owner, user, budget }: Pick<CallAccount, 'owner' | 'user' | 'budget'>,
     release: (tenant: Tenant, cost: number) => void,
   ) {
     this.owner = owner;
     this.user = user;
     this.isRoot = owner === ROOT_OWNER;
-    this.room = room;
+    this.budget = budget;
     this.#release = release;
   }
 

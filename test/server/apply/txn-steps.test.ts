@@ -76,7 +76,7 @@ it('loads few values a step, as they may be large', () => {
   };
   const job = new ApplyJob(store, steps);
   while (!checked(() => job.step()));
-  const answer = must(job.applied.answer, 'the ranges are read afterwards');
+  const answer = must(job.applied.response, 'the ranges are read afterwards');
   while (checked(() => answer.step()) === undefined);
   expect(loaded()).toBeGreaterThanOrEqual(count);
 });

@@ -272,7 +272,7 @@ describe('a call with one answer', () => {
     const { body } = await post('/v3/kv/put', '{}');
     const { prev_kv: found } = JSON.parse(body) as { prev_kv: Record<string, string> };
     expect(Buffer.from(found['value'] ?? '', 'base64').equals(value)).toBe(true);
-    expect(rig.server.room.heldBytes).toBe(0);
+    expect(rig.server.budget.heldBytes).toBe(0);
   });
 });
 
@@ -353,7 +353,7 @@ describe('a stream', () => {
     expect(answer.status).toBe(200);
     expect(drained).toBeGreaterThan(0);
     expect(answer.body.split('\n')).toHaveLength(65);
-    expect(rig.server.room.heldBytes).toBe(0);
+    expect(rig.server.budget.heldBytes).toBe(0);
   });
 
   it('without any message is an empty answer', async () => {

@@ -201,7 +201,7 @@ describe('a sliced range', () => {
     const rows = Math.ceil(2 ** 31 / 800_004);
     expect(loads).toEqual([READ_SLICE_VALUES, ...Array(rows - READ_SLICE_VALUES).fill(1)]);
     expect(result).toMatchObject({
-      code: 'answerTooLarge',
+      code: 'responseTooLarge',
       // Rows have four bytes of frame each.
       message: `grpc: trying to send message larger than max (${rows * 800_004} vs. 2147483647)`,
     });
@@ -386,7 +386,7 @@ describe('a sliced transaction', () => {
   it('stops loading when its answer could not be sent', () => {
     const loads = growValues(800_000);
     const part = rangeOp('k00000', 'k01000');
-    expect(txnSliced({ success: Array(10).fill(part) }).result).toBe('answerTooLarge');
+    expect(txnSliced({ success: Array(10).fill(part) }).result).toBe('responseTooLarge');
     const loadedBytes = 800_000 * loads.reduce((sum, rows) => sum + rows);
     expect(loadedBytes).toBeLessThan(2 ** 31 + 800_000 * READ_SLICE_VALUES);
   });

@@ -39,9 +39,13 @@ interface Rig {
 }
 
 /** A range has `values` values of 1 MiB, a single key has one. */
-async function start(answerBytesMax: number, values: number, clock = SYSTEM_CLOCK): Promise<Rig> {
+async function start(
+  unreadResponseBytes: number,
+  values: number,
+  clock = SYSTEM_CLOCK,
+): Promise<Rig> {
   const { logger, lines } = memoryLogger();
-  const server = new GrpcServer({ clock, logger, answerBytesMax });
+  const server = new GrpcServer({ clock, logger, unreadResponseBytes });
   const watches: BidiCall[] = [];
   server.register(createKvService(depsOf(values)));
   server.register({
@@ -166,7 +170,7 @@ it.each([
     await expect.poll(() => watches.length).toBe(1);
     let heldBytes = 0;
     const look = (): void => {
-      heldBytes = Math.max(heldBytes, server.room.heldBytes);
+      heldBytes = Math.max(heldBytes, server.budget.heldBytes);
     };
     const answers = sessions.flatMap((session) =>
       Array.from({ length: asked }, () => read(range(session, 'b'), look)),
@@ -174,7 +178,7 @@ it.each([
     expect(new Set(await Promise.all(answers))).toEqual(new Set(['8 MiB, 0']));
     // One answer may be above the mark that the one before was below.
     expect(heldBytes).toBeLessThan((64 + 9) * MIB);
-    expect(server.room.heldBytes).toBe(0);
+    expect(server.budget.heldBytes).toBe(0);
     watches[0]?.send(BYTES, VALUE.subarray(0, 3));
     const [event] = (await once(watch, 'data')) as [Buffer];
     expect(event.length).toBe(8);
@@ -188,7 +192,7 @@ it('holds single values back too, when they are large and not read', async () =>
   const session = await dial(url);
   let heldBytes = 0;
   const look = (): void => {
-    heldBytes = Math.max(heldBytes, server.room.heldBytes);
+    heldBytes = Math.max(heldBytes, server.budget.heldBytes);
   };
   const answers = await Promise.all(Array.from({ length: 200 }, () => read(range(session), look)));
   expect(heldBytes).toBeLessThan(6 * MIB);
@@ -208,16 +212,16 @@ it.each([8, 40])(
     const unread = range(session, 'b');
     const ended = new Promise((resolve) => unread.on('close', resolve));
     unread.on('error', () => undefined);
-    await expect.poll(() => server.room.heldBytes).toBeGreaterThan(0);
+    await expect.poll(() => server.budget.heldBytes).toBeGreaterThan(0);
     await expect.poll(() => lines.length, { timeout: 20_000 }).toBe(1);
     expect(lines[0]?.message).toBe('dropped a response');
     expect(lines[0]?.fields['remote-addr']).toMatch(/^127\.0\.0\.1:\d+$/);
-    expect(lines[0]?.fields['reason']).toBe('its client takes nothing of it');
+    expect(lines[0]?.fields['reason']).toBe('the client stopped reading');
     unread.resume();
     await ended;
     // gRPC clients take this code for ResourceExhausted.
     expect(unread.rstCode).toBe(11);
-    expect(server.room.heldBytes).toBe(0);
+    expect(server.budget.heldBytes).toBe(0);
     expect(await read(range(session, 'b'))).toBe(`${values} MiB, 0`);
     expect(watches[0]?.finished).toBe(false);
   },

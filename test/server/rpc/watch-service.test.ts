@@ -16,7 +16,7 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { WatchPump } from '../../../server/node/watch-pump.ts';
 import type { ServiceTable } from '../../../server/rpc/grpc/types.ts';
-import { WATCH_ANSWERS_UNREAD_MAX } from '../../../server/rpc/limits.ts';
+import { WATCH_RESPONSES_UNREAD_MAX } from '../../../server/rpc/limits.ts';
 import { createWatchService } from '../../../server/rpc/watch-service.ts';
 import { endOf, type FakeBidi, openBidi } from '../../support/fake-call.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
@@ -411,12 +411,12 @@ describe('progress', () => {
 describe('a slow client', () => {
   it('is not read any further while it leaves many answers unread', () => {
     const client = new Client(0);
-    for (let i = 0; i < 3 * WATCH_ANSWERS_UNREAD_MAX; i++) client.create('a');
-    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    for (let i = 0; i < 3 * WATCH_RESPONSES_UNREAD_MAX; i++) client.create('a');
+    expect(client.responses()).toHaveLength(WATCH_RESPONSES_UNREAD_MAX);
     client.call.drain(0);
-    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    expect(client.responses()).toHaveLength(WATCH_RESPONSES_UNREAD_MAX);
     client.call.drain();
-    expect(client.responses()).toHaveLength(WATCH_ANSWERS_UNREAD_MAX);
+    expect(client.responses()).toHaveLength(WATCH_RESPONSES_UNREAD_MAX);
     expect(client.call.isPaused).toBe(false);
   });
 

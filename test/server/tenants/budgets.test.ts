@@ -2,10 +2,10 @@
 // still gets in. Those that need a running member are in faults.test.ts and limits.test.ts.
 
 import { expect, it } from 'vitest';
-import { AnswerRoom } from '../../../lib/base/answer-room.ts';
 import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { ResponseBudget } from '../../../lib/base/response-budget.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
 import { KeysRoute } from '../../../server/http/v2/keys-route.ts';
@@ -217,15 +217,15 @@ it('evicts the oldest unfinished request of the largest holder', () => {
 });
 
 it('has room for the responses of a modest user when others have filled it', () => {
-  const room = new AnswerRoom(100e6);
-  const [a, b, quiet] = [0, 1, 2].map(() => room.openUser(false));
+  const budget = new ResponseBudget(100e6);
+  const [a, b, quiet] = [0, 1, 2].map(() => budget.openUser(false));
   const open = (user) => {
-    const connection = room.open();
+    const connection = budget.open();
     connection.assign(user);
     return connection;
   };
   for (const user of [a, b]) open(user).hold(150e6);
-  expect([a, b, quiet].map((user) => open(user).hasRoom)).toEqual([false, false, true]);
+  expect([a, b, quiet].map((user) => open(user).hasBudget)).toEqual([false, false, true]);
   expect(open(quiet).mayGrow({ gatheredBytes: 0 }, 1e6)).toBe(true);
   expect([open(a).isOverfull, open(quiet).isOverfull]).toEqual([true, false]);
 });
@@ -260,7 +260,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
     queuedBytesMax,
   );
   const tenantOf = (user) => {
-    const tenant = new Tenant({ owner: user, user, room: undefined }, fair.release);
+    const tenant = new Tenant({ owner: user, user, budget: undefined }, fair.release);
     const rig = {
       tenant,
       started: 0,

@@ -7,7 +7,7 @@ import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { encodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { checkAnswerSize, RangeJob } from './range-job.ts';
+import { checkResponseSize, RangeJob } from './range-job.ts';
 import type { ApplyResult, RangeResult } from './result.ts';
 
 /** Gives each byte a character of its own. */
@@ -30,12 +30,12 @@ interface LateRange {
   readonly fill: (result: RangeResult) => void;
 }
 
-export class AnswerJob {
+export class ResponseJob {
   readonly #store: MvccStore;
   readonly #ranges: LateRange[] = [];
   readonly #known: Map<string, { readonly result: RangeResult; readonly sizeBytes: number }> =
     new Map();
-  #answer: ApplyResult | undefined = undefined;
+  #response: ApplyResult | undefined = undefined;
   /** Total number of changes in the transaction. */
   #changes = 0;
   #next = 0;
@@ -66,18 +66,18 @@ export class AnswerJob {
   }
 
   /** Called when the transaction ends, with the response that still lacks the ranges. */
-  begin(answer: ApplyResult, changes: number): void {
-    this.#answer = answer;
+  begin(response: ApplyResult, changes: number): void {
+    this.#response = response;
     this.#changes = changes;
   }
 
   /**
-   * Returns the response once it is complete. Throws answerTooLarge or timeout; the transaction
+   * Returns the response once it is complete. Throws responseTooLarge or timeout; the transaction
    * stays applied in both cases.
    */
   step(): ApplyResult | undefined {
     const range = this.#ranges[this.#next];
-    if (range === undefined) return this.#answer;
+    if (range === undefined) return this.#response;
     const text = textOf(range);
     let known = this.#known.get(text);
     if (known === undefined) {
@@ -88,7 +88,7 @@ export class AnswerJob {
       this.close();
     }
     this.#sizeBytes += known.sizeBytes;
-    checkAnswerSize(this.#store, this.#sizeBytes);
+    checkResponseSize(this.#store, this.#sizeBytes);
     range.fill(known.result);
     this.#next++;
     return undefined;
@@ -104,7 +104,7 @@ export class AnswerJob {
     try {
       this.#job ??= new RangeJob(this.#store, request, this.#placeAfterAll(place));
       const result = this.#job.step();
-      checkAnswerSize(this.#store, this.#sizeBytes + this.#job.sizeBytes);
+      checkResponseSize(this.#store, this.#sizeBytes + this.#job.sizeBytes);
       return result;
     } catch (error) {
       // "Compacted" would say that nothing was written.

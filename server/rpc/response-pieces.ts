@@ -34,10 +34,10 @@ import {
   writeTxnHead,
 } from './kv-responses.ts';
 import {
-  ANSWER_BYTES_AT_ONCE,
-  ANSWER_PIECE_BYTES,
-  ANSWER_ROWS_AT_ONCE,
   LEASES_PER_PIECE,
+  RESPONSE_BYTES_AT_ONCE,
+  RESPONSE_PIECE_BYTES,
+  RESPONSE_ROWS_AT_ONCE,
   ROW_PIECE_BYTES_MIN,
 } from './limits.ts';
 
@@ -56,7 +56,7 @@ class Piece {
   full(sizeBytes: number): Uint8Array | undefined {
     if (this.at + sizeBytes <= this.out.length) return undefined;
     const filled = this.take();
-    this.out = new Uint8Array(Math.max(ANSWER_PIECE_BYTES, sizeBytes));
+    this.out = new Uint8Array(Math.max(RESPONSE_PIECE_BYTES, sizeBytes));
     this.at = 0;
     this.#start = 0;
     return filled.length === 0 ? undefined : filled;
@@ -71,8 +71,8 @@ class Piece {
 }
 
 /** Whether encoding a response at once would block the event loop for too long. */
-export function isLargeAnswer(result: OpResult, sizeBytes: number): boolean {
-  return sizeBytes > ANSWER_BYTES_AT_ONCE || rowsOf(result) > ANSWER_ROWS_AT_ONCE;
+export function isLargeResponse(result: OpResult, sizeBytes: number): boolean {
+  return sizeBytes > RESPONSE_BYTES_AT_ONCE || rowsOf(result) > RESPONSE_ROWS_AT_ONCE;
 }
 
 /** Whether pieces would save a copy of most bytes of a range. */
@@ -174,7 +174,7 @@ function* txn(piece: Piece, header: HeaderEncoder, result: TxnResult): Pieces {
 
 function* operation(piece: Piece, result: OpResult): Pieces {
   const sizeBytes = sizeOp(result);
-  if (result.kind === 'empty' || result.kind === 'put' || sizeBytes < ANSWER_PIECE_BYTES) {
+  if (result.kind === 'empty' || result.kind === 'put' || sizeBytes < RESPONSE_PIECE_BYTES) {
     yield* room(piece, sizeField(sizeBytes));
     piece.at = writeOp(result, sizeBytes, piece.out, piece.at);
     return;

@@ -3,7 +3,7 @@
 // round-robin, so that none waits for another's hundred requests. Both queued responses and the
 // rows of reads in progress count.
 //
-//   read --hasRoom--> rows (gathered) --> answer (held) --client reads--> gone, admit() lets the next begin
+//   read --hasBudget--> rows (gathered) --> answer (held) --client reads--> gone, admit() lets the next begin
 //     +-- no room --> wait ---------------------------------------------------^
 
 import { ADMITTED_AT_ONCE_MAX, READ_BYTES_COUNTED_MIN } from './limits.ts';
@@ -14,15 +14,15 @@ const SHARES = 4;
 const CROWDED_RATIO = 1.25;
 
 /** A read that waits for room. */
-export interface RoomWaiter {
+export interface BudgetWaiter {
   /** True if the response is no longer needed. */
   readonly finished: boolean;
   /** Called when the read may start. */
-  onRoom(): void;
+  onBudget(): void;
 }
 
 /** A read in progress. Only this module writes its field. */
-export interface RoomReader {
+export interface BudgetReader {
   gatheredBytes: number;
 }
 
@@ -34,7 +34,7 @@ export class Holdings {
   /** Rows only. */
   gatheredBytes = 0;
   /** Reads in progress, oldest first. */
-  readonly readers: Set<RoomReader> = new Set();
+  readonly readers: Set<BudgetReader> = new Set();
 
   constructor(limitBytes: number) {
     this.limitBytes = limitBytes;
@@ -44,13 +44,13 @@ export class Holdings {
     return this.heldBytes >= this.limitBytes;
   }
 
-  gather(reader: RoomReader, moreBytes: number): void {
+  gather(reader: BudgetReader, moreBytes: number): void {
     this.readers.add(reader);
     this.gatheredBytes += moreBytes;
     this.heldBytes += moreBytes;
   }
 
-  settle(reader: RoomReader): void {
+  settle(reader: BudgetReader): void {
     this.readers.delete(reader);
     this.gatheredBytes -= reader.gatheredBytes;
     this.heldBytes -= reader.gatheredBytes;
@@ -60,7 +60,7 @@ export class Holdings {
    * If rows fill the budget, the oldest read continues, since one read must finish first. If
    * responses fill half of it or more, reads wait for clients to consume them.
    */
-  mayGrow(reader: RoomReader): boolean {
+  mayGrow(reader: BudgetReader): boolean {
     if (!this.isFull) return true;
     if (2 * (this.heldBytes - this.gatheredBytes) >= this.limitBytes) return false;
     const [oldest] = this.readers;
@@ -68,14 +68,14 @@ export class Holdings {
   }
 }
 
-export class AnswerRoom {
-  /** The total of all connections. Used only by ConnectionRoom. */
+export class ResponseBudget {
+  /** The total of all connections. Used only by ConnectionBudget. */
   readonly all: Holdings;
-  /** The number of users that hold memory. Used only by ConnectionRoom. */
+  /** The number of users that hold memory. Used only by ConnectionBudget. */
   holderCount = 0;
   #hasUsers = false;
   /** Connections with waiting reads, in round-robin order. */
-  readonly #waiting: ConnectionRoom[] = [];
+  readonly #waiting: ConnectionBudget[] = [];
 
   constructor(limitBytes: number) {
     this.all = new Holdings(limitBytes);
@@ -92,8 +92,8 @@ export class AnswerRoom {
   }
 
   /** Creates the budget of a new connection. */
-  open(): ConnectionRoom {
-    return new ConnectionRoom(this);
+  open(): ConnectionBudget {
+    return new ConnectionBudget(this);
   }
 
   /** Creates the budget that one user's connections share. */
@@ -107,7 +107,7 @@ export class AnswerRoom {
     let inVain = 0;
     for (let begun = 0; begun < ADMITTED_AT_ONCE_MAX && (this.#hasUsers || !this.all.isFull); ) {
       if (inVain >= this.#waiting.length) return;
-      const connection = this.#waiting.shift() as ConnectionRoom;
+      const connection = this.#waiting.shift() as ConnectionBudget;
       if (connection.admitOne()) {
         begun++;
         inVain = 0;
@@ -118,25 +118,25 @@ export class AnswerRoom {
     }
   }
 
-  /** Called by a ConnectionRoom when its first read starts to wait. */
-  wait(connection: ConnectionRoom): void {
+  /** Called by a ConnectionBudget when its first read starts to wait. */
+  wait(connection: ConnectionBudget): void {
     this.#waiting.push(connection);
   }
 }
 
 /** One connection's share of the budget. */
-export class ConnectionRoom {
-  readonly #room: AnswerRoom;
+export class ConnectionBudget {
+  readonly #budget: ResponseBudget;
   readonly #all: Holdings;
   readonly #own: Holdings;
   #user: Holdings | undefined = undefined;
-  #waiters: RoomWaiter[] = [];
+  #waiters: BudgetWaiter[] = [];
   #nextWaiter = 0;
 
-  constructor(room: AnswerRoom) {
-    this.#room = room;
-    this.#all = room.all;
-    this.#own = new Holdings(room.all.limitBytes / SHARES);
+  constructor(budget: ResponseBudget) {
+    this.#budget = budget;
+    this.#all = budget.all;
+    this.#own = new Holdings(budget.all.limitBytes / SHARES);
   }
 
   /** A connection is charged to the first user that makes a call on it. */
@@ -150,7 +150,7 @@ export class ConnectionRoom {
   }
 
   /** True when a read may begin at once. */
-  get hasRoom(): boolean {
+  get hasBudget(): boolean {
     return !this.isWaiting && !this.#own.isFull && !this.isFull;
   }
 
@@ -165,7 +165,7 @@ export class ConnectionRoom {
 
   /** True if a queued or running read is waiting for memory that others hold. */
   get isWanted(): boolean {
-    return this.#room.isWanted || (this.#all.isFull && this.#all.readers.size > 0);
+    return this.#budget.isWanted || (this.#all.isFull && this.#all.readers.size > 0);
   }
 
   /**
@@ -181,8 +181,8 @@ export class ConnectionRoom {
   }
 
   /** Calls back, in order, once there is room. */
-  await(waiter: RoomWaiter): void {
-    if (!this.isWaiting) this.#room.wait(this);
+  await(waiter: BudgetWaiter): void {
+    if (!this.isWaiting) this.#budget.wait(this);
     this.#waiters.push(waiter);
   }
 
@@ -201,7 +201,7 @@ export class ConnectionRoom {
   }
 
   /** Counts the rows that a read has collected. Returns false if the read must pause. */
-  mayGrow(reader: RoomReader, sizeBytes: number): boolean {
+  mayGrow(reader: BudgetReader, sizeBytes: number): boolean {
     const moreBytes = Math.max(sizeBytes, READ_BYTES_COUNTED_MIN) - reader.gatheredBytes;
     if (moreBytes > 0) {
       this.#own.gather(reader, moreBytes);
@@ -215,7 +215,7 @@ export class ConnectionRoom {
   }
 
   /** Releases the rows of a read that has produced its response or was canceled. */
-  settle(reader: RoomReader): void {
+  settle(reader: BudgetReader): void {
     this.#own.settle(reader);
     this.#all.settle(reader);
     this.#countHolder(-reader.gatheredBytes);
@@ -224,13 +224,13 @@ export class ConnectionRoom {
   }
 
   /**
-   * Starts the longest-waiting read, for AnswerRoom. Returns false if there is none, or no room.
+   * Starts the longest-waiting read. Returns false if there is none, or no budget for it.
    */
   admitOne(): boolean {
     while (this.isWaiting && !this.#own.isFull && !this.isFull) {
       const waiter = this.#takeWaiter();
       if (waiter.finished) continue;
-      waiter.onRoom();
+      waiter.onBudget();
       return true;
     }
     return false;
@@ -239,18 +239,18 @@ export class ConnectionRoom {
   /** A user below an equal share of its limit does not wait for memory that others hold. */
   #isModest(): boolean {
     const user = this.#user;
-    return user !== undefined && user.heldBytes * (this.#room.holderCount + 1) < user.limitBytes;
+    return user !== undefined && user.heldBytes * (this.#budget.holderCount + 1) < user.limitBytes;
   }
 
   /** To be called before the user's bytes change. */
   #countHolder(moreBytes: number): void {
     if (this.#user === undefined) return;
     const { heldBytes } = this.#user;
-    this.#room.holderCount += Number(heldBytes + moreBytes > 0) - Number(heldBytes > 0);
+    this.#budget.holderCount += Number(heldBytes + moreBytes > 0) - Number(heldBytes > 0);
   }
 
-  #takeWaiter(): RoomWaiter {
-    const waiter = this.#waiters[this.#nextWaiter++] as RoomWaiter;
+  #takeWaiter(): BudgetWaiter {
+    const waiter = this.#waiters[this.#nextWaiter++] as BudgetWaiter;
     if (!this.isWaiting) {
       this.#waiters = [];
       this.#nextWaiter = 0;

@@ -11,6 +11,10 @@ import type {
   RangeResult,
   TxnResult,
 } from '../../../server/apply/result.ts';
+import type { MessageEncoder } from '../../../server/rpc/grpc/types.ts';
+import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
+import { LEASES_PER_PIECE, RESPONSE_PIECE_BYTES } from '../../../server/rpc/limits.ts';
+import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
 import {
   deleteRangePieces,
   LEASES_ENCODER,
@@ -18,11 +22,7 @@ import {
   type Pieces,
   rangePieces,
   txnPieces,
-} from '../../../server/rpc/answer-pieces.ts';
-import type { MessageEncoder } from '../../../server/rpc/grpc/types.ts';
-import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
-import { ANSWER_PIECE_BYTES, LEASES_PER_PIECE } from '../../../server/rpc/limits.ts';
-import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
+} from '../../../server/rpc/response-pieces.ts';
 
 const header = new ResponseHeaderWriter(11n, 12n, () => 13);
 const encoders = createKvEncoders(header);
@@ -62,7 +62,7 @@ describe('an answer in pieces', () => {
     expect(check(encoders.range, range(501, 997), rangePieces)).toBeGreaterThan(10);
     const large = {
       ...range(1, 1),
-      kvs: [new Uint8Array(3 * ANSWER_PIECE_BYTES), new Uint8Array(9)],
+      kvs: [new Uint8Array(3 * RESPONSE_PIECE_BYTES), new Uint8Array(9)],
     };
     expect(check(encoders.range, large, rangePieces)).toBe(3);
   });
