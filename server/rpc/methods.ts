@@ -27,161 +27,329 @@ export interface MethodTraits {
   readonly isKeyTraffic?: boolean;
 }
 
-function method(
-  audit: MethodTraits['audit'],
-  schedule: MethodTraits['schedule'],
-  proxy: MethodTraits['proxy'],
-  more: Partial<MethodTraits> = {},
-): MethodTraits {
-  return { audit, schedule, proxy, ...more };
-}
-
 const TABLE: Readonly<Record<MethodPath, MethodTraits>> = {
-  '/etcdserverpb.KV/Range': method('read', 'other', 'own', {
+  '/etcdserverpb.KV/Range': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     describe: DESCRIBE.range,
     learner: 'serializable',
     isKeyTraffic: true,
-  }),
-  '/etcdserverpb.KV/RangeStream': method('read', 'other', 'own', {
+  },
+  '/etcdserverpb.KV/RangeStream': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     describe: DESCRIBE.rangeStream,
     learner: 'reads',
     isKeyTraffic: true,
-  }),
-  '/etcdserverpb.KV/Put': method('write', 'write', 'own', {
+  },
+  '/etcdserverpb.KV/Put': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'own',
     describe: DESCRIBE.put,
     isKeyTraffic: true,
-  }),
-  '/etcdserverpb.KV/DeleteRange': method('write', 'write', 'own', {
+  },
+  '/etcdserverpb.KV/DeleteRange': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'own',
     describe: DESCRIBE.deleteRange,
     isKeyTraffic: true,
-  }),
-  '/etcdserverpb.KV/Txn': method('write', 'write', 'own', {
+  },
+  '/etcdserverpb.KV/Txn': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'own',
     describe: DESCRIBE.txn,
     isKeyTraffic: true,
-  }),
-  '/etcdserverpb.KV/Compact': method('admin', 'other', 'own', { describe: DESCRIBE.compact }),
-  '/etcdserverpb.Watch/Watch': method('read', 'other', 'own', { learner: 'reads' }),
-  '/etcdserverpb.Lease/LeaseGrant': method('write', 'write', 'forward', {
+  },
+  '/etcdserverpb.KV/Compact': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'own',
+    describe: DESCRIBE.compact,
+  },
+  '/etcdserverpb.Watch/Watch': { audit: 'read', schedule: 'other', proxy: 'own', learner: 'reads' },
+  '/etcdserverpb.Lease/LeaseGrant': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'forward',
     describe: DESCRIBE.leaseGrant,
     response: 'lease',
-  }),
-  '/etcdserverpb.Lease/LeaseRevoke': method('write', 'write', 'forward', {
+  },
+  '/etcdserverpb.Lease/LeaseRevoke': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'forward',
     describe: DESCRIBE.leaseRevoke,
-  }),
-  '/etcdserverpb.Lease/LeaseKeepAlive': method('write', 'renewal', 'own'),
-  '/etcdserverpb.Lease/LeaseTimeToLive': method('read', 'other', 'own', {
+  },
+  '/etcdserverpb.Lease/LeaseKeepAlive': { audit: 'write', schedule: 'renewal', proxy: 'own' },
+  '/etcdserverpb.Lease/LeaseTimeToLive': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     describe: DESCRIBE.leaseTimeToLive,
-  }),
-  '/etcdserverpb.Lease/LeaseLeases': method('read', 'other', 'forward'),
-  '/etcdserverpb.Cluster/MemberAdd': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Lease/LeaseLeases': { audit: 'read', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Cluster/MemberAdd': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.memberAdd,
-  }),
-  '/etcdserverpb.Cluster/MemberRemove': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Cluster/MemberRemove': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.memberRemove,
-  }),
-  '/etcdserverpb.Cluster/MemberUpdate': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Cluster/MemberUpdate': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.memberUpdate,
-  }),
-  '/etcdserverpb.Cluster/MemberList': method('read', 'other', 'own', { learner: 'reads' }),
-  '/etcdserverpb.Cluster/MemberPromote': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Cluster/MemberList': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
+    learner: 'reads',
+  },
+  '/etcdserverpb.Cluster/MemberPromote': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.memberPromote,
-  }),
-  '/etcdserverpb.Maintenance/Alarm': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Maintenance/Alarm': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.alarm,
-  }),
-  '/etcdserverpb.Maintenance/Status': method('read', 'other', 'forward', {
+  },
+  '/etcdserverpb.Maintenance/Status': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
     learner: 'always',
     inOutage: 'always',
-  }),
-  '/etcdserverpb.Maintenance/Defragment': method('admin', 'other', 'forward'),
-  '/etcdserverpb.Maintenance/Hash': method('read', 'other', 'forward'),
-  '/etcdserverpb.Maintenance/HashKV': method('read', 'other', 'forward', { learner: 'reads' }),
-  '/etcdserverpb.Maintenance/Snapshot': method('admin', 'other', 'own', { learner: 'always' }),
-  '/etcdserverpb.Maintenance/MoveLeader': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Maintenance/Defragment': { audit: 'admin', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Maintenance/Hash': { audit: 'read', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Maintenance/HashKV': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    learner: 'reads',
+  },
+  '/etcdserverpb.Maintenance/Snapshot': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'own',
+    learner: 'always',
+  },
+  '/etcdserverpb.Maintenance/MoveLeader': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.moveLeader,
-  }),
-  '/etcdserverpb.Maintenance/Downgrade': method('admin', 'other', 'forward'),
-  '/etcdserverpb.Auth/AuthEnable': method('admin', 'other', 'forward'),
-  '/etcdserverpb.Auth/AuthDisable': method('admin', 'other', 'forward'),
-  '/etcdserverpb.Auth/AuthStatus': method('read', 'other', 'forward'),
-  '/etcdserverpb.Auth/Authenticate': method('login', 'login', 'forward', {
+  },
+  '/etcdserverpb.Maintenance/Downgrade': { audit: 'admin', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/AuthEnable': { audit: 'admin', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/AuthDisable': { audit: 'admin', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/AuthStatus': { audit: 'read', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/Authenticate': {
+    audit: 'login',
+    schedule: 'login',
+    proxy: 'forward',
     describe: DESCRIBE.authenticate,
     inOutage: 'damaged',
-  }),
-  '/etcdserverpb.Auth/UserAdd': method('admin', 'other', 'forward', { describe: DESCRIBE.userAdd }),
-  '/etcdserverpb.Auth/UserGet': method('read', 'other', 'forward', { describe: DESCRIBE.userGet }),
-  '/etcdserverpb.Auth/UserList': method('read', 'other', 'forward'),
-  '/etcdserverpb.Auth/UserDelete': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/UserAdd': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
+    describe: DESCRIBE.userAdd,
+  },
+  '/etcdserverpb.Auth/UserGet': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    describe: DESCRIBE.userGet,
+  },
+  '/etcdserverpb.Auth/UserList': { audit: 'read', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/UserDelete': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.userDelete,
-  }),
-  '/etcdserverpb.Auth/UserChangePassword': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/UserChangePassword': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.userChangePassword,
-  }),
-  '/etcdserverpb.Auth/UserGrantRole': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/UserGrantRole': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.userGrantRole,
-  }),
-  '/etcdserverpb.Auth/UserRevokeRole': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/UserRevokeRole': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.userRevokeRole,
-  }),
-  '/etcdserverpb.Auth/RoleAdd': method('admin', 'other', 'forward', { describe: DESCRIBE.roleAdd }),
-  '/etcdserverpb.Auth/RoleGet': method('read', 'other', 'forward', { describe: DESCRIBE.roleGet }),
-  '/etcdserverpb.Auth/RoleList': method('read', 'other', 'forward'),
-  '/etcdserverpb.Auth/RoleDelete': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/RoleAdd': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
+    describe: DESCRIBE.roleAdd,
+  },
+  '/etcdserverpb.Auth/RoleGet': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    describe: DESCRIBE.roleGet,
+  },
+  '/etcdserverpb.Auth/RoleList': { audit: 'read', schedule: 'other', proxy: 'forward' },
+  '/etcdserverpb.Auth/RoleDelete': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.roleDelete,
-  }),
-  '/etcdserverpb.Auth/RoleGrantPermission': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/RoleGrantPermission': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.roleGrantPermission,
-  }),
-  '/etcdserverpb.Auth/RoleRevokePermission': method('admin', 'other', 'forward', {
+  },
+  '/etcdserverpb.Auth/RoleRevokePermission': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.roleRevokePermission,
-  }),
-  '/v3lockpb.Lock/Lock': method('write', 'idle', 'forward', { describe: DESCRIBE.lock }),
-  '/v3lockpb.Lock/Unlock': method('write', 'other', 'forward', { describe: DESCRIBE.unlock }),
-  '/v3electionpb.Election/Campaign': method('write', 'idle', 'forward', {
+  },
+  '/v3lockpb.Lock/Lock': {
+    audit: 'write',
+    schedule: 'idle',
+    proxy: 'forward',
+    describe: DESCRIBE.lock,
+  },
+  '/v3lockpb.Lock/Unlock': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'forward',
+    describe: DESCRIBE.unlock,
+  },
+  '/v3electionpb.Election/Campaign': {
+    audit: 'write',
+    schedule: 'idle',
+    proxy: 'forward',
     describe: DESCRIBE.campaign,
-  }),
-  '/v3electionpb.Election/Proclaim': method('write', 'other', 'forward', {
+  },
+  '/v3electionpb.Election/Proclaim': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'forward',
     describe: DESCRIBE.proclaim,
-  }),
-  '/v3electionpb.Election/Leader': method('read', 'other', 'forward', {
+  },
+  '/v3electionpb.Election/Leader': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.leader,
-  }),
-  '/v3electionpb.Election/Observe': method('read', 'idle', 'own', { describe: DESCRIBE.observe }),
-  '/v3electionpb.Election/Resign': method('write', 'other', 'forward', {
+  },
+  '/v3electionpb.Election/Observe': {
+    audit: 'read',
+    schedule: 'idle',
+    proxy: 'own',
+    describe: DESCRIBE.observe,
+  },
+  '/v3electionpb.Election/Resign': {
+    audit: 'write',
+    schedule: 'write',
+    proxy: 'forward',
     describe: DESCRIBE.resign,
-  }),
-  '/etcdtspb.Tenants/SetLimits': method('admin', 'other', 'forward', {
+  },
+  '/etcdtspb.Tenants/SetLimits': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.setLimits,
-  }),
-  '/etcdtspb.Tenants/SetQuota': method('admin', 'other', 'forward', {
+  },
+  '/etcdtspb.Tenants/SetQuota': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'forward',
     describe: DESCRIBE.setQuota,
-  }),
-  '/etcdtspb.Tenants/Settings': method('read', 'other', 'forward', { response: 'headerless' }),
-  '/etcdtspb.Tenants/Usage': method('read', 'other', 'forward', { response: 'headerless' }),
-  '/etcdtspb.Top/HotKeys': method('read', 'idle', 'none', { response: 'headerless' }),
-  '/etcdtspb.Top/PrefixSizes': method('read', 'other', 'none', { response: 'headerless' }),
-  '/etcdtspb.Disk/Status': method('read', 'other', 'none', {
+  },
+  '/etcdtspb.Tenants/Settings': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    response: 'headerless',
+  },
+  '/etcdtspb.Tenants/Usage': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'forward',
+    response: 'headerless',
+  },
+  '/etcdtspb.Top/HotKeys': {
+    audit: 'read',
+    schedule: 'idle',
+    proxy: 'none',
+    response: 'headerless',
+  },
+  '/etcdtspb.Top/PrefixSizes': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'none',
+    response: 'headerless',
+  },
+  '/etcdtspb.Disk/Status': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'none',
     learner: 'always',
     inOutage: 'always',
     response: 'headerless',
-  }),
-  '/etcdtspb.Disk/Scrub': method('admin', 'other', 'none', {
+  },
+  '/etcdtspb.Disk/Scrub': {
+    audit: 'admin',
+    schedule: 'other',
+    proxy: 'none',
     learner: 'always',
     inOutage: 'always',
     response: 'headerless',
-  }),
-  '/grpc.health.v1.Health/Check': method('read', 'other', 'own', {
+  },
+  '/grpc.health.v1.Health/Check': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     inOutage: 'always',
     response: 'headerless',
-  }),
-  '/grpc.health.v1.Health/List': method('read', 'other', 'own', {
+  },
+  '/grpc.health.v1.Health/List': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     inOutage: 'always',
     response: 'headerless',
-  }),
-  '/grpc.health.v1.Health/Watch': method('read', 'other', 'own', {
+  },
+  '/grpc.health.v1.Health/Watch': {
+    audit: 'read',
+    schedule: 'other',
+    proxy: 'own',
     inOutage: 'always',
     response: 'headerless',
-  }),
+  },
 };
 
 export const METHOD_TRAITS: ReadonlyMap<string, MethodTraits> = new Map(Object.entries(TABLE));
