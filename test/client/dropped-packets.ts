@@ -8,10 +8,10 @@ import { EtcdClient } from '../../client/client.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { ClusterUsers } from '../../operator/member/cluster-users.ts';
 import { MemberClients } from '../../operator/member/member-clients.ts';
-import { until } from '../kubernetes/until.ts';
 import { PROGRAMS } from '../support/programs.ts';
 import { mustRun } from '../support/run.ts';
 import { ServerProcess } from '../support/server-process.ts';
+import { until } from '../support/until.ts';
 
 /** Well below the 127 s after which Linux gives up by itself. */
 const PATIENCE_MS = 60_000;

@@ -8,11 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { putOp } from '../../client/op.ts';
-import { invariant } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import { expect, invariant } from '../support/failure.ts';
 import { ETCDUTL_BIN } from '../support/paths.ts';
 import { mustRun, run } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { delay, expect, retried, TestCluster } from './test-cluster.ts';
+import { delay, retried } from '../support/until.ts';
 
 /** Longer than a heartbeat: a new leader dates what it got from the old one by its own clock. */
 const QUIET_MS = 300;
@@ -32,7 +33,7 @@ export async function runArchive(tally: Tally): Promise<void> {
   await tally.runBeside('an archive restores every moment, whoever was killed', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'etcd-archive-'));
     const args = [`--archive-url=${pathToFileURL(directory).href}`, '--archive-interval=500ms'];
-    const note = await TestCluster.run([...args, '--snapshot-count=500'], (cluster) =>
+    const note = await TestCluster.run({ args: [...args, '--snapshot-count=500'] }, (cluster) =>
       restoreMoments(cluster, directory),
     );
     rmSync(directory, { recursive: true });

@@ -4,10 +4,13 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { putOp } from '../../client/index.ts';
 import { Prng } from '../../lib/base/prng.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
 import { ROOT } from '../support/paths.ts';
+import { debianEtcd } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { debianEtcd, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
 
 const FLAGS = ['--snapshot-catchup-entries=10'];
 const KEYS = 12_000;
@@ -16,10 +19,10 @@ const PHYSICAL = { physical: true, timeoutMs: 120_000 };
 
 export async function runBulk(tally: Tally): Promise<void> {
   await tally.run('snapshots, compactions and defragmentations agree with etcd', () =>
-    TestCluster.run([], besideEtcd),
+    TestCluster.run({}, besideEtcd),
   );
   await tally.run('a member that dies before it installs a streamed snapshot recovers', () =>
-    TestCluster.run([], dieInstalling),
+    TestCluster.run({}, dieInstalling),
   );
 }
 

@@ -6,12 +6,14 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { putOp } from '../../client/index.ts';
-import { compiled, flipBit } from '../support/bad-disk.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { compiled, flipBit } from '../support/faulty-disk.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { inRole, underLoad, whenLogged, whenProbed } from './disk-rig.ts';
-import { retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
+import { inRole, underLoad } from './disk-rig.ts';
 
 const COLD = 'COLD-VALUE';
 const FILES = {
@@ -29,7 +31,9 @@ const CHECKPOINT = [/index\.image$/, 5000];
 
 export async function runDamagedDisks(tally: Tally): Promise<void> {
   const check = (name: string, flags: string[], body) =>
-    tally.run(name, () => TestCluster.run(flags, async (cluster) => (await body(cluster)) ?? ''));
+    tally.run(name, () =>
+      TestCluster.run({ args: flags }, async (cluster) => (await body(cluster)) ?? ''),
+    );
   for (const role of ['leader', 'follower']) {
     await check(`a running ${role} repairs each kind of file`, [], (c) => whileRunning(c, role));
     await check(`a ${role} repairs its store at start`, [], (c) => atStart(c, role));
@@ -198,7 +202,7 @@ async function inThread(cluster: TestCluster) {
   await fillLarge(member);
   await expectRepair(member, 'table', async () => {
     await assert.rejects(etcdctl([member], 'snapshot', 'save', join(cluster.root, 'saved.db')));
-    await whenLogged(member, 'repairing the store from a peer');
+    await member.whenLogged('repairing the store from a peer');
     await member.kill();
     await cluster.restart(member);
   });
@@ -212,8 +216,8 @@ async function majority(cluster: TestCluster) {
   const files = [a, b].map(({ dataDir }) => flipBit(dataDir, ...FILES.table));
   await Promise.all([a, b].map(({ client, endpoint }) => client.maintenance.scrub(endpoint)));
   for (const member of [a, b]) {
-    await whenLogged(member, '--disk-repair=any-peer');
-    assert.match(await whenProbed(member, '/readyz', 503), /damaged/);
+    await member.whenLogged('--disk-repair=any-peer');
+    assert.match(await member.whenProbed('/readyz', 503), /damaged/);
   }
   await retried('the healthy member leads', async () => {
     if ((await cluster.leader()) !== c) throw new Error('not yet');
@@ -222,7 +226,7 @@ async function majority(cluster: TestCluster) {
   assert.deepEqual(files.filter(existsSync), files);
   a.addFlag('--disk-repair=any-peer');
   await reopen(cluster, a);
-  for (const member of [a, b]) await whenProbed(member, '/readyz', 200);
+  for (const member of [a, b]) await member.whenProbed('/readyz', 200);
   await cluster.compareHashes();
 }
 
@@ -244,19 +248,19 @@ async function alone(cluster: TestCluster) {
     120_000,
   );
   await reopen(cluster, member);
-  await whenLogged(member, 'resuming the scrub');
+  await member.whenLogged('resuming the scrub');
   flipBit(member.dataDir, /index\.image$/, 5000);
   await etcdctl([member], 'scrub');
   assert.match((await diskOf(member)).lastRepaired, /index\.image/);
   assert.match(
-    await whenProbed(member, '/metrics', 200),
+    await member.whenProbed('/metrics', 200),
     /^etcd_disk_last_scrub_timestamp_seconds 1/m,
   );
   await reopen(cluster, member);
   const file = flipBit(member.dataDir, ...FILES.table);
-  await whenLogged(member, 'this is the only member');
+  await member.whenLogged('this is the only member');
   await reopen(cluster, member);
-  assert.match(await whenProbed(member, '/health', 503), /damaged/);
+  assert.match(await member.whenProbed('/health', 503), /damaged/);
   assert.ok(existsSync(file));
   member.addFlag('--disk-repair=off');
   await reopen(cluster, member);
@@ -265,7 +269,7 @@ async function alone(cluster: TestCluster) {
 
 async function withoutRenice(cluster: TestCluster) {
   for (const name of ['errno', 'kill']) {
-    const prefix = [compiled(cluster.root, 'forbid-renice'), name];
+    const prefix = [compiled('forbid-renice'), name];
     const member = await cluster.create({ name, kind: 'ours', prefix });
     await cluster.foundWith([member]);
     await fillLarge(member);

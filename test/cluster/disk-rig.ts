@@ -1,20 +1,12 @@
-// What the checks of hung and damaged disks share: members whose disks can hang, and a load with a
-// lease that must survive.
+// A load with a lease that must survive, for the checks of hung and damaged disks.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { hangablePrefix } from '../support/bad-disk.ts';
+import type { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { delay, retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { delay, retried, type TestCluster, type TestMember } from './test-cluster.ts';
 
 export const LEASE_SECONDS = 4;
-
-export async function foundHangable(cluster: TestCluster, names = ['a', 'b', 'c']) {
-  for (const name of names) {
-    await cluster.create({ name, kind: 'ours', prefix: hangablePrefix(join(cluster.root, name)) });
-  }
-  await cluster.foundWith(cluster.members);
-}
 
 /** Runs `body` while a lease is renewed at every member. The lease must be there afterwards. */
 export async function holdingLease<T>(
@@ -67,24 +59,6 @@ export async function underLoad<T>(
   } finally {
     load.close();
   }
-}
-
-/** Resolves with the page once it has that status. */
-export function whenProbed({ name, endpoint }: TestMember, path: string, status: number) {
-  return retried(`${path} of ${name} answers ${status}`, async () => {
-    const response = await fetch(`http://${endpoint}${path}`, {
-      signal: AbortSignal.timeout(2000),
-    });
-    const text = await response.text();
-    if (response.status !== status) throw new Error(text);
-    return text;
-  });
-}
-
-export function whenLogged(member: TestMember, text: string) {
-  return retried(`${member.name} logs "${text}"`, async () => {
-    if (!member.log.includes(text)) throw new Error('not yet');
-  });
 }
 
 export async function inRole(cluster: TestCluster, role: string): Promise<TestMember> {

@@ -2,10 +2,12 @@
 // them restarted. Kills are measured against etcd's own in the same run.
 
 import { EtcdClient } from '../../client/client.ts';
-import { inTime, invariant } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { Kind } from '../support/cluster-member.ts';
+import { expect, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
+import { delay, retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { delay, expect, type Kind, retried, TestCluster } from './test-cluster.ts';
 
 const KILLS = 20;
 const STOPS = 10;
@@ -17,14 +19,14 @@ const SETTLE_MS = 600;
 export async function runFailover(tally: Tally): Promise<void> {
   for (const kind of ['ours', 'etcd'] as const) {
     await tally.run(`${KILLS} killed leaders of three: ${kind}`, () =>
-      TestCluster.run([], (cluster) => killLeaders(cluster, kind)),
+      TestCluster.run({}, (cluster) => killLeaders(cluster, kind)),
     );
   }
   await tally.run(`${STOPS} stopped leaders of three: writes pause for a moment`, () =>
-    TestCluster.run([], stopLeaders),
+    TestCluster.run({}, stopLeaders),
   );
   await tally.run('five: one, two and all of them restarted', () =>
-    TestCluster.run(['--snapshot-count=500', '--snapshot-catchup-entries=100'], restarts),
+    TestCluster.run({ args: ['--snapshot-count=500', '--snapshot-catchup-entries=100'] }, restarts),
   );
 }
 

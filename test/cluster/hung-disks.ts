@@ -4,29 +4,20 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { hang } from '../support/bad-disk.ts';
-import { withTimeout } from '../support/member-process.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { debianEtcd } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import {
-  foundHangable,
-  holdingLease,
-  inRole,
-  LEASE_SECONDS,
-  renew,
-  underLoad,
-  whenLogged,
-  whenProbed,
-} from './disk-rig.ts';
-import { debianEtcd, delay, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { delay, retried, withTimeout } from '../support/until.ts';
+import { holdingLease, inRole, LEASE_SECONDS, renew, underLoad } from './disk-rig.ts';
 
 const LONGER_THAN_LEASE_MS = (LEASE_SECONDS + 2) * 1000;
 
 export async function runHungDisks(tally: Tally): Promise<void> {
   for (const kind of ['pool', 'write']) {
     await tally.run(`the others go on when one disk hangs (${kind})`, () =>
-      TestCluster.run([], async (cluster) => {
-        await foundHangable(cluster);
+      TestCluster.run({ size: 3, hasFaultyDisk: true }, async (cluster) => {
         return await underLoad(cluster, async (id) =>
           [
             await hangOne(cluster, 'leader', kind, id),
@@ -36,10 +27,13 @@ export async function runHungDisks(tally: Tally): Promise<void> {
       }),
     );
     await tally.run(`all disks hang, and nothing changes (${kind})`, () =>
-      TestCluster.run([], (cluster) => hangAll(cluster, kind)),
+      TestCluster.run({ size: 3, hasFaultyDisk: true }, (cluster) => hangAll(cluster, kind)),
     );
     await tally.run(`the only member keeps its leases, and exits after the timeout (${kind})`, () =>
-      TestCluster.run(['--disk-stall-timeout=10s'], (cluster) => hangAlone(cluster, kind)),
+      TestCluster.run(
+        { size: 1, hasFaultyDisk: true, args: ['--disk-stall-timeout=10s'] },
+        (cluster) => hangAlone(cluster, kind),
+      ),
     );
   }
 }
@@ -57,7 +51,7 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
   socket.write('GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n');
   await once(socket, 'data');
   const startMs = performance.now();
-  const release = hang(hung.dataDir, kind);
+  const release = hung.disk.hang(kind);
   void burst(hung);
   await retried('service by the others', async () => {
     if ([hungId, 0n].includes((await other.status()).leader)) throw new Error('no new leader');
@@ -66,21 +60,21 @@ async function hangOne(cluster: TestCluster, role, kind, id: bigint): Promise<st
     await renew(other, id, 500);
   });
   const tookMs = performance.now() - startMs;
-  await whenLogged(hung, 'the disk is stalled');
+  await hung.whenLogged('the disk is stalled');
   if (kind === 'pool') await expectRefusals(cluster, hung);
   await delay(startMs + LONGER_THAN_LEASE_MS - performance.now());
   assert.equal(socket.closed, kind === 'write', 'only a blocked member disconnects its clients');
   socket.destroy();
   release();
-  await whenProbed(hung, '/readyz', 200);
+  await hung.whenProbed('/readyz', 200);
   return `${role}: service after ${tookMs.toFixed(0)} ms`;
 }
 
 async function expectRefusals(cluster: TestCluster, hung: TestMember) {
   for (const path of ['/livez', '/readyz', '/health']) {
-    assert.match(await whenProbed(hung, path, 503), /the disk is stalled/);
+    assert.match(await hung.whenProbed(path, 503), /the disk is stalled/);
   }
-  assert.match(await whenProbed(hung, '/metrics', 200), /^etcd_disk_stalled_seconds [1-9]/m);
+  assert.match(await hung.whenProbed('/metrics', 200), /^etcd_disk_stalled_seconds [1-9]/m);
   assert.deepEqual((await hung.status()).errors, ['etcdserver: the disk is stalled']);
   // Go's client sends a refused write to the next endpoint.
   const endpoints = `--endpoints=${[hung.endpoint, ...cluster.endpoints]}`;
@@ -89,11 +83,10 @@ async function expectRefusals(cluster: TestCluster, hung: TestMember) {
 }
 
 async function hangAll(cluster: TestCluster, kind): Promise<string> {
-  await foundHangable(cluster);
   const leader = await cluster.leader();
   const { raftTerm } = await leader.status();
   await holdingLease(cluster, async () => {
-    const releases = cluster.running.map(({ dataDir }) => hang(dataDir, kind));
+    const releases = cluster.running.map(({ disk }) => disk.hang(kind));
     const writes = burst(leader);
     await delay(LONGER_THAN_LEASE_MS);
     for (const release of releases) release();
@@ -105,21 +98,20 @@ async function hangAll(cluster: TestCluster, kind): Promise<string> {
 }
 
 async function hangAlone(cluster: TestCluster, kind): Promise<string> {
-  await foundHangable(cluster, ['a']);
   const [member] = cluster.running;
   await holdingLease(cluster, async () => {
-    const release = hang(member.dataDir, kind);
+    const release = member.disk.hang(kind);
     void burst(member);
     await delay(LONGER_THAN_LEASE_MS);
     if (kind === 'pool') {
-      assert.match(await whenProbed(member, '/readyz', 503), /stalled/);
-      await whenProbed(member, '/livez', 200);
+      assert.match(await member.whenProbed('/readyz', 503), /stalled/);
+      await member.whenProbed('/livez', 200);
     }
     release();
   });
   const { exited } = member.process;
   const startMs = performance.now();
-  hang(member.dataDir, kind);
+  member.disk.hang(kind);
   void burst(member);
   assert.deepEqual(await withTimeout(exited, 60_000), { code: 1, signal: null });
   assert.ok(performance.now() - startMs > 9500, 'it exited early');

@@ -2,9 +2,11 @@
 // end, not before their time, by whoever leads then.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
-import { Inconclusive, inTime, invariant } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { expect, Inconclusive, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
-import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { delay, retried } from '../support/until.ts';
 
 const TTL_SECONDS = 4;
 const EXPIRY_TIMEOUT_MS = 20_000;
@@ -20,14 +22,14 @@ const QUEUED = { timeoutMs: 120_000 };
 
 export async function runLeases(tally: Tally): Promise<void> {
   await tally.runBeside('keep-alives pass between members of ours and of etcd', () =>
-    TestCluster.run([], betweenKinds),
+    TestCluster.run({}, betweenKinds),
   );
   await tally.runBeside('leases kept alive through followers outlive their leaders', () =>
-    TestCluster.run([], keptAlive),
+    TestCluster.run({}, keptAlive),
   );
   for (const end of ['killed', 'stopped', 'moved'] as const) {
     await tally.runBeside(`a lease ends in its time, its leader ${end}`, () =>
-      TestCluster.run([], (cluster) => leftAlone(cluster, end)),
+      TestCluster.run({}, (cluster) => leftAlone(cluster, end)),
     );
   }
 }

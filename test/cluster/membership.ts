@@ -6,11 +6,12 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { PEER_URLS_MAX } from '../../server/member/parts/limits.ts';
 import { lastLines } from '../support/attempt.ts';
-import { inTime, invariant } from '../support/failure.ts';
-import { withTimeout } from '../support/member-process.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { Kind, TestMember } from '../support/cluster-member.ts';
+import { expect, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
+import { delay, retried, withTimeout } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { delay, expect, type Kind, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
 /** etcd: HealthInterval. */
 const HEALTH_WAIT_MS = 5200;
@@ -21,29 +22,29 @@ const UNUSED_URL = 'http://127.0.0.1:1';
 export async function runMembership(tally: Tally): Promise<void> {
   for (const kind of ['ours', 'etcd'] as const) {
     await tally.runBeside(`refusals of ${kind}`, () =>
-      TestCluster.run([], (cluster) => refusals(cluster, kind)),
+      TestCluster.run({}, (cluster) => refusals(cluster, kind)),
     );
   }
   await tally.runBeside('grow from one to five and shrink to one, under load', () =>
-    TestCluster.run([], growAndShrink),
+    TestCluster.run({}, growAndShrink),
   );
   await tally.runBeside('a member on new addresses is found again', () =>
-    TestCluster.run([], changeAddress),
+    TestCluster.run({}, changeAddress),
   );
   await tally.runBeside('a removed member stops and cannot come back', () =>
-    TestCluster.run([], removedStops),
+    TestCluster.run({}, removedStops),
   );
   await tally.runBeside('a removed member answers its removal, and fails waiting calls', () =>
-    TestCluster.run([], removedLetsGo),
+    TestCluster.run({}, removedLetsGo),
   );
   await tally.runBeside('a member with a slow disk answers its removal', () =>
-    TestCluster.run([], slowAnswersRemoval),
+    TestCluster.run({}, slowAnswersRemoval),
   );
   await tally.runBeside('a member is added with the URL of a removed one that still runs', () =>
-    TestCluster.run([], reuseUrl),
+    TestCluster.run({}, reuseUrl),
   );
   await tally.runBeside('an empty disk under a known name is refused', () =>
-    TestCluster.run([], emptyDisk),
+    TestCluster.run({}, emptyDisk),
   );
 }
 

@@ -2,10 +2,12 @@
 // of the other member by member, in both directions, while puts and watches go on. Snapshots travel
 // in both directions too.
 
-import { invariant, NotConverged } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { Kind, TestMember } from '../support/cluster-member.ts';
+import { expect, invariant, NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
+import { delay, retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { delay, expect, type Kind, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
 /**
  * More entries than etcd 3.5 keeps for members that lag, which is 5000: such a member needs a
@@ -24,24 +26,27 @@ const ARGS = [
 
 export async function runMixed(tally: Tally): Promise<void> {
   await tally.runBeside('three of etcd 3.5 become three of ours', () =>
-    TestCluster.run(ARGS, (cluster) => replaceAll(cluster, 'etcd', 'ours')),
+    TestCluster.run({ args: ARGS }, (cluster) => replaceAll(cluster, 'etcd', 'ours')),
   );
   await tally.runBeside('three of ours become three of etcd 3.5', () =>
-    TestCluster.run([...ARGS, '--cluster-version-max=3.5'], (cluster) =>
+    TestCluster.run({ args: [...ARGS, '--cluster-version-max=3.5'] }, (cluster) =>
       replaceAll(cluster, 'ours', 'etcd'),
     ),
   );
   await tally.runBeside('three of ours are downgraded to etcd 3.5', () =>
-    TestCluster.run(['--cluster-version-max=3.6', '--downgrade-check-time=1s'], downgradeAll),
+    TestCluster.run(
+      { args: ['--cluster-version-max=3.6', '--downgrade-check-time=1s'] },
+      downgradeAll,
+    ),
   );
   await tally.runBeside('in place: etcd 3.5, ours at 3.7, downgraded twice, etcd 3.5', () =>
-    TestCluster.run([...ARGS, '--downgrade-check-time=1s'], swapAndDowngrade),
+    TestCluster.run({ args: [...ARGS, '--downgrade-check-time=1s'] }, swapAndDowngrade),
   );
 }
 
 export async function runSwap(tally: Tally): Promise<void> {
   await tally.runBeside('in place: etcd 3.5, ours, etcd 3.5, ours', () =>
-    TestCluster.run([...ARGS, '--cluster-version-max=3.5'], swapThereAndBack),
+    TestCluster.run({ args: [...ARGS, '--cluster-version-max=3.5'] }, swapThereAndBack),
   );
 }
 

@@ -4,12 +4,14 @@
 // port is no such partition: the connections that the member dials do not pass it.
 
 import { Prng } from '../../lib/base/prng.ts';
-import { inTime, invariant } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { expect, inTime, invariant } from '../support/failure.ts';
+import { PeerNetwork } from '../support/peer-network.ts';
 import type { Tally } from '../support/tally.ts';
-import { PeerNetwork } from './peer-network.ts';
+import { delay, retried } from '../support/until.ts';
 import { foundBehind } from './reads.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
 
 /**
  * Time for what is on its way, and for the leader to notice that no answers come: two election
@@ -23,13 +25,13 @@ const VALUE_BYTES = 200_000;
 
 export async function runPartitions(tally: Tally): Promise<void> {
   await tally.runBeside('a follower that hears nobody gets nothing', () =>
-    TestCluster.run([], (cluster) => blockOneWay(cluster, 'to')),
+    TestCluster.run({}, (cluster) => blockOneWay(cluster, 'to')),
   );
   await tally.runBeside('a follower that nobody hears gets nothing for long', () =>
-    TestCluster.run([], (cluster) => blockOneWay(cluster, 'from')),
+    TestCluster.run({}, (cluster) => blockOneWay(cluster, 'from')),
   );
   await tally.runBeside('a follower behind a blackhole uses the connections it dials', () =>
-    TestCluster.run([], blackholePort),
+    TestCluster.run({}, blackholePort),
   );
 }
 

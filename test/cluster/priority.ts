@@ -1,10 +1,11 @@
 // Leader priority between real members, ours and Debian's etcd, under writes.
 
 import { strictEqual } from 'node:assert';
+import { TestCluster } from '../support/cluster.ts';
 import { invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
+import { retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
-import { retried, TestCluster } from './test-cluster.ts';
 
 /** The third is down while the others elect a leader, and must lead after its return. */
 const CASES = {
@@ -16,7 +17,9 @@ const CASES = {
 export async function runPriority(tally: Tally): Promise<void> {
   for (const [name, kinds] of Object.entries(CASES)) {
     await tally.runBeside(name, () =>
-      TestCluster.run(['--cluster-version-max=3.5'], (cluster) => thirdLeads(cluster, kinds)),
+      TestCluster.run({ args: ['--cluster-version-max=3.5'] }, (cluster) =>
+        thirdLeads(cluster, kinds),
+      ),
     );
   }
 }

@@ -19,8 +19,12 @@ import {
   encodeLockRequest,
   encodeUnlockRequest,
 } from '../../lib/proto/gen/lock.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { expect } from '../support/failure.ts';
+import { debianEtcd } from '../support/releases.ts';
 import type { Tally } from '../support/tally.ts';
-import { debianEtcd, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
 
 const NAME = 'queue';
 /** How often every kind of contender is in the queue. */
@@ -39,10 +43,10 @@ type Enter = (member: TestMember, value: string) => Promise<Holder>;
 
 export async function runQueues(tally: Tally): Promise<void> {
   await tally.runBeside('holders of three kinds get a lock in the order they came', () =>
-    TestCluster.run([], (cluster) => inOrder(cluster, [lockByCtl, lockByClient, lockByCall])),
+    TestCluster.run({}, (cluster) => inOrder(cluster, [lockByCtl, lockByClient, lockByCall])),
   );
   await tally.runBeside('candidates of three kinds lead in the order they came', () =>
-    TestCluster.run([], (cluster) => inOrder(cluster, [electByCtl, electByClient, electByCall])),
+    TestCluster.run({}, (cluster) => inOrder(cluster, [electByCtl, electByClient, electByCall])),
   );
 }
 

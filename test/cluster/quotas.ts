@@ -1,12 +1,13 @@
 // Limits and quotas beside Debian's etcd: no member may ever apply a write that the others refused.
 
 import { match, ok, rejects } from 'node:assert';
+import { TestCluster } from '../support/cluster.ts';
 import type { Tally } from '../support/tally.ts';
-import { retried, TestCluster } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
 
 export async function runQuotas(tally: Tally): Promise<void> {
   await tally.runBeside('quotas need every member, and etcd 3.5 returns after them', () =>
-    TestCluster.run(['--cluster-version-max=3.5'], besideEtcd),
+    TestCluster.run({ args: ['--cluster-version-max=3.5'] }, besideEtcd),
   );
 }
 

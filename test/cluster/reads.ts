@@ -2,10 +2,12 @@
 // a read that began after a write was acknowledged sees that write or fails.
 
 import { Prng } from '../../lib/base/prng.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
 import { inTime, invariant } from '../support/failure.ts';
+import { PeerNetwork } from '../support/peer-network.ts';
 import type { Tally } from '../support/tally.ts';
-import { PeerNetwork } from './peer-network.ts';
-import { delay, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { delay, retried } from '../support/until.ts';
 
 const ROUNDS = 10;
 const NAMES = ['a', 'b', 'c'];
@@ -22,7 +24,7 @@ interface Counters {
 
 export async function runReads(tally: Tally): Promise<void> {
   await tally.runBeside('linearizable reads during partitions are never stale', () =>
-    TestCluster.run([], partitionedReads),
+    TestCluster.run({}, partitionedReads),
   );
 }
 

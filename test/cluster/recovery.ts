@@ -3,17 +3,19 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestCluster } from '../support/cluster.ts';
+import type { Kind, TestMember } from '../support/cluster-member.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
-import { type Kind, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
 
 const BUMP = 1_000_000_000;
 
 export async function runRecovery(tally: Tally): Promise<void> {
   for (const kind of ['ours', 'etcd'] as const) {
     await tally.run(`${kind}: a survivor goes on with a raised revision`, () =>
-      TestCluster.run([], (cluster) => recover(cluster, kind)),
+      TestCluster.run({}, (cluster) => recover(cluster, kind)),
     );
   }
 }

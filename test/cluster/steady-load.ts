@@ -8,7 +8,7 @@ import type { Watcher } from '../../client/watch.ts';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { EventType } from '../../lib/proto/gen/kv.ts';
-import { delay } from './test-cluster.ts';
+import { delay } from '../support/until.ts';
 
 const PREFIX = 'steady/';
 const KEYS = 50;

@@ -17,11 +17,13 @@ import {
 } from '../../lib/proto/gen/rpc.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { NotConverged } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { expect, NotConverged } from '../support/failure.ts';
 import { compatFile } from '../support/paths.ts';
 import { RawCalls } from '../support/raw-calls.ts';
 import type { Tally } from '../support/tally.ts';
-import { delay, expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { delay, retried } from '../support/until.ts';
 
 const ROOT = { user: 'root', password: 'secret' };
 /** etcd: HealthInterval. A change of the membership is refused while a connection is younger. */
@@ -45,16 +47,18 @@ const OLD_TOKEN = '3 etcdserver: revision of auth store is old';
 
 export async function runUsers(tally: Tally): Promise<void> {
   await tally.runBeside('users, rights and tokens cross between members of ours and of etcd', () =>
-    TestCluster.run(ARGS, (cluster) => together(cluster, WRONG_TOKEN), ROOT),
+    TestCluster.run({ args: ARGS, credentials: ROOT }, (cluster) => together(cluster, WRONG_TOKEN)),
   );
   await tally.runBeside('signed tokens cross between members of ours and of etcd', () =>
-    TestCluster.run([...ARGS, SIGNED], (cluster) => together(cluster, OLD_TOKEN), ROOT),
+    TestCluster.run({ args: [...ARGS, SIGNED], credentials: ROOT }, (cluster) =>
+      together(cluster, OLD_TOKEN),
+    ),
   );
   await tally.runBeside('users and roles travel in snapshots between ours and etcd', () =>
-    TestCluster.run(ARGS, bySnapshot, ROOT),
+    TestCluster.run({ args: ARGS, credentials: ROOT }, bySnapshot),
   );
   await tally.runBeside('ETCD_ROOT_PASSWORD closes three members that start together', () =>
-    TestCluster.run(ARGS, closedFromTheStart),
+    TestCluster.run({ args: ARGS }, closedFromTheStart),
   );
 }
 

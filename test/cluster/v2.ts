@@ -1,9 +1,11 @@
 // Owns the keys of the v2 API in a cluster of our members and Debian's: all of them have the same
 // keys, with the same indexes and expirations, whoever was away and came back.
 
-import { NotConverged } from '../support/failure.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { expect, NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
-import { expect, retried, TestCluster, type TestMember } from './test-cluster.ts';
+import { retried } from '../support/until.ts';
 
 /** So few that a member that was away gets a snapshot instead of the log. */
 const ARGS = ['--enable-v2', '--snapshot-count=20', '--snapshot-catchup-entries=5'];
@@ -13,7 +15,7 @@ const LONG_TTL_SECONDS = 3600;
 
 export async function runV2(tally: Tally): Promise<void> {
   await tally.runBeside('keys of the v2 API are the same at members of both kinds', () =>
-    TestCluster.run(ARGS, sameEverywhere),
+    TestCluster.run({ args: ARGS }, sameEverywhere),
   );
 }
 

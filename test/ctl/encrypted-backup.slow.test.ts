@@ -15,10 +15,10 @@ import {
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
-import { until } from '../kubernetes/until.ts';
 import { newKeyPair } from '../support/age-keys.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
+import { until } from '../support/until.ts';
 
 const KNOWN = 'a known value ';
 const GO_ETCDUTL = process.env['ETCDUTL_BIN'] ?? '';

@@ -3,10 +3,10 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { until } from '../kubernetes/until.ts';
 import { lastLines } from '../support/attempt.ts';
 import { inTime, invariant } from '../support/failure.ts';
 import { run } from '../support/run.ts';
+import { until } from '../support/until.ts';
 import { type Block, commandsOf, placeOf } from './blocks.ts';
 import type { Site } from './site.ts';
 

@@ -12,10 +12,10 @@ import { Kube } from '../kubernetes/kube.ts';
 import { LoopbackKubelet } from '../kubernetes/loopback-kubelet.ts';
 import { OperatorProcess } from '../kubernetes/operator-process.ts';
 import { stopRunning } from '../kubernetes/processes.ts';
-import { until } from '../kubernetes/until.ts';
 import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { placeOf } from './blocks.ts';
 import { OPERATOR_STEPS, SHELL_FUNCTIONS } from './operator-steps.ts';
 

@@ -1,8 +1,8 @@
 // The reactions to a bad disk that depend on how a member is packaged and supervised: both need the
 // native module koffi, one executes the program again, and one runs in a worker thread.
 import assert from 'node:assert/strict';
-import { until } from '../kubernetes/until.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { check } from './check.ts';
 import { sh } from './shell.ts';
 

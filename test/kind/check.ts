@@ -1,6 +1,7 @@
 // A named check with its duration.
-import { seconds } from '../kubernetes/until.ts';
+
 import type { Tally } from '../support/tally.ts';
+import { seconds } from '../support/until.ts';
 
 export function check(tally: Tally, name: string, body: () => Promise<unknown>): Promise<boolean> {
   return tally.run(name, async () => {

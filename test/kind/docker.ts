@@ -1,8 +1,8 @@
 // The image of `docker build`, used as the Dockerfile's header and the manual say.
 import assert from 'node:assert/strict';
 import { block, read } from '../docs/blocks.ts';
-import { until } from '../kubernetes/until.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { checkBadDisk, FAULT_MOUNT, FAULT_SETTINGS } from './bad-disk.ts';
 import { check } from './check.ts';
 import { FOLDER, NAME, sh, withContainers } from './shell.ts';

@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { block } from '../docs/blocks.ts';
-import { until } from '../kubernetes/until.ts';
 import { invariant, NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { check } from './check.ts';
 import { FOLDER, NAME, NODE_IMAGE, Script, sh, shIn, withContainers } from './shell.ts';
 

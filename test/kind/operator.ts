@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { printLine } from '../../lib/process/output.ts';
 import { block, inline, read } from '../docs/blocks.ts';
-import { until } from '../kubernetes/until.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { check } from './check.ts';
 import { FOLDER, NAME, Script, sh, shIn } from './shell.ts';
 

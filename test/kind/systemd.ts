@@ -2,8 +2,8 @@
 // of kind's node image, with this checkout as /opt/etcd-ts.
 import assert from 'node:assert/strict';
 import { block, commandsOf } from '../docs/blocks.ts';
-import { until } from '../kubernetes/until.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { checkBadDisk, FAULT_MOUNT, FAULT_SETTINGS } from './bad-disk.ts';
 import { check } from './check.ts';
 import { NAME, NODE_IMAGE, quoted, sh, shIn, withContainers } from './shell.ts';

@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/free-ports.ts';
 import { SERVER_BIN } from '../support/paths.ts';
+import { until } from '../support/until.ts';
 import { Process, type Start } from './processes.ts';
-import { until } from './until.ts';
 
 const ADMIN_TOKEN = 'admin-token';
 const ADMIN = `${ADMIN_TOKEN},admin,admin,"system:masters"`;

@@ -7,8 +7,8 @@ import { load, loadAll } from 'js-yaml';
 import { isJson, type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
 import { KubeError } from '../../operator/kube/kube-error.ts';
 import { ROOT } from '../support/paths.ts';
+import { until } from '../support/until.ts';
 import type { Kube } from './kube.ts';
-import { until } from './until.ts';
 
 const OPERATOR = 'operator.yaml';
 const RIGHTS = '/apis/rbac.authorization.k8s.io/v1';

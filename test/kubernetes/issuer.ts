@@ -4,8 +4,8 @@
 // those of cert-manager 1.18: deploy/crds/crd-certificates.yaml.
 import { issueCertificate, type KeyPair } from '../../operator/certificates/issue.ts';
 import { type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
+import { until } from '../support/until.ts';
 import type { Kube } from './kube.ts';
-import { until } from './until.ts';
 
 const API = '/apis/cert-manager.io/v1';
 const LOOK_MS = 500;

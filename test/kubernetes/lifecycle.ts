@@ -4,11 +4,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { type Json, listAt, recordAt, textAt } from '../../operator/kube/decode.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import type { ControlPlane } from './control-plane.ts';
 import type { Kube } from './kube.ts';
 import type { LoopbackKubelet } from './loopback-kubelet.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { until } from './until.ts';
 
 export interface Stage {
   readonly tally: Tally;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { formatTime } from '../../operator/api/time.ts';
 import { type Json, listAt, recordAt, textAt } from '../../operator/kube/decode.ts';
 import { ROOT, SERVER_BIN } from '../support/paths.ts';
+import { patience } from '../support/until.ts';
 import { localPath } from './loopback-secrets.ts';
 import { Process } from './processes.ts';
-import { patience } from './until.ts';
 
 /** Kubelet begins with 10 s and ends with five minutes; scenarios have less time. */
 const BACKOFF_MS_MIN = 500;

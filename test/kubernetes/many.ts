@@ -23,10 +23,10 @@ import { TlsSecrets } from '../../operator/kube/tls-secrets.ts';
 import type { MemberEndpoint } from '../../operator/model/observed.ts';
 import { freePort } from '../support/free-ports.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import type { ControlPlane } from './control-plane.ts';
 import type { Kube } from './kube.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { until } from './until.ts';
 
 const COUNT = 100;
 const NAMESPACE = 'many';

@@ -5,12 +5,12 @@
 import { deepStrictEqual } from 'node:assert';
 import { listAt, recordAt } from '../../operator/kube/decode.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { installRights } from './install.ts';
 import type { Kube } from './kube.ts';
 import { LoopbackKubelet } from './loopback-kubelet.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { until } from './until.ts';
 
 const NAMESPACE = 'etcd-ts';
 const GROUP = '/apis/etcd-ts.io/v1alpha1/namespaces';

@@ -6,11 +6,11 @@ import type { Pod } from '../../operator/api/kube-objects.ts';
 import { LABEL_MEMBER } from '../../operator/api/labels.ts';
 import { KubeApi } from '../../operator/kube/kube-api.ts';
 import { ObjectStore } from '../../operator/kube/object-store.ts';
+import { patience } from '../support/until.ts';
 import { MemberProbes } from './member-probes.ts';
 import type { Oracle } from './oracle.ts';
 import { unrestBetween, type Version, type Versions } from './quiet.ts';
 import type { ListedSample, Sample, StatusSample } from './sample.ts';
-import { patience } from './until.ts';
 import type { World } from './world.ts';
 
 const SAMPLE_MS = 100;

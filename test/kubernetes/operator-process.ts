@@ -2,8 +2,8 @@
 // Pods up in the file.
 import { join } from 'node:path';
 import { ROOT } from '../support/paths.ts';
+import { until } from '../support/until.ts';
 import { Process } from './processes.ts';
-import { until } from './until.ts';
 
 export interface OperatorStart {
   readonly kubeconfig: string;

@@ -8,10 +8,10 @@ import { printLine } from '../../lib/process/output.ts';
 import { recordAt } from '../../operator/kube/decode.ts';
 import { exampleCluster, STORED_SPECS } from '../support/cluster-examples.ts';
 import type { Tally } from '../support/tally.ts';
+import { until } from '../support/until.ts';
 import { minorOf } from './assets.ts';
 import type { Kube } from './kube.ts';
 import { CLUSTERS, DEFINITION, DRY, RULES_FIELD, refuses } from './rules.ts';
-import { until } from './until.ts';
 
 const SINCE = 33;
 const OLDER = `${CLUSTERS}/example`;

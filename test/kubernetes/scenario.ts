@@ -1,9 +1,9 @@
 // Owns what a scenario is, how one is played, and how many at a time.
 
 import { NotConverged } from '../support/failure.ts';
+import { seconds, until } from '../support/until.ts';
 import { errorOf, type Rule } from './oracle.ts';
 import { Stage } from './stage.ts';
-import { seconds, until } from './until.ts';
 import { Watcher } from './watcher.ts';
 import { type Ability, missingAbilities, type World } from './world.ts';
 

@@ -8,13 +8,13 @@ import type { ConditionReason, EventReason } from '../../operator/api/reasons.ts
 import { type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
 import { EVENT_COMPONENT } from '../../operator/kube/event-recorder.ts';
 import { NotConverged } from '../support/failure.ts';
+import { until } from '../support/until.ts';
 import { Observer } from './observer.ts';
 import { figureOf } from './operator-process.ts';
 import { isUp, Oracle, type OracleOptions } from './oracle.ts';
 import { type Versions, writesBetween } from './quiet.ts';
 import type { EventSample, ListedSample, PodSample } from './sample.ts';
 import { SupervisedOperator } from './supervised-operator.ts';
-import { until } from './until.ts';
 import type { OperatorHandle, OperatorStart, World } from './world.ts';
 import { WRITTEN_PREFIX, Writer } from './writer.ts';
 

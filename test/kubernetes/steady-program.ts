@@ -7,7 +7,7 @@ import type { TlsOptions } from '../../client/tls.ts';
 import type { Watcher } from '../../client/watch.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { NotConverged } from '../support/failure.ts';
-import { patience } from './until.ts';
+import { patience } from '../support/until.ts';
 
 const PREFIX = 'steady/';
 const WRITE_MS = 250;

@@ -4,7 +4,7 @@ import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { Credentials } from '../../client/token.ts';
 import { isCompaction, type Watcher as Watch } from '../../client/watch.ts';
-import { until } from './until.ts';
+import { until } from '../support/until.ts';
 import { WRITTEN_PREFIX } from './writer.ts';
 
 export interface WatcherOptions {

@@ -5,12 +5,12 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Prng } from '../../lib/base/prng.ts';
 import { holdingLease, LEASE_SECONDS } from '../cluster/disk-rig.ts';
-import type { PeerNetwork } from '../cluster/peer-network.ts';
-import { retried, type TestCluster, type TestMember } from '../cluster/test-cluster.ts';
-import { hang } from '../support/bad-disk.ts';
+import type { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
 import { Inconclusive } from '../support/failure.ts';
-import { withTimeout } from '../support/member-process.ts';
+import type { PeerNetwork } from '../support/peer-network.ts';
 import { pick, pickSome } from '../support/pick.ts';
+import { retried, withTimeout } from '../support/until.ts';
 import { delay } from './traffic.ts';
 
 /** Longer than the time until a leader without followers gives up, and the others elect one. */
@@ -214,7 +214,7 @@ async function hangDisks(
 ): Promise<void> {
   await holdingLease(cluster, async () => {
     const kind = pick(random, ['sync', 'pool', 'write'] as const);
-    const releases = members.map(({ dataDir }) => hang(dataDir, kind));
+    const releases = members.map(({ disk }) => disk.hang(kind));
     await delay(LEASE_SECONDS * 1000 + PARTITION_MS);
     for (const release of releases) release();
   });

@@ -7,19 +7,15 @@ import { mkdirSync } from 'node:fs';
 import { Prng } from '../../lib/base/prng.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { scriptOptions } from '../../lib/process/script-options.ts';
-import { PeerNetwork } from '../cluster/peer-network.ts';
-import {
-  type MemberChoice,
-  retried,
-  TestCluster,
-  type TestMember,
-} from '../cluster/test-cluster.ts';
-import { hangablePrefix } from '../support/bad-disk.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { MemberChoice, TestMember } from '../support/cluster-member.ts';
 import { InvariantViolation } from '../support/failure.ts';
+import { PeerNetwork } from '../support/peer-network.ts';
 import { pick } from '../support/pick.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { run } from '../support/run.ts';
 import { Tally } from '../support/tally.ts';
+import { retried } from '../support/until.ts';
 import { FAULTS, type Fault, type FaultContext } from './faults.ts';
 import { checkOperations } from './linearizability.ts';
 import { positionOf } from './record.ts';
@@ -153,7 +149,7 @@ class RobustnessRun {
   async #create(name: string): Promise<TestMember> {
     const cluster = this.#cluster;
     const port = await this.#network.open(name, () => cluster.find(name)?.peerPort);
-    return await cluster.create(choose(cluster, name, port));
+    return await cluster.create(choose(name, port));
   }
 
   async #verdict(): Promise<string> {
@@ -201,9 +197,8 @@ class RobustnessRun {
   }
 }
 
-function choose({ root }: TestCluster, name: string, port: number): MemberChoice {
-  const prefix = hangablePrefix(`${root}/${name}`);
-  return { name, prefix, kind: 'ours', advertisedPeerPort: port, hasFailpoints: true };
+function choose(name: string, port: number): MemberChoice {
+  return { name, hasFaultyDisk: true, advertisedPeerPort: port, hasFailpoints: true };
 }
 
 /** Runs this program again where it may mount a small disk; false when that cannot be had. */
@@ -270,10 +265,10 @@ async function play({ seed, seconds, first, steps }: Play): Promise<void> {
   const network = new PeerNetwork(random);
   try {
     await steps.run('run', () =>
-      TestCluster.run(ARGS, async (cluster) => {
+      TestCluster.run({ args: ARGS }, async (cluster) => {
         for (const name of NAMES) {
           const port = await network.open(name, () => cluster.find(name)?.peerPort);
-          await cluster.create(choose(cluster, name, port));
+          await cluster.create(choose(name, port));
         }
         const hasSmall = await mountSmall(cluster.member(SMALL).dataDir);
         await cluster.foundWith(cluster.members);

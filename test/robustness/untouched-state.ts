@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { EtcdClient, putOp } from '../../client/index.ts';
-import { TestCluster } from '../cluster/test-cluster.ts';
+import { TestCluster } from '../support/cluster.ts';
 import type { Tally } from '../support/tally.ts';
 
 const ROUNDS = 60;
@@ -32,9 +32,8 @@ export async function checkUntouchedState(tally: Tally, keys: number): Promise<v
   const root = { user: 'root', password: 'x' };
   await tally.run("a tenant's requests beside state that they do not touch", () =>
     TestCluster.run(
-      ['--bcrypt-cost=4', '--max-txn-ops=1000'],
+      { args: ['--bcrypt-cost=4', '--max-txn-ops=1000'], credentials: root },
       (cluster) => compare(cluster, keys),
-      root,
     ),
   );
 }

@@ -15,10 +15,10 @@ import {
   StorageSharedKeyCredential,
 } from '@azure/storage-blob';
 import { Authority } from '../kubernetes/shipped/authority.ts';
-import { until } from '../kubernetes/until.ts';
 import { freePort } from './free-ports.ts';
 import { ROOT } from './paths.ts';
 import { TIED } from './tied.ts';
+import { until } from './until.ts';
 
 const ACCOUNT = 'etcdbackups';
 const KEY = btoa('the key of the test account');

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { figureIn } from '../../operator/member/metrics-text.ts';
-import { until } from '../kubernetes/until.ts';
 import { newKeyPair } from './age-keys.ts';
 import { type Azurite, CONTAINER, FEDERATED_TOKEN, startAzurite } from './azurite.ts';
 import { freePorts } from './free-ports.ts';
 import type { Artifact } from './lazy-features.ts';
 import { MemberProcess } from './member-process.ts';
 import { mustRun } from './run.ts';
+import { until } from './until.ts';
 
 const WITHIN_MS = 180_000;
 const ARCHIVE = `azblob://${CONTAINER}/log`;

@@ -26,6 +26,10 @@ export function invariant(holds: boolean, text: string): asserts holds {
   if (!holds) throw new InvariantViolation(text);
 }
 
+export function expect(holds: boolean, text: string): void {
+  if (!holds) throw new Error(text);
+}
+
 /** For a condition that a busy machine can miss. */
 export function inTime(holds: boolean, text: string): asserts holds {
   if (!holds) throw new Inconclusive(text);

@@ -8,13 +8,13 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { EtcdClient } from '../../client/client.ts';
 import { THREAD_WORK_BYTES_MIN } from '../../server/storage/rocks/limits.ts';
-import { until } from '../kubernetes/until.ts';
 import { checkEncryptedAzure } from './encrypted-azure.ts';
 import { freePorts } from './free-ports.ts';
 import { type MemberOptions, MemberProcess } from './member-process.ts';
 import { mustRun } from './run.ts';
 import { S3Server } from './s3-server.ts';
 import type { Tally } from './tally.ts';
+import { until } from './until.ts';
 
 type Program = 'etcd' | 'etcdctl' | 'etcdutl' | 'etcd-ts-backup';
 type Environment = Readonly<Record<string, string>>;

@@ -1,29 +1,32 @@
-// Owns one member in a process of its own for the suites outside vitest: start, wait until it
-// serves, kill, stop.
+// The launcher: every member that a test or benchmark runs as a process starts here.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { lastLines, logKeeper } from './attempt.ts';
 import { SERVER_BIN } from './paths.ts';
+import { withTimeout } from './until.ts';
 
 const READY_LINE = 'ready to serve client requests';
 const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 30_000;
-/** Of the log, the end is kept: what a failure is read from. */
-const LOG_CHARACTERS_KEPT = 200_000;
+/** Only the end of a very long log is kept. */
+const LOG_CHARACTERS_KEPT = 4_000_000;
 
 export interface MemberOptions {
   readonly dataDir: string;
   readonly clientPort: number;
   readonly peerPort: number;
-  /** The peer port others are told, from which ids come; `peerPort` when absent. */
+  /** The peer port that other members are told, which determines the ID. Default: `peerPort`. */
   readonly advertisedPeerPort?: number;
-  /** More flags. */
+  readonly clientScheme?: 'http' | 'https';
+  readonly peerScheme?: 'http' | 'https';
+  /** More flags. They override those that follow from the other options. */
   readonly args?: readonly string[];
-  /** Another server than ours. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The server's program. Default: `bin/etcd`. */
   readonly bin?: string;
-  /** Where failpoints are set; nowhere when absent. */
+  /** Opens gofail's HTTP interface on this port. */
   readonly failpointPort?: number;
-  /** A shell to start the launcher from, as the arguments before it: limits, another user. */
+  /** A command that runs the program, such as `node` or `unshare`. */
   readonly prefix?: readonly string[];
 }
 
@@ -61,6 +64,7 @@ export class MemberProcess {
         PATH: process.env['PATH'] ?? '',
         ...launcherEnvironment(),
         ...failpointEnvironment(options),
+        ...options.env,
       },
     });
     this.#child.stdout?.on('data', (chunk: Buffer) => this.#take(chunk));
@@ -107,13 +111,12 @@ export class MemberProcess {
     this.#child.kill(name);
   }
 
-  /** The end without warning. */
-  async kill(): Promise<void> {
-    this.#child.kill('SIGKILL');
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    this.#child.kill(signal);
     await this.exited;
   }
 
-  /** The orderly end. */
+  /** Sends SIGTERM, and throws if the member does not exit in time. */
   async stop(): Promise<Exit> {
     this.#child.kill('SIGTERM');
     const exit = await withTimeout(this.exited, STOP_TIMEOUT_MS);
@@ -123,7 +126,9 @@ export class MemberProcess {
   }
 
   #take(chunk: Buffer): void {
-    this.#log = (this.#log + chunk.toString('utf8')).slice(-LOG_CHARACTERS_KEPT);
+    this.#log += chunk.toString('utf8');
+    if (this.#log.length > 2 * LOG_CHARACTERS_KEPT)
+      this.#log = this.#log.slice(-LOG_CHARACTERS_KEPT);
     if (this.#ready || !this.#log.includes(READY_LINE)) return;
     this.#ready = true;
     this.#onReady?.();
@@ -132,19 +137,20 @@ export class MemberProcess {
 
 function flags(options: MemberOptions): string[] {
   const { dataDir, clientPort, peerPort, advertisedPeerPort = peerPort } = options;
-  const client = `http://127.0.0.1:${clientPort}`;
-  const peer = `http://127.0.0.1:${advertisedPeerPort}`;
+  const { clientScheme = 'http', peerScheme = 'http' } = options;
+  const client = `${clientScheme}://127.0.0.1:${clientPort}`;
+  const peer = `${peerScheme}://127.0.0.1:${advertisedPeerPort}`;
   return [
     `--data-dir=${dataDir}`,
     `--listen-client-urls=${client}`,
     `--advertise-client-urls=${client}`,
-    `--listen-peer-urls=http://127.0.0.1:${peerPort}`,
+    `--listen-peer-urls=${peerScheme}://127.0.0.1:${peerPort}`,
     `--initial-advertise-peer-urls=${peer}`,
     `--initial-cluster=default=${peer}`,
   ];
 }
 
-/** What the launcher reads, and nothing that a server would take for a flag. */
+/** Passes on what bin/etcd reads. Other variables could be taken for flags. */
 function launcherEnvironment(): Record<string, string> {
   const names = ['ETCD_TS_NODE', 'ETCD_TS_NODE_FLAGS', 'ETCD_TS_UNBUNDLED', 'HOME'];
   return Object.fromEntries(names.flatMap((name) => entryOf(name)));
@@ -161,13 +167,4 @@ function entryOf(name: string): [string, string][] {
 
 export function describe({ code, signal }: Exit): string {
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
-}
-
-/** Undefined when the time is over first. */
-export function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), timeoutMs);
-  });
-  return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }

@@ -1,13 +1,15 @@
-// Builds earlier releases from Git history, for tests of upgrades, rollbacks and compatibility.
+// The other servers that tests run: earlier releases, built from Git history, and Debian's etcd.
 
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { compatFile } from './paths.ts';
 import { mustRun, run } from './run.ts';
 
 /** The commit of each earlier release, oldest first. */
 export const RELEASES = {
   '0.1.0': 'e957934dd4097538d7e20366935d4b79ee6a37ce',
   '0.2.0': 'fc6872b162b681ab47b80fec97a79607e8d2cbf4',
+  '0.3.0': 'a57f8440b9b16241ef06749ce4b461987b43eff9',
 } as const;
 
 export type Release = keyof typeof RELEASES;
@@ -57,4 +59,14 @@ export async function builtRelease(
     timeoutMs: BUILD_TIMEOUT_MS,
   });
   return folder;
+}
+
+let etcdBin: Promise<string> | undefined;
+
+/** The binary of Debian's Go etcd, which is fetched when first needed. */
+export function debianEtcd(): Promise<string> {
+  etcdBin ??= mustRun(compatFile('fetch-etcd.sh'), [], { timeoutMs: BUILD_TIMEOUT_MS }).then(
+    (cache) => join(cache.trim(), 'root/usr/bin/etcd'),
+  );
+  return etcdBin;
 }

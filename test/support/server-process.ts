@@ -1,13 +1,12 @@
-// Owns the real server as a process of its own, for tests of programs that talk to it: started from
-// its bundle on random ports with a data directory that is removed, killed and started again on
-// demand. With TEST_SERVER=memory the same tests run on etcd-ts/testing instead.
-import { type ChildProcess, spawn } from 'node:child_process';
+// A single member for tests of the programs that talk to it. It runs from the current sources, on
+// free ports and a temporary directory. With TEST_SERVER=memory it is etcd-ts/testing instead.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TestEtcd } from '../../server/testing/types.ts';
 import { freePort } from './free-ports.ts';
+import { MemberProcess } from './member-process.ts';
 import { PROGRAMS } from './programs.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -20,9 +19,6 @@ export const TS_LOADER_ARGS: readonly string[] = [
 
 export const SERVER_MAIN: string = PROGRAMS.etcd;
 
-const READY = 'ready to serve client requests';
-const START_TIMEOUT_MS = 120_000;
-
 /** For clients whose calls have an answer: they get it, however busy the machine is. */
 export const PATIENT = { dialTimeoutMs: 120_000, requestTimeoutMs: 120_000 } as const;
 
@@ -33,8 +29,7 @@ export class ServerProcess {
   readonly dataDir: string;
   readonly #flags: readonly string[];
   readonly #scheme: 'http' | 'https';
-  #child: ChildProcess | undefined;
-  #output: string;
+  #process: MemberProcess | undefined = undefined;
   #inMemory: TestEtcd | undefined = undefined;
 
   private constructor(
@@ -48,8 +43,6 @@ export class ServerProcess {
     this.dataDir = mkdtempSync(join(tmpdir(), 'etcd-ts-server-'));
     this.#flags = flags;
     this.#scheme = scheme;
-    this.#child = undefined;
-    this.#output = '';
   }
 
   /** Resolves when the member serves clients; `scheme` is that of the client port. */
@@ -82,7 +75,7 @@ export class ServerProcess {
 
   /** What the member wrote since it was last started. */
   get output(): string {
-    return this.#output;
+    return this.#process?.log ?? '';
   }
 
   /** Starts the member again on its data and its ports. */
@@ -91,32 +84,18 @@ export class ServerProcess {
     const client = `${this.#scheme}://127.0.0.1:${this.clientPort}`;
     const peer = `http://127.0.0.1:${this.peerPort}`;
     if (process.env['TEST_SERVER'] === 'memory') return await this.#restartInMemory(client, peer);
-    this.#output = '';
-    const child = spawn(
-      process.execPath,
-      [
-        SERVER_MAIN,
-        ...['--data-dir', this.dataDir],
-        ...['--listen-client-urls', client, '--advertise-client-urls', client],
-        ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
-        ...['--initial-cluster', `default=${peer}`],
-        ...this.#flags,
-      ],
-      { stdio: ['ignore', 'pipe', 'pipe'], env: { PATH: process.env['PATH'] ?? '', ...env } },
-    );
-    this.#child = child;
-    await this.#whenReady(child);
+    const { dataDir, clientPort, peerPort } = this;
+    this.#process = new MemberProcess({
+      ...{ dataDir, clientPort, peerPort, env, clientScheme: this.#scheme, args: this.#flags },
+      ...{ prefix: [process.execPath], bin: SERVER_MAIN },
+    });
+    await this.#process.ready();
   }
 
   /** Ends the process at once, as a crash would. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     await this.#inMemory?.kill();
-    const child = this.#child;
-    this.#child = undefined;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise((done) => child.once('close', done));
-    child.kill(signal);
-    await ended;
+    await this.#process?.kill(signal);
   }
 
   async remove(): Promise<void> {
@@ -132,23 +111,5 @@ export class ServerProcess {
     const flags = Object.fromEntries(given.map(([, name, value]) => [name, value ?? true]));
     const urls = { 'listen-client-urls': client, 'listen-peer-urls': peer };
     this.#inMemory = await startEtcd({ flags: { name: 'default', ...urls, ...flags } });
-  }
-
-  #whenReady(child: ChildProcess): Promise<void> {
-    return new Promise((done, fail) => {
-      const timer = setTimeout(() => end('was not ready in time'), START_TIMEOUT_MS);
-      const end = (problem: string | undefined): void => {
-        clearTimeout(timer);
-        if (problem === undefined) done();
-        else fail(new Error(`the server ${problem}:\n${this.#output}`));
-      };
-      const take = (part: unknown): void => {
-        this.#output += String(part);
-        if (this.#output.includes(READY)) end(undefined);
-      };
-      child.stdout?.on('data', take);
-      child.stderr?.on('data', take);
-      child.once('close', () => end('ended'));
-    });
   }
 }

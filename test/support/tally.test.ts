@@ -2,11 +2,10 @@
 // right. Method: checks that fail as often as they are told to, and the lines that were printed. A
 // failure means a run that is red for an accident, or green for a fault.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { retried } from '../cluster/test-cluster.ts';
-import { until } from '../kubernetes/until.ts';
 import { type Check, logKeeper } from './attempt.ts';
 import { Inconclusive, InvariantViolation, NotConverged } from './failure.ts';
 import { Tally } from './tally.ts';
+import { retried, until } from './until.ts';
 
 let lines: string[] = [];
 

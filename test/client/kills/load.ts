@@ -10,7 +10,7 @@ import {
   Session,
 } from '../../../client/index.ts';
 import { utf8Text } from '../../../lib/base/bytes.ts';
-import { delay } from '../../cluster/test-cluster.ts';
+import { delay } from '../../support/until.ts';
 import type { Change, History } from './history.ts';
 
 /** Runs `act` until `stop`, and returns the number of failed calls. Other errors are bugs. */

@@ -8,10 +8,11 @@ import { subscribe } from 'node:diagnostics_channel';
 import { EtcdClient } from '../../../client/index.ts';
 import { within } from '../../../client/within.ts';
 import { printLine } from '../../../lib/process/output.ts';
-import { delay, TestCluster } from '../../cluster/test-cluster.ts';
+import { TestCluster } from '../../support/cluster.ts';
 import { inTime, invariant } from '../../support/failure.ts';
 import { freePort } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
+import { delay } from '../../support/until.ts';
 import { type Change, type History, violations } from './history.ts';
 import { contend, LAST_KEY, repeat, watch, write } from './load.ts';
 import { Relay } from './relay.ts';
@@ -27,7 +28,7 @@ subscribe('etcd-ts:connection', (event) => {
 });
 
 const tally = new Tally('client', 0);
-await tally.run(`${KILLS} kills of endpoints`, () => TestCluster.run([], play));
+await tally.run(`${KILLS} kills of endpoints`, () => TestCluster.run({}, play));
 await tally.finish();
 // After a failure the load still runs.
 process.exit();

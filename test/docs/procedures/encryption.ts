@@ -1,6 +1,6 @@
 // Encrypted snapshots and an encrypted archive: docs/encryption.md.
 import { match, rejects } from 'node:assert';
-import { until } from '../../kubernetes/until.ts';
+import { until } from '../../support/until.ts';
 import { block } from '../blocks.ts';
 import type { Procedure } from '../site.ts';
 

@@ -1,7 +1,7 @@
 // Installing from a checkout, and the pages that need only one member.
 import { match, strictEqual } from 'node:assert';
-import { until } from '../../kubernetes/until.ts';
 import { mustRun } from '../../support/run.ts';
+import { until } from '../../support/until.ts';
 import { block } from '../blocks.ts';
 import type { Fill, Machine } from '../machine.ts';
 import type { Procedure, Site } from '../site.ts';

@@ -1,8 +1,8 @@
 // From Go etcd and back: docs/migrate.md.
 import { strictEqual } from 'node:assert';
 import { dirname } from 'node:path';
-import { debianEtcd } from '../../cluster/test-cluster.ts';
-import { until } from '../../kubernetes/until.ts';
+import { debianEtcd } from '../../support/releases.ts';
+import { until } from '../../support/until.ts';
 import { type Block, block } from '../blocks.ts';
 import { Cluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';

@@ -1,7 +1,7 @@
 // Changes of the membership, and repairs: docs/operations.md and docs/disks.md.
 import { ok, rejects, strictEqual } from 'node:assert';
-import { until } from '../../kubernetes/until.ts';
-import { flipBit } from '../../support/bad-disk.ts';
+import { flipBit } from '../../support/faulty-disk.ts';
+import { until } from '../../support/until.ts';
 import { block, inline } from '../blocks.ts';
 import { Cluster, ENDPOINTS, SERVICE } from '../cluster.ts';
 import type { Machine } from '../machine.ts';

@@ -1,7 +1,7 @@
 // From each earlier release to this build and back: docs/upgrade.md.
 import { ok, rejects, strictEqual } from 'node:assert';
-import { until } from '../../kubernetes/until.ts';
 import { builtRelease, EARLIER_RELEASES } from '../../support/releases.ts';
+import { until } from '../../support/until.ts';
 import { type Block, block } from '../blocks.ts';
 import { Cluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';

@@ -3,9 +3,9 @@
 // end it.
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
+import { until } from '../../support/until.ts';
 import { installDefinitions, installRights } from '../install.ts';
 import type { Kube } from '../kube.ts';
-import { until } from '../until.ts';
 import type { OperatorHandle } from '../world.ts';
 
 const LABEL = 'labelSelector=app.kubernetes.io%2Fname%3Detcd-ts-operator';

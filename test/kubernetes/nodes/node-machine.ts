@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '../../support/until.ts';
 import { writeKubeconfig } from '../control-plane.ts';
 import { Process } from '../processes.ts';
-import { until } from '../until.ts';
 import { containerdConfig, kubeletConfig, networkConfig } from './node-config.ts';
 import { API_PORT, HOST_ADDRESS, type NodePlan } from './plan.ts';
 import { NODES_SCRIPTS, network } from './scripts.ts';

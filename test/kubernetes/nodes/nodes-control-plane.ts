@@ -4,10 +4,10 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../support/free-ports.ts';
+import { until } from '../../support/until.ts';
 import { minorOf } from '../assets.ts';
 import { readVersion, startStorage, writeKeys, writeKubeconfig } from '../control-plane.ts';
 import { Process, type Start } from '../processes.ts';
-import { until } from '../until.ts';
 import type { NodeAccess } from './node-machine.ts';
 import { API_PORT, HOST_ADDRESS, SERVICE_RANGE } from './plan.ts';
 

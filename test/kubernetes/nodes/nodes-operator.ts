@@ -7,8 +7,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { loadAll } from 'js-yaml';
 import { isJson, type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { ROOT } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
-import { until } from '../until.ts';
 import type { OperatorHandle, OperatorStart } from '../world.ts';
 import { filter, processesOf } from './containers.ts';
 

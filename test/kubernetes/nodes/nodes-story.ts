@@ -6,9 +6,9 @@ import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/deco
 import { Inconclusive } from '../../support/failure.ts';
 import { chooseToday } from '../../support/rotation.ts';
 import type { Tally } from '../../support/tally.ts';
+import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
 import { ORPHAN_GONE_MS } from '../stage.ts';
-import { until } from '../until.ts';
 import { processesOf, signal } from './containers.ts';
 import { DEBIAN_ETCD } from './images.ts';
 import type { Kubectl } from './kubectl.ts';

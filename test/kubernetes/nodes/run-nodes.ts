@@ -1,11 +1,11 @@
 // Owns the part of the suite that has nodes: the story of the operator as it is installed, the
 // examples and life cycles of ../shipped, then scenarios.
 import type { Tally } from '../../support/tally.ts';
+import { seconds } from '../../support/until.ts';
 import { kubernetesAssets } from '../assets.ts';
 import { stopRunning } from '../processes.ts';
 import { namesShipped, runShipped } from '../shipped/run-shipped.ts';
 import { chooseScenarios, runScenarios, scenariosOfToday } from '../suite.ts';
-import { seconds } from '../until.ts';
 import { Kubectl } from './kubectl.ts';
 import { NodesCluster } from './nodes-cluster.ts';
 import { runStory } from './nodes-story.ts';

@@ -8,9 +8,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ETCDUTL_BIN } from '../../support/paths.ts';
 import { mustRun } from '../../support/run.ts';
 import { S3Server } from '../../support/s3-server.ts';
+import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import { CLUSTER, type Stage } from '../stage.ts';
-import { until } from '../until.ts';
 import { createKeys } from './backups.ts';
 import { isGone } from './changes.ts';
 

@@ -6,9 +6,9 @@ import { ANNOTATION_RESTORE } from '../../../operator/api/labels.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
 import { decodeBackup, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { S3Server } from '../../support/s3-server.ts';
+import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { until } from '../until.ts';
 import { isGone } from './changes.ts';
 import { callWith } from './tls.ts';
 

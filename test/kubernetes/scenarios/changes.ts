@@ -2,11 +2,11 @@
 // and again (S3), in configuration and version (S11), in size (S13), away (S16) and back (S23); and
 // in what there is beside members (S22).
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import { leaderOf } from '../oracle.ts';
 import { hasExpressions, refuses } from '../rules.ts';
 import type { Scenario } from '../scenario.ts';
 import { CLUSTER, type Stage } from '../stage.ts';
-import { until } from '../until.ts';
 
 /** The operator gives a learner ten minutes to start, and waits a minute before the next. */
 const JOIN_DEADLINE_MS = 600_000;

@@ -3,9 +3,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Json, listAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
+import { patience, until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { patience, until } from '../until.ts';
 
 /** kubectl asks again after 5 s. */
 const RETRY_MS = 2_000;

@@ -1,8 +1,9 @@
 // Owns the scenario of TLS that is turned on and off under a running cluster (S22e).
+
+import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 import { type Access, SteadyProgram } from '../steady-program.ts';
-import { until } from '../until.ts';
 import { materialIn } from './tls.ts';
 
 /** Each way rolls three Pods twice. */

@@ -2,9 +2,9 @@
 // itself is the driver of the volumes: it has a storage class whose volumes may grow, and reports
 // that they have.
 import { type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { until } from '../until.ts';
 
 const CLASSES = '/apis/storage.k8s.io/v1/storageclasses';
 const VALUE = new Uint8Array(256 * 1024);

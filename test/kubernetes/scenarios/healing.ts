@@ -6,10 +6,10 @@ import { createServer, type Server } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { issueCertificate } from '../../../operator/certificates/issue.ts';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import { refuses } from '../rules.ts';
 import type { Scenario } from '../scenario.ts';
 import { CLUSTER, ORPHAN_GONE_MS, type Stage, UNHEALTHY_AFTER_MS } from '../stage.ts';
-import { until } from '../until.ts';
 import { callWith } from './tls.ts';
 
 const TLS = { client: { auto: true }, peer: { auto: true } };

@@ -2,10 +2,10 @@
 // gone or hanging (S17).
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inconclusive } from '../../support/failure.ts';
+import { patience, seconds, until } from '../../support/until.ts';
 import { figureOf } from '../operator-process.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Stage, UNHEALTHY_AFTER_MS } from '../stage.ts';
-import { patience, seconds, until } from '../until.ts';
 import type { OperatorHandle } from '../world.ts';
 
 /**

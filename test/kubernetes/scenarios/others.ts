@@ -1,9 +1,9 @@
 // Owns the scenarios in which others write to the same namespace (S20), and in which the API server
 // refuses what the operator is asked for (S21).
 import { listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { until } from '../until.ts';
 
 const CLIENT = 'main-client';
 /**

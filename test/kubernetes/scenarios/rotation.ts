@@ -3,11 +3,11 @@
 import type { TlsOptions } from '../../../client/tls.ts';
 import { ANNOTATION_ROTATE_CA } from '../../../operator/api/labels.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { seconds, until } from '../../support/until.ts';
 import { hasCertManager, Issuer, installCertManager } from '../issuer.ts';
 import type { Scenario } from '../scenario.ts';
 import { CLUSTER, type Stage } from '../stage.ts';
 import { SteadyProgram } from '../steady-program.ts';
-import { seconds, until } from '../until.ts';
 import { callWith, materialIn } from './tls.ts';
 
 /** Half a minute on an idle machine; the note says how long it took. */

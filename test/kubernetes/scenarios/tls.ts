@@ -8,9 +8,9 @@ import type { TlsOptions } from '../../../client/tls.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { issueCertificate } from '../../../operator/certificates/issue.ts';
 import { type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { seconds, until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { seconds, until } from '../until.ts';
 
 const HOUR_MS = 3_600_000;
 /** Long enough for the operator to see a certificate while it is valid. */

@@ -6,10 +6,10 @@ import { loadAll } from 'js-yaml';
 import { isJson, type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
 import { ROOT } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 import { ADMISSION_SINCE, minorOf } from '../assets.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { until } from '../until.ts';
 import { grown } from './growth.ts';
 
 const ADMISSION = '/apis/admissionregistration.k8s.io/v1';

@@ -5,9 +5,9 @@
 // replaced: the object store and its keys, the file or time to restore, the image of etcd (there is
 // no registry), and a request for more processors than the nodes share.
 import { isJson, type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import { DEBIAN_ETCD } from '../nodes/images.ts';
 import { addStorageClass } from '../nodes/local-volumes.ts';
-import { until } from '../until.ts';
 import type { Example } from './examples.ts';
 import { S3_ENDPOINT } from './object-store.ts';
 import { API_VERSION, nameOf, ours, STEP_MS, type Workspace } from './workspace.ts';

@@ -3,7 +3,7 @@
 import { match, ok, rejects, strictEqual } from 'node:assert';
 import { randomBytes } from 'node:crypto';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
-import { seconds, until } from '../until.ts';
+import { seconds, until } from '../../support/until.ts';
 import { shellBlocks } from './examples.ts';
 import { connect, endpointsOf } from './traffic.ts';
 import { ours, STEP_MS, type Workspace } from './workspace.ts';

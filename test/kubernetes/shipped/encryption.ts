@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';
-import { until } from '../until.ts';
+import { until } from '../../support/until.ts';
 import { shellBlocks } from './examples.ts';
 import { ours, STEP_MS, type Workspace } from './workspace.ts';
 

@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
-import { until } from '../until.ts';
+import { until } from '../../support/until.ts';
 import { awaitArchived } from './apply-example.ts';
 import type { Combination } from './combinations.ts';
 import { awaitKeys } from './encryption.ts';

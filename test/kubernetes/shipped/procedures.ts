@@ -1,5 +1,6 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
 
+import { RELEASE } from '../../../lib/base/release.ts';
 import { EARLIER_RELEASES } from '../../support/releases.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
@@ -57,7 +58,8 @@ export const PROCEDURES: readonly Job[] = [
   },
   ...MANUAL_JOBS,
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
-  ...EARLIER_RELEASES.map(
+  // Until the version is raised, the newest release is this one.
+  ...EARLIER_RELEASES.filter((release) => release !== RELEASE).map(
     (release): Job => ({
       name: `back-to-${release}`,
       title: 'and forward again, by the manual',

@@ -6,9 +6,9 @@ import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
 import { recordAt } from '../../../operator/kube/decode.ts';
+import { until } from '../../support/until.ts';
 import { DEBIAN_ETCD } from '../nodes/images.ts';
 import { planNode } from '../nodes/plan.ts';
-import { until } from '../until.ts';
 import type { Authority } from './authority.ts';
 import { API_VERSION, STEP_MS, type Workspace } from './workspace.ts';
 

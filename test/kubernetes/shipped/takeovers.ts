@@ -12,7 +12,7 @@ import type { Takeover } from '../../../operator/api/takeover.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { readMetrics } from '../../../operator/member/metrics-text.ts';
 import { Inconclusive } from '../../support/failure.ts';
-import { until } from '../until.ts';
+import { until } from '../../support/until.ts';
 import { Authority } from './authority.ts';
 import { shellBlocks } from './examples.ts';
 import { newJwtKey, ROOT_LOGIN, SERVICE_HOST, SourceCluster } from './source-cluster.ts';

@@ -8,7 +8,7 @@ import type { Watcher } from '../../../client/watch.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { InvariantViolation, NotConverged } from '../../support/failure.ts';
-import { until } from '../until.ts';
+import { until } from '../../support/until.ts';
 import type { Workspace } from './workspace.ts';
 
 const PREFIX = 'written/';

@@ -10,9 +10,9 @@ import { CONTAINER } from '../../support/azurite.ts';
 import { ROOT } from '../../support/paths.ts';
 import { mustRun, type RunResult, run } from '../../support/run.ts';
 import { TIED_TREE } from '../../support/tied.ts';
+import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubectl } from '../nodes/kubectl.ts';
-import { until } from '../until.ts';
 import { AZURE_ORIGIN, type ObjectStore, S3_ENDPOINT } from './object-store.ts';
 
 export const API_VERSION = 'etcd-ts.io/v1alpha1';

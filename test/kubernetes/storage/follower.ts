@@ -4,8 +4,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isJson, type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
+import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
-import { until } from '../until.ts';
 import { nameOf, PATH, type Seen, seenOf } from './objects.ts';
 
 /** Longer than a run takes. */

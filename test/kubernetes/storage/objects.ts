@@ -4,8 +4,8 @@
 import { createHash } from 'node:crypto';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
+import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
-import { until } from '../until.ts';
 
 export const PATH = '/api/v1/namespaces/default/configmaps';
 const WRITERS = 16;

@@ -9,14 +9,14 @@ import { printLine } from '../../../lib/process/output.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
-import { debianEtcd } from '../../cluster/test-cluster.ts';
 import { NotConverged } from '../../support/failure.ts';
 import { SERVER_BIN } from '../../support/paths.ts';
+import { debianEtcd } from '../../support/releases.ts';
 import type { Tally } from '../../support/tally.ts';
+import { until } from '../../support/until.ts';
 import { type ControlPlane, startApiServer } from '../control-plane.ts';
 import { Kube } from '../kube.ts';
 import { stopRunning } from '../processes.ts';
-import { until } from '../until.ts';
 import { Follower } from './follower.ts';
 import {
   changeDuring,

@@ -2,12 +2,12 @@
 // etcd: the storage of an API server that comes with a client certificate.
 
 import { dirname, join } from 'node:path';
-import { debianEtcd } from '../../cluster/test-cluster.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { ROOT } from '../../support/paths.ts';
+import { debianEtcd } from '../../support/releases.ts';
 import { mustRun } from '../../support/run.ts';
+import { until } from '../../support/until.ts';
 import { Process, type Start } from '../processes.ts';
-import { until } from '../until.ts';
 
 const TLS = join(ROOT, 'test/fixtures/tls');
 const CA = join(TLS, 'ca.crt');

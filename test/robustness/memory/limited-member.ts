@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { EtcdClient, readTlsFiles } from '../../../client/index.ts';
 import { lastLines } from '../../support/attempt.ts';
+import { Cgroup } from '../../support/cgroup.ts';
 import { describe, MemberProcess } from '../../support/member-process.ts';
 import { ROOT } from '../../support/paths.ts';
-import { Cgroup } from './cgroup.ts';
 
 const TLS = join(ROOT, 'test/fixtures/tls');
 

@@ -1,11 +1,10 @@
-// Owns a network between members that a test can break: every member's advertised peer port is a
-// proxy's. A connection's requests name their sender (X-Server-From), so that each direction
-// between two members is a link of its own. Links hold bytes back or deliver them late, as TCP does
-// over a bad network; they never lose a part of a stream. Only a blackhole does.
+// A network between members that a test can break. Each member advertises the port of a proxy.
+// Requests name their sender (X-Server-From), so each direction between two members is a link.
+// Like TCP on a bad network, a link delays bytes but loses none; only a blackhole drops them.
 
 import { createServer, type Server, Socket } from 'node:net';
 import type { Prng } from '../../lib/base/prng.ts';
-import type { TestMember } from './test-cluster.ts';
+import type { TestMember } from './cluster-member.ts';
 
 const HEAD_BYTES_MAX = 16 * 1024;
 /** What a link holds before it stops reading: a sender then meets a full window. */

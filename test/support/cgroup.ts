@@ -3,7 +3,7 @@
 
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { memoryCgroups } from '../../../server/host/memory-limit.ts';
+import { memoryCgroups } from '../../server/host/memory-limit.ts';
 
 export class Cgroup {
   /** Runs the command that follows inside the cgroup. */
