@@ -30,7 +30,7 @@ interface Allowed {
 const END_TO_END_TESTS_MIN = 348;
 
 const SERVER =
-  'raft mvcc lease auth alarm v2 identity apply storage http2 cluster discovery node archive rpc http listen config log tracing console host';
+  'raft mvcc lease auth alarm v2 identity apply repair storage http2 cluster discovery node archive rpc http listen config log tracing console host';
 
 const IMPORTS: Readonly<Record<string, Allowed>> = {
   'lib/base': { values: [] },
@@ -52,7 +52,11 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [...lib('base proto'), ...server('mvcc lease auth alarm')],
     types: server('v2'),
   },
-  'server/storage': { values: lib('base proto process'), types: server('raft mvcc') },
+  'server/repair': { values: lib('base'), types: server('config') },
+  'server/storage': {
+    values: [...lib('base proto process'), ...server('repair')],
+    types: server('raft mvcc'),
+  },
   'server/cluster': { values: lib('base proto process'), types: server('raft') },
   'server/discovery': { values: [...lib('base proto process'), 'client', ...server('config')] },
   'server/node': {
@@ -208,7 +212,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 const PURE = [
-  ...server('raft mvcc lease auth alarm v2 apply http2 config'),
+  ...server('raft mvcc lease auth alarm v2 apply repair http2 config'),
   ...['api', 'model', 'specs', 'reconcile'].map((name) => `operator/${name}`),
 ];
 
@@ -216,7 +220,7 @@ const PURE = [
 const PURE_MODULES = ['node:net', 'node:path'];
 
 /** Pure folders that have no asynchronous code either. */
-const SYNC = [...server('raft lease auth alarm v2'), 'operator/model', 'operator/reconcile'];
+const SYNC = [...server('raft lease auth alarm v2 repair'), 'operator/model', 'operator/reconcile'];
 
 /** Folders under server/ that may use Buffer: they hold bytes of the network or the disk. */
 const BUFFER = server(

@@ -70,6 +70,12 @@ export const FAILPOINTS: {
   readonly compactAfterSetFinishedCompact: Failpoint;
   readonly defragBeforeCopy: Failpoint;
   readonly beforeSendWatchResponse: Failpoint;
+  readonly repairAfterDownload: Failpoint;
+  readonly repairBeforeSnapshot: Failpoint;
+  readonly repairAfterSnapshot: Failpoint;
+  readonly repairAfterSetAside: Failpoint;
+  readonly repairBeforePointer: Failpoint;
+  readonly repairAfterSwap: Failpoint;
 } = {
   raftBeforeSave: new Failpoint('raftBeforeSave'),
   raftAfterSave: new Failpoint('raftAfterSave'),
@@ -99,4 +105,11 @@ export const FAILPOINTS: {
   compactAfterSetFinishedCompact: new Failpoint('compactAfterSetFinishedCompact'),
   defragBeforeCopy: new Failpoint('defragBeforeCopy'),
   beforeSendWatchResponse: new Failpoint('beforeSendWatchResponse'),
+  // The steps of a repair, in order; etcd has none.
+  repairAfterDownload: new Failpoint('repairAfterDownload'),
+  repairBeforeSnapshot: new Failpoint('repairBeforeSnapshot'),
+  repairAfterSnapshot: new Failpoint('repairAfterSnapshot'),
+  repairAfterSetAside: new Failpoint('repairAfterSetAside'),
+  repairBeforePointer: new Failpoint('repairBeforePointer'),
+  repairAfterSwap: new Failpoint('repairAfterSwap'),
 };

@@ -61,3 +61,11 @@ export function nextDueMs(dueMs: number, nowMs: number, intervalMs: number): num
   const missed = Math.max(0, Math.floor((nowMs - dueMs) / intervalMs));
   return dueMs + (missed + 1) * intervalMs;
 }
+
+/** Resolves after `delayMs`, or for 0 at the end of this turn. Never, if the scheduler ends. */
+export function wait(scheduler: Scheduler, delayMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    if (delayMs === 0) scheduler.soon(resolve);
+    else scheduler.after(delayMs, resolve);
+  });
+}

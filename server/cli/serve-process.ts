@@ -12,11 +12,13 @@ import { stopOnSignal } from '../host/signals.ts';
 import { connectServiceManager } from '../host/systemd.ts';
 import type { Logging } from '../log/logging.ts';
 import { openStorage } from '../member/boot/open-storage.ts';
+import { openDataDirectory } from '../member/disk/data-directory.ts';
 import { DiskStallError } from '../member/disk/disk-health.ts';
-import { requestRepair } from '../member/disk/repair-request.ts';
+import { realHost } from '../member/parts/member-host.ts';
 import { RunningServer } from '../member/serve.ts';
 import { checkCertificates } from '../member/sockets/check-certificates.ts';
 import { checkListeners } from '../member/sockets/check-listeners.ts';
+import { openSocketEdges } from '../member/sockets/socket-edges.ts';
 import { configFields } from './config-print.ts';
 import { openFailpointServer } from './failpoint-server.ts';
 import { lowerHelperThreads } from './helper-threads.ts';
@@ -45,16 +47,12 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
   await checkListeners(config);
   for (const problem of checkCertificates(config)) logger.warn(problem);
   const manager = connectServiceManager(process.env, PROCESS_SCHEDULER, logger);
-  // A second start with --force-new-cluster would remove the members that have joined since.
-  const restart = config.forceNewCluster ? undefined : restartProcess;
-  const repairIfDamaged = (error: unknown): void => {
-    if (restart !== undefined && requestRepair(config, error, logger)) restart();
-  };
-  process.prependListener('uncaughtException', repairIfDamaged);
-  process.prependListener('unhandledRejection', repairIfDamaged);
   const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
-    restart,
+    ...realHost(),
+    restart: restartProcess,
     openStorage,
+    openDirectory: openDataDirectory,
+    openEdges: openSocketEdges,
     scheduler: PROCESS_SCHEDULER,
     expiryClock: SYSTEM_CLOCK,
     onBuilt: ({ book }) => {
@@ -67,13 +65,11 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
     onRemoved: () => process.exit(0),
     onFatal: (error) => {
       if (error instanceof DiskStallError) exitNow(1);
-      repairIfDamaged(error);
       process.exit(1);
     },
   });
-  await running.start().catch((error: unknown) => {
-    repairIfDamaged(error);
-    throw error;
-  });
+  process.prependListener('uncaughtException', (error) => running.onCrash(error));
+  process.prependListener('unhandledRejection', (error) => running.onCrash(error));
+  await running.start();
   manager.ready();
 }

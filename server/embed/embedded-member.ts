@@ -5,17 +5,20 @@ import type { Logger } from '../../lib/base/logger.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { ServerConfig } from '../config/config.ts';
 import type { StorageOptions } from '../member/boot/open-storage.ts';
-import type { MemberHost } from '../member/parts/member-host.ts';
+import { type MemberHost, realHost } from '../member/parts/member-host.ts';
 import type { MemberParts } from '../member/parts/member-parts.ts';
 import type { MemberStorage } from '../member/parts/member-storage.ts';
 import { RunningServer } from '../member/serve.ts';
+import { openSocketEdges } from '../member/sockets/socket-edges.ts';
 import { ScopedScheduler } from './scoped-scheduler.ts';
 
 export interface EmbeddedOptions
   extends Pick<MemberHost, 'expiryClock' | 'wrapService' | 'reaches'> {
   readonly config: ServerConfig;
   readonly logger: Logger;
-  readonly disk: { open(options: StorageOptions, scheduler: Scheduler): Promise<MemberStorage> };
+  readonly disk: Pick<MemberHost, 'openDirectory'> & {
+    open(options: StorageOptions, scheduler: Scheduler): Promise<MemberStorage>;
+  };
 }
 
 export class EmbeddedMember {
@@ -26,7 +29,6 @@ export class EmbeddedMember {
   readonly #listening: Promise<void>;
   readonly #started: Promise<void>;
   #onClosed: (failure: Error | undefined) => void = nothing;
-  #storage: MemberStorage | undefined = undefined;
   #parts: MemberParts | undefined = undefined;
   #failure: Error | undefined = undefined;
   #isOver = false;
@@ -43,11 +45,11 @@ export class EmbeddedMember {
     const logging = { logger: () => logger };
     this.server = new RunningServer(config, logging, {
       ...host,
+      ...realHost(),
       scheduler: this.#scheduler,
-      openStorage: async (options) => {
-        this.#storage = await disk.open(options, this.#scheduler);
-        return this.#storage;
-      },
+      openStorage: (options) => disk.open(options, this.#scheduler),
+      openDirectory: disk.openDirectory,
+      openEdges: openSocketEdges,
       onBuilt: (parts) => {
         this.#parts = parts;
       },
@@ -101,6 +103,7 @@ export class EmbeddedMember {
 
   #fail(error: unknown): void {
     this.#failure ??= asError(error);
+    this.server.onCrash(error);
     this.#halt();
   }
 
@@ -113,17 +116,9 @@ export class EmbeddedMember {
     this.server.halt().then(close, close);
   }
 
-  /**
-   * Closes the storage if the start failed before the parts were built. Later failures clean up
-   * themselves.
-   */
-  async #abandon(error: unknown): Promise<void> {
+  /** A start that fails has released everything. */
+  #abandon(error: unknown): void {
     this.#failure ??= asError(error);
-    const storage = this.#storage;
-    if (storage !== undefined && this.#parts === undefined) {
-      await new Promise<void>((resolve) => storage.wal.close(resolve));
-      await storage.backend.close().catch(nothing);
-    }
     this.#close();
   }
 

@@ -84,5 +84,6 @@ async function diskOf(storage: string): Promise<EmbeddedOptions['disk']> {
   if (storage === 'memory') return new MemoryDisk();
   if (storage !== 'disk') throw new ConfigError(`storage is "disk" or "memory", not "${storage}"`);
   const { openStorage } = await withStoreAddon(() => import('../member/boot/open-storage.ts'));
-  return { open: openStorage };
+  const { openDataDirectory } = await import('../member/disk/data-directory.ts');
+  return { open: openStorage, openDirectory: openDataDirectory };
 }

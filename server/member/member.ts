@@ -1,14 +1,10 @@
 // Assembles a member from its configuration: disk, store, membership, raft and the node. No sockets
-// here; services.ts and serve.ts put those on top.
+// here; serve.ts has its host put those on top.
 
-import { randomInt } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../../lib/base/logger.ts';
-import type { MetricRegistry } from '../../lib/base/metrics.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
-import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
-import type { RecentLog } from '../archive/recent-log.ts';
 import { AuthStore } from '../auth/auth-store.ts';
 import { MembershipBook } from '../cluster/membership-book.ts';
 import { MembershipMetrics } from '../cluster/membership-metrics.ts';
@@ -25,7 +21,7 @@ import type { RestoreJob } from '../mvcc/restore-job.ts';
 import { MvccStore } from '../mvcc/store.ts';
 import { createAutoCompactor } from '../node/auto-compactor.ts';
 import { ClusterDuties } from '../node/cluster-duties.ts';
-import { countFailedPromotion, createNodeMetrics, type NodeMetrics } from '../node/metrics.ts';
+import { countFailedPromotion } from '../node/metrics.ts';
 import { Node, type NodeDeps } from '../node/node.ts';
 import { SnapshotKeeper } from '../node/snapshot-keeper.ts';
 import type { VersionMonitorDeps } from '../node/version-monitor.ts';
@@ -33,26 +29,32 @@ import { WatchPump } from '../node/watch-pump.ts';
 import { DEFAULT_MAX_UNCOMMITTED_BYTES } from '../raft/limits.ts';
 import { RawNode } from '../raft/raw-node.ts';
 import type { Message, SoftState } from '../raft/types.ts';
+import type { RepairMachine } from '../repair/repair-machine.ts';
 import { V2Traffic } from '../v2/traffic.ts';
 import { adoptMembership } from './boot/adopt-membership.ts';
 import { foundCluster } from './boot/bootstrap.ts';
 import { warnOfMissingMembers } from './boot/missing-members.ts';
+import type { StorageOptions } from './boot/open-storage.ts';
 import { countSent, openV2Store, v2SnapshotData, wallNs } from './boot/v2-content.ts';
 import { DiskHealth } from './disk/disk-health.ts';
-import { createCallAccess, openMemberTokens } from './parts/call-access.ts';
+import { createCallAccess } from './parts/call-access.ts';
 import { ClusterChanges, type ClusterPortDeps } from './parts/cluster-changes.ts';
 import { IndexKeeper } from './parts/index-keeper.ts';
 import { WATCH_HEAP_RATIO } from './parts/limits.ts';
-import { type MemberHost, timeOf } from './parts/member-host.ts';
-import type { MemberParts } from './parts/member-parts.ts';
+import type { MemberEdges } from './parts/member-edges.ts';
+import { timeOf } from './parts/member-host.ts';
+import type { MemberParts, Parts } from './parts/member-parts.ts';
 import type { MemberStorage } from './parts/member-storage.ts';
 import { findMemoryBudget, logMemoryBudget } from './parts/memory-limit.ts';
 import { createRaftMembership, type MembershipListener } from './parts/raft-membership.ts';
 import { createSnapshotInstaller } from './peers/snapshot-installer.ts';
 
-/** Callbacks into the peer network, which is created after the member. */
+/** Callbacks into the peer network and the listeners, which are created after the member. */
 export interface NetworkHooks {
   readonly send: (messages: readonly Message[]) => void;
+  /** Flushes this turn's responses. */
+  readonly flush: () => void;
+  readonly onLeaderChanged: (state: SoftState) => void;
   readonly onChanged: MembershipListener;
   readonly onRestored: () => void;
   readonly activeSinceMs: ClusterPortDeps['activeSinceMs'];
@@ -61,45 +63,31 @@ export interface NetworkHooks {
 }
 
 export interface MemberHooks {
-  readonly host: MemberHost;
   readonly network: NetworkHooks;
-  readonly onLeaderChanged: (state: SoftState) => void;
-  readonly registry: MetricRegistry;
-  /** Flushes this turn's responses. The listeners are created later. */
-  readonly flush: () => void;
+  readonly openRecentLog: MemberEdges['openRecentLog'];
   /** The member cannot continue. Called at most once. */
   readonly onFatal: (error: unknown) => void;
 }
+
+/** What exists before the rest of a member is built. */
+type Opened = Parts<'host' | 'config' | 'storage' | 'tokens' | 'registry' | 'metrics'>;
 
 /** The election timeout in heartbeat ticks. */
 export function electionTicks(config: ServerConfig): number {
   return Math.floor(config.electionTimeoutMs / config.heartbeatIntervalMs);
 }
 
-/** Loads the archive code only if an archive is configured. */
-async function maybeRecentLog(
-  config: ServerConfig,
-  storage: MemberStorage,
-): Promise<RecentLog | undefined> {
-  if (config.archive === undefined) return undefined;
-  const { openRecentLog } = await import('./duties/log-archive.ts');
-  return openRecentLog(config, storage, leaseTtlSecondsMin(config));
-}
-
-function leaseTtlSecondsMin(config: ServerConfig): number {
+export function leaseTtlSecondsMin(config: ServerConfig): number {
   return minLeaseTtlSeconds(electionTicks(config), config.heartbeatIntervalMs);
 }
 
-/** Opens the disk and builds everything on it. Throws StartError. */
+/** Builds everything on the open storage. Throws StartError. */
 export async function createMember(
-  config: ServerConfig,
+  { repair, ...given }: Opened & { readonly repair: RepairMachine },
   logging: Logging,
   hooks: MemberHooks,
 ): Promise<MemberParts> {
-  const { registry, host } = hooks;
-  const metrics = createNodeMetrics(registry);
-  const tokens = openMemberTokens(config, host, logging.logger('identity/open-tokens.ts'));
-  const storage = await openMemberStorage(config, logging, hooks, metrics);
+  const { host, config, storage, tokens, registry, metrics } = given;
   const { backend, metadata } = storage;
   const lessor = new Lessor(backend, {
     minTtlSeconds: leaseTtlSecondsMin(config),
@@ -107,7 +95,7 @@ export async function createMember(
     metrics: new LeaseMetrics(registry),
   });
   logMemoryBudget(config, logging.logger('member/parts/memory-limit.ts'));
-  const store = createStore(config, storage);
+  const store = createStore(given);
   const restored = restoreIndex(storage, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
   const book = new MembershipBook(backend, {
@@ -127,29 +115,29 @@ export async function createMember(
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
   const replicated = { store, lessor, alarms, auth, book, v2, v2Traffic };
-  const opened = { host, config, storage, tokens, ...replicated, registry, metrics };
-  const raft = createRaft(config, storage, book, logging.logger('raft/raw-node.ts'));
+  const opened = { ...given, ...replicated };
+  const raft = createRaft(opened, logging.logger('raft/raw-node.ts'));
   const snapshots = createSnapshotKeeper({ ...opened, raft }, logging, hooks);
   // The process may have died between lowering the version and discarding the earlier history.
   if (book.downgrade.enabled) snapshots.forgetHistory();
   const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
-  const recentLog = await maybeRecentLog(config, storage);
+  const recentLog = await hooks.openRecentLog(storage);
   const base = { ...opened, raft, snapshots, exports, recentLog };
   const node = createNode(base, logging, hooks);
   return {
     ...base,
     node,
-    disk: new DiskHealth(node, config.disk, registry),
+    disk: new DiskHealth(node.stalls, repair, config.disk, registry),
     access: createCallAccess({ ...base, node }, logging.logger('identity/callers.ts')),
     duties: createDuties(base, node, logging, hooks),
-    watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.flush),
+    watchPump: new WatchPump(store.watchHub, timeOf(host), hooks.network.flush),
     indexKeeper: createIndexKeeper(opened, restored, logging, hooks),
     changes: new ClusterChanges({
       ...hooks.network,
       node,
       raft,
       book,
-      clock: SYSTEM_CLOCK,
+      clock: host.clock,
       logger: logging.logger('member/parts/cluster-changes.ts'),
       strictReconfigCheck: config.strictReconfigCheck,
       onPromoted: (error) => {
@@ -160,7 +148,8 @@ export async function createMember(
   };
 }
 
-function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberStorage): MvccStore {
+function createStore({ config, host, storage }: Opened): MvccStore {
+  const { backend, valueCacheBytes } = storage;
   // A sweep runs at disk speed, so it is not used if the user configured a pace.
   const isPaced =
     config.compactionBatchLimit !== COMPACTION_BATCH_LIMIT_DEFAULT ||
@@ -170,7 +159,7 @@ function createStore(config: ServerConfig, { backend, valueCacheBytes }: MemberS
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
     responseBytesMax: findMemoryBudget(config).answerBytes,
-    watchSeed: randomInt(2 ** 32),
+    watchSeed: host.random(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });
 }
@@ -208,14 +197,14 @@ function restoreIndex(
 }
 
 function createIndexKeeper(
-  { store, storage, lessor }: Pick<MemberParts, 'store' | 'storage' | 'lessor'>,
+  { host, store, storage, lessor }: Parts<'host' | 'store' | 'storage' | 'lessor'>,
   restored: RestoreJob,
   logging: Logging,
   hooks: MemberHooks,
 ): IndexKeeper {
   return new IndexKeeper(
     {
-      ...timeOf(hooks.host),
+      ...timeOf(host),
       store,
       backend: storage.backend,
       leaseOf: (key) => (lessor.attachedCount > 0 ? lessor.leaseOf(key) : 0n),
@@ -226,17 +215,14 @@ function createIndexKeeper(
   );
 }
 
-function openMemberStorage(
-  config: ServerConfig,
+/** `recover` runs before anything is opened. Throws StartError. */
+export function openMemberStorage(
+  { config, host, registry, metrics }: Parts<'config' | 'host' | 'registry' | 'metrics'>,
   logging: Logging,
-  hooks: MemberHooks,
-  metrics: NodeMetrics,
+  hooks: Pick<MemberHooks, 'onFatal'> & Pick<StorageOptions, 'recover'>,
 ): Promise<MemberStorage> {
-  const written = hooks.registry.gauge(
-    'etcd_disk_wal_write_bytes_total',
-    'Bytes written to the WAL.',
-  );
-  return hooks.host.openStorage({
+  const written = registry.gauge('etcd_disk_wal_write_bytes_total', 'Bytes written to the WAL.');
+  return host.openStorage({
     dataDir: config.dataDir,
     walDir: config.walDir,
     logger: logging.logger('member/boot/open-storage.ts'),
@@ -247,11 +233,7 @@ function openMemberStorage(
           clusterToken: config.initialClusterToken,
         }
       : undefined,
-    repair: async () => {
-      const { repairStore } = await import('./disk/repair-store.ts');
-      const mayWait = hooks.host.restart !== undefined;
-      await repairStore(config, mayWait, logging.logger('member/disk/repair-store.ts'));
-    },
+    recover: hooks.recover,
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     flushBytes: findMemoryBudget(config).flushBytes,
     threadCount: findMemoryBudget(config).threadCount,
@@ -277,15 +259,14 @@ function openMemberStorage(
 }
 
 function createRaft(
-  config: ServerConfig,
-  storage: MemberStorage,
-  book: MembershipBook,
+  { config, host, storage, book }: Opened & Parts<'book'>,
   logger: Logger,
 ): RawNode {
   const raft = new RawNode(
     {
       id: storage.metadata.nodeId,
-      random: (limit) => Math.floor(Math.random() * limit),
+      ...host.raftLimits,
+      random: host.random,
       electionTicks: electionTicks(config),
       preVote: config.preVote,
       savesMessages: true,
@@ -320,9 +301,9 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
   return new Node(
     {
       ...base,
-      ...timeOf(hooks.host),
+      ...timeOf(base.host),
       memberId: storage.metadata.nodeId,
-      leaseClock: hooks.host.expiryClock,
+      leaseClock: base.host.expiryClock,
       log: storage.wal,
       backend: storage.backend,
       membership: createRaftMembership(
@@ -341,12 +322,12 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
         onFatal: hooks.onFatal,
       }),
       send: countSent(hooks.network.send, base.v2Traffic),
-      flush: hooks.flush,
+      flush: hooks.network.flush,
       onLeaderChanged: (state) => {
         base.v2Traffic?.onLeader(state.leader, wallNs());
-        hooks.onLeaderChanged(state);
+        hooks.network.onLeaderChanged(state);
       },
-      onCommitted: archiveOf(base.recentLog),
+      onCommitted: archiveOf(base),
       onFatal: hooks.onFatal,
       logger: logging.logger('node/node.ts'),
       raft,
@@ -369,8 +350,8 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
   );
 }
 
-function archiveOf(recent: RecentLog | undefined): NodeDeps['onCommitted'] {
-  return recent && ((entries) => recent.add(entries, SYSTEM_CLOCK.wallMs()));
+function archiveOf({ recentLog, host }: NodeBase): NodeDeps['onCommitted'] {
+  return recentLog && ((entries) => recentLog.add(entries, host.clock.wallMs()));
 }
 
 function createDuties(
@@ -381,7 +362,7 @@ function createDuties(
 ): ClusterDuties {
   const { config, storage, book, store } = base;
   return new ClusterDuties({
-    ...timeOf(hooks.host),
+    ...timeOf(base.host),
     node,
     memberId: storage.metadata.nodeId,
     name: config.name,
@@ -392,25 +373,22 @@ function createDuties(
     downgradeCheckMs: config.downgradeCheckTimeMs,
     othersVersions: hooks.network.othersVersions,
     revision: () => store.revision,
-    compactor: createCompactor(config.autoCompaction),
+    compactor: createCompactor(config.autoCompaction, base.host.clock.monotonicMs()),
     logger: logging.logger('node/cluster-duties.ts'),
   });
 }
 
-function createCompactor(config: AutoCompaction): ReturnType<typeof createAutoCompactor> {
+function createCompactor(
+  config: AutoCompaction,
+  nowMs: number,
+): ReturnType<typeof createAutoCompactor> {
   if (config.kind === 'off') return undefined;
   const retention = config.kind === 'periodic' ? config.retentionMs : config.retentionCount;
-  return createAutoCompactor({ mode: config.kind, retention }, SYSTEM_CLOCK.monotonicMs());
+  return createAutoCompactor({ mode: config.kind, retention }, nowMs);
 }
 
 function createSnapshotKeeper(
-  {
-    config,
-    storage,
-    book,
-    v2,
-    raft,
-  }: Pick<MemberParts, 'config' | 'storage' | 'book' | 'v2' | 'raft'>,
+  { config, host, storage, book, v2, raft }: Opened & Parts<'book' | 'v2' | 'raft'>,
   logging: Logging,
   hooks: MemberHooks,
 ): SnapshotKeeper {
@@ -421,7 +399,7 @@ function createSnapshotKeeper(
       logger: logging.logger('node/snapshot-keeper.ts'),
       capture: () => ({
         confState: raft.confState(),
-        data: v2SnapshotData(v2, book.v2View()),
+        data: v2SnapshotData(v2, book.v2View(), host),
       }),
       store: {
         syncStore: () => backend.sync(),

@@ -1,223 +1,257 @@
-// Runs a member from start to shutdown: storage, node, listeners, readiness, stop. The host handles
-// process-wide concerns. etcd: server/embed/etcd.go.
+// Runs a member from start to shutdown, as a list of components. The host supplies time, storage
+// and sockets, and handles process-wide concerns. etcd: server/embed/etcd.go.
 
-import { GrpcStatus } from '../../lib/base/errors.ts';
+import { must } from '../../lib/base/assert.ts';
 import type { Logger } from '../../lib/base/logger.ts';
-import { MetricRegistry } from '../../lib/base/metrics.ts';
-import type { Cancel } from '../../lib/process/scheduler.ts';
-import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
-import type { Archiver } from '../archive/archiver.ts';
-import { fetchHashKv } from '../cluster/transport/cluster-questions.ts';
-import type { EndpointUrl, ServerConfig } from '../config/config.ts';
-import { listen } from '../listen/listen.ts';
-import type { Listeners, ListenOptions } from '../listen/types.ts';
+import { type Cancel, wait } from '../../lib/process/scheduler.ts';
+import type { ServerConfig } from '../config/config.ts';
 import type { Logging } from '../log/logging.ts';
-import type { LeaseAccess } from '../node/lease-access.ts';
-import type { Tracing } from '../tracing/tracing.ts';
+import { createNodeMetrics } from '../node/metrics.ts';
+import { RepairMachine } from '../repair/repair-machine.ts';
 import { applyRootPassword } from './boot/root-password.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
-import type { DamageKeeper } from './disk/damage-keeper.ts';
-import { finishReplacement } from './disk/finish-replacement.ts';
+import { DiskKeeper } from './disk/disk-keeper.ts';
 import { CorruptionChecks } from './duties/corruption-checks.ts';
 import { startElectionAdvance } from './duties/election-advance.ts';
 import { startLearnerDuties } from './duties/learner-duties.ts';
-import { notePriority, startPriorityDuties } from './duties/priority-duties.ts';
-import { createMember, electionTicks, type MemberHooks } from './member.ts';
-import {
-  CALLS_GRACE_MS,
-  HAND_OVER_POLL_MS,
-  HASH_QUESTION_MS,
-  REMOVED_GRACE_MS,
-  REMOVED_LEADER_MS_MAX,
-  REMOVED_LOOK_MS,
-} from './parts/limits.ts';
+import { startPriorityDuties } from './duties/priority-duties.ts';
+import { createMember, electionTicks, type NetworkHooks, openMemberStorage } from './member.ts';
+import { openMemberTokens } from './parts/call-access.ts';
+import { Lifecycle, type Phase } from './parts/lifecycle.ts';
+import { HAND_OVER_POLL_MS } from './parts/limits.ts';
+import type { MemberEdges, MemberLinks } from './parts/member-edges.ts';
 import type { MemberHost } from './parts/member-host.ts';
+import { createLeaseAccess } from './parts/member-leases.ts';
 import type { MemberParts } from './parts/member-parts.ts';
-import { findMemoryBudget } from './parts/memory-limit.ts';
-import { handOver, leaderLeases, othersVersions, promoteAtLeader } from './peers/leader-links.ts';
-import { openPeerListeners } from './peers/peer-listeners.ts';
-import { createPeerNetwork, type PeerNetwork } from './peers/peer-network.ts';
-import { QuotaSupport } from './peers/quota-support.ts';
-import { type OpenAudit, openAudit } from './services/open-audit.ts';
-import { openTracing } from './services/open-tracing.ts';
-import { createLeaseAccess, createServices, type Services } from './services/services.ts';
-import { warnOfBypasses } from './services/tenancy.ts';
-import { listenerSockets } from './sockets/listener-sockets.ts';
-import { listenerTls } from './sockets/listener-tls.ts';
-import { logPeerCertificate, peerClientTls } from './sockets/peer-client-tls.ts';
+import { handOver, outlastRemoval } from './peers/leaving.ts';
+import { createPeerPorts } from './peers/peer-ports.ts';
 
-const CALLER = 'member/serve.ts';
+/** A member with its network. */
+interface Built {
+  readonly member: MemberParts;
+  readonly links: MemberLinks;
+}
 
-/** Holds a member's open resources, which are closed in reverse order. */
 export class RunningServer {
   readonly #config: ServerConfig;
   readonly #logging: Logging;
   readonly #logger: Logger;
   readonly #host: MemberHost;
-  readonly #open: Listeners[] = [];
-  /** Starts serving clients. */
-  #serve: () => void = () => undefined;
-  #member: MemberParts | undefined = undefined;
-  #tracing: Tracing | undefined = undefined;
-  #services: Services | undefined = undefined;
-  #audit: OpenAudit | undefined = undefined;
-  #quotaSupport: QuotaSupport | undefined = undefined;
-  #network: PeerNetwork | undefined = undefined;
-  #consoleListeners: Listeners | undefined = undefined;
-  #peerListeners: Listeners | undefined = undefined;
-  #stopping: Promise<void> | undefined = undefined;
-  #closingLog: Promise<void> | undefined = undefined;
-  #isRemoved = false;
-  /** The remaining members know that this member was removed. */
-  #isRemovalKnown = false;
-  #checks: CorruptionChecks | undefined = undefined;
-  #learnerDuties: Cancel | undefined = undefined;
-  #priorityDuties: Cancel | undefined = undefined;
-  #electionAdvance: Cancel | undefined = undefined;
-  #v2Expiry: Cancel | undefined = undefined;
-  #archiver: Archiver | undefined = undefined;
-  #damageKeeper: DamageKeeper | undefined = undefined;
+  readonly #life: Lifecycle;
+  readonly #repair: RepairMachine;
+  /** Undefined for a member in memory. */
+  #keeper: DiskKeeper | undefined = undefined;
+  #built: Built | undefined = undefined;
+  /** `known`: the remaining members know of it. */
+  #removal: 'none' | 'applied' | 'known' = 'none';
+  #stoppingSinceMs = 0;
 
   constructor(config: ServerConfig, logging: Logging, host: MemberHost) {
     this.#config = config;
     this.#logging = logging;
-    this.#logger = logging.logger(CALLER);
+    this.#logger = logging.logger('member/serve.ts');
     this.#host = host;
+    this.#life = new Lifecycle(host.onStep);
+    // A second start with --force-new-cluster would remove the members that have joined since.
+    const mayCopy = !config.forceNewCluster;
+    const canRestart = mayCopy && host.restart !== undefined;
+    this.#repair = new RepairMachine({ mode: config.disk.repair, canRestart, mayCopy }, host.clock);
   }
 
   /** Where gRPC clients are served; a port 0 is replaced by the real one. */
   get clientUrls(): readonly string[] {
-    return this.#open[0]?.urls ?? [];
+    return this.#built?.links.urls.client ?? [];
   }
 
   get peerUrls(): readonly string[] {
-    return this.#peerListeners?.urls ?? [];
+    return this.#built?.links.urls.peer ?? [];
   }
 
   /** Resolves once the member serves, which takes a quorum; rejects when it cannot start. */
   async start(): Promise<void> {
-    const config = this.#config;
-    this.#audit =
-      config.audit &&
-      openAudit(
-        config.audit,
-        this.#logging.logger('log/audit-file.ts'),
-        findMemoryBudget(config).auditBytes,
-      );
-    this.#tracing = await openTracing(config, this.#logging);
-    const member = await createMember(config, this.#logging, this.#hooks());
-    this.#member = member;
-    const leases = createLeaseAccess(
-      member,
-      leaderLeases(member, () => this.#network),
-    );
-    const support = new QuotaSupport(member, this.#logger);
-    this.#quotaSupport = support;
-    this.#services = createServices(member, leases, this.#logging, {
-      tracing: this.#tracing,
-      audit: this.#audit,
-      unsupportedMembers: () => support.unsupportedMembers(),
-    });
-    this.#network = this.#createNetwork(member, leases);
-    this.#host.onBuilt?.(member);
     try {
-      const { registry } = member;
-      logPeerCertificate(config, registry);
-      this.#peerListeners = await openPeerListeners(config, this.#network, this.#logging, registry);
-      this.#network.transport.start();
-      await this.#watchDisk(member, this.#network);
-      this.#checks = createChecks(member, this.#network, this.#logging);
-      await this.#checks.checkBeforeServing();
-      const servesHttp2 = new Promise<void>((resolve) => {
-        this.#serve = resolve;
-      });
-      // Listen early, so that liveness probes succeed during a long log replay.
-      const options = listenOptions(member, this.#services, this.#logging, servesHttp2);
-      await openListeners(config, this.#services, options, this.#open);
-      member.node.start();
-      this.#host.onListening?.();
-      this.#startElectionAdvance(member, this.#network);
-      this.#learnerDuties = startLearnerDuties(
-        member,
-        this.#network.transport,
-        this.#logging.logger('member/duties/learner-duties.ts'),
-      );
-      this.#v2Expiry = startV2Expiry(member);
-      await new Promise<void>((resolve) => member.duties.start(resolve));
-      this.#checks.start();
-      await this.#checks.whenRecovered();
-      await applyRootPassword(member, this.#logger);
-      this.#priorityDuties = startPriorityDuties(member);
-      member.indexKeeper.start();
-      if (member.storage.files !== undefined) finishReplacement(member, this.#logger);
-      member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));
-      this.#archiver = await this.#startArchive(member);
-      if (config.listenConsoleUrls.length > 0) {
-        const { openConsole } = await import('./services/open-console.ts');
-        const parts = { member, leases, services: this.#services, network: this.#network };
-        this.#consoleListeners = await openConsole(parts, options, this.#logger);
-      }
-      this.#serve();
-      this.#services.serve();
+      const context = { config: this.#config, logging: this.#logging, life: this.#life };
+      const built = await this.#build(await this.#host.openEdges(context));
+      await this.#join(built);
+      await this.#serve(built);
     } catch (error) {
-      await this.stop();
+      this.onCrash(error);
+      // Storage that has failed may fail again when it is closed.
+      await this.stop().catch(nothing);
       throw error;
     }
-    warnOfBypasses(member, this.#logger);
-    announce(this.#open, this.#logger);
   }
 
-  #createNetwork(member: MemberParts, leases: LeaseAccess): PeerNetwork {
-    const network = createPeerNetwork(member, leases, this.#logging, {
-      tls: peerClientTls(this.#config),
-      onRemoved: (isTold) => this.#onRemoved(isTold),
-    });
-    network.server.prependListener('request', ({ headers }) => {
-      this.#quotaSupport?.onRequest(headers);
-      notePriority(member, headers);
-    });
-    return network;
+  /** Hands leadership over, lets calls in flight end, then closes node, log and store. */
+  stop(): Promise<void> {
+    this.#stoppingSinceMs ||= this.#host.clock.monotonicMs();
+    return this.#life.stop();
   }
 
-  /** Loads the disk code only for members with a data directory. */
-  async #watchDisk(member: MemberParts, { asker }: PeerNetwork): Promise<void> {
-    const { files } = member.storage;
-    if (files === undefined) return;
-    const { scheduler, restart } = this.#host;
-    scheduler.every(this.#config.heartbeatIntervalMs, () => {
-      const error = member.disk.tick();
-      if (error !== undefined) this.#fail(error);
-    });
-    const loaded = await import('./disk/damage-keeper.ts');
-    this.#damageKeeper = new loaded.DamageKeeper({
-      ...{ member, files, asker },
-      logger: this.#logging.logger('member/disk/damage-keeper.ts'),
-      restart:
-        restart &&
-        (async (): Promise<void> => {
-          await this.#audit?.file.close();
-          restart();
-        }),
-    });
-    await this.#damageKeeper.start();
+  /**
+   * Stops abruptly, like a killed process, with no further responses or commits. For a host that
+   * keeps running and has already stopped the scheduler.
+   */
+  halt(): Promise<void> {
+    return this.#life.halt();
   }
 
-  /** Loads the archive code only if an archive is configured. */
-  async #startArchive(member: MemberParts): Promise<Archiver | undefined> {
-    const { config, recentLog } = member;
-    if (config.archive === undefined || recentLog === undefined) return undefined;
-    const { startArchive } = await import('./duties/log-archive.ts');
-    const logger = this.#logging.logger('archive/archiver.ts');
-    return await startArchive(member, config.archive, recentLog, logger);
+  /** To be called with an error that ends the member. If it shows damage, a repair follows. */
+  onCrash(error: unknown): void {
+    this.#keeper?.onCrash(error);
   }
 
-  #startElectionAdvance({ config, book, node }: MemberParts, { transport }: PeerNetwork): void {
+  /** Opens the storage, and builds the member on it. */
+  async #build(edges: MemberEdges): Promise<Built> {
+    const [config, logging, host, life] = [this.#config, this.#logging, this.#host, this.#life];
+    const base = { config, host, repair: this.#repair, registry: host.registry };
+    const metrics = createNodeMetrics(host.registry);
+    const tokens = openMemberTokens(config, host, logging.logger('identity/open-tokens.ts'));
+    const onFatal = (error: unknown): void => this.#fail(error);
+    const keeper = await this.#startKeeper(edges);
+    const recover = async (): Promise<void> =>
+      await keeper?.recover((waiting) => edges.probeDuring(this.#repair, waiting));
+    const storage = await life.start({
+      name: 'store',
+      phase: 'store',
+      start: () => openMemberStorage({ ...base, metrics }, logging, { recover, onFatal }),
+      close: ({ backend }) => backend.close(),
+    });
+    let closing: Promise<void> | undefined;
+    const closeLog = (): Promise<void> => {
+      closing ??= new Promise((resolve) => storage.wal.close(resolve));
+      return closing;
+    };
+    await life.start({ name: 'log', phase: 'log', start: nothing, close: closeLog });
+    const parts = { ...base, metrics, tokens, storage };
+    const hooks = { network: this.#network(), onFatal, openRecentLog: edges.openRecentLog };
+    const member = await life.start({
+      name: 'node',
+      phase: 'node',
+      start: () => createMember(parts, logging, hooks),
+      stop: stopNode,
+      halt: ({ node }) => node.halt(),
+    });
+    const leases = createLeaseAccess(member, () => links.leader);
+    const ports = createPeerPorts(member, leases, logging.logger('member/peers/peer-ports.ts'));
+    const onRemoved = (): void => this.#onRemoved('known');
+    const links: MemberLinks = edges.connect(member, { ...ports, leases, onRemoved });
+    this.#built = { member, links };
+    await this.#declareStop(this.#built);
+    host.onBuilt?.(member);
+    return this.#built;
+  }
+
+  async #startKeeper({ repairPeers, beforeRestart }: MemberEdges): Promise<DiskKeeper | undefined> {
+    const directory = this.#host.openDirectory?.(this.#config);
+    if (directory === undefined) return undefined;
+    const deps = {
+      ...{ config: this.#config, host: this.#host, machine: this.#repair },
+      ...{ directory, peers: repairPeers, beforeRestart },
+      logger: this.#logging.logger('member/disk/disk-keeper.ts'),
+      onFatal: (error: unknown) => this.#fail(error),
+    };
+    this.#keeper = await this.#life.start({
+      name: 'disk keeper',
+      phase: 'upkeep',
+      start: () => new DiskKeeper(deps),
+      close: (keeper) => keeper.stop(),
+    });
+    return this.#keeper;
+  }
+
+  /** The components that exist with the member, and only have something to do when it stops. */
+  async #declareStop({ member, links }: Built): Promise<void> {
+    const { config, exports, indexKeeper } = member;
+    const [life, logger] = [this.#life, this.#logger];
+    const fields = { name: config.name, 'data-dir': config.dataDir };
+    const atStop = (name: string, phase: Phase, stop: () => unknown): Promise<void> =>
+      life.start({ name, phase, start: nothing, stop });
+    await atStop('index checkpoint', 'store', () => indexKeeper.stop(this.#stoppingSinceMs));
+    await life.start({
+      name: 'exports',
+      phase: 'log',
+      start: nothing,
+      close: () => exports.stop(),
+    });
+    await atStop('leadership', 'leadership', async () => {
+      if (this.#removal === 'none') await handOver(member, links.activeSinceMs, logger);
+    });
+    await atStop('last line', 'done', () => logger.info('closed etcd server', fields));
+    await atStop('first line', 'upkeep', () => {
+      logger.info('closing etcd server', fields);
+      this.#host.onStopping?.();
+      // They compete for processor and disk, and their calls are about to end anyway.
+      void exports.stop();
+    });
+  }
+
+  /** Takes the member's place in the cluster. */
+  async #join({ member, links }: Built): Promise<void> {
+    const { config, host, disk, duties } = member;
+    const [life, logging] = [this.#life, this.#logging];
+    await links.openPeers();
+    if (this.#keeper !== undefined) {
+      // It never stops, so that a stop that waits for a hung disk still ends by the timeout.
+      host.scheduler.every(config.heartbeatIntervalMs, () => {
+        const error = disk.tick();
+        if (error !== undefined) this.#fail(error);
+      });
+      await life.start({
+        name: 'scrubber',
+        phase: 'upkeep',
+        start: () => this.#keeper?.watch(member),
+      });
+    }
+    const checks = await life.start({
+      name: 'corruption checks',
+      phase: 'duties',
+      start: () => {
+        const logger = logging.logger('member/duties/corruption-checks.ts');
+        return new CorruptionChecks({ ...host, member, settings: config, ...links, logger });
+      },
+      stop: (started) => started.stop(),
+    });
+    await checks.checkBeforeServing();
+    // Listen early, so that liveness probes succeed during a long log replay.
+    await links.openClients(() => this.#removal !== 'none');
+    await life.start({ name: 'raft', phase: 'node', start: () => startNode(member) });
+    host.onListening?.();
+    await this.#repeat('election advance', () => this.#startElectionAdvance(member, links));
+    const learners = logging.logger('member/duties/learner-duties.ts');
+    await this.#repeat('learners', () => startLearnerDuties(member, links.activeSinceMs, learners));
+    await this.#repeat('v2 expiry', () => startV2Expiry(member));
+    await new Promise<void>((published, reject) => {
+      const start = (): void => duties.start(published);
+      const close = (): void => duties.stop();
+      life.start({ name: 'cluster duties', phase: 'duties', start, close }).catch(reject);
+    });
+    checks.start();
+    await checks.whenRecovered();
+  }
+
+  /** Starts what needs a quorum. */
+  async #serve({ member, links }: Built): Promise<void> {
+    await applyRootPassword(member, this.#logger);
+    await this.#repeat('priority', () => startPriorityDuties(member), 'upkeep');
+    member.indexKeeper.start();
+    member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));
+    await links.serve();
+    this.#repair.served();
+  }
+
+  /** A component that is only a timer. */
+  #repeat(name: string, start: () => Cancel, phase: Phase = 'duties'): Promise<Cancel> {
+    return this.#life.start({ name, phase, start, stop: (cancel) => cancel() });
+  }
+
+  #startElectionAdvance({ config, book, node }: MemberParts, links: MemberLinks): Cancel {
     // A single member becomes leader immediately.
-    if (book.members().length === 1) return;
-    this.#electionAdvance = startElectionAdvance({
+    if (book.members().length === 1) return nothing;
+    return startElectionAdvance({
       isEnabled: config.initialElectionTickAdvance,
       electionTicks: electionTicks(config),
-      activePeers: () => transport.activePeers(),
+      activePeers: () => links.activePeers(),
       hasLeader: () => node.leader !== 0n,
       advanceTicks: (ticks) => node.advanceTicks(ticks),
       scheduler: this.#host.scheduler,
@@ -225,117 +259,32 @@ export class RunningServer {
     });
   }
 
-  /** Hands leadership over, lets calls in flight end, then closes node, log and store. */
-  stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
-  }
-
-  /**
-   * Stops abruptly, like a killed process, with no further responses or commits. For a host that
-   * keeps running and has already stopped the scheduler.
-   */
-  async halt(): Promise<void> {
-    const member = this.#member;
-    if (member === undefined) return;
-    const closed = [...this.#open, this.#peerListeners, this.#consoleListeners].map((listeners) =>
-      listeners?.close(0),
-    );
-    this.#network?.transport.stop();
-    member.duties.stop();
-    member.node.halt();
-    this.#damageKeeper?.stop();
-    this.#services?.close();
-    void this.#archiver?.stop();
-    await Promise.all([
-      ...closed,
-      member.exports.stop(),
-      this.#tracing?.stop(),
-      this.#audit?.file.close(),
-    ]);
-    await this.#closeLog(member);
-    await member.storage.backend.close();
-  }
-
-  /** Idempotent, because a halt may interrupt a stop. */
-  #closeLog({ storage }: MemberParts): Promise<void> {
-    this.#closingLog ??= new Promise((resolve) => storage.wal.close(resolve));
-    return this.#closingLog;
-  }
-
-  async #stop(): Promise<void> {
-    const member = this.#member;
-    if (member === undefined) return await this.#audit?.file.close();
-    const fields = { name: this.#config.name, 'data-dir': this.#config.dataDir };
-    this.#logger.info('closing etcd server', fields);
-    this.#host.onStopping?.();
-    this.#priorityDuties?.();
-    this.#damageKeeper?.stop();
-    const startMs = SYSTEM_CLOCK.monotonicMs();
-    // Stop exports first. They compete for CPU and disk, and their calls end below anyway.
-    const exportsEnded = member.exports.stop();
-    if (!this.#isRemoved) await handOver(member, this.#network, this.#logger);
-    this.#learnerDuties?.();
-    this.#electionAdvance?.();
-    this.#v2Expiry?.();
-    this.#checks?.stop();
-    member.duties.stop();
-    this.#services?.health.set(false);
-    this.#serve();
-    await this.#consoleListeners?.close(0);
-    const closed = this.#open.map((listeners) => listeners.close(CALLS_GRACE_MS));
-    this.#services?.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
-    // Nothing answers a removed member's proposals and reads, so they fail now.
-    if (this.#isRemoved && member.node.stalls.state === 'healthy') member.node.stop();
-    await Promise.all(closed);
-    this.#services?.close();
-    await this.#archiver?.stop();
-    const traced = this.#tracing?.stop();
-    // Closing the log would block on a stalled disk, with no ticks left to detect it.
-    while (member.node.stalls.state !== 'healthy') {
-      await new Promise<void>((resolve) => this.#host.scheduler.after(HAND_OVER_POLL_MS, resolve));
-    }
-    member.node.stop();
-    member.watchPump.stop();
-    this.#network?.transport.stop();
-    await this.#peerListeners?.close(0);
-    await exportsEnded;
-    await this.#closeLog(member);
-    await member.indexKeeper.stop(startMs);
-    await member.storage.backend.close();
-    await traced;
-    await this.#audit?.file.close();
-    this.#logger.info('closed etcd server', fields);
-  }
-
-  #hooks(): MemberHooks {
-    const { reaches } = this.#host;
+  /** The member is built before its links, and calls none of these until it starts. */
+  #network(): NetworkHooks {
+    const built = (): Built => must(this.#built, 'the member is built');
     return {
-      host: this.#host,
-      registry: new MetricRegistry(),
-      flush: () => {
-        for (const listeners of this.#open) listeners.flushNow();
-      },
-      onFatal: (error) => this.#fail(error),
+      send: (messages) => built().links.send(messages),
+      flush: () => built().links.flush(),
+      activeSinceMs: (id) => built().links.activeSinceMs(id),
+      promoteAtLeader: (...request) => built().links.promoteAtLeader(...request),
+      othersVersions: (done) => built().links.othersVersions(done),
       onLeaderChanged: (state) => {
-        if (state.leader !== 0n) this.#network?.transport.renewals.abandon();
-        const member = this.#member;
+        const { member, links } = built();
+        links.onLeaderChanged(state);
         if (state.role === 'leader')
-          this.#host.scheduler.soon(() => member?.duties.monitorVersion());
+          member.host.scheduler.soon(() => member.duties.monitorVersion());
       },
-      network: {
-        send: (all) => {
-          const messages = this.#quotaSupport?.filter(all) ?? all;
-          this.#network?.transport.send(
-            reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)),
-          );
-        },
-        onChanged: (outcome) => this.#network?.onChanged(outcome),
-        onRestored: () => this.#onRestored(),
-        activeSinceMs: (id) => this.#network?.transport.activeSince(id),
-        promoteAtLeader: (id, authorization, done) =>
-          promoteAtLeader(this.#member, this.#network, { id, authorization }, done),
-        othersVersions: (done) => othersVersions(this.#member, this.#network, done),
+      onChanged: (outcome) => {
+        const { member, links } = built();
+        links.onChanged(outcome);
+        if (outcome.kind === 'removed' && outcome.id === member.book.localId)
+          this.#onRemoved('applied');
+      },
+      onRestored: () => {
+        const { member, links } = built();
+        links.onRestored();
+        const { book, duties } = member;
+        if (book.member(book.localId)?.name === this.#config.name) duties.confirmPublished();
       },
     };
   }
@@ -343,125 +292,39 @@ export class RunningServer {
   /** The disk failed, or an invariant broke: nothing in memory may be acknowledged any more. */
   #fail(error: unknown): void {
     this.#logger.fatal('etcd server cannot continue', { error });
+    this.onCrash(error);
     this.#host.onFatal(error);
   }
 
-  #onRestored(): void {
-    this.#network?.onRestored();
-    const { book, duties } = this.#member ?? {};
-    if (book?.member(book.localId)?.name === this.#config.name) duties?.confirmPublished();
-  }
-
-  #onRemoved(isTold: boolean): void {
-    if (isTold) this.#isRemovalKnown = true;
-    if (this.#isRemoved) return;
-    this.#isRemoved = true;
+  #onRemoved(how: 'applied' | 'known'): void {
+    const before = this.#removal;
+    if (before !== 'known') this.#removal = how;
+    if (before !== 'none') return;
     this.#logger.error('server error', {
       error: 'the member has been permanently removed from the cluster',
     });
     this.#logger.warn('data-dir used by this member must be removed');
-    this.#stopRemoved(0);
-  }
-
-  /**
-   * A removed member cannot serve its clients, so it stops once a remaining member has rejected it,
-   * which proves that the removal is known. A leader waits longer for that, since the survivor of a
-   * two-member cluster would otherwise wait for its vote forever.
-   */
-  #stopRemoved(waitedMs: number): void {
-    this.#host.scheduler.after(REMOVED_LOOK_MS, () => {
-      const node = this.#member?.node;
-      const limitMs = node?.isLeader ? REMOVED_LEADER_MS_MAX : REMOVED_GRACE_MS;
-      // The rejection can arrive before this member has applied the removal that it was asked for.
-      const owesAnswer = (node?.pendingConfChanges ?? 0) > 0;
-      if ((owesAnswer || !this.#isRemovalKnown) && waitedMs < limitMs) {
-        this.#stopRemoved(waitedMs + REMOVED_LOOK_MS);
-        return;
-      }
-      this.stop().then(
-        () => this.#host.onRemoved(),
-        (error: unknown) => this.#fail(error),
-      );
-    });
+    outlastRemoval(must(this.#built, 'the member is built').member, () => this.#removal === 'known')
+      .then(() => this.stop())
+      .then(this.#host.onRemoved, (error: unknown) => this.#fail(error));
   }
 }
 
-function createChecks(
-  member: MemberParts,
-  { asker }: PeerNetwork,
-  logging: Logging,
-): CorruptionChecks {
-  const { clusterId } = member.book;
-  return new CorruptionChecks({
-    member,
-    settings: member.config,
-    askHash: ({ peerUrls }, revision) =>
-      fetchHashKv(asker, { urls: peerUrls, timeoutMs: HASH_QUESTION_MS }, { clusterId, revision }),
-    clock: SYSTEM_CLOCK,
-    scheduler: member.host.scheduler,
-    logger: logging.logger('member/duties/corruption-checks.ts'),
-  });
-}
-
-function listenOptions(
-  member: MemberParts,
-  { tenancy }: Services,
-  logging: Logging,
-  servesHttp2: Promise<void>,
-): ListenOptions {
-  const { config, registry } = member;
-  return {
-    onAccepted: tenancy.connections.accept,
-    logger: logging.logger('listen/listen.ts'),
-    clock: SYSTEM_CLOCK,
-    registry,
-    servesHttp2,
-    endpoint: 'client',
-    ...listenerSockets(config),
-    ...listenerTls(config, config.clientTls),
-  };
-}
-
-async function openListeners(
-  config: ServerConfig,
-  services: Services,
-  options: ListenOptions,
-  open: Listeners[],
-): Promise<void> {
-  const separateHttp = config.listenClientHttpUrls.length > 0;
-  const { grpc, http, metricsHttp } = services;
-  open.push(
-    await listen(
-      textsOf(config.listenClientUrls),
-      separateHttp ? { grpc } : { grpc, http },
-      options,
-    ),
-  );
-  if (separateHttp) {
-    open.push(await listen(textsOf(config.listenClientHttpUrls), { http }, options));
-  }
-  if (config.listenMetricsUrls.length > 0) {
-    const handlers = { http: metricsHttp };
-    // Probes and scrapers do not count as clients.
-    const { registry: _, onAccepted: __, ...others } = options;
-    open.push(await listen(textsOf(config.listenMetricsUrls), handlers, others));
+function startNode({ node }: MemberParts): void {
+  try {
+    node.start();
+  } catch (error) {
+    // A stop would commit the part of an entry that was applied.
+    node.halt();
+    throw error;
   }
 }
 
-function textsOf(urls: readonly EndpointUrl[]): string[] {
-  return urls.map((url) => url.text);
+async function stopNode({ node, watchPump, host }: MemberParts): Promise<void> {
+  // Closing the log would block on a stalled disk, with no ticks left to detect it.
+  while (node.stalls.state !== 'healthy') await wait(host.scheduler, HAND_OVER_POLL_MS);
+  node.stop();
+  watchPump.stop();
 }
 
-/** Logs the readiness lines that operators and scripts wait for. */
-function announce(open: readonly Listeners[], logger: Logger): void {
-  logger.info('ready to serve client requests');
-  for (const listeners of open) {
-    for (const url of listeners.urls) {
-      const secure = url.startsWith('https') || url.startsWith('unixs');
-      logger.info(`serving client traffic ${secure ? 'securely' : 'insecurely'}`, {
-        traffic: 'grpc+http',
-        address: url.replace(/^[a-z]+:\/\//, ''),
-      });
-    }
-  }
-}
+const nothing = (): void => undefined;

@@ -54,6 +54,8 @@ export class Background {
   #compactionWaiters: { readonly revision: number; readonly done: () => void }[] = [];
   readonly #hashTurns: HashTurns;
   #isDamaged = false;
+  /** A compaction waits for the store to be found whole. */
+  #isSuspended = false;
   #isStopped = false;
 
   constructor(
@@ -143,12 +145,16 @@ export class Background {
     this.#isStopped = true;
   }
 
-  /** Stops work on a corrupt store, where a scan would crash the process. */
-  abandon(): void {
-    this.#isDamaged = true;
+  /** Suspends work on a store that may be damaged, where a scan would crash the process. */
+  setDamaged(isDamaged: boolean): void {
+    this.#isDamaged = isDamaged;
+    if (isDamaged || !this.#isSuspended) return;
+    this.#isSuspended = false;
+    this.#scheduler.soon(() => this.#compactSlice());
   }
 
   #compactSlice(): void {
+    this.#isSuspended = this.#isDamaged;
     if (this.#isStopped || this.#isDamaged) return;
     const job = this.#store.pendingCompaction;
     if (job === undefined) {

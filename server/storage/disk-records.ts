@@ -4,6 +4,7 @@
 
 import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { NO_RECORD, type RepairRecord } from '../repair/repair-record.ts';
 import type { DataPaths } from './data-dir.ts';
 import { syncDirectory } from './file-system.ts';
 import { NODE_FILE_SYSTEM } from './node-file-system.ts';
@@ -15,16 +16,6 @@ export interface ScrubRecord {
   readonly part: string;
   /** Where it continues in that part: a key in hexadecimal, or a path. */
   readonly position: string;
-}
-
-export interface RepairRecord {
-  /** Empty when the store is not known to be damaged. */
-  readonly damage: string;
-  /** The member cannot run on this store, so a start waits until it can repair it. */
-  readonly isFatal: boolean;
-  readonly attemptsMs: readonly number[];
-  readonly repairedMs: number;
-  readonly repaired: string;
 }
 
 /** Written by `etcdctl member replace`. IDs are hexadecimal. */
@@ -48,12 +39,13 @@ export function writeScrubRecord({ rocks }: DataPaths, record: ScrubRecord): Pro
 }
 
 export function readRepairRecord({ rocks }: DataPaths): RepairRecord {
-  const none = { damage: '', isFatal: false, attemptsMs: [], repairedMs: 0, repaired: '' };
-  return read(`${rocks}/REPAIR`, none);
+  // Release 0.3.0 writes none of these.
+  const { isRecurring, failures, failedMs } = NO_RECORD;
+  return read(`${rocks}/REPAIR`, NO_RECORD, { isRecurring, failures, failedMs });
 }
 
-export function updateRepairRecord(paths: DataPaths, change: Partial<RepairRecord>): void {
-  write(`${paths.rocks}/REPAIR`, { ...readRepairRecord(paths), ...change });
+export function writeRepairRecord({ rocks }: DataPaths, record: RepairRecord): void {
+  write(`${rocks}/REPAIR`, record);
 }
 
 export function readReplacement(dataDir: string): ReplacementRecord | undefined {
@@ -75,9 +67,9 @@ export function writeReplacement(dataDir: string, record: ReplacementRecord | un
   else write(`${dataDir}/REPLACEMENT`, record);
 }
 
-function read<T extends object>(file: string, absent: T): T {
+function read<T extends object>(file: string, absent: T, defaults: Partial<T> = {}): T {
   try {
-    const found = JSON.parse(readFileSync(file, 'utf8'));
+    const found = { ...defaults, ...JSON.parse(readFileSync(file, 'utf8')) };
     const fits = Object.entries(absent).every(
       ([key, value]) => found[key].constructor === value.constructor,
     );

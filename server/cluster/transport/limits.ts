@@ -193,3 +193,6 @@ export const LEASE_KEYS_PER_TURN = 5000;
  * minimal entries in etcd's 1 MiB. Decoding this many takes 20 ms.
  */
 export const MESSAGE_FIELDS_MAX: number = 128 * 1024;
+
+/** How long a damaged member waits for a peer's state. */
+export const SURVEY_TIMEOUT_MS = 2000;

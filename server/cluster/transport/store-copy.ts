@@ -41,6 +41,11 @@ export async function serveStoreCopy(
     answerError(response, 403, 'only a member that is down may fetch the store');
     return;
   }
+  // The alarm may be newer than the requester's survey, and releases before 0.4.0 ignore it.
+  if ([identity.localId, 0n].some((id) => node.status().corruptIds.includes(formatId(id)))) {
+    answerError(response, 503, 'this member is under a CORRUPT alarm');
+    return;
+  }
   const closed = new AbortController();
   response.once('close', () => closed.abort());
   const message = createMessage({ type: MessageType.snap, to, from: identity.localId });

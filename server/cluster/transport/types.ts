@@ -154,6 +154,8 @@ export interface PeerNodePort {
     readonly quotaBytes: number;
     /** Its disk is neither stalled nor damaged. */
     readonly isHealthy: boolean;
+    /** The members that CORRUPT alarms name, in hexadecimal. */
+    readonly corruptIds: readonly string[];
     readonly isLeader: boolean;
   };
   /**

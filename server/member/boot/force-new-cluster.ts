@@ -12,7 +12,7 @@ import type { ConfState } from '../../raft/types.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
 import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
-import type { LogOnDisk } from './open-storage.ts';
+import type { LogOnDisk } from './open-log.ts';
 
 /** The member that continues alone. */
 export interface LoneMember {

@@ -5,23 +5,12 @@
 
 import { existsSync } from 'node:fs';
 import { must } from '../../../lib/base/assert.ts';
-import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import {
-  effectiveMemberIds,
-  forceNewEntries,
-  isEffectiveLearner,
-} from '../../cluster/force-new.ts';
-import { newMember } from '../../cluster/member.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexImage, readImage } from '../../mvcc/image-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
-import { MemoryLog } from '../../raft/memory-log.ts';
-import { EMPTY_HARD_STATE } from '../../raft/restart.ts';
-import type { Entry, HardState } from '../../raft/types.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
-import { readRepairRecord } from '../../storage/disk-records.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
@@ -38,11 +27,11 @@ import { releaseReserve } from '../../storage/wal/reserve-names.ts';
 import { setLogAside } from '../../storage/wal/set-log-aside.ts';
 import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
 import { WalError } from '../../storage/wal/wal-error.ts';
-import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import type { FoundCluster } from './bootstrap.ts';
 import { databaseFiles } from './database-files.ts';
 import { createLogOfStore, type LoneMember } from './force-new-cluster.ts';
+import { continueLog, createLog, type LogOnDisk, positionFault } from './open-log.ts';
 import {
   adoptDatabase,
   finishTakeover,
@@ -72,8 +61,8 @@ export interface StorageOptions {
   readonly threadCount?: number;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
-  /** Called before anything is opened, if the store is marked as damaged. */
-  readonly repair?: () => Promise<void>;
+  /** Called before anything is opened, to review or repair a store that is marked as damaged. */
+  readonly recover?: (() => Promise<void>) | undefined;
   /** Set with --force-new-cluster. */
   readonly forceNewCluster: LoneMember | undefined;
   /**
@@ -82,12 +71,6 @@ export interface StorageOptions {
    */
   readonly foundCluster: () => Promise<FoundCluster>;
 }
-
-/** The contents of a new or existing log. */
-export type LogOnDisk = Pick<
-  OpenStorage,
-  'wal' | 'metadata' | 'hardState' | 'log' | 'snapshotIndex' | 'snapshotData' | 'others'
->;
 
 /**
  * The state found on disk:
@@ -115,7 +98,7 @@ class PositionError extends Error {
 
 /** Advice for damage that a start cannot repair. See docs/operations.md. */
 const REPAIR =
-  'keep a copy of the directory (etcdutl snapshot save --data-dir may still read its keys), then ' +
+  'keep a copy of the directory (etcdutl snapshot salvage --data-dir saves what is readable), then ' +
   'remove the member from the cluster and add it again with an empty data directory (etcdctl ' +
   'member replace does both), or restore a snapshot (docs/operations.md, "A damaged data directory")';
 
@@ -137,7 +120,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
   };
   try {
     inspectDataDir(paths, options.logger);
-    if (readRepairRecord(paths).damage !== '') await options.repair?.();
+    await options.recover?.();
     const found = await judge(paths, snapshots, options);
     makeDataDir(paths);
     backend = await openStore(paths.wal, found, {
@@ -292,7 +275,7 @@ async function openLog(found: Found, disk: Disk): Promise<LogOnDisk> {
   }
   const fault = positionFault(index, start.index, lastIndex);
   if (fault !== undefined) throw new PositionError(fault);
-  return continueLog(found.log, disk);
+  return continueLog(found.log, paths.wal, options);
 }
 
 /** Sets the log aside and creates a new one from the store. */
@@ -303,89 +286,6 @@ function replaceLog(disk: Disk, lone: LoneMember | undefined): Promise<LogOnDisk
     { backend, snapshots, walDirectory: paths.wal, wal: options.wal, logger: options.logger },
     must(lone, 'a log is replaced because of --force-new-cluster'),
   );
-}
-
-/** Creates the log of a member that founds or joins a cluster. */
-async function createLog(
-  directory: string,
-  found: FoundCluster,
-  options: WalOptions,
-): Promise<LogOnDisk> {
-  const metadata = { nodeId: found.memberId, clusterId: found.clusterId };
-  const wal = Wal.create(directory, metadata, options);
-  return { wal, metadata, ...(await writeBootstrap(wal, found)) };
-}
-
-type LogBegin = Omit<LogOnDisk, 'wal' | 'metadata'>;
-
-/**
- * A new cluster's first entries add every member and are committed from the start; a joining member
- * has none.
- */
-async function writeBootstrap(wal: Wal, { log, others }: FoundCluster): Promise<LogBegin> {
-  const { entries, hardState } = log ?? { entries: [], hardState: EMPTY_HARD_STATE };
-  if (log !== undefined) {
-    await new Promise<void>((resolve) => wal.append(entries, hardState, true, resolve));
-  }
-  const memoryLog = new MemoryLog({ index: 0, term: 0 }, entries);
-  return { hardState, log: memoryLog, snapshotIndex: 0, snapshotData: EMPTY_BYTES, others };
-}
-
-/** Reopens a log that matches the store. */
-async function continueLog(found: FoundLog, { paths, options }: Disk): Promise<LogOnDisk> {
-  const { start, snapshotData } = found;
-  const opened = Wal.open(paths.wal, start, options.wal, found.contents);
-  const { wal, metadata, hardState, entries } = opened;
-  options.logger.info('restarting local member', {
-    'cluster-id': metadata.clusterId.toString(16),
-    'local-member-id': metadata.nodeId.toString(16),
-    'commit-index': hardState.commit,
-    'snapshot-index': start.index,
-  });
-  if (isUnstarted(start.index, entries, hardState)) {
-    return { wal, metadata, ...(await finishCreation(wal, metadata, options)) };
-  }
-  const base = { index: start.index, term: start.term };
-  const kept = { wal, metadata, snapshotIndex: start.index, snapshotData, others: [] };
-  if (options.forceNewCluster === undefined) {
-    return { ...kept, hardState, log: new MemoryLog(base, entries) };
-  }
-  // Commit the whole log. The leader may have acknowledged entries whose commit this member had not
-  // learned of, and this member would have committed them on winning an election. etcd:
-  // server/etcdserver/bootstrap.go (CommitedEntries) discards them.
-  const commit = Math.max(hardState.commit, start.index + entries.length);
-  const ids = effectiveMemberIds(found.confState, entries);
-  const isLearner = isEffectiveLearner(metadata.nodeId, found.confState, entries);
-  const self = newMember(metadata.nodeId, options.forceNewCluster.peerUrls, isLearner);
-  const added = forceNewEntries(ids, self, { term: hardState.term, commit });
-  const forced = { ...hardState, commit: commit + added.length };
-  options.logger.warn('forcing a new cluster: all other members are removed', {
-    'uncommitted-entries': commit - hardState.commit,
-    'removed-members': ids.filter((id) => id !== self.id).map((id) => id.toString(16)),
-  });
-  await new Promise<void>((resolve) => wal.append(added, forced, true, resolve));
-  return { ...kept, hardState: forced, log: new MemoryLog(base, [...entries, ...added]) };
-}
-
-/** True if the process died between creating the log and writing its first entries. */
-function isUnstarted(snapshotIndex: number, entries: readonly Entry[], state: HardState): boolean {
-  return snapshotIndex === 0 && entries.length === 0 && state.term === 0;
-}
-
-async function finishCreation(
-  wal: Wal,
-  metadata: WalMetadata,
-  options: StorageOptions,
-): Promise<LogBegin> {
-  const found = await options.foundCluster();
-  if (found.clusterId !== metadata.clusterId) {
-    const present = metadata.clusterId.toString(16);
-    const wanted = found.clusterId.toString(16);
-    throw new StartError(
-      `the log belongs to cluster ${present}, the configuration names ${wanted}; correct the configuration, or start with another data directory`,
-    );
-  }
-  return writeBootstrap(wal, found);
 }
 
 /**
@@ -400,22 +300,4 @@ async function finishInstall(
   if (readPosition(backend).index >= snapshotIndex || !existsSync(path)) return;
   options.logger.info('Recovering from snapshot backend', { 'snapshot-index': snapshotIndex });
   await databaseFiles(backend, snapshots).install(snapshotIndex);
-}
-
-/**
- * Reports data loss: a store that ends before the log starts, or a log that ends before the store.
- */
-function positionFault(
-  index: number,
-  snapshotIndex: number,
-  lastIndex: number,
-): string | undefined {
-  if (index < snapshotIndex) {
-    return `the store ends at index ${index}, but the log starts after index ${snapshotIndex}`;
-  }
-  if (index <= lastIndex) return undefined;
-  return (
-    `the store is at index ${index}, but the log ends at index ${lastIndex}: ` +
-    'the write-ahead log is damaged or not the one of this store'
-  );
 }

@@ -27,7 +27,7 @@ export interface FoundLog {
   readonly contents: LogContents;
 }
 
-/** Throws WalError when the log is damaged. */
+/** The log is on the file system of `snapshots`. Throws WalError when it is damaged. */
 export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
   return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
 }
@@ -60,8 +60,8 @@ function fromNewestFile(
   if (snapshot === undefined) return undefined;
   const { metadata: start, data: snapshotData } = snapshot;
   try {
-    checkSequence(listSegments(NODE_FILE_SYSTEM, directory, SILENT_LOGGER));
-    const contents = readLog(NODE_FILE_SYSTEM, directory, start, logger);
+    checkSequence(listSegments(snapshots.fileSystem, directory, SILENT_LOGGER));
+    const contents = readLog(snapshots.fileSystem, directory, start, logger);
     if (contents.hardState.commit < start.index) return undefined;
     return { start, confState: start.confState, snapshotData, contents };
   } catch (error) {
@@ -72,12 +72,13 @@ function fromNewestFile(
 
 function searchLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
   // Older segments are searched only when the newest records have no file.
-  const known = validSnapshots(NODE_FILE_SYSTEM, directory, 1);
+  const known = validSnapshots(snapshots.fileSystem, directory, 1);
   const snapshot =
     snapshots.loadNewest(known) ??
-    snapshots.loadNewest(validSnapshots(NODE_FILE_SYSTEM, directory));
+    snapshots.loadNewest(validSnapshots(snapshots.fileSystem, directory));
   const start = snapshot?.metadata ?? { index: 0, term: 0 };
-  const read = (from: LogStart): LogContents => readLog(NODE_FILE_SYSTEM, directory, from, logger);
+  const read = (from: LogStart): LogContents =>
+    readLog(snapshots.fileSystem, directory, from, logger);
   try {
     const contents = read(start);
     const snapshotData = snapshot?.data ?? EMPTY_BYTES;

@@ -4,7 +4,7 @@
 
 import { concatBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { type Cancel, PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { type Cancel, wait } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
@@ -22,6 +22,7 @@ import { EXPIRED_KEYS_MAX } from '../../v2/limits.ts';
 import { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
 import { V2_EXPIRY_INTERVAL_MS } from '../parts/limits.ts';
+import type { MemberHost } from '../parts/member-host.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { createRaftMembership } from '../parts/raft-membership.ts';
@@ -94,15 +95,19 @@ const NOTHING_STORED: BookBackend = {
 };
 
 /** Serializes the current v2 store and membership for a raft snapshot, in slices. */
-export async function v2SnapshotData(store: V2Store, view: V2View): Promise<Uint8Array> {
+export async function v2SnapshotData(
+  store: V2Store,
+  view: V2View,
+  { clock, scheduler }: Pick<MemberHost, 'clock' | 'scheduler'>,
+): Promise<Uint8Array> {
   const pieces = imageText(store.image(), membershipNodeJson(view));
   const parts: Uint8Array[] = [];
-  let endMs = performance.now() + BACKGROUND_SLICE_MS;
+  let endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
   for (const piece of pieces) {
     parts.push(utf8Bytes(piece));
-    if (performance.now() < endMs) continue;
-    await new Promise<void>((resolve) => PROCESS_SCHEDULER.soon(resolve));
-    endMs = performance.now() + BACKGROUND_SLICE_MS;
+    if (clock.monotonicMs() < endMs) continue;
+    await wait(scheduler, 0);
+    endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
   }
   return concatBytes(parts);
 }

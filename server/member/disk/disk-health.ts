@@ -1,69 +1,92 @@
-// The health of a member's disk, for the call gate, probes, status and metrics. The node reports
-// stalls; damage-keeper.ts reports damage and scrubs.
+// The health of a member's disk, for the call gate, probes, status and metrics. It combines the
+// node's stalls, the state of the repair machine and the scrubber's findings.
 
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { DiskStatusResponse, ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import type { DiskConfig } from '../../config/config-disk.ts';
-import type { Node } from '../../node/node.ts';
 import type { StallGuard } from '../../node/stall-guard.ts';
+import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { DiskPort } from '../../rpc/disk-service.ts';
+import type { Scrubber } from './scrubber.ts';
+
+export const DAMAGED = 'etcdserver: the store is damaged';
 
 export class DiskStallError extends Error {
   override readonly name: string = 'DiskStallError';
 }
 
-export interface DiskChecks {
-  /** Verifies all files now. */
-  scrub(): Promise<ScrubFinding[]>;
-  /** Reads all records of the store. Damage is reported like any other. */
-  checkRecords(): Promise<void>;
+function gauge(registry: MetricRegistry, name: string, help: string, read: () => number): void {
+  const series = registry.gauge(name, help);
+  registry.beforePrint(() => series.set(read()));
+}
+
+/** A member also reports these while it waits for a repair. */
+export function registerRepairMetrics(
+  registry: MetricRegistry,
+  repair: RepairMachine,
+  isDamaged: () => boolean,
+): void {
+  gauge(
+    registry,
+    'etcd_disk_damaged',
+    '1 while the member knows of damage that is not repaired.',
+    () => Number(isDamaged()),
+  );
+  gauge(
+    registry,
+    'etcd_disk_last_repair_timestamp_seconds',
+    'When damage was last repaired; 0 for never.',
+    () => repair.record.repairedMs / 1000,
+  );
 }
 
 export class DiskHealth implements DiskPort {
   /** Undefined for a member in memory. */
-  checks: DiskChecks | undefined = undefined;
-  /** Damage to the store's records; empty without any. */
-  damage = '';
-  /** Damage to another file that could not be rewritten. The member still serves. */
-  fileDamage = '';
-  advice = '';
-  lastScrubMs = 0;
-  lastRepair: { readonly timeMs: number; readonly damage: string } = { timeMs: 0, damage: '' };
+  checks: Scrubber | undefined = undefined;
   readonly #stalls: StallGuard;
+  readonly #repair: RepairMachine;
   readonly #config: DiskConfig;
   readonly #listeners: ((problem: string | undefined) => void)[] = [];
   #wasOut = false;
 
-  constructor(node: Node, config: DiskConfig, registry: MetricRegistry) {
-    this.#stalls = node.stalls;
+  constructor(
+    stalls: StallGuard,
+    repair: RepairMachine,
+    config: DiskConfig,
+    registry: MetricRegistry,
+  ) {
+    this.#stalls = stalls;
+    this.#repair = repair;
     this.#config = config;
-    const gauge = (name: string, help: string, read: () => number): void => {
-      const series = registry.gauge(name, help);
-      registry.beforePrint(() => series.set(read()));
-    };
+    registerRepairMetrics(registry, repair, () => this.status().damage !== '');
     gauge(
+      registry,
       'etcd_disk_stalled_seconds',
       'Duration of the current stall of the disk; 0 without one.',
-      () => this.#stalls.stalledMs / 1000,
-    );
-    gauge('etcd_disk_damaged', '1 while the member knows of damage that is not repaired.', () =>
-      Number(this.status().damage !== ''),
+      () => stalls.stalledMs / 1000,
     );
     gauge(
-      'etcd_disk_last_repair_timestamp_seconds',
-      'When damage was last repaired; 0 for never.',
-      () => this.lastRepair.timeMs / 1000,
-    );
-    gauge(
+      registry,
       'etcd_disk_last_scrub_timestamp_seconds',
       'When the last complete scrub ended; 0 for never.',
-      () => this.lastScrubMs / 1000,
+      () => this.status().lastScrubMs / 1000,
     );
     gauge(
+      registry,
       'etcd_disk_scrub_interval_seconds',
       'The value of --scrub-interval.',
       () => config.scrubIntervalMs / 1000,
     );
+  }
+
+  /** Confirmed damage to the store's records; empty without any. */
+  get damage(): string {
+    return this.#repair.record.damage;
+  }
+
+  /** Nothing is wrong or suspected, so that others may rely on this member. */
+  get isHealthy(): boolean {
+    return this.problem === undefined && this.#repair.state !== 'suspect';
   }
 
   /** Why the member refuses clients, if it does. */
@@ -74,7 +97,7 @@ export class DiskHealth implements DiskPort {
 
   get problem(): string | undefined {
     if (this.#stalls.state !== 'healthy') return 'etcdserver: the disk is stalled';
-    return this.damage === '' ? undefined : 'etcdserver: the store is damaged';
+    return this.damage === '' ? undefined : DAMAGED;
   }
 
   /**
@@ -105,13 +128,14 @@ export class DiskHealth implements DiskPort {
   }
 
   status(): DiskStatusResponse {
+    const { advice, record } = this.#repair;
     return {
       stalledMs: Math.round(this.#stalls.stalledMs),
-      damage: this.damage || this.fileDamage,
-      advice: this.advice,
-      lastScrubMs: this.lastScrubMs,
-      lastRepairMs: this.lastRepair.timeMs,
-      lastRepaired: this.lastRepair.damage,
+      damage: this.damage || (this.checks?.fileDamage ?? ''),
+      advice,
+      lastScrubMs: this.checks?.completedMs ?? 0,
+      lastRepairMs: record.repairedMs,
+      lastRepaired: record.repaired,
     };
   }
 

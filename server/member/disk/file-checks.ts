@@ -4,13 +4,17 @@
 import { existsSync } from 'node:fs';
 import { link, readdir, rename } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { must } from '../../../lib/base/assert.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
 import { sleep } from '../../../lib/process/real-timers.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { readScrubRecord, writeScrubRecord } from '../../storage/disk-records.ts';
 import { verifyImage } from '../../storage/rocks/generations/index-checkpoint.ts';
 import { IMAGE_FILE } from '../../storage/rocks/limits.ts';
 import { makeAsideFolder } from '../../storage/rocks/opening/set-aside.ts';
-import type { TableTails } from '../../storage/scrub/table-tails.ts';
+import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
+import { TableTails } from '../../storage/scrub/table-tails.ts';
 import {
   verifyInSlices,
   verifyPointer,
@@ -18,27 +22,34 @@ import {
   verifySegment,
   verifySnapFile,
 } from '../../storage/scrub/verify-files.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import { verifyRecords } from '../../storage/scrub/verify-records.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import type { StorageFiles } from '../parts/member-storage.ts';
+import type { FileCheck, ScrubbedStore } from './disk-ports.ts';
 import { REWRITE_TRIES, REWRITE_WAIT_MS } from './limits.ts';
 
-export interface FileCheck {
-  readonly path: string;
-  /** Returns a description of the damage, if any. */
-  verify(pause: () => Promise<void>): Promise<string | undefined>;
-  /** False for a file that has been deleted or replaced since it was listed. */
-  isInUse(): boolean;
-  rewrite(): Promise<void>;
-}
-
-/** In the order of their paths. */
-export async function listFileChecks(
-  member: MemberParts,
-  files: StorageFiles,
-  tails: TableTails,
-): Promise<FileCheck[]> {
-  const checks = [...(await storeChecks(files, tails)), ...logChecks(member, files)];
-  return checks.sort((a, b) => (a.path < b.path ? -1 : 1));
+export function scrubbedFiles(
+  member: Parts<'storage' | 'node' | 'snapshots'>,
+  logger: Logger,
+): ScrubbedStore {
+  const files = must(member.storage.files, 'a member with a data directory has files');
+  const { paths, backend } = files;
+  const tails = new TableTails();
+  return {
+    onDamage: (listener) => {
+      backend.liveGeneration.onDamage = listener;
+    },
+    verifyRecords: (column, start) => verifyRecords(backend, column, start),
+    listFiles: async () => {
+      // A flipped bit there would pass for a newer format at the next start.
+      await recordFormat(paths.rocks, logger);
+      const checks = [...(await storeChecks(files, tails)), ...logChecks(member, files)];
+      return checks.sort((a, b) => (a.path < b.path ? -1 : 1));
+    },
+    noteTables: (pause) => tails.refresh(backend.liveGeneration.path, pause),
+    readProgress: () => readScrubRecord(paths),
+    writeProgress: (record) => writeScrubRecord(paths, record),
+  };
 }
 
 async function storeChecks(
@@ -67,7 +78,10 @@ async function storeChecks(
   });
 }
 
-function logChecks(member: MemberParts, { paths, wal, snapshots }: StorageFiles): FileCheck[] {
+function logChecks(
+  member: Parts<'node' | 'snapshots'>,
+  { paths, wal, snapshots }: StorageFiles,
+): FileCheck[] {
   const segments = wal.segmentNames.map((name): FileCheck => {
     const path = `${paths.wal}/${name}`;
     return {
@@ -102,7 +116,7 @@ function logChecks(member: MemberParts, { paths, wal, snapshots }: StorageFiles)
 
 /** Takes raft snapshots until the damaged file is no longer needed. */
 async function snapshotUntil(
-  { node, snapshots }: MemberParts,
+  { node, snapshots }: Parts<'node' | 'snapshots'>,
   isDone: () => boolean,
 ): Promise<void> {
   // A snapshot needs a new entry, and listing alarms has no side effects.

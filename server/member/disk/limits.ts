@@ -1,4 +1,4 @@
-// The limits of scrubs and repairs.
+// The limits of scrubs, copies and replacements.
 
 /** A scheduled scrub rests this many times as long as it works, and so takes 2 % of one core. */
 export const SCRUB_REST_PARTS = 49;
@@ -24,19 +24,8 @@ export const SCRUB_SAVE_MS = 5000;
 export const REWRITE_TRIES = 50;
 export const REWRITE_WAIT_MS = 200;
 
-/** A disk that needs more repairs than this in a day has to be replaced. */
-export const REPAIRS_MAX = 5;
-export const REPAIR_SPAN_MS: number = 24 * 60 * 60 * 1000;
-
-/** How often a damaged member asks whether its peers can repair it, and how long it waits. */
-export const SURVEY_INTERVAL_MS = 500;
-export const SURVEY_TIMEOUT_MS = 2000;
-
 /** A peer refuses a copy until it has noticed that the member is down, which can take 5 s. */
 export const COPY_REQUEST_TRIES = 20;
-
-/** Free space for a copy, per byte of the peer's database: its tables, and some of its logs. */
-export const COPY_SPACE_FACTOR = 1.25;
 
 /** How often a replacement asks for its promotion. */
 export const PROMOTION_RETRY_MS = 1000;

@@ -1,25 +1,16 @@
 // Reads everything that the member has stored, to find damage before a second copy fails too.
 // Scheduled passes are slow and resume after a restart; a requested pass runs at full speed.
 
+import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import { nextTurn, sleep } from '../../../lib/process/real-timers.ts';
-import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import { type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { ScrubFinding } from '../../../lib/proto/gen/disk.ts';
-import {
-  readScrubRecord,
-  type ScrubRecord,
-  updateRepairRecord,
-  writeScrubRecord,
-} from '../../storage/disk-records.ts';
-import { codeOf, StoreFatalError } from '../../storage/rocks/errors.ts';
-import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
-import { TableTails } from '../../storage/scrub/table-tails.ts';
-import { verifyRecords } from '../../storage/scrub/verify-records.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
-import type { StorageFiles } from '../parts/member-storage.ts';
-import type { DiskChecks } from './disk-health.ts';
-import { type FileCheck, listFileChecks } from './file-checks.ts';
+import type { DiskConfig } from '../../config/config-disk.ts';
+import { SECOND_LOOK_MS } from '../../repair/limits.ts';
+import type { ScrubRecord } from '../../storage/disk-records.ts';
+import { codeOf, damageOf, StoreFatalError } from '../../storage/rocks/errors.ts';
+import type { FileCheck, Pause, ScrubbedStore } from './disk-ports.ts';
 import {
   CHECK_REST_PARTS,
   SCRUB_DELAY_MS,
@@ -38,37 +29,59 @@ const START: Place = { part: '', position: '' };
 
 interface Pass {
   readonly from: Place;
-  readonly pause: () => Promise<void>;
+  readonly pause: Pause;
   readonly onProgress?: (place: Place) => void;
 }
 
-export class Scrubber implements DiskChecks {
-  readonly #member: MemberParts;
-  readonly #files: StorageFiles;
-  readonly #logger: Logger;
-  readonly #tails: TableTails = new TableTails();
+export interface ScrubberDeps {
+  readonly store: ScrubbedStore;
+  readonly config: DiskConfig;
+  readonly disk: { readonly damage: string };
+  /** Reports a failed read, and resolves when the second look has ended. */
+  readonly judge: (damage: string) => Promise<void>;
+  readonly onRewritten: (damage: string) => void;
+  readonly onFatal: (error: unknown) => void;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  readonly logger: Logger;
+}
+
+export class Scrubber {
+  readonly #deps: ScrubberDeps;
   readonly #stopped: AbortController = new AbortController();
+  readonly #unfinished: Place;
+  #completedMs: number;
+  #fileDamage = '';
   #requested: Promise<ScrubFinding[]> | undefined = undefined;
   #checking: Promise<void> | undefined = undefined;
   #saving: Promise<void> = Promise.resolve();
 
-  constructor(member: MemberParts, files: StorageFiles, logger: Logger) {
-    this.#member = member;
-    this.#files = files;
-    this.#logger = logger;
+  constructor(deps: ScrubberDeps) {
+    const progress = deps.store.readProgress();
+    this.#deps = deps;
+    this.#unfinished = progress;
+    this.#completedMs = progress.completedMs;
+  }
+
+  /** When the last complete pass ended; 0 for never. */
+  get completedMs(): number {
+    return this.#completedMs;
+  }
+
+  /** Damage to another file that could not be rewritten. The member still serves. */
+  get fileDamage(): string {
+    return this.#fileDamage;
   }
 
   start(): void {
-    const record = readScrubRecord(this.#files.paths);
-    this.#member.disk.lastScrubMs = record.completedMs;
-    const watching = [this.#watchTables(), this.#schedule(record)];
-    Promise.all(watching).catch((error: unknown) => this.#warn(error));
+    Promise.all([this.#watchTables(), this.#schedule()]).catch((error) => this.#warn(error));
   }
 
   stop(): void {
     this.#stopped.abort();
   }
 
+  /** Verifies all files now. */
   scrub(): Promise<ScrubFinding[]> {
     this.#requested ??= this.#run({ from: START, pause: this.#pacer(0) }).finally(() => {
       this.#requested = undefined;
@@ -76,8 +89,9 @@ export class Scrubber implements DiskChecks {
     return this.#requested;
   }
 
-  checkRecords(): Promise<void> {
-    this.#checking ??= this.readRecords(CHECK_REST_PARTS)
+  /** Reads all records. Damage is reported like any other, and is known when this resolves. */
+  checkRecords(restParts: number = CHECK_REST_PARTS): Promise<void> {
+    this.#checking ??= this.#judgeRecords({ from: START, pause: this.#pacer(restParts) })
       .catch((error: unknown) => this.#warn(error))
       .finally(() => {
         this.#checking = undefined;
@@ -85,7 +99,7 @@ export class Scrubber implements DiskChecks {
     return this.#checking;
   }
 
-  /** Resolves also when it finds damage, which the store reports itself. */
+  /** Rejects with the first read that fails. */
   readRecords(restParts: number): Promise<void> {
     return this.#verifyRecords({ from: START, pause: this.#pacer(restParts) });
   }
@@ -93,28 +107,27 @@ export class Scrubber implements DiskChecks {
   async #watchTables(): Promise<void> {
     // The first round does not rest: RocksDB has just verified these bytes, and they are cached.
     for (let restParts = 0; ; restParts = CHECK_REST_PARTS) {
-      const { path } = this.#files.backend.liveGeneration;
       // The generation may be replaced meanwhile.
-      await this.#tails.refresh(path, this.#pacer(restParts)).catch(() => undefined);
+      await this.#deps.store.noteTables(this.#pacer(restParts)).catch(() => undefined);
       await this.#sleep(SCRUB_LOOK_MS);
     }
   }
 
-  async #schedule(unfinished: Place): Promise<void> {
-    const { disk, config } = this.#member;
-    const { scrubIntervalMs: intervalMs } = config.disk;
-    for (let from = unfinished; intervalMs > 0; from = START) {
+  async #schedule(): Promise<void> {
+    const { config, clock, logger } = this.#deps;
+    const { scrubIntervalMs: intervalMs } = config;
+    for (let from = this.#unfinished; intervalMs > 0; from = START) {
       await this.#sleep(Math.min(intervalMs, SCRUB_DELAY_MS));
       // The wall clock may have been set back.
-      while (from.part === '' && Math.abs(SYSTEM_CLOCK.wallMs() - disk.lastScrubMs) < intervalMs) {
+      while (from.part === '' && Math.abs(clock.wallMs() - this.#completedMs) < intervalMs) {
         await this.#sleep(SCRUB_LOOK_MS);
       }
       if (from.part !== '')
-        this.#logger.info('resuming the scrub', { part: from.part, position: from.position });
+        logger.info('resuming the scrub', { part: from.part, position: from.position });
       let savedMs = Number.NEGATIVE_INFINITY;
       const onProgress = (place: Place): void => {
-        if (SYSTEM_CLOCK.monotonicMs() - savedMs < SCRUB_SAVE_MS) return;
-        savedMs = SYSTEM_CLOCK.monotonicMs();
+        if (clock.monotonicMs() - savedMs < SCRUB_SAVE_MS) return;
+        savedMs = clock.monotonicMs();
         this.#save(place);
       };
       const pass = { from, pause: this.#pacer(SCRUB_REST_PARTS), onProgress };
@@ -123,97 +136,107 @@ export class Scrubber implements DiskChecks {
   }
 
   async #run(pass: Pass): Promise<ScrubFinding[]> {
-    const { disk } = this.#member;
-    const startMs = SYSTEM_CLOCK.monotonicMs();
-    await this.#verifyRecords(pass);
+    const { disk, clock, logger } = this.#deps;
+    const startMs = clock.monotonicMs();
+    await this.#judgeRecords(pass);
     if (disk.damage !== '') return [{ damage: disk.damage, repaired: false }];
     const findings = await this.#verifyFiles(pass);
-    disk.fileDamage = findings.find(({ repaired }) => !repaired)?.damage ?? '';
-    if (disk.fileDamage !== '') return findings;
-    disk.lastScrubMs = Math.floor(SYSTEM_CLOCK.wallMs());
+    this.#fileDamage = findings.find(({ repaired }) => !repaired)?.damage ?? '';
+    if (this.#fileDamage !== '') return findings;
+    this.#completedMs = Math.floor(clock.wallMs());
     this.#save(START);
     await this.#saving;
-    const took = `${(SYSTEM_CLOCK.monotonicMs() - startMs).toFixed(0)}ms`;
-    this.#logger.info('finished the scrub', { took, 'repaired-files': findings.length });
+    const took = `${(clock.monotonicMs() - startMs).toFixed(0)}ms`;
+    logger.info('finished the scrub', { took, 'repaired-files': findings.length });
     return findings;
   }
 
-  async #verifyRecords({ from, pause, onProgress }: Pass): Promise<void> {
-    const { disk } = this.#member;
+  /** A second look that finds nothing has read all records, which completes this part. */
+  async #judgeRecords(pass: Pass): Promise<void> {
     try {
-      for (const part of COLUMNS.slice(Math.max(0, PARTS.indexOf(from.part)))) {
-        await pause();
-        const start = Buffer.from(part === from.part ? from.position : '', 'hex');
-        for await (const key of verifyRecords(this.#files.backend, part, start)) {
-          onProgress?.({ part, position: Buffer.from(key).toString('hex') });
-          await pause();
-        }
-      }
+      await this.#verifyRecords(pass);
     } catch (error) {
-      if (disk.damage === '') throw error;
+      const damage = damageOf(error);
+      if (damage !== undefined) await this.#deps.judge(damage);
+      else if (this.#deps.disk.damage === '') throw error;
+    }
+  }
+
+  async #verifyRecords({ from, pause, onProgress }: Pass): Promise<void> {
+    for (const part of COLUMNS.slice(Math.max(0, PARTS.indexOf(from.part)))) {
+      await pause();
+      const start = Buffer.from(part === from.part ? from.position : '', 'hex');
+      for await (const key of this.#deps.store.verifyRecords(part, start)) {
+        onProgress?.({ part, position: Buffer.from(key).toString('hex') });
+        await pause();
+      }
     }
   }
 
   async #verifyFiles({ from, pause, onProgress }: Pass): Promise<ScrubFinding[]> {
     const findings: ScrubFinding[] = [];
-    // A flipped bit there would pass for a newer format at the next start.
-    await recordFormat(this.#files.paths.rocks, this.#logger);
-    for (const check of await listFileChecks(this.#member, this.#files, this.#tails)) {
+    for (const check of await this.#deps.store.listFiles()) {
       if (from.part === 'files' && check.path < from.position) continue;
       if (findings.length === 0) onProgress?.({ part: 'files', position: check.path });
-      const problem = await check.verify(pause).catch((error: unknown) => {
-        if (codeOf(error) === 'EIO' || !check.isInUse()) return messageOf(error);
-        throw error;
-      });
-      await pause();
-      if (problem === undefined || !check.isInUse()) continue;
+      if ((await problemOf(check, pause)) === undefined) continue;
+      // A rewrite costs a defragmentation or a snapshot, too much for a read error that passes.
+      await this.#sleep(SECOND_LOOK_MS);
+      const problem = await problemOf(check, pause);
+      if (problem === undefined) continue;
       const damage = `${check.path}: ${problem}`;
-      this.#logger.error('found a damaged file', { damage });
+      this.#deps.logger.error('found a damaged file', { damage });
       findings.push({ damage, repaired: await this.#rewrite(check, damage) });
     }
     return findings;
   }
 
   async #rewrite(check: FileCheck, damage: string): Promise<boolean> {
-    const { disk, config } = this.#member;
-    if (config.disk.repair === 'off') return false;
+    const { config, logger, onRewritten, onFatal } = this.#deps;
+    if (config.repair === 'off') return false;
     try {
       await check.rewrite();
-      const timeMs = Math.floor(SYSTEM_CLOCK.wallMs());
-      disk.lastRepair = { timeMs, damage };
-      updateRepairRecord(this.#files.paths, { repairedMs: timeMs, repaired: damage });
-      this.#logger.info('replaced the damaged file', { path: check.path });
+      onRewritten(damage);
+      logger.info('replaced the damaged file', { path: check.path });
       return true;
     } catch (error) {
-      this.#logger.error('failed to replace the damaged file', { path: check.path, error });
-      if (error instanceof StoreFatalError) this.#member.host.onFatal(error);
+      logger.error('failed to replace the damaged file', { path: check.path, error });
+      if (error instanceof StoreFatalError) onFatal(error);
       return false;
     }
   }
 
   /** Returns a function that rests `restParts` times as long as the work since its last call. */
-  #pacer(restParts: number): () => Promise<void> {
-    let sinceMs = SYSTEM_CLOCK.monotonicMs();
+  #pacer(restParts: number): Pause {
+    const { clock } = this.#deps;
+    let sinceMs = clock.monotonicMs();
     return async () => {
-      const restMs = restParts * (SYSTEM_CLOCK.monotonicMs() - sinceMs);
-      await (restMs === 0 ? nextTurn() : this.#sleep(Math.min(restMs, SCRUB_REST_MS_MAX)));
-      this.#stopped.signal.throwIfAborted();
-      sinceMs = SYSTEM_CLOCK.monotonicMs();
+      await this.#sleep(Math.min(restParts * (clock.monotonicMs() - sinceMs), SCRUB_REST_MS_MAX));
+      sinceMs = clock.monotonicMs();
     };
   }
 
-  #sleep(delayMs: number): Promise<void> {
-    return sleep(delayMs, undefined, { signal: this.#stopped.signal });
+  async #sleep(delayMs: number): Promise<void> {
+    await wait(this.#deps.scheduler, delayMs);
+    this.#stopped.signal.throwIfAborted();
   }
 
   #save(place: Place): void {
-    const record = { ...place, completedMs: this.#member.disk.lastScrubMs };
+    const record = { ...place, completedMs: this.#completedMs };
     this.#saving = this.#saving
-      .then(() => writeScrubRecord(this.#files.paths, record))
+      .then(() => this.#deps.store.writeProgress(record))
       .catch((error: unknown) => this.#warn(error));
   }
 
   #warn(error: unknown): void {
-    if (!this.#stopped.signal.aborted) this.#logger.warn('failed to scrub', { error });
+    if (!this.#stopped.signal.aborted) this.#deps.logger.warn('failed to scrub', { error });
   }
+}
+
+async function problemOf(check: FileCheck, pause: Pause): Promise<string | undefined> {
+  const problem = await check.verify(pause).catch((error: unknown) => {
+    if (codeOf(error) === 'EIO' || !check.isInUse()) return messageOf(error);
+    throw error;
+  });
+  await pause();
+  return check.isInUse() ? problem : undefined;
 }

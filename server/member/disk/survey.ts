@@ -1,86 +1,52 @@
-// Queries the state of a damaged member's peers and plans its repair.
+// Finds a damaged member's peers, and what they can do for it.
 
-import { utf8Text } from '../../../lib/base/bytes.ts';
-import { parseJson, readObject } from '../../../lib/base/json.ts';
-import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { freeBytesOf } from '../../../lib/process/disk-space.ts';
-import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
-import type { Member } from '../../cluster/member.ts';
-import { fetchMembers } from '../../cluster/transport/cluster-questions.ts';
-import { POST_ANSWER_BYTES_MAX } from '../../cluster/transport/limits.ts';
-import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
-import type { PeerConnector } from '../../cluster/transport/peer-connector.ts';
-import { askPeer } from '../../cluster/transport/peer-question.ts';
+import { ConfChangeType, decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
+import { effectiveMemberIds } from '../../cluster/force-new.ts';
+import { formatId, type Member, parseConfChangeContext } from '../../cluster/member.ts';
+import { parseV2Store } from '../../cluster/v2-store-reader.ts';
 import type { ServerConfig } from '../../config/config.ts';
-import { dataPaths } from '../../storage/data-dir.ts';
-import { readRepairRecord } from '../../storage/disk-records.ts';
+import type { ClusterSurvey, PeerState } from '../../repair/repair-plan.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
-import { SURVEY_TIMEOUT_MS } from './limits.ts';
-import { type PeerState, planRepair, type RepairFacts, type RepairPlan } from './repair-plan.ts';
+import type { FoundLog } from '../boot/raft-log.ts';
+import type { RepairPeers } from './disk-ports.ts';
 
 /** `peerUrls` may be outdated. The first peer to respond provides the current members. */
-export async function surveyRepair(
-  config: ServerConfig,
-  connector: PeerConnector,
-  self: WalMetadata,
+export async function surveyCluster(
+  peers: RepairPeers,
+  { nodeId, clusterId }: WalMetadata,
   peerUrls: readonly string[],
-): Promise<{ readonly plan: RepairPlan; readonly peers: readonly PeerState[] }> {
-  const paths = dataPaths(config.dataDir, config.walDir);
-  const members = await Promise.any(peerUrls.map((url) => membersAt(connector, url, self))).catch(
+): Promise<ClusterSurvey> {
+  const members = await Promise.any(peerUrls.map((url) => peers.members(url, clusterId))).catch(
     () => [],
   );
-  const others = members.filter(({ id }) => id !== self.nodeId);
-  const answers = others.map((peer) =>
-    Promise.any(peer.peerUrls.map((url) => askState(connector, peer, url, self))).catch(
-      () => undefined,
-    ),
-  );
-  const survey = {
-    voterCount: members.filter(({ isLearner }) => !isLearner).length,
-    isRemoved: members.length > 0 && others.length === members.length,
-    peers: (await Promise.all(answers)).filter((peer) => peer !== undefined),
+  const ask = async (peer: Member, url: string): Promise<Answer> => {
+    await peers.members(url, clusterId);
+    return { peer, url, status: await peers.status(url) };
   };
-  const plan = planRepair(repairFacts(config, peerUrls), survey, await freeBytesOf(paths.rocks));
-  return { plan, peers: survey.peers };
-}
-
-export function repairFacts(config: ServerConfig, peerUrls: readonly string[]): RepairFacts {
-  const { attemptsMs } = readRepairRecord(dataPaths(config.dataDir, config.walDir));
+  const others = members.filter(({ id }) => id !== nodeId);
+  const asked = others.map((peer) =>
+    Promise.any(peer.peerUrls.map((url) => ask(peer, url))).catch(() => undefined),
+  );
+  const answers = (await Promise.all(asked)).filter((answer) => answer !== undefined);
+  // A member that is behind may not have applied the alarm about itself.
+  const corruptIds = answers.flatMap(({ status }) => status['corruptIds']);
+  const voters = members.filter(({ isLearner }) => !isLearner);
   return {
-    mode: config.disk.repair,
-    hasPeers: peerUrls.length > 0,
-    attemptsMs,
-    nowMs: SYSTEM_CLOCK.wallMs(),
+    voterCount: voters.length,
+    isVoter: voters.some(({ id }) => id === nodeId),
+    isRemoved: members.length > 0 && others.length === members.length,
+    peers: answers.map((answer) => stateOf(answer, corruptIds)),
   };
 }
 
-async function membersAt(
-  connector: PeerConnector,
-  url: string,
-  self: WalMetadata,
-): Promise<readonly Member[]> {
-  const found = await fetchMembers({ connector, logger: SILENT_LOGGER }, [url], SURVEY_TIMEOUT_MS);
-  if (found.clusterId !== self.clusterId) throw new Error(`${url} belongs to another cluster`);
-  return found.members;
+interface Answer {
+  readonly peer: Member;
+  readonly url: string;
+  readonly status: Readonly<Record<string, unknown>>;
 }
 
-async function askState(
-  connector: PeerConnector,
-  peer: Member,
-  url: string,
-  self: WalMetadata,
-): Promise<PeerState> {
-  await membersAt(connector, url, self);
-  const { status, body } = await askPeer(connector, {
-    url,
-    path: STATUS_PATH,
-    method: 'GET',
-    timeoutMs: SURVEY_TIMEOUT_MS,
-    answerBytesMax: POST_ANSWER_BYTES_MAX,
-  });
-  const { isHealthy, isLeader, appliedIndex, sizeBytes } = readObject(
-    status === 200 ? parseJson(utf8Text(body)) : {},
-  );
+function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]): PeerState {
+  const { isHealthy, isLeader, appliedIndex, sizeBytes } = status;
   const store = {
     appliedIndex: Number(appliedIndex),
     sizeBytes: Number(sizeBytes),
@@ -88,6 +54,31 @@ async function askState(
   };
   return {
     ...{ id: peer.id, url, isVoter: !peer.isLearner, isHealthy: isHealthy !== false },
+    // An alarm with the ID 0 does not know which member has diverged.
+    isCorrupt: [peer.id, 0n].some((id) => corruptIds.includes(formatId(id))),
     store: isHealthy === undefined ? undefined : store,
   };
+}
+
+/** The peer URLs of the other members at the end of the log, for when the store cannot be read. */
+export function peerUrlsOf(
+  { snapshotData, confState, contents }: FoundLog,
+  config: Pick<ServerConfig, 'initialCluster'>,
+): string[] {
+  const known = new Map(
+    parseV2Store(snapshotData)?.members.map(({ id, peerUrls }) => [id, peerUrls]),
+  );
+  for (const { type, data } of contents.entries) {
+    const change = type === EntryType.confChange ? decodeConfChange(data) : undefined;
+    if (change === undefined || change.type === ConfChangeType.removeNode) continue;
+    const { peerUrls } = parseConfChangeContext(change.context).member;
+    known.set(change.nodeId, [...(known.get(change.nodeId) ?? []), ...peerUrls]);
+  }
+  const configured = config.initialCluster.flatMap(({ peerUrls }) =>
+    peerUrls.map(({ text }) => text),
+  );
+  const urls = effectiveMemberIds(confState, contents.entries)
+    .filter((id) => id !== contents.metadata.nodeId)
+    .flatMap((id) => known.get(id) ?? configured);
+  return [...new Set(urls)];
 }

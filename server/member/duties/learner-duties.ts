@@ -4,8 +4,6 @@
 import { type EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
-import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
-import type { PeerTransport } from '../../cluster/transport/peer-transport.ts';
 import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.ts';
 import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
@@ -13,7 +11,7 @@ import type { MemberParts } from '../parts/member-parts.ts';
 /** Starts the periodic check. Returns a function that stops it. */
 export function startLearnerDuties(
   member: MemberParts,
-  transport: PeerTransport,
+  activeSinceMs: (id: bigint) => number | undefined,
   logger: Logger,
 ): Cancel {
   const keeper = new LearnerKeeper(member.config.learners);
@@ -25,7 +23,7 @@ export function startLearnerDuties(
       return;
     }
     if (isBusy) return;
-    const decision = look(keeper, member, transport);
+    const decision = look(keeper, member, activeSinceMs);
     if (decision === undefined) return;
     isBusy = true;
     execute(member, decision, logger, () => {
@@ -36,17 +34,17 @@ export function startLearnerDuties(
 
 function look(
   keeper: LearnerKeeper,
-  { raft, book }: MemberParts,
-  transport: PeerTransport,
+  { raft, book, host }: MemberParts,
+  activeSinceMs: (id: bigint) => number | undefined,
 ): LearnerDecision | undefined {
   const { members, lastIndex } = raft.status();
   const views = members.map(({ id, isLearner, match }) => ({
     id,
     isLearner,
     match,
-    isActive: id === book.localId || transport.activeSince(id) !== undefined,
+    isActive: id === book.localId || activeSinceMs(id) !== undefined,
   }));
-  return keeper.decide(SYSTEM_CLOCK.monotonicMs(), lastIndex, views);
+  return keeper.decide(host.clock.monotonicMs(), lastIndex, views);
 }
 
 function execute(

@@ -53,3 +53,6 @@ export interface MemberParts {
   readonly registry: MetricRegistry;
   readonly metrics: NodeMetrics;
 }
+
+/** The parts that one component uses. */
+export type Parts<Name extends keyof MemberParts> = Pick<MemberParts, Name>;

@@ -5,7 +5,7 @@
 import { assert } from '../../../lib/base/assert.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { wait } from '../../../lib/process/scheduler.ts';
 import { parseV2Store } from '../../cluster/v2-store-reader.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
@@ -24,7 +24,7 @@ export interface InstallerHooks {
 
 type InstallerParts = Pick<
   MemberParts,
-  'storage' | 'store' | 'lessor' | 'alarms' | 'auth' | 'book' | 'v2' | 'snapshots'
+  'host' | 'storage' | 'store' | 'lessor' | 'alarms' | 'auth' | 'book' | 'v2' | 'snapshots'
 >;
 
 export function createSnapshotInstaller(
@@ -37,7 +37,7 @@ export function createSnapshotInstaller(
       if (!FAILPOINTS.raftBeforeSaveSnap.holds(saveNow)) saveNow();
     },
     install: (snapshot, done) => {
-      install(parts, snapshot, hooks).then(done, (error: unknown) => {
+      install(parts, snapshot, hooks).then(done).catch((error: unknown) => {
         if (!parts.snapshots.isStopped) hooks.onFatal(error);
       });
     },
@@ -98,25 +98,14 @@ async function install(
 }
 
 /** Reads the new store in slices, so that requests that need no data are still served. */
-function restoreStore(
-  { store, lessor }: InstallerParts,
+async function restoreStore(
+  { store, lessor, host: { clock, scheduler } }: InstallerParts,
   builder: IndexBuilder | undefined,
 ): Promise<void> {
   const job = store.restore((key, lease) => lessor.attach(key, lease), undefined, builder);
-  return new Promise((resolve, reject) => {
-    const slice = (): void => {
-      const endMs = performance.now() + BACKGROUND_SLICE_MS;
-      try {
-        while (!job.step()) {
-          if (performance.now() < endMs) continue;
-          PROCESS_SCHEDULER.soon(slice);
-          return;
-        }
-        resolve();
-      } catch (error) {
-        reject(error);
-      }
-    };
-    slice();
-  });
+  while (!job.done) {
+    await wait(scheduler, 0);
+    const endMs = clock.monotonicMs() + BACKGROUND_SLICE_MS;
+    while (!job.step() && clock.monotonicMs() < endMs);
+  }
 }

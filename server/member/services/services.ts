@@ -3,8 +3,7 @@
 import { EtcdError, GrpcStatus } from '../../../lib/base/errors.ts';
 import { shownArguments } from '../../../lib/base/safe-text.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
-import { createRangeRequest, encodeLeaseCheckpointRequest } from '../../../lib/proto/gen/rpc.ts';
-import { PayloadField } from '../../../lib/proto/payload-field.ts';
+import { createRangeRequest } from '../../../lib/proto/gen/rpc.ts';
 import { featureStates } from '../../config/feature-gates.ts';
 import { Gateway } from '../../http/gateway/gateway.ts';
 import type { GatewayPorts } from '../../http/gateway/types.ts';
@@ -16,9 +15,8 @@ import type { HttpHandler } from '../../http/types.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
 import type { Logging } from '../../log/logging.ts';
 import { KvReader } from '../../node/kv-reader.ts';
-import { type LeaderLeases, LeaseAccess } from '../../node/lease-access.ts';
+import type { LeaseAccess } from '../../node/lease-access.ts';
 import { LeaseRights } from '../../node/lease-rights.ts';
-import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
 import { registerCounters, registerGauges } from '../../node/metrics.ts';
 import { SlowRequests } from '../../node/slow-requests.ts';
 import type { Auditor } from '../../rpc/audit/auditor.ts';
@@ -327,34 +325,6 @@ function finishObserver(
       for (const observe of observers) observe(call, status);
     },
   };
-}
-
-/** Leases as clients of this member see them. */
-export function createLeaseAccess(
-  { lessor, node, raft, config, host }: MemberParts,
-  leader: LeaderLeases,
-): LeaseAccess {
-  return new LeaseAccess({
-    lessor,
-    leader,
-    readIndex: (listener) => node.readIndex(listener),
-    leadership: {
-      term: () => raft.leadingTerm,
-      isCaughtUp: () => node.appliedIndex >= raft.committed,
-      proofMs: config.electionTimeoutMs / 2,
-    },
-    ids: node.ids,
-    clock: host.expiryClock,
-    leaseClock: node.stalls.leaseClock,
-    scheduler: host.scheduler,
-    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
-    resetCheckpoint: (id, done) => {
-      const raw = encodeLeaseCheckpointRequest({ checkpoints: [{ id, remainingTtl: 0 }] });
-      node.proposeOwn(PayloadField.leaseCheckpoint, raw, (outcome) =>
-        done(outcome instanceof EtcdError ? outcome : undefined),
-      );
-    },
-  });
 }
 
 /** etcd: adds up to 10% jitter, so that watchers created together do not report together. */

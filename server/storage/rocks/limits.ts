@@ -218,3 +218,6 @@ export const SWEEP_THREAD_FLUSH_BYTES_MIN: number = 12 * 1024 * 1024;
 
 /** A defragmentation waits this long for a compaction to start first; it retries far more often. */
 export const COMPACTION_TURN_WAIT_MS = 1000;
+
+/** A failed read ends the member, so one that may have been a passing error is repeated. */
+export const READ_TRIES = 3;

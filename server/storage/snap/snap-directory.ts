@@ -39,7 +39,7 @@ export interface SnapDirectoryOptions {
 
 export class SnapDirectory {
   readonly path: string;
-  readonly #fileSystem: FileSystem;
+  readonly fileSystem: FileSystem;
   readonly #logger: Logger;
   readonly #metrics: SnapMetrics | undefined;
   readonly #unreadable: Set<string>;
@@ -47,7 +47,7 @@ export class SnapDirectory {
   /** The directory may be missing; saving makes it. */
   constructor(path: string, options: SnapDirectoryOptions = {}) {
     this.path = path;
-    this.#fileSystem = options.fileSystem ?? NODE_FILE_SYSTEM;
+    this.fileSystem = options.fileSystem ?? NODE_FILE_SYSTEM;
     this.#logger = options.logger ?? SILENT_LOGGER;
     this.#metrics = options.metrics;
     this.#unreadable = new Set();
@@ -67,7 +67,7 @@ export class SnapDirectory {
     } catch (error) {
       file.close();
       // A half-written file would only be set aside as broken at the next start.
-      this.#fileSystem.remove(file.path);
+      this.fileSystem.remove(file.path);
       throw error;
     }
     const syncMs = performance.now();
@@ -92,7 +92,7 @@ export class SnapDirectory {
     } finally {
       file.close();
     }
-    syncDirectory(this.#fileSystem, this.path);
+    syncDirectory(this.fileSystem, this.path);
   }
 
   /**
@@ -145,26 +145,26 @@ export class SnapDirectory {
    * files to `.broken`. Call only at startup, before receiving anything.
    */
   removeLeftovers(): void {
-    for (const path of this.#unreadable) this.#fileSystem.rename(path, `${path}.broken`);
+    for (const path of this.#unreadable) this.fileSystem.rename(path, `${path}.broken`);
     this.#unreadable.clear();
     for (const name of this.#list()) {
       if (!name.startsWith('tmp') && !name.startsWith('db.tmp')) continue;
       this.#logger.info('found orphaned temporary file; deleting', { path: name });
-      this.#fileSystem.remove(`${this.path}/${name}`);
+      this.fileSystem.remove(`${this.path}/${name}`);
     }
   }
 
   #list(): string[] {
-    return this.#fileSystem.exists(this.path) ? this.#fileSystem.list(this.path) : [];
+    return this.fileSystem.exists(this.path) ? this.fileSystem.list(this.path) : [];
   }
 
   #create(term: number, index: number): DiskFile {
-    if (!this.#fileSystem.exists(this.path)) this.#fileSystem.makeDirectory(this.path);
-    return this.#fileSystem.open(`${this.path}/${snapName(term, index).name}`, 'create');
+    if (!this.fileSystem.exists(this.path)) this.fileSystem.makeDirectory(this.path);
+    return this.fileSystem.open(`${this.path}/${snapName(term, index).name}`, 'create');
   }
 
   #syncNames(done: DiskDone): void {
-    const directory = this.#fileSystem.open(this.path, 'directory');
+    const directory = this.fileSystem.open(this.path, 'directory');
     directory.sync((error) => {
       directory.close();
       done(error);
@@ -185,7 +185,7 @@ export class SnapDirectory {
   }
 
   #read(path: string): Uint8Array {
-    const file = this.#fileSystem.open(path, 'read');
+    const file = this.fileSystem.open(path, 'read');
     try {
       const sizeBytes = file.sizeBytes();
       if (sizeBytes > SNAP_FILE_BYTES_MAX) throw new SnapError(`snap: ${sizeBytes} bytes`);
@@ -199,7 +199,7 @@ export class SnapDirectory {
 
   #removeLater(name: string): void {
     const path = `${this.path}/${name}`;
-    this.#fileSystem.removeLater(path, (error) => {
+    this.fileSystem.removeLater(path, (error) => {
       if (error === undefined) this.#logger.info('purged', { path });
       else this.#logger.warn('failed to purge', { path, error });
     });

@@ -35,6 +35,7 @@ import {
   BALLAST_COUNT,
   MEMTABLES_PER_FLUSH,
   PRELOADS_MAX,
+  READ_TRIES,
   RELEASE_LOOK_BYTES,
 } from '../limits.ts';
 import { SyncedLogsFile } from '../opening/synced-logs.ts';
@@ -220,11 +221,13 @@ export class Generation {
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
     assert(this.#closing === undefined, 'read of a closed store');
-    try {
-      // null would mean cut short by a deadline or a size limit, and neither is set.
-      return native.db_get_many_sync(this.#db, keys, undefined) as (Uint8Array | undefined)[];
-    } catch (cause) {
-      throw this.#readError(cause);
+    for (let tries = 1; ; tries++) {
+      try {
+        // null would mean cut short by a deadline or a size limit, and neither is set.
+        return native.db_get_many_sync(this.#db, keys, undefined) as (Uint8Array | undefined)[];
+      } catch (cause) {
+        if (tries === READ_TRIES) throw this.#readError(cause);
+      }
     }
   }
 
@@ -240,33 +243,26 @@ export class Generation {
     options.gte = from;
     options.lt = to;
     options.column = this.#column(column);
-    try {
-      const iterator = native.iterator_init(this.#db, options);
-      const rows = native.iterator_nextv_sync(iterator, limit);
-      native.iterator_close(iterator);
-      return rows;
-    } catch (cause) {
-      throw this.#readError(cause);
-    }
+    return this.#readRows(options, limit);
   }
 
   /** The key of the newest revision. */
   lastRevisionKey(): Uint8Array | undefined {
-    try {
-      const iterator = native.iterator_init(this.#db, {
-        gte: undefined,
-        lt: undefined,
-        column: this.#columns.default,
-        keyEncoding: 'buffer',
-        valueEncoding: 'buffer',
-        fillCache: false,
-        reverse: true,
-      });
-      const { rows } = native.iterator_nextv_sync(iterator, 1);
-      native.iterator_close(iterator);
-      return rows[0];
-    } catch (cause) {
-      throw this.#readError(cause);
+    const all = { gte: undefined, lt: undefined, column: this.#columns.default };
+    return this.#readRows({ ...this.#scanOptions, ...all, reverse: true }, 1).rows[0];
+  }
+
+  #readRows(options: IteratorOptions, limit: number): Rows {
+    for (let tries = 1; ; tries++) {
+      let iterator: External | undefined;
+      try {
+        iterator = native.iterator_init(this.#db, options);
+        return native.iterator_nextv_sync(iterator, limit);
+      } catch (cause) {
+        if (tries === READ_TRIES) throw this.#readError(cause);
+      } finally {
+        if (iterator !== undefined) native.iterator_close(iterator);
+      }
     }
   }
 

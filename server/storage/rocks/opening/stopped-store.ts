@@ -45,6 +45,8 @@ export interface StoppedStoreOptions {
    * logs.
    */
   readonly temporaryDirectory?: string;
+  /** See RocksBackendOptions. */
+  readonly flushBytes?: number;
 }
 
 /**
@@ -79,7 +81,11 @@ async function openCopy(directory: string, options: StoppedStoreOptions): Promis
     // Check this first, because a running member creates and deletes files during the listing.
     if (await isLinkedLockTaken(from, to)) throw lockedError(temporary);
     await linkFiles(from, to);
-    const store = await RocksBackend.open({ directory: temporary, logger: options.logger });
+    const store = await RocksBackend.open({
+      directory: temporary,
+      logger: options.logger,
+      flushBytes: options.flushBytes,
+    });
     const close = async (): Promise<void> => {
       await store.close();
       await remove();

@@ -2,7 +2,7 @@
 // store that is whole, or leaves a cluster that needs it.
 
 import { expect, it } from 'vitest';
-import { planRepair } from '../../../server/member/disk/repair-plan.ts';
+import { planRepair } from '../../../server/repair/repair-plan.ts';
 import { damageOf, lockedError, StoreOpenError } from '../../../server/storage/rocks/errors.ts';
 import { StoreFormatError } from '../../../server/storage/rocks/opening/store-format.ts';
 

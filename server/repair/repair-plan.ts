@@ -1,7 +1,14 @@
 // Decides whether a damaged store may be replaced with a peer's, and whose.
 
-import type { RepairMode } from '../../config/config-disk.ts';
-import { COPY_SPACE_FACTOR, REPAIR_SPAN_MS, REPAIRS_MAX } from './limits.ts';
+import type { RepairMode } from '../config/config-disk.ts';
+import {
+  COPY_SPACE_FACTOR,
+  REPAIR_SPAN_MS,
+  REPAIRS_MAX,
+  RETRY_MS_MAX,
+  RETRY_MS_MIN,
+} from './limits.ts';
+import type { RepairRecord } from './repair-record.ts';
 
 /** A member that has answered. */
 export interface PeerState {
@@ -9,6 +16,8 @@ export interface PeerState {
   readonly url: string;
   readonly isVoter: boolean;
   readonly isHealthy: boolean;
+  /** A CORRUPT alarm says that its data may differ from the cluster's. */
+  readonly isCorrupt: boolean;
   /** Undefined for Go etcd and releases before 0.3.0, which cannot send a copy. */
   readonly store:
     | { readonly appliedIndex: number; readonly sizeBytes: number; readonly isLeader: boolean }
@@ -18,14 +27,16 @@ export interface PeerState {
 export interface ClusterSurvey {
   /** This member included, if it votes. */
   readonly voterCount: number;
+  readonly isVoter: boolean;
   readonly isRemoved: boolean;
   readonly peers: readonly PeerState[];
 }
 
-export interface RepairFacts {
+export interface RepairFacts extends Pick<RepairRecord, 'attemptsMs' | 'failures' | 'failedMs'> {
   readonly mode: RepairMode;
   readonly hasPeers: boolean;
-  readonly attemptsMs: readonly number[];
+  /** The member cannot run on its store, so it has no vote to give until it is repaired. */
+  readonly isDown: boolean;
   readonly nowMs: number;
 }
 
@@ -35,7 +46,8 @@ export type RepairPlan =
   | { readonly kind: 'wait' | 'refuse'; readonly advice: string };
 
 const REPLACE = 'stop it and run etcdctl member replace';
-const RESTORE = 'restore a backup, or start with --disk-repair=off to read what is undamaged';
+const RESTORE =
+  'restore a backup, or stop it and run etcdutl snapshot salvage to save what is readable';
 
 /** Why no repair is tried, whatever the peers say. */
 export function repairObstacle({
@@ -48,25 +60,27 @@ export function repairObstacle({
   if (!hasPeers) return `this is the only member: ${RESTORE}`;
   const recent = attemptsMs.filter((timeMs) => Math.abs(nowMs - timeMs) < REPAIR_SPAN_MS);
   if (recent.length < REPAIRS_MAX) return undefined;
-  return `this member has tried ${REPAIRS_MAX} repairs within a day: give it another disk, ${REPLACE}`;
+  return `this member has needed ${REPAIRS_MAX} repairs within a day: give it another disk, ${REPLACE}`;
 }
 
 export function planRepair(
   facts: RepairFacts,
-  { voterCount, isRemoved, peers }: ClusterSurvey,
+  { voterCount, isVoter, isRemoved, peers }: ClusterSurvey,
   freeBytes: number,
 ): RepairPlan {
   const obstacle = repairObstacle(facts);
   if (obstacle !== undefined) return { kind: 'refuse', advice: obstacle };
   if (isRemoved) return { kind: 'refuse', advice: 'this member was removed from the cluster' };
-  const healthy = peers.filter(({ isHealthy }) => isHealthy);
+  const healthy = peers.filter(({ isHealthy, isCorrupt }) => isHealthy && !isCorrupt);
   if (healthy.length === 0) {
-    return { kind: 'wait', advice: `no healthy member answers: start the others, ${RESTORE}` };
+    const advice = peers.some(({ isHealthy }) => isHealthy)
+      ? 'the members that answer are under a CORRUPT alarm: resolve and disarm it'
+      : `no healthy member answers: start the others, ${RESTORE}`;
+    return { kind: 'wait', advice };
   }
-  if (
-    facts.mode === 'quorum' &&
-    2 * healthy.filter(({ isVoter }) => isVoter).length <= voterCount
-  ) {
+  // A member that is down loses no vote by a repair, and may complete the quorum afterwards.
+  const votes = healthy.filter((peer) => peer.isVoter).length + (facts.isDown && isVoter ? 1 : 0);
+  if (facts.mode === 'quorum' && 2 * votes <= voterCount) {
     const advice =
       'the healthy members are no quorum: start the others, or restart this member with --disk-repair=any-peer';
     return { kind: 'wait', advice };
@@ -79,6 +93,13 @@ export function planRepair(
     return { kind: 'refuse', advice: `no peer can send this member a copy: ${REPLACE}` };
   }
   const neededBytes = Math.ceil(COPY_SPACE_FACTOR * source.store.sizeBytes);
-  if (freeBytes >= neededBytes) return { kind: 'repair', source };
-  return { kind: 'wait', advice: `the repair needs ${neededBytes} bytes of free disk space` };
+  if (freeBytes < neededBytes) {
+    return { kind: 'wait', advice: `the repair needs ${neededBytes} bytes of free disk space` };
+  }
+  const retryMs = Math.min(RETRY_MS_MIN * 2 ** (facts.failures - 1), RETRY_MS_MAX);
+  // The wall clock may have been set back.
+  if (facts.failures > 0 && Math.abs(facts.nowMs - facts.failedMs) < retryMs) {
+    return { kind: 'wait', advice: 'the last repair has failed, and is tried again shortly' };
+  }
+  return { kind: 'repair', source };
 }

@@ -1,0 +1,220 @@
+// What a member does for its peers: Raft messages, snapshots in both directions, and the other
+// requests of the peer port. etcd: server/etcdserver/api/etcdhttp/peer.go.
+
+import { must } from '../../../lib/base/assert.ts';
+import { isEtcdError } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
+import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
+import { formatId } from '../../cluster/member.ts';
+import type { MembershipBook } from '../../cluster/membership-book.ts';
+import type {
+  OutgoingSnapshot,
+  PeerNodePort,
+  RaftPort,
+  SnapshotPort,
+  StepOutcome,
+} from '../../cluster/transport/types.ts';
+import { IndexBuilder } from '../../mvcc/index-builder.ts';
+import type { LeaseAccess } from '../../node/lease-access.ts';
+import { type Message, MessageType, type SnapshotMetadata } from '../../raft/types.ts';
+import { v2SnapshotData } from '../boot/v2-content.ts';
+import { checkPromotion } from '../parts/call-access.ts';
+import {
+  SMALL_INDEX_RECORDS_MAX,
+  SNAPSHOT_CATCH_UP_MS,
+  SNAPSHOT_LOOK_MS,
+} from '../parts/limits.ts';
+import type { PeerPorts } from '../parts/member-edges.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+
+export function createPeerPorts(
+  member: MemberParts,
+  leases: LeaseAccess,
+  logger: Logger,
+): Pick<PeerPorts, 'raft' | 'snapshots' | 'node'> {
+  return {
+    raft: createRaftPort(member),
+    snapshots: createSnapshotPort(member, logger),
+    node: createNodePort(member, leases),
+  };
+}
+
+function createRaftPort({ node, raft, book, v2Traffic }: MemberParts): RaftPort {
+  return {
+    step: (message): StepOutcome => {
+      if (message.type === MessageType.app) v2Traffic?.onReceived();
+      node.step(message);
+      return { kind: 'taken' };
+    },
+    reportUnreachable: (id) => {
+      raft.reportUnreachable(id);
+      node.wake();
+    },
+    reportGone: (id) => {
+      raft.reportGone(id);
+      node.wake();
+    },
+    reportSnapshot: (id, ok) => {
+      raft.reportSnapshot(id, ok);
+      node.wake();
+    },
+    isRemoved: (id) => book.isRemoved(id),
+    isDispensable: () => isDispensable(book),
+  };
+}
+
+/**
+ * A member not yet in its own member list may be a voter, so the others need a quorum without it.
+ */
+function isDispensable(book: MembershipBook): boolean {
+  const self = book.member(book.localId);
+  return self === undefined ? book.voters().length >= 2 : self.isLearner;
+}
+
+function createSnapshotPort(member: MemberParts, logger: Logger): SnapshotPort {
+  return {
+    openForSend: (message, cancel) => openForSend(member, message, cancel),
+    receive: async (message, body): Promise<StepOutcome> => {
+      const index = message.snapshot?.metadata.index ?? 0;
+      const { snapDbSaveSeconds, snapDbFsyncSeconds } = member.metrics;
+      const startMs = performance.now();
+      const { size, historyCount } = member.store.index;
+      const sizeBytes = await member.storage.databases.receive(
+        body,
+        index,
+        () => isDispensable(member.book),
+        (seconds) => snapDbFsyncSeconds.observe(seconds),
+        size + historyCount <= SMALL_INDEX_RECORDS_MAX ? new IndexBuilder() : undefined,
+      );
+      snapDbSaveSeconds.observe((performance.now() - startMs) / 1000);
+      logger.info('received and saved database snapshot', {
+        'remote-member-id': message.from.toString(16),
+        'incoming-leader-snapshot-index': index,
+        'incoming-snapshot-size-bytes': sizeBytes,
+      });
+      member.node.step(message);
+      return { kind: 'taken' };
+    },
+  };
+}
+
+/** Opens the current database for sending, and updates the raft message to match it. */
+async function openForSend(
+  member: MemberParts,
+  message: Message,
+  cancel: AbortSignal,
+): Promise<OutgoingSnapshot> {
+  const { node, raft, book, v2, snapshots } = member;
+  snapshots.hold();
+  let isHeld = true;
+  const release = (): void => {
+    if (isHeld) releaseOnceFollowed(member, message.to);
+    isHeld = false;
+  };
+  try {
+    let state: { metadata: SnapshotMetadata; data: Promise<Uint8Array> } | undefined;
+    const opening = member.exports.stream('peer', () => {
+      const { appliedIndex: index, appliedTerm: term } = node;
+      const metadata = { index, term, confState: raft.confState() };
+      state = { metadata, data: v2SnapshotData(v2, book.v2View(), member.host) };
+    });
+    cancel.addEventListener('abort', opening.abandon);
+    if (cancel.aborted) opening.abandon();
+    const exported = await opening.opened.finally(() =>
+      cancel.removeEventListener('abort', opening.abandon),
+    );
+    const { metadata, data } = must(state, 'the state a snapshot was taken of');
+    return {
+      message: { ...message, snapshot: { metadata, data: await data } },
+      totalBytes: exported.totalBytes,
+      chunks: exported.chunks(),
+      close: () => {
+        release();
+        void exported.close();
+      },
+    };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/**
+ * Retains the log after a sent snapshot until the member accepts entries again, when normal
+ * retention covers it. etcd: releaseDelayAfterSnapshot, which always waits the maximum.
+ */
+function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint): void {
+  const endMs = host.clock.monotonicMs() + SNAPSHOT_CATCH_UP_MS;
+  const cancel = host.scheduler.every(SNAPSHOT_LOOK_MS, () => {
+    const state = raft.status().members.find((member) => member.id === id)?.state;
+    const isWaiting = state === 'snapshot' || state === 'probe';
+    if (isWaiting && host.clock.monotonicMs() < endMs) return;
+    cancel();
+    snapshots.release();
+  });
+}
+
+function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort {
+  const { node, book, changes, store } = member;
+  const { clusterVersionMax } = member.config;
+  // Both Go and etcd-ts leaders use this version. They do not raise the cluster version above it,
+  // and consider a downgrade to it complete.
+  const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
+  return {
+    members: () => book.members(),
+    status: () => ({
+      appliedIndex: member.node.appliedIndex,
+      sizeBytes: member.storage.backend.sizeBytes(),
+      quotaBytes: Math.max(member.config.quotaBackendBytes, 0),
+      isHealthy: member.disk.isHealthy,
+      corruptIds: member.alarms
+        .list()
+        .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
+      isLeader: node.isLeader,
+    }),
+    versions: () => ({
+      etcdserver,
+      etcdcluster: book.clusterVersion ?? 'not_decided',
+      storage: book.clusterVersion ?? 'unknown',
+    }),
+    promote: (id, authorization, done) => {
+      try {
+        checkPromotion(member.access, authorization);
+        changes.promoteHere(id, done);
+      } catch (error) {
+        if (!isEtcdError(error)) throw error;
+        done(error);
+      }
+    },
+    hashKv: (revision, done) => {
+      try {
+        node.background.hashKv(revision, (result) => {
+          if (isEtcdError(result)) {
+            done(result);
+            return;
+          }
+          const { hash, compactRevision, revision: hashRevision } = result;
+          done({ revision: store.revision, hash, compactRevision, hashRevision });
+          // A periodic check must read the data. A compaction has already read it.
+          if (!store.compactionHashes().includes(result)) void member.disk.checks?.checkRecords();
+        });
+      } catch (error) {
+        if (!isEtcdError(error)) throw error;
+        done(error);
+      }
+    },
+    renewLease: (id, done) =>
+      leases.renewHere(id, (ttl) => done(isEtcdError(ttl) ? ttl : { id, ttl })),
+    leaseTimeToLive: (id, wantsKeys, done) =>
+      leases.timeToLiveHere(id, wantsKeys, (times) => {
+        if (isEtcdError(times)) done(times);
+        else {
+          const { ttlSeconds: ttl, grantedTtlSeconds: grantedTtl, keys } = times;
+          done({ id, ttl, grantedTtl, keys });
+        }
+      }),
+    downgradeEnabled: (done) =>
+      node.readIndex({ onReadable: (error) => done(error ?? book.downgrade.enabled) }),
+  };
+}

@@ -1,0 +1,85 @@
+// The client and metrics ports: of a running member, and of one that waits for a repair.
+
+import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
+import type { EndpointUrl, ServerConfig } from '../../config/config.ts';
+import { createMetricsHandler } from '../../http/handler.ts';
+import { errorResponse } from '../../http/responses.ts';
+import type { HttpHandler } from '../../http/types.ts';
+import { listen } from '../../listen/listen.ts';
+import type { Listeners, ListenHandlers, ListenOptions } from '../../listen/types.ts';
+import type { RepairMachine } from '../../repair/repair-machine.ts';
+import { DAMAGED, registerRepairMetrics } from '../disk/disk-health.ts';
+import type { EdgeContext } from '../parts/member-edges.ts';
+import { listenerSockets } from './listener-sockets.ts';
+import { listenerTls } from './listener-tls.ts';
+
+export function clientOptions({ config, logging }: EdgeContext): ListenOptions {
+  return {
+    logger: logging.logger('listen/listen.ts'),
+    clock: SYSTEM_CLOCK,
+    endpoint: 'client',
+    ...listenerSockets(config),
+    ...listenerTls(config, config.clientTls),
+  };
+}
+
+/** The first one serves gRPC. If one cannot be opened, the others are closed again. */
+export async function openClientListeners(
+  config: ServerConfig,
+  handlers: Pick<ListenHandlers, 'grpc'> & { http: HttpHandler; metricsHttp: HttpHandler },
+  options: ListenOptions,
+): Promise<Listeners[]> {
+  const { grpc, http, metricsHttp } = handlers;
+  const isSeparate = config.listenClientHttpUrls.length > 0;
+  // Probes and scrapers do not count as clients.
+  const { registry: _, onAccepted: __, ...others } = options;
+  const wanted: [readonly EndpointUrl[], ListenHandlers, ListenOptions][] = [
+    [config.listenClientUrls, { ...(grpc && { grpc }), ...(isSeparate ? {} : { http }) }, options],
+    [config.listenClientHttpUrls, { http }, options],
+    [config.listenMetricsUrls, { http: metricsHttp }, others],
+  ];
+  const open: Listeners[] = [];
+  try {
+    for (const [i, [urls, ...rest]] of wanted.entries()) {
+      const texts = urls.map(({ text }) => text);
+      if (i === 0 || urls.length > 0) open.push(await listen(texts, ...rest));
+    }
+    return open;
+  } catch (error) {
+    await Promise.all(open.map((listeners) => listeners.close(0)));
+    throw error;
+  }
+}
+
+/** The member is alive, so that no supervisor interrupts the repair, and not ready. */
+export async function probeDuring(
+  context: EdgeContext,
+  repair: RepairMachine,
+  wait: () => Promise<void>,
+): Promise<void> {
+  const metrics = new MetricRegistry();
+  registerRepairMetrics(metrics, repair, () => true);
+  const versions = { clusterVersion: undefined, storageVersion: undefined };
+  const metricsHttp = createMetricsHandler({
+    status: () => ({ hasLeader: true, isLearner: false, alarms: [], ...versions }),
+    rangeCheck: (serializable, done) => done(serializable ? undefined : new Error(DAMAGED)),
+    isAuthEnabled: () => false,
+    debugVars: () => ({}),
+    ...{ metrics, recentCalls: undefined, gateway: undefined, v2: undefined },
+    collectMetrics: () => '',
+    logger: context.logging.logger('http/handler.ts'),
+  });
+  const http: HttpHandler = (request, respond) => {
+    if (request.path.startsWith('/v')) respond(errorResponse(503, DAMAGED));
+    else metricsHttp(request, respond);
+  };
+  // Without a handler for gRPC, its connections are closed and clients move on.
+  const options = clientOptions(context);
+  const open = await openClientListeners(context.config, { http, metricsHttp }, options);
+  try {
+    await wait();
+  } finally {
+    await Promise.all(open.map((listeners) => listeners.close(0)));
+  }
+}

@@ -1,0 +1,246 @@
+// The edges of a real member: the peer transport, the services on their listeners, the audit log,
+// traces, the archive and the console.
+
+import { GrpcStatus } from '../../../lib/base/errors.ts';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../../lib/base/version.ts';
+import { fetchHashKv } from '../../cluster/transport/cluster-questions.ts';
+import type { PeerConnector } from '../../cluster/transport/peer-connector.ts';
+import { membersAt, statusAt } from '../../cluster/transport/repair-survey.ts';
+import { fetchStoreCopy } from '../../cluster/transport/store-copy.ts';
+import type { Listeners, ListenOptions } from '../../listen/types.ts';
+import { createAsker } from '../boot/bootstrap.ts';
+import type { RepairPeers } from '../disk/disk-ports.ts';
+import { finishReplacement } from '../disk/finish-replacement.ts';
+import { notePriority } from '../duties/priority-duties.ts';
+import { leaseTtlSecondsMin } from '../member.ts';
+import { CALLS_GRACE_MS, HASH_QUESTION_MS } from '../parts/limits.ts';
+import type { EdgeContext, MemberEdges, MemberLinks, PeerPorts } from '../parts/member-edges.ts';
+import type { MemberParts } from '../parts/member-parts.ts';
+import { findMemoryBudget } from '../parts/memory-limit.ts';
+import { leaderLinks } from '../peers/leader-links.ts';
+import { openPeerListeners } from '../peers/peer-listeners.ts';
+import { createPeerNetwork, type PeerNetwork } from '../peers/peer-network.ts';
+import { QuotaSupport } from '../peers/quota-support.ts';
+import { openAudit } from '../services/open-audit.ts';
+import { openTracing } from '../services/open-tracing.ts';
+import { createServices, type ServiceExtras, type Services } from '../services/services.ts';
+import { warnOfBypasses } from '../services/tenancy.ts';
+import { clientOptions, openClientListeners, probeDuring } from './client-listeners.ts';
+import { logPeerCertificate } from './peer-client-tls.ts';
+
+const CALLER = 'member/sockets/socket-edges.ts';
+
+export async function openSocketEdges(context: EdgeContext): Promise<MemberEdges> {
+  const { config, logging, life } = context;
+  const { auditBytes } = findMemoryBudget(config);
+  const audit = await life.start({
+    name: 'audit log',
+    phase: 'records',
+    start: () =>
+      config.audit && openAudit(config.audit, logging.logger('log/audit-file.ts'), auditBytes),
+    close: (opened) => opened?.file.close(),
+  });
+  const tracing = await life.start({
+    name: 'tracing',
+    phase: 'records',
+    start: () => openTracing(config, logging),
+    close: (opened) => opened?.stop(),
+  });
+  return {
+    repairPeers: repairPeers(() => createAsker(config, logging.logger(CALLER)).connector),
+    probeDuring: (repair, wait) => probeDuring(context, repair, wait),
+    // The archive's code is loaded only if one is configured.
+    openRecentLog: async (storage) => {
+      if (config.archive === undefined) return undefined;
+      const { openRecentLog } = await import('../duties/log-archive.ts');
+      return openRecentLog(config, storage, leaseTtlSecondsMin(config));
+    },
+    connect: (member, ports) => connect(context, member, ports, { audit, tracing }),
+    beforeRestart: async () => await audit?.file.close(),
+  };
+}
+
+/** Connects only when asked, since most members never need a repair. */
+function repairPeers(createConnector: () => PeerConnector): RepairPeers {
+  let opened: PeerConnector | undefined;
+  const connector = (): PeerConnector => {
+    opened ??= createConnector();
+    return opened;
+  };
+  const versions = { serverVersion: SERVER_VERSION, minClusterVersion: MIN_CLUSTER_VERSION };
+  return {
+    members: (url, clusterId) => membersAt(connector(), url, clusterId),
+    status: (url) => statusAt(connector(), url),
+    copy: (url, { nodeId: localId, clusterId }) =>
+      fetchStoreCopy(connector(), url, { localId, clusterId, localPeerUrls: [], ...versions }),
+    close: () => opened?.close(),
+  };
+}
+
+function connect(
+  context: EdgeContext,
+  member: MemberParts,
+  ports: PeerPorts,
+  extras: Pick<ServiceExtras, 'audit' | 'tracing'>,
+): MemberLinks {
+  const { logging } = context;
+  const support = new QuotaSupport(member, logging.logger(CALLER));
+  const unsupportedMembers = (): string[] => support.unsupportedMembers();
+  const services = createServices(member, ports.leases, logging, { ...extras, unsupportedMembers });
+  const network = createPeerNetwork(member, ports, logging);
+  const { transport, asker } = network;
+  network.server.prependListener('request', ({ headers }) => {
+    support.onRequest(headers);
+    notePriority(member, headers);
+  });
+  const sockets = new MemberSockets(context, { member, services, network, leases: ports.leases });
+  const { reaches } = member.host;
+  const { clusterId } = member.book;
+  return {
+    ...leaderLinks(member, network),
+    urls: sockets.urls,
+    send: (all) => {
+      const messages = support.filter(all);
+      transport.send(reaches === undefined ? messages : messages.filter(({ to }) => reaches(to)));
+    },
+    flush: () => sockets.flush(),
+    onLeaderChanged: ({ leader }) => {
+      if (leader !== 0n) transport.renewals.abandon();
+    },
+    onChanged: network.onChanged,
+    onRestored: network.onRestored,
+    activeSinceMs: (id) => transport.activeSince(id),
+    activePeers: () => transport.activePeers(),
+    askHash: ({ peerUrls }, revision) =>
+      fetchHashKv(asker, { urls: peerUrls, timeoutMs: HASH_QUESTION_MS }, { clusterId, revision }),
+    openPeers: () => sockets.openPeers(),
+    openClients: (isRemoved) => sockets.openClients(isRemoved),
+    serve: () => sockets.serve(),
+  };
+}
+
+interface Served extends Pick<PeerPorts, 'leases'> {
+  readonly member: MemberParts;
+  readonly services: Services;
+  readonly network: PeerNetwork;
+}
+
+/** Declares the components that listen. */
+class MemberSockets {
+  readonly urls: { client: readonly string[]; peer: readonly string[] } = { client: [], peer: [] };
+  readonly #context: EdgeContext;
+  readonly #served: Served;
+  readonly #servesHttp2: Promise<void>;
+  #clients: readonly Listeners[] = [];
+  #serveHttp2: () => void = () => undefined;
+
+  constructor(context: EdgeContext, served: Served) {
+    this.#context = context;
+    this.#served = served;
+    this.#servesHttp2 = new Promise((resolve) => {
+      this.#serveHttp2 = resolve;
+    });
+  }
+
+  flush(): void {
+    for (const listeners of this.#clients) listeners.flushNow();
+  }
+
+  async openPeers(): Promise<void> {
+    const { config, logging, life } = this.#context;
+    const { member, network, services } = this.#served;
+    const close = (): void => services.close();
+    await life.start({ name: 'services', phase: 'clients', start: () => undefined, close });
+    logPeerCertificate(config, member.registry);
+    const { urls } = await life.start({
+      name: 'peer listeners',
+      phase: 'peers',
+      start: () => openPeerListeners(config, network, logging, member.registry),
+      close: (listeners) => listeners.close(0),
+    });
+    this.urls.peer = urls;
+    await life.start({
+      name: 'transport',
+      phase: 'peers',
+      start: () => network.transport.start(),
+      close: () => network.transport.stop(),
+    });
+  }
+
+  async openClients(isRemoved: () => boolean): Promise<void> {
+    const { member, services } = this.#served;
+    const close = (open: readonly Listeners[], graceMs: number): Promise<unknown> =>
+      Promise.all(open.map((listeners) => listeners.close(graceMs)));
+    this.#clients = await this.#context.life.start({
+      name: 'client listeners',
+      phase: 'clients',
+      start: () => openClientListeners(member.config, services, this.#options()),
+      stop: async (open) => {
+        services.health.set(false);
+        this.#serveHttp2();
+        const closed = close(open, CALLS_GRACE_MS);
+        services.grpc.stopStreams(GrpcStatus.unavailable, 'etcdserver: server stopped');
+        // Nothing answers a removed member's proposals and reads, so they fail now.
+        if (isRemoved() && member.node.stalls.state === 'healthy') member.node.stop();
+        await closed;
+      },
+      halt: (open) => close(open, 0),
+    });
+    this.urls.client = this.#clients[0]?.urls ?? [];
+  }
+
+  async serve(): Promise<void> {
+    const { config, logging, life } = this.#context;
+    const { member, services } = this.#served;
+    const logger = logging.logger(CALLER);
+    if (member.storage.files !== undefined) finishReplacement(member, logger);
+    const [{ archive }, { recentLog }] = [config, member];
+    if (archive !== undefined && recentLog !== undefined) {
+      const { startArchive } = await import('../duties/log-archive.ts');
+      await life.start({
+        name: 'archive',
+        phase: 'archive',
+        start: () =>
+          startArchive(member, archive, recentLog, logging.logger('archive/archiver.ts')),
+        stop: (archiver) => archiver.stop(),
+        halt: (archiver) => void archiver.stop(),
+      });
+    }
+    if (config.listenConsoleUrls.length > 0) {
+      const { openConsole } = await import('../services/open-console.ts');
+      await life.start({
+        name: 'console',
+        phase: 'clients',
+        start: () => openConsole(this.#served, this.#options(), logger),
+        close: (listeners) => listeners.close(0),
+      });
+    }
+    this.#serveHttp2();
+    services.serve();
+    warnOfBypasses(member, logger);
+    announce(this.#clients, logger);
+  }
+
+  #options(): ListenOptions {
+    const { member, services } = this.#served;
+    return {
+      ...clientOptions(this.#context),
+      onAccepted: services.tenancy.connections.accept,
+      registry: member.registry,
+      servesHttp2: this.#servesHttp2,
+    };
+  }
+}
+
+/** Logs the readiness lines that operators and scripts wait for. */
+function announce(open: readonly Listeners[], logger: Logger): void {
+  logger.info('ready to serve client requests');
+  for (const url of open.flatMap(({ urls }) => urls)) {
+    const secure = url.startsWith('https') || url.startsWith('unixs');
+    logger.info(`serving client traffic ${secure ? 'securely' : 'insecurely'}`, {
+      traffic: 'grpc+http',
+      address: url.replace(/^[a-z]+:\/\//, ''),
+    });
+  }
+}
