@@ -14,7 +14,10 @@ const STAMP = join(ROOT, 'dist/built-from');
 const COMPILED = join(ROOT, 'dist/.tsbuildinfo');
 
 const { include } = JSON.parse(readFileSync(join(ROOT, 'tsconfig.build.json'), 'utf8'));
-const SOURCES = [...include, 'console'];
+/** The benchmarks import test/support. Docker's build context has neither. */
+const SOURCES = [...include, 'console', 'test/support'].filter((folder) =>
+  existsSync(join(ROOT, folder)),
+);
 const SETTINGS = ['package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
 
 const wanted = fingerprint();

@@ -47,11 +47,13 @@ export interface MemberSettings {
   readonly bin?: string;
   /** Flags as we spell them. They are translated for Go etcd. */
   readonly args?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: NodeJS.ProcessEnv;
   /** A command that runs the program. */
   readonly prefix?: readonly string[];
   /** Mutual TLS for clients and peers. */
   readonly hasTls?: boolean;
+  /** For peer certificates that come from `args`. */
+  readonly peerScheme?: 'http' | 'https';
   /** The user of the member's client. */
   readonly credentials?: Credentials;
   /** Enables `disk`. */
@@ -84,6 +86,7 @@ export class TestMember {
   readonly exits: Exit[] = [];
   readonly #choice: MemberChoice;
   readonly #scheme: 'http' | 'https';
+  readonly #peerScheme: 'http' | 'https';
   readonly #moreArgs: string[] = [];
   readonly #processes: MemberProcess[] = [];
   readonly #sparePeerPort: number;
@@ -109,6 +112,7 @@ export class TestMember {
     this.clientPort = clientPort;
     this.endpoint = `127.0.0.1:${clientPort}`;
     this.#scheme = hasTls === true ? 'https' : 'http';
+    this.#peerScheme = choice.peerScheme ?? this.#scheme;
     this.url = `${this.#scheme}://${this.endpoint}`;
     this.client = this.connect(credentials);
     this.#choice = choice;
@@ -180,7 +184,7 @@ export class TestMember {
   }
 
   get peerUrl(): string {
-    return `${this.#scheme}://127.0.0.1:${this.advertisedPeerPort}`;
+    return `${this.#peerScheme}://127.0.0.1:${this.advertisedPeerPort}`;
   }
 
   /** The next start listens for peers on another port. */
@@ -207,15 +211,19 @@ export class TestMember {
     return this.#process;
   }
 
-  /** Starts the process without waiting until it serves. */
-  async launch(initialCluster: string, state: 'new' | 'existing'): Promise<MemberProcess> {
+  /** Starts the process without waiting until it serves. `more` are flags for this start only. */
+  async launch(
+    initialCluster: string,
+    state: 'new' | 'existing',
+    more: readonly string[] = [],
+  ): Promise<MemberProcess> {
     const { dataDir, clientPort, peerPort, advertisedPeerPort } = this;
     const { bin, env = {}, prefix = [], args = [], hasTls, hasFailpoints } = this.#choice;
     const command = bin === undefined ? await commandOf(this.#kind) : [bin];
     const wrappers = [this.#cgroup, this.#volume, this.#disk].flatMap((part) => part?.prefix ?? []);
     const launched = new MemberProcess({
       ...{ dataDir, clientPort, peerPort, advertisedPeerPort, env },
-      ...{ clientScheme: this.#scheme, peerScheme: this.#scheme },
+      ...{ clientScheme: this.#scheme, peerScheme: this.#peerScheme },
       ...(hasFailpoints === true ? { failpointPort: this.#failpointPort } : {}),
       prefix: [...TIED, ...wrappers, ...prefix, ...command.slice(0, -1)],
       bin: command.at(-1) ?? '',
@@ -225,7 +233,7 @@ export class TestMember {
         `--initial-cluster-state=${state}`,
         '--initial-cluster-token=proof',
         ...(hasTls === true ? TLS_FLAGS : []),
-        ...spelled(this.#kind, [...args, ...this.#moreArgs]),
+        ...spelled(this.#kind, [...args, ...this.#moreArgs, ...more]),
       ],
     });
     this.#process = launched;
@@ -256,10 +264,10 @@ export class TestMember {
     await running?.kill();
   }
 
-  async stop(): Promise<Exit> {
+  async stop(timeoutMs?: number): Promise<Exit> {
     const running = this.process;
     this.#process = undefined;
-    return await running.stop();
+    return await running.stop(timeoutMs);
   }
 
   /** Kills the member, and frees everything but its data. */

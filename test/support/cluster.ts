@@ -65,6 +65,11 @@ export class TestCluster {
     rmSync(this.root, { recursive: true, force: true });
   }
 
+  get network(): PeerNetwork {
+    if (this.#options.network === undefined) throw new Error('the cluster has no `network`');
+    return this.#options.network;
+  }
+
   get members(): readonly TestMember[] {
     return [...this.#members.values()];
   }
@@ -137,8 +142,8 @@ export class TestCluster {
   }
 
   /** Starts a member on the data that it has, without waiting until it serves. */
-  launch(member: TestMember): Promise<MemberProcess> {
-    return member.launch(initialCluster(this.members), 'new');
+  launch(member: TestMember, flags: readonly string[] = []): Promise<MemberProcess> {
+    return member.launch(initialCluster(this.members), 'new', flags);
   }
 
   /** Starts a stopped member again, and waits until it serves. */

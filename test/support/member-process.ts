@@ -21,7 +21,7 @@ export interface MemberOptions {
   readonly peerScheme?: 'http' | 'https';
   /** More flags. They override those that follow from the other options. */
   readonly args?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: NodeJS.ProcessEnv;
   /** The server's program. Default: `bin/etcd`. */
   readonly bin?: string;
   /** Opens gofail's HTTP interface on this port. */
@@ -117,9 +117,9 @@ export class MemberProcess {
   }
 
   /** Sends SIGTERM, and throws if the member does not exit in time. */
-  async stop(): Promise<Exit> {
+  async stop(timeoutMs: number = STOP_TIMEOUT_MS): Promise<Exit> {
     this.#child.kill('SIGTERM');
-    const exit = await withTimeout(this.exited, STOP_TIMEOUT_MS);
+    const exit = await withTimeout(this.exited, timeoutMs);
     if (exit !== undefined) return exit;
     await this.kill();
     throw new Error(`the member did not stop in time\n${lastLines(this.#log)}`);

@@ -24,14 +24,16 @@ const KEPT_MS = 3_600_000;
 const directory = join(CACHE, fingerprint());
 if (!existsSync(directory)) await bundleAll();
 
+type Program = 'etcd' | 'etcdctl' | 'etcdutl' | 'etcd-ts-backup' | 'plugin';
+
 /** The scripts to pass to `node`. */
-export const PROGRAMS = {
+export const PROGRAMS: Readonly<Record<Program, string>> = {
   etcd: join(directory, 'bundle/etcd.cjs'),
   etcdctl: join(directory, 'bundle/etcdctl-cached.cjs'),
   etcdutl: join(directory, 'bundle/etcdutl.cjs'),
   'etcd-ts-backup': join(directory, 'bundle/etcd-ts-backup.cjs'),
   plugin: join(directory, 'bundle/kubectl-etcd-ts.cjs'),
-} as const;
+};
 
 function fingerprint(): string {
   const files = SOURCES.flatMap((folder) =>
