@@ -1,27 +1,32 @@
 // Goal: the operator gets its work done whatever else is going on, and says what it waits for.
-// Method: two or three faults at once, by seed (progress.ts); `SEEDS=2000 FIRST=1` runs more. A
+// Method: two or three faults at once, by seed (progress.ts); `SEED=1-2000` runs more. A
 // failure prints the faults and the end of the trace, and means a cluster that stays short of
 // members, or a wait that nobody is told of.
+
 import { expect, it } from 'vitest';
+import { IS_SEED_GIVEN, seedsOr } from '../support/seeds.ts';
 import { runProgress, runRepeated } from './progress.ts';
 import { REPEATED_FAULTS } from './progress-faults.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? '40');
-const FIRST = Number(process.env['FIRST'] ?? '1');
+const SEEDS = seedsOr(1, 40);
 
-it(`${SEEDS} clusters reach their spec after combined faults`, { timeout: 3_600_000 }, () => {
+it(`${SEEDS.length} clusters reach their spec after combined faults`, {
+  timeout: 3_600_000,
+}, () => {
   const failures: string[] = [];
   let longestMs = 0;
-  for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
+  for (const seed of SEEDS) {
     try {
       longestMs = Math.max(longestMs, runProgress(seed));
     } catch (error) {
       failures.push(String(error));
     }
   }
-  if (process.env['SEEDS'] !== undefined) console.log(`longest recovery: ${longestMs / 1000} s`);
+  if (IS_SEED_GIVEN) console.log(`longest recovery: ${longestMs / 1000} s`);
   const heads = failures.map((failure) => failure.split('\n')[0]).join('\n');
-  expect(`${heads}\n${failures[0] ?? ''}`, `${failures.length} of ${SEEDS} failed`).toBe('\n');
+  expect(`${heads}\n${failures[0] ?? ''}`, `${failures.length} of ${SEEDS.length} failed`).toBe(
+    '\n',
+  );
 });
 
 it.each([700189, 700648, 700918])('seed %i: refused writes do not use up replacements', (seed) => {

@@ -2,18 +2,19 @@
 // at any point, and leaves volumes that a later cluster can adopt. Method: histories by seed in the
 // model, with operators that die between any two acts. A failure means an outage, or lost data,
 // caused by a rescue.
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
 import { LABEL_RELEASED } from '../../operator/api/labels.ts';
 import { formatTime } from '../../operator/api/time.ts';
+import { seedsOr } from '../support/seeds.ts';
 import { reconcile, settle } from './history.ts';
 import { BACKUP, RestoringWorld } from './restoring-world.ts';
 import { AUTH_SPEC } from './users.ts';
 
 const PHASES = ['Fetching', 'Stopping', 'Clearing', 'Starting'] as const;
 const SEEDS = [1, 3];
-const STORMS = Number(process.env['SEEDS'] ?? 10);
 const POINTS = PHASES.flatMap((phase) => SEEDS.map((seed) => [phase, seed] as const));
 
 interface Running {
@@ -180,7 +181,7 @@ it('a cluster that has lost its quorum and its volumes is restored', () => {
 });
 
 // 45: a request during Returning let the old members serve while they were being removed.
-it.each([...Array.from({ length: STORMS }, (_, seed) => seed + 101), 45])(
+it.each([...seedsOr(101, 110), 45])(
   'requests, aborts, failed writes and lost Pods of seed %i end with one whole cluster',
   (seed) => {
     const { world, trace } = running(seed);

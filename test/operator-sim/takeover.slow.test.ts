@@ -1,16 +1,16 @@
 // Goal: a takeover never harms its source, and always ends. Method: the histories of takeover.ts;
-// `SEEDS=2000 FIRST=1000` runs more. A failure names the broken rule and prints the end of its trace.
+// `SEED=1-2000` runs more. A failure names the broken rule and prints the end of its trace.
 
 import { expect, it } from 'vitest';
+import { IS_SEED_GIVEN, seedsOr } from '../support/seeds.ts';
 import { storyOf, TakeoverRun } from './takeover.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? '40');
-const FIRST = Number(process.env['FIRST'] ?? '1');
+const SEEDS = seedsOr(1, 40);
 
-it(`${SEEDS} takeovers with faults in every phase`, { timeout: 3_600_000 }, () => {
+it(`${SEEDS.length} takeovers with faults in every phase`, { timeout: 3_600_000 }, () => {
   const failures: string[] = [];
   let [longestMs, trace] = [0, ''];
-  for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const run = new TakeoverRun(storyOf(seed), seed);
     try {
       longestMs = Math.max(longestMs, run.run());
@@ -19,7 +19,7 @@ it(`${SEEDS} takeovers with faults in every phase`, { timeout: 3_600_000 }, () =
       trace ||= [JSON.stringify(storyOf(seed)), ...run.trace.slice(-40)].join('\n');
     }
   }
-  if (process.env['SEEDS'] !== undefined) console.log(`longest end: ${longestMs / 1000} s`);
+  if (IS_SEED_GIVEN) console.log(`longest end: ${longestMs / 1000} s`);
   expect(failures.length, [...failures, trace].join('\n')).toBe(0);
 });
 

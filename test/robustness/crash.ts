@@ -1,7 +1,8 @@
-// Owns the suite of crashes and damage: which parts run, with how many rounds. CRASH_ROUNDS (0: no
-// loop) and CRASH_SEED change it. The argument `kills` runs only the loops.
+// The suite of crashes and damage. CRASH_ROUNDS sets the number of kills, and the argument `kills`
+// runs nothing else.
 
 import { printLine } from '../../lib/process/output.ts';
+import { seedOr } from '../support/seeds.ts';
 import { Tally } from '../support/tally.ts';
 import { CrashLoop, type CrashLoopOptions } from './crash-loop.ts';
 import { runDamage } from './damage.ts';
@@ -9,10 +10,10 @@ import { runImages } from './images.ts';
 import { runLostFiles } from './lost-files.ts';
 
 const ROUNDS = Number(process.env['CRASH_ROUNDS'] ?? 50);
-const SEED = Number(process.env['CRASH_SEED'] ?? Date.now() % 1_000_000);
+const SEED = seedOr(Date.now() % 1_000_000);
 
 const tally = new Tally('crashes');
-printLine(`CRASH_ROUNDS=${ROUNDS} CRASH_SEED=${SEED}`);
+printLine(`CRASH_ROUNDS=${ROUNDS} SEED=${SEED}`);
 
 if (ROUNDS > 0) await crashLoops();
 // Images mostly wait for the next one to be written.

@@ -18,7 +18,7 @@ done
 exec '${process.execPath}' '${PROGRAMS.etcd}' "$@"
 `;
   writeFileSync(launcher, script, { mode: 0o755 });
-  const settings = { ETCD_TS_BIN: launcher, TMPDIR: folder, CRASH_ROUNDS: '1', CRASH_SEED: '1' };
+  const settings = { ETCD_TS_BIN: launcher, TMPDIR: folder, CRASH_ROUNDS: '1', SEED: '1' };
   const { code, stdout } = await run(
     process.execPath,
     ['--import', './test/support/ts-loader.mjs', 'test/robustness/crash.ts', 'kills'],

@@ -8,12 +8,13 @@ import { Prng } from '../../lib/base/prng.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { scriptOptions } from '../../lib/process/script-options.ts';
 import { TestCluster } from '../support/cluster.ts';
-import type { MemberChoice, TestMember } from '../support/cluster-member.ts';
+import type { TestMember } from '../support/cluster-member.ts';
 import { InvariantViolation } from '../support/failure.ts';
 import { PeerNetwork } from '../support/peer-network.ts';
 import { pick } from '../support/pick.ts';
 import { chooseToday } from '../support/rotation.ts';
 import { run } from '../support/run.ts';
+import { seedOr } from '../support/seeds.ts';
 import { Tally } from '../support/tally.ts';
 import { retried } from '../support/until.ts';
 import { FAULTS, type Fault, type FaultContext } from './faults.ts';
@@ -137,19 +138,13 @@ class RobustnessRun {
     await leaving.kill();
     await retried('member remove', () => leader.client.cluster.memberRemove(id), WHOLE_TIMEOUT_MS);
     await this.#cluster.remove(leaving);
-    const joining = await this.#create(`n${this.#replaced++}`);
+    const joining = await this.#cluster.create({ name: `n${this.#replaced++}` });
     // A change of the membership is refused while a connection is young.
     const joined = await this.#cluster.join(joining, true);
     await this.#network.learn([joining]);
     await this.#cluster.promote(joined);
     this.#addClients(joining);
     this.#watchers.setEndpoints(this.#cluster.members.map(({ endpoint }) => endpoint));
-  }
-
-  async #create(name: string): Promise<TestMember> {
-    const cluster = this.#cluster;
-    const port = await this.#network.open(name, () => cluster.find(name)?.peerPort);
-    return await cluster.create(choose(name, port));
   }
 
   async #verdict(): Promise<string> {
@@ -197,10 +192,6 @@ class RobustnessRun {
   }
 }
 
-function choose(name: string, port: number): MemberChoice {
-  return { name, hasFaultyDisk: true, advertisedPeerPort: port, hasFailpoints: true };
-}
-
 /** Runs this program again where it may mount a small disk; false when that cannot be had. */
 async function runInNamespace(): Promise<boolean> {
   if (process.env['ROBUSTNESS_MOUNTS'] !== undefined) return false;
@@ -233,7 +224,7 @@ async function main(): Promise<void> {
     seed: { type: 'string' },
     short: { type: 'boolean' },
   });
-  const seed = Number(values.seed ?? Date.now() % 1_000_000);
+  const seed = Number(values.seed ?? seedOr(Date.now() % 1_000_000));
   const seconds = Number(values.seconds ?? 600);
   printLine(`--seconds ${seconds} --seed ${seed}${values.short === true ? ' --short' : ''}`);
   const tally = new Tally('robustness');
@@ -263,27 +254,22 @@ interface Play {
 async function play({ seed, seconds, first, steps }: Play): Promise<void> {
   const random = new Prng(seed);
   const network = new PeerNetwork(random);
-  try {
-    await steps.run('run', () =>
-      TestCluster.run({ args: ARGS }, async (cluster) => {
-        for (const name of NAMES) {
-          const port = await network.open(name, () => cluster.find(name)?.peerPort);
-          await cluster.create(choose(name, port));
-        }
+  await steps.run('run', () =>
+    TestCluster.run(
+      { args: ARGS, network, hasFaultyDisk: true, hasFailpoints: true },
+      async (cluster) => {
+        for (const name of NAMES) await cluster.create({ name });
         const hasSmall = await mountSmall(cluster.member(SMALL).dataDir);
         await cluster.foundWith(cluster.members);
-        await network.learn(cluster.members);
         const small = hasSmall ? SMALL : undefined;
         await new RobustnessRun(cluster, network, random, small).run(seconds, first, steps);
         // The data of a failure is kept by throwing here.
         if (steps.failed > 0) throw new Error('something failed above');
         if (hasSmall) await run('umount', ['-l', cluster.member(SMALL).dataDir]);
         return small === undefined ? 'without a small disk' : '';
-      }),
-    );
-  } finally {
-    network.close();
-  }
+      },
+    ),
+  );
 }
 
 if (!(await runInNamespace())) await main();

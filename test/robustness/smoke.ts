@@ -1,10 +1,11 @@
-// Owns the short check that the server runs on another Node than the one the tests run on: the
-// binary named by the first argument, with the compiled server and with its sources as they are.
+// Checks that the server runs on another Node.js, both compiled and from its sources. The argument
+// is the path of that binary, or a version of the npm package `node`.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
+import { printLine } from '../../lib/process/output.ts';
 import {
   createPutRequest,
   createRangeRequest,
@@ -88,8 +89,18 @@ async function tlsByAddress(node: string): Promise<string> {
 }
 
 const tally = new Tally('smoke');
-const [node = process.execPath] = process.argv.slice(2);
+const [asked = process.execPath] = process.argv.slice(2);
+const node = asked.includes('/') ? asked : await installNode(asked);
+printLine((await mustRun(node, ['--version'])).trim());
 await tally.run('compiled', () => smoke(node, 'dist/server/cli/main.js'));
 await tally.run('sources', () => smoke(node, 'server/cli/main.ts'));
 await tally.run('TLS to an IP address', () => tlsByAddress(node));
 await tally.finish();
+
+async function installNode(version: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-node-'));
+  process.on('exit', () => rmSync(folder, { recursive: true }));
+  const args = ['install', '--silent', '--no-save', '--prefix', folder, `node@${version}`];
+  await mustRun('npm', args, { timeoutMs: 240_000 });
+  return join(folder, 'node_modules/node/bin/node');
+}

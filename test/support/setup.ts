@@ -1,12 +1,11 @@
 // Runs before every test file.
+
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { seedOr } from './seeds.ts';
 
 // Every property test gets the same seed, so that `npm test` cannot fail by chance.
-// PROPERTY_SEED=N gives other inputs; .ci/run does that in a step of its own.
-const seed = Number(process.env['PROPERTY_SEED'] ?? '1');
-if (!Number.isSafeInteger(seed)) throw new Error('PROPERTY_SEED must be an integer');
-fc.configureGlobal({ seed });
+fc.configureGlobal({ seed: seedOr(1) });
 
 // Vitest compares bytes one at a time, which takes seconds for a megabyte. This only confirms what
 // is equal; everything else is left to Vitest.

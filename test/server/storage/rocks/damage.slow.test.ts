@@ -14,6 +14,7 @@ import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { Prng } from '../../../../lib/base/prng.ts';
 import { StoreFatalError, StoreOpenError } from '../../../../server/storage/rocks/errors.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { seedOr } from '../../../support/seeds.ts';
 import { checkCommits } from './long-run.ts';
 import { temporaryDirectory } from './temporary-store.ts';
 
@@ -21,7 +22,7 @@ const LOADER = fileURLToPath(new URL('../../../support/ts-loader.mjs', import.me
 const SCRIPT = fileURLToPath(new URL('./long-run-process.ts', import.meta.url));
 /** 0: every file is damaged in one way only, which takes seconds. */
 const ROUNDS = Number(process.env['DAMAGE_ROUNDS'] ?? 0);
-const SEED = Number(process.env['DAMAGE_SEED'] ?? 1);
+const SEED = seedOr(1);
 
 interface LongRun {
   readonly directory: string;

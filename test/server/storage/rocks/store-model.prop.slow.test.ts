@@ -21,10 +21,10 @@ import { hashStore } from '../../../../server/storage/rocks/bulk/store-hash.ts';
 import type { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 import { allRevisions } from '../../../support/all-revisions.ts';
 import { hashKv, range } from '../../../support/mvcc-harness.ts';
+import { seedsOr } from '../../../support/seeds.ts';
 import { createOldStore } from './old-layout.ts';
 import { openStore, temporaryDirectory } from './temporary-store.ts';
 
-const SEEDS = Number(process.env['MODEL_SEEDS'] ?? 4);
 const STEPS = 250;
 const KEYS = 400;
 const VALUE_BYTES = [0, 5, 5, 60, 300, 300, 1100, 1100, 5000, 20_000];
@@ -205,7 +205,7 @@ class Model {
   }
 }
 
-it.each(Array.from({ length: SEEDS }, (_, i) => i + 1))('equals memory, seed %i', async (seed) => {
+it.each(seedsOr(1, 4))('equals memory, seed %i', async (seed) => {
   const directory = await temporaryDirectory();
   const memory = new MemoryStore();
   if (seed % 2 === 0) {
