@@ -85,6 +85,7 @@ function inText(kind: string, folders: RegExp, pattern: RegExp) {
 }
 
 interface Schema {
+  type?: string;
   properties?: Record<string, Schema>;
   items?: Schema;
 }
@@ -94,6 +95,18 @@ function fieldsOf({ properties = {}, items }: Schema, path: string): string[] {
     fieldsOf(each, `${path}.${key}`),
   );
   return [path, ...inner, ...(items === undefined ? [] : fieldsOf(items, path))];
+}
+
+/** Every field with its type, since a changed type breaks stored objects too. */
+function typesOf({ properties = {}, items, type }: Schema, path: string): string[] {
+  const inner = Object.entries(properties).flatMap(([key, each]) =>
+    typesOf(each, `${path}.${key}`),
+  );
+  return [
+    `${path} ${type}`,
+    ...inner,
+    ...(items === undefined ? [] : typesOf(items, `${path}.[]`)),
+  ];
 }
 
 function resources() {
@@ -106,9 +119,10 @@ function resources() {
         };
       },
     ];
-    return spec.versions.flatMap(({ name, schema }) =>
-      fieldsOf(schema.openAPIV3Schema, `field ${name} ${spec.names.kind}`),
-    );
+    return spec.versions.flatMap(({ name, schema }) => [
+      ...fieldsOf(schema.openAPIV3Schema, `field ${name} ${spec.names.kind}`),
+      ...typesOf(schema.openAPIV3Schema, `typed ${spec.names.kind}`),
+    ]);
   });
 }
 
@@ -134,6 +148,6 @@ it('has all that was released', async () => {
   expect(released.filter((name) => !present.has(name))).toEqual([]);
   const kinds = new Set(released.map((name) => name.split(' ')[0]));
   expect([...kinds].sort().join(' ')).toBe(
-    'command export field flag metric program route type value',
+    'command export field flag metric program route type typed value',
   );
 });

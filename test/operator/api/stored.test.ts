@@ -1,7 +1,6 @@
-// Goal: objects that were stored under a released definition keep their meaning under this one, and
-// no object looks ready before the operator has seen it. Method: released-fields.txt lists every
-// field that a release had, with its type; add to it at each release. Stored examples are pruned as
-// an API server prunes them when it reads. A failure means a setting that silently disappears.
+// Objects that were stored under a released definition keep their meaning under this one, and none
+// looks ready before the operator has seen it. Stored examples are pruned as an API server prunes
+// them when it reads. A failure means a setting that silently disappears.
 import { readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { expect, it } from 'vitest';
@@ -30,23 +29,6 @@ function pruned(schema: Schema, value: unknown): unknown {
   });
   return Object.fromEntries(kept);
 }
-
-it('every field of a release is still there, with its type', () => {
-  const lines = readFileSync(new URL('released-fields.txt', import.meta.url), 'utf8');
-  const lost = lines
-    .trim()
-    .split('\n')
-    .filter((line) => {
-      const [path = '', type] = line.split(' ');
-      const [kind = '', ...names] = path.split('.');
-      const field = names.reduce<Schema | undefined>(
-        (schema, name) => (name === '[]' ? schema?.items : schema?.properties?.[name]),
-        SCHEMAS.get(kind),
-      );
-      return field?.type !== type;
-    });
-  expect(lost).toEqual([]);
-});
 
 it.each(STORED_SPECS)('a stored spec is read whole, and is valid: %j', (spec) => {
   expect(pruned(SCHEMAS.get('EtcdCluster') ?? {}, { spec })).toEqual({ spec });
