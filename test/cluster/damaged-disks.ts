@@ -13,7 +13,7 @@ import { ROOT } from '../support/paths.ts';
 import { mustRun } from '../support/run.ts';
 import type { Tally } from '../support/tally.ts';
 import { retried } from '../support/until.ts';
-import { inRole, underLoad } from './disk-rig.ts';
+import { inRole, reopen, underLoad } from './disk-rig.ts';
 
 const COLD = 'COLD-VALUE';
 const FILES = {
@@ -61,13 +61,6 @@ export async function runDamagedDisks(tally: Tally): Promise<void> {
 function etcdctl(members: readonly TestMember[], ...args: string[]) {
   const endpoints = `--endpoints=${members.map(({ endpoint }) => endpoint)}`;
   return mustRun(join(ROOT, 'bin/etcdctl'), [endpoints, ...args]);
-}
-
-/** A start turns RocksDB's log into tables. */
-async function reopen(cluster: TestCluster, member: TestMember) {
-  await member.stop();
-  await cluster.restart(member);
-  await retried('a connection', () => member.status());
 }
 
 async function found(cluster: TestCluster, names = ['a', 'b', 'c']) {

@@ -1,8 +1,10 @@
-// A load with a lease that must survive, for the checks of hung and damaged disks.
+// What the checks of faulty disks share: a load, a lease that must survive, and uncached data.
 
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import type { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
+import { inLanes } from '../support/suite.ts';
 import { delay, retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
 
@@ -63,4 +65,20 @@ export async function underLoad<T>(
 
 export async function inRole(cluster: TestCluster, role: string): Promise<TestMember> {
   return role === 'leader' ? await cluster.leader() : (await cluster.followers())[0];
+}
+
+/** A start turns RocksDB's log into tables. */
+export async function reopen(cluster: TestCluster, member: TestMember) {
+  await member.stop();
+  await cluster.restart(member);
+  await retried('a connection', () => member.status());
+}
+
+/** Leaves keys with the prefix `cold` that no member has in its cache, and returns their number. */
+export async function fillColdData(cluster: TestCluster): Promise<number> {
+  const keys = Array.from({ length: 200 }, (_, i) => `cold${i}`);
+  const put = (key: string) => cluster.anyClient().kv.put(key, randomBytes(20_000));
+  await inLanes(keys, 10, (key) => retried('a write', () => put(key)));
+  for (const member of cluster.members) await reopen(cluster, member);
+  return keys.length;
 }

@@ -126,7 +126,7 @@ async function leftAlone(
   await cluster.found('ours', ['a', 'b', 'c']);
   const [asked, other] = await cluster.followers();
   if (asked === undefined || other === undefined) throw new Error('no followers');
-  const { id, renewedMs } = await renewedLease(asked);
+  const { id, renewedMs } = await retried('a renewed lease', () => renewedLease(asked));
   const leader = await cluster.leader();
   const changedMs = performance.now();
   inTime(changedMs - renewedMs < TTL_SECONDS * 1000, 'the lease ran out before its leader ended');

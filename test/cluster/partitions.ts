@@ -10,7 +10,6 @@ import { expect, inTime, invariant } from '../support/failure.ts';
 import { PeerNetwork } from '../support/peer-network.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, retried } from '../support/until.ts';
-import { foundBehind } from './reads.ts';
 import { SteadyLoad } from './steady-load.ts';
 
 /**
@@ -25,56 +24,54 @@ const VALUE_BYTES = 200_000;
 
 export async function runPartitions(tally: Tally): Promise<void> {
   await tally.runBeside('a follower that hears nobody gets nothing', () =>
-    TestCluster.run({}, (cluster) => blockOneWay(cluster, 'to')),
+    TestCluster.run({ size: 3, network: new PeerNetwork(new Prng(1)) }, (cluster) =>
+      blockOneWay(cluster, 'to'),
+    ),
   );
   await tally.runBeside('a follower that nobody hears gets nothing for long', () =>
-    TestCluster.run({}, (cluster) => blockOneWay(cluster, 'from')),
+    TestCluster.run({ size: 3, network: new PeerNetwork(new Prng(1)) }, (cluster) =>
+      blockOneWay(cluster, 'from'),
+    ),
   );
   await tally.runBeside('a follower behind a blackhole uses the connections it dials', () =>
-    TestCluster.run({}, blackholePort),
+    TestCluster.run({ size: 3, network: new PeerNetwork(new Prng(1)) }, blackholePort),
   );
 }
 
 async function blackholePort(cluster: TestCluster): Promise<string> {
-  const network = new PeerNetwork(new Prng(1));
-  try {
-    await foundBehind(cluster, network, ['a', 'b', 'c']);
-    const [leader, follower] = await cluster.leaderFirst();
-    if (follower === undefined) throw new Error('no follower');
-    const entries = `${leader.name}>${follower.name} GET /raft/stream/msgapp`;
-    const answers = `${follower.name}>${leader.name} POST /raft`;
-    const put = async (): Promise<void> => {
-      await leader.client.kv.put('key', 'x'.repeat(VALUE_BYTES));
-      const index = await indexOf(leader);
-      await retried('the follower keeps up', async () =>
-        expect((await indexOf(follower)) >= index, 'it is behind'),
-      );
-    };
-    await put();
-    network.blackhole(follower.name);
-    network.traffic.clear();
-    const startMs = performance.now();
-    // Its answers are lost until the leader closes the silent stream that carried them.
-    await retried('answers by POST', async () => {
-      await leader.client.kv.put('key', 'x');
-      expect(network.traffic.has(answers), [...network.traffic.keys()].join(', '));
-    });
-    const lostMs = Math.round(performance.now() - startMs);
-    network.traffic.clear();
-    await put();
-    const carriers = [...network.traffic]
-      .filter(([key, sizeBytes]) => key.includes(`>${follower.name} `) && sizeBytes >= VALUE_BYTES)
-      .map(([key]) => key);
-    expect(carriers.join() === entries, `the value came by ${carriers.join(', ')}`);
-    return `entries by ${entries}, answers by ${answers} after ${lostMs} ms`;
-  } finally {
-    network.close();
-  }
+  const { network } = cluster;
+  const [leader, follower] = await cluster.leaderFirst();
+  if (follower === undefined) throw new Error('no follower');
+  const entries = `${leader.name}>${follower.name} GET /raft/stream/msgapp`;
+  const answers = `${follower.name}>${leader.name} POST /raft`;
+  const put = async (): Promise<void> => {
+    await leader.client.kv.put('key', 'x'.repeat(VALUE_BYTES));
+    const index = await indexOf(leader);
+    await retried('the follower keeps up', async () =>
+      expect((await indexOf(follower)) >= index, 'it is behind'),
+    );
+  };
+  await put();
+  network.blackhole(follower.name);
+  network.traffic.clear();
+  const startMs = performance.now();
+  // Its answers are lost until the leader closes the silent stream that carried them.
+  await retried('answers by POST', async () => {
+    await leader.client.kv.put('key', 'x');
+    expect(network.traffic.has(answers), [...network.traffic.keys()].join(', '));
+  });
+  const lostMs = Math.round(performance.now() - startMs);
+  network.traffic.clear();
+  await put();
+  const carriers = [...network.traffic]
+    .filter(([key, sizeBytes]) => key.includes(`>${follower.name} `) && sizeBytes >= VALUE_BYTES)
+    .map(([key]) => key);
+  expect(carriers.join() === entries, `the value came by ${carriers.join(', ')}`);
+  return `entries by ${entries}, answers by ${answers} after ${lostMs} ms`;
 }
 
 async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Promise<string> {
-  const network = new PeerNetwork(new Prng(1));
-  await foundBehind(cluster, network, ['a', 'b', 'c']);
+  const { network } = cluster;
   const [leader, follower] = await cluster.leaderFirst();
   if (follower === undefined) throw new Error('no follower');
   const others = cluster.members.filter((member) => member !== follower);
@@ -104,7 +101,6 @@ async function blockOneWay(cluster: TestCluster, direction: 'to' | 'from'): Prom
     return `${lag} entries behind`;
   } finally {
     load.close();
-    network.close();
   }
 }
 

@@ -6,10 +6,12 @@ import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { inTime, invariant } from '../support/failure.ts';
 import { PeerNetwork } from '../support/peer-network.ts';
+import { seedOr } from '../support/seeds.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, retried } from '../support/until.ts';
 
 const ROUNDS = 10;
+const ROUNDS_MAX = 100;
 const NAMES = ['a', 'b', 'c'];
 const CALL_TIMEOUT_MS = 1500;
 
@@ -23,50 +25,37 @@ interface Counters {
 }
 
 export async function runReads(tally: Tally): Promise<void> {
-  await tally.runBeside('linearizable reads during partitions are never stale', () =>
-    TestCluster.run({}, partitionedReads),
-  );
+  await tally.runBeside('linearizable reads during partitions are never stale', () => {
+    const seed = seedOr(Date.now() % 1_000_000);
+    const network = new PeerNetwork(new Prng(seed));
+    return TestCluster.run({ size: 3, network }, (cluster) => partitionedReads(cluster, seed));
+  });
 }
 
-/** A cluster whose peer ports are behind a network that can break. */
-export async function foundBehind(
-  cluster: TestCluster,
-  network: PeerNetwork,
-  names: readonly string[],
-): Promise<void> {
-  const members: TestMember[] = [];
-  for (const name of names) {
-    const advertisedPeerPort = await network.open(name, () => cluster.find(name)?.peerPort);
-    members.push(await cluster.create({ name, kind: 'ours', advertisedPeerPort }));
-  }
-  await cluster.foundWith(members);
-  await network.learn(members);
-}
-
-async function partitionedReads(cluster: TestCluster): Promise<string> {
-  const seed = Date.now() % 1_000_000;
-  const random = new Prng(seed);
-  const network = new PeerNetwork(random);
+async function partitionedReads(cluster: TestCluster, seed: number): Promise<string> {
+  const { network } = cluster;
   const counters: Counters = { revision: 0, writes: 0, reads: 0, refused: 0, wrong: [] };
   const stop = new AbortController();
   try {
-    await foundBehind(cluster, network, NAMES);
     await cluster.anyClient().kv.put('counter', '0');
     const work = [
       write(cluster, counters, stop.signal),
       ...cluster.members.map((member) => read(member, counters, stop.signal)),
     ];
-    for (let round = 0; round < ROUNDS; round++) await breakAndHeal(cluster, network, round);
+    const isEnough = () => counters.writes > 50 && counters.reads > 500;
+    // A busy machine needs more rounds for as many requests.
+    for (let round = 0; round < (isEnough() ? ROUNDS : ROUNDS_MAX); round++) {
+      await breakAndHeal(cluster, network, round);
+    }
     stop.abort();
     await Promise.all(work);
     const { writes, reads, refused, wrong } = counters;
     invariant(wrong.length === 0, `seed ${seed}\n${wrong.slice(0, 10).join('\n')}`);
-    inTime(writes > 50 && reads > 500, `only ${writes} writes and ${reads} reads`);
+    inTime(isEnough(), `only ${writes} writes and ${reads} reads`);
     await cluster.compareHashes();
     return `${writes} writes, ${reads} reads, ${refused} refused`;
   } finally {
     stop.abort();
-    network.close();
   }
 }
 

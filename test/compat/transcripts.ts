@@ -9,13 +9,14 @@ import { InvariantViolation } from '../support/failure.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { MemberProcess } from '../support/member-process.ts';
 import { compatFile, ETCDCTL_BIN } from '../support/paths.ts';
+import { debianEtcd } from '../support/releases.ts';
 import { mustRun, run } from '../support/run.ts';
-import { Tally } from '../support/tally.ts';
+import { type Part, runSuite } from '../support/suite.ts';
+import type { Tally } from '../support/tally.ts';
 import { checkRights } from './rights.ts';
 import { checkSnapshots } from './snapshots.ts';
 import { Normalizer, parseScript, type Script, withoutLogLines } from './transcript-text.ts';
 
-const FETCH_TIMEOUT_MS = 900_000;
 /** Only what hangs ends by this. */
 const BLOCK_TIMEOUT_MS = 240_000;
 const SCRIPTS = compatFile('transcripts');
@@ -27,19 +28,6 @@ interface Side {
   readonly folder: string;
   readonly environment: NodeJS.ProcessEnv;
   readonly normalizer: Normalizer;
-}
-
-async function main(names: readonly string[]): Promise<void> {
-  const cache = await mustRun(compatFile('fetch-etcd.sh'), [], { timeoutMs: FETCH_TIMEOUT_MS });
-  const bin = join(cache.trim(), 'root/usr/bin');
-  const all = readdirSync(SCRIPTS).map((file) => file.replace(/\.txt$/, ''));
-  const tally = new Tally('transcripts');
-  for (const name of names.length > 0 ? names : [...all, 'snapshots', 'rights']) {
-    if (name === 'snapshots') await checkSnapshots(bin, tally);
-    else if (name === 'rights') await checkRights(bin, tally);
-    else await tally.tell(name, (steps) => playScript(name, bin, steps));
-  }
-  await tally.finish();
 }
 
 async function playScript(name: string, bin: string, steps: Tally): Promise<void> {
@@ -138,4 +126,18 @@ async function hashOf({ environment }: Side): Promise<string> {
   return `${hash} compacted ${compacted}`;
 }
 
-await main(process.argv.slice(2));
+const debianBin = dirname(await debianEtcd());
+await runSuite({
+  title: 'transcripts',
+  parts: [
+    ...readdirSync(SCRIPTS).map((file): Part => {
+      const name = file.replace(/\.txt$/, '');
+      return {
+        name,
+        run: (tally) => tally.tell(name, (steps) => playScript(name, debianBin, steps)),
+      };
+    }),
+    { name: 'snapshots', run: (tally) => checkSnapshots(debianBin, tally) },
+    { name: 'rights', run: (tally) => checkRights(debianBin, tally) },
+  ],
+});

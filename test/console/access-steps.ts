@@ -133,7 +133,8 @@ export const TLS_STEPS: Steps = {
     );
     strictEqual(await statusOf(`${url}/api/session`, { ca, cert, key }), 200);
     await rejects(statusOf(`${url}/api/session`, { ca }));
-    for (const { options } of members) {
+    for (const member of members) {
+      const { options } = member.process;
       const plain = new MemberProcess({
         ...options,
         args: [...(options.args ?? []), '--listen-console-urls=http://:1'],

@@ -2,7 +2,6 @@
 import { ok, strictEqual } from 'node:assert';
 import { randomBytes } from 'node:crypto';
 import { AlarmType } from '../../lib/proto/gen/rpc.ts';
-import { MemberProcess } from '../support/member-process.ts';
 import { signIn } from './access-steps.ts';
 import { audit, auditNarrow, open, press, type Setting, type Steps, see } from './stage.ts';
 import { whileRepeating } from './view-steps.ts';
@@ -110,17 +109,12 @@ export const OUTAGE_STEPS: Steps = {
     await see(page, 'etcdserver: no leader');
     await press(page, 'Cancel');
   },
-  async 'signing in explains itself, and works when quorum is back'({ page, members }) {
+  async 'signing in explains itself, and works when quorum is back'({ page, cluster, members }) {
     await press(page, 'Sign out');
     await see(page, 'signing in cannot work');
     await auditNarrow(page, 'no-quorum-sign-in');
-    const restarted = new MemberProcess(members[1].options);
-    try {
-      await restarted.ready();
-      await signIn(page, 'root');
-      await see(page, 'reaches 2 of 3 voters');
-    } finally {
-      await restarted.kill();
-    }
+    await cluster.restart(members[1]);
+    await signIn(page, 'root');
+    await see(page, 'reaches 2 of 3 voters');
   },
 };

@@ -4,7 +4,7 @@
 // CHROMIUM_BIN names the browser.
 
 import { chromium } from 'playwright-core';
-import { Tally } from '../support/tally.ts';
+import { runSuite } from '../support/suite.ts';
 import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
 import { DAILY_STEPS } from './daily-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
@@ -22,20 +22,21 @@ const STORIES = [
   ['scroll', SCROLL_SETTING, SCROLL_STEPS],
 ] as const;
 
-const named = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
-const tally = new Tally('console');
 const browser = await chromium.launch({
   executablePath: process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium',
 });
-for (const [story, setting, steps] of STORIES) {
-  if (named.length > 0 && !named.includes(story)) continue;
-  await tally.tell(story, (told) =>
-    withStage(browser, setting, async (stage) => {
-      for (const [name, step] of Object.entries(steps)) {
-        await told.run(name, async () => String((await step(stage)) ?? ''));
-      }
-    }),
-  );
-}
-await browser.close();
-await tally.finish();
+await runSuite({
+  title: 'console',
+  end: () => browser.close(),
+  parts: STORIES.map(([name, setting, steps]) => ({
+    name,
+    run: (tally) =>
+      tally.tell(name, (told) =>
+        withStage(browser, setting, async (stage) => {
+          for (const [title, step] of Object.entries(steps)) {
+            await told.run(title, async () => String((await step(stage)) ?? ''));
+          }
+        }),
+      ),
+  })),
+});

@@ -1,14 +1,13 @@
-// Owns what the console's checks run on: members with a console, and a page that records every
-// error, violation of the CSP and request to another origin.
+// What the console's checks run on: members with a console, and a page that records every error,
+// violation of the CSP and request to another origin.
 import { deepStrictEqual } from 'node:assert';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { EtcdClient } from '../../client/client.ts';
-import { freePort, freePorts } from '../support/free-ports.ts';
-import { MemberProcess } from '../support/member-process.ts';
+import { TestCluster } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster-member.ts';
+import { freePort } from '../support/free-ports.ts';
 import { PATIENT } from '../support/server-process.ts';
 
 const DESKTOP = { width: 1180, height: 680 };
@@ -19,7 +18,8 @@ export interface Stage {
   readonly url: string;
   readonly endpoint: string;
   readonly client: EtcdClient;
-  readonly members: readonly MemberProcess[];
+  readonly cluster: TestCluster;
+  readonly members: readonly TestMember[];
 }
 
 /** They build on each other, in this order. */
@@ -36,27 +36,17 @@ export async function withStage(
   { memberCount, scheme, flags = [] }: Setting,
   play: (stage: Stage) => Promise<void>,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-console-'));
-  const [peerPorts, clientPorts] = [await freePorts(memberCount), await freePorts(memberCount)];
-  const port = await freePort();
-  const url = `${scheme ?? 'http'}://127.0.0.1:${port}`;
-  const cluster = peerPorts.map((peer, i) => `infra${i}=http://127.0.0.1:${peer}`).join(',');
-  const members = peerPorts.map((peerPort, i) => {
-    const args = [`--name=infra${i}`, `--initial-cluster=${cluster}`, '--bcrypt-cost=4', ...flags];
-    if (i === 0) args.push(`--listen-console-urls=${url.replace('127.0.0.1', '')}`);
-    return new MemberProcess({
-      dataDir: join(folder, `${i}`),
-      clientPort: clientPorts[i] ?? 0,
-      peerPort,
-      args,
-    });
-  });
-  const endpoint = `127.0.0.1:${clientPorts[0]}`;
-  const client = new EtcdClient({ endpoints: [endpoint], ...PATIENT });
-  let page: Page | undefined;
-  try {
-    page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
-    await Promise.all(members.map((member) => member.ready()));
+  const url = `${scheme ?? 'http'}://127.0.0.1:${await freePort()}`;
+  const listen = [`--listen-console-urls=${url.replace('127.0.0.1', '')}`];
+  await TestCluster.run({ args: ['--bcrypt-cost=4', ...flags] }, async (cluster) => {
+    for (let i = 0; i < memberCount; i++) {
+      await cluster.create({ name: `infra${i}`, args: i === 0 ? listen : [] });
+    }
+    const { members } = cluster;
+    await cluster.foundWith(members);
+    const { endpoint } = members[0];
+    const client = new EtcdClient({ endpoints: [endpoint], ...PATIENT });
+    const page = await browser.newPage({ viewport: DESKTOP, locale: 'en-US' });
     const faults: string[] = [];
     page.on('pageerror', (error) => faults.push(error.message));
     page.on(
@@ -64,13 +54,14 @@ export async function withStage(
       (line) => /Content.Security|Trusted/.test(line.text()) && faults.push(line.text()),
     );
     page.on('request', (request) => request.url().startsWith(url) || faults.push(request.url()));
-    await play({ page, url, endpoint, client, members });
-    deepStrictEqual(faults, []);
-  } finally {
-    client.close();
-    await Promise.all([page?.close(), ...members.map((member) => member.kill())]);
-    rmSync(folder, { recursive: true, force: true });
-  }
+    try {
+      await play({ page, url, endpoint, client, cluster, members });
+      deepStrictEqual(faults, []);
+    } finally {
+      client.close();
+      await page.close();
+    }
+  });
 }
 
 export async function open(page: Page, name: string): Promise<void> {

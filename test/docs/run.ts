@@ -1,40 +1,34 @@
-// Runs the procedures of the manual, each in namespaces of its own. Arguments name procedures;
-// without any, all of them run. See README.md.
+// Runs the procedures of the manual, each in namespaces of its own. See README.md.
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Inconclusive } from '../support/failure.ts';
 import { run } from '../support/run.ts';
-import { Tally } from '../support/tally.ts';
+import { type Part, runSuite } from '../support/suite.ts';
 import { runOperatorSteps } from './operator.ts';
 import { PROCEDURES } from './procedures/all.ts';
 import type { Procedure } from './site.ts';
 
 const PROCEDURE_MS = 900_000;
-/** Procedures mostly wait for members. */
-const LANES = 2;
 /** Whatever a procedure has started or mounted ends with it. */
 const UNSHARE = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
-const known = new Map(PROCEDURES.map((procedure) => [procedure.name, procedure]));
-for (const each of PROCEDURES) if (each.isCluster) known.set(`${each.name}-plain`, each);
-const names = ['operator', ...known.keys()];
-const waiting = process.argv.length > 2 ? process.argv.slice(2) : [...names];
 if (process.getuid?.() !== 0) throw new Error('run this as root: it creates namespaces');
 
-const tally = new Tally('manual');
-await Promise.all(Array.from({ length: LANES }, runLane));
-await tally.finish();
-// Connections to the stopped API server may linger.
-process.exit();
+await runSuite({
+  title: 'manual',
+  // Procedures mostly wait for members.
+  lanes: 2,
+  shares: 2,
+  parts: [
+    { name: 'operator', run: (tally) => tally.tell('operator', runOperatorSteps) },
+    ...PROCEDURES.map((each) => partOf(each.name, each)),
+    ...PROCEDURES.flatMap((each) => (each.isCluster ? partOf(`${each.name}-plain`, each) : [])),
+  ],
+});
 
-async function runLane(): Promise<void> {
-  for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-    const [name, procedure] = [next, known.get(next)];
-    if (name === 'operator') await tally.tell(name, runOperatorSteps);
-    else if (procedure === undefined) tally.fail(name, `choose from: ${names.join(' ')}`);
-    else await tally.runBeside(name, () => runIsolated(name, procedure));
-  }
+function partOf(name: string, procedure: Procedure): Part {
+  return { name, run: (tally) => tally.runBeside(name, () => runIsolated(name, procedure)) };
 }
 
 async function runIsolated(name: string, procedure: Procedure): Promise<string> {
