@@ -1,0 +1,62 @@
+// Compares this build with the previous release and Go etcd under the same faults, and prints the
+// table of docs/disks.md. A failure means that a protection makes things worse. See README.md.
+
+import { printLine } from '../../lib/process/output.ts';
+import { expect } from '../support/failure.ts';
+import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../support/releases.ts';
+import { runSuite } from '../support/suite.ts';
+import { measure } from './measure.ts';
+import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
+import { combined, type Figures, markdownOf, type Row, summaryOf, worseCells } from './verdict.ts';
+
+const PREVIOUS = EARLIER_RELEASES[EARLIER_RELEASES.length - 1];
+const KINDS = ['ours', PREVIOUS, 'etcd'] as const;
+/** Elections are random, so a row that looks worse is judged by the median of this many runs. */
+const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
+
+const ROWS = FAULTS.flatMap((fault) =>
+  (fault.isOnAll ? ['all'] : ['leader', 'follower']).map((role) => {
+    return { name: `${fault.name}/${role}`, fault, role };
+  }),
+);
+
+const results = new Map<string, Row>();
+await Promise.all([builtRelease(PREVIOUS), debianEtcd()]);
+await runSuite({
+  title: 'faults',
+  // Each lane has nine members: the servers of a row run at the same time, and share any noise.
+  lanes: 2,
+  shares: 4,
+  parts: ROWS.map(({ name, fault, role }) => ({
+    name,
+    group: fault.name,
+    run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
+  })),
+  end() {
+    const rows = ROWS.flatMap(({ name }) => results.get(name) ?? []);
+    printLine(`\n${markdownOf(rows, TRADE_OFFS)}`);
+  },
+});
+
+async function compare(name: string, fault: Fault, role: string): Promise<string> {
+  const runs: Figures[][] = [];
+  let worse: string[] = [];
+  do {
+    const settled = await Promise.allSettled(KINDS.map((kind) => measure(kind, fault, role)));
+    runs.push(
+      settled.map((each) => (each.status === 'fulfilled' ? each.value : raise(each.reason))),
+    );
+    const [ours, previous, go] = KINDS.map((_, i) => combined(runs.map((run) => run[i])));
+    const others = { [PREVIOUS]: previous, 'Go etcd': go };
+    results.set(name, { name, title: fault.title, role, ours, others });
+    const cells = worseCells(results.get(name), TRADE_OFFS);
+    worse = cells.filter(({ tradeOff }) => tradeOff === undefined).map(({ text }) => text);
+  } while (runs.length < RUNS_MAX && (worse.length > 0 || runs.length % 2 === 0));
+  const summary = summaryOf(results.get(name));
+  expect(worse.length === 0, [...worse, summary].join('\n'));
+  return summary;
+}
+
+function raise(error: unknown): never {
+  throw error;
+}
