@@ -1,6 +1,6 @@
 // Goal: programs written against an earlier release keep working. Method: that release's own tests
 // of the client, the testing helper, embedding and etcdctl run against today's package, and the
-// examples of its manual are compiled against it. `npm run test:slow -- releases [VERSION...]`.
+// examples of its manual are compiled against it. Arguments are `newest`, `older` or versions.
 // A failure is a break: undo it, or list it in exceptions.ts and in the changelog.
 import { ok } from 'node:assert';
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -42,7 +42,8 @@ rmSync(FOLDER, { recursive: true, force: true });
 cpSync(join(ROOT, 'dist/package'), INSTALLED, { recursive: true });
 symlinkSync(join(TOOLS, 'node_modules/@jest'), join(FOLDER, 'node_modules/@jest'));
 for (const release of EARLIER_RELEASES) {
-  if (asked.length > 0 && !asked.includes(release)) continue;
+  const group = release === EARLIER_RELEASES.at(-1) ? 'newest' : 'older';
+  if (asked.length > 0 && !asked.includes(release) && !asked.includes(group)) continue;
   const copy = join(FOLDER, release);
   copyAgainstPackage(await builtRelease(release), copy, INSTALLED);
   await tally.run(`the examples of ${release} compile`, () => compileExamples(copy));

@@ -2,7 +2,7 @@
 // .ci/run in a repository of its own, with a stand-in for npm. A failure means a red run that
 // nobody can explain.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -39,6 +39,7 @@ function ci(settings: Record<string, string>) {
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'etcd-ts-ci-'));
   cpSync(join(ROOT, '.ci'), join(folder, '.ci'), { recursive: true });
+  symlinkSync(join(ROOT, 'test'), join(folder, 'test'));
   writeFileSync(join(folder, 'npm'), NPM, { mode: 0o755 });
   execFileSync('git', ['init', '-q'], { cwd: folder });
   commit('first');
@@ -50,12 +51,12 @@ it('ends with the cause of a failure, and how to repeat it', () => {
   // As on a busy machine, the output of a step is copied after the step has ended.
   const tee = `#!/bin/sh\nsleep 0.3\nPATH='${process.env.PATH}' exec tee "$@"\n`;
   writeFileSync(join(folder, 'tee'), tee, { mode: 0o755 });
-  const { status, lines } = ci({ CI_ONLY: 'sim-priorities client', CI_SEED: '5' });
+  const { status, lines } = ci({ CI_ONLY: 'sim-priorities client', SEED: '5' });
   expect(status).toBe(1);
   expect(lines.slice(-4)).toEqual([
     'seed 7 failed: leases 1 never end',
     'replay: sim --seed 7',
-    'ci: in 0 minutes, with CI_SEED=5; failed: sim-priorities',
+    'ci: in 0 minutes, with SEED=5; failed: sim-priorities',
     '1 passed, 1 failed',
   ]);
 });
@@ -66,10 +67,22 @@ it('takes the same seed in each run of a commit, and another for the next commit
   expect(ci({ CI_ONLY: 'sim-quotas' }).seed).toBe(seed);
   commit('second');
   expect(ci({ CI_ONLY: 'sim-quotas' }).seed).not.toBe(seed);
-  expect(ci({ CI_ONLY: 'sim-quotas', CI_SEED: `${seed}` }).seed).toBe(seed);
+  expect(ci({ CI_ONLY: 'sim-quotas', SEED: `${seed}` }).seed).toBe(seed);
 });
 
 it.each(['x', '-1', '08', '1234567890'])('refuses the seed %s', (seed) => {
-  const { status, stderr } = ci({ CI_ONLY: 'sim-quotas', CI_SEED: seed });
-  expect([status, stderr]).toEqual([2, expect.stringContaining('CI_SEED is a number')]);
+  const { status, stderr } = ci({ CI_ONLY: 'sim-quotas', SEED: seed });
+  expect([status, stderr]).toEqual([2, expect.stringContaining('SEED is a number')]);
+});
+
+it('runs the steps of the chosen part, and leaves out what they include', () => {
+  const CI_SKIP = 'packages etcd get-kubernetes workflows';
+  const { status, lines } = ci({ CI_PART: '3', CI_SKIP });
+  const passed = lines.flatMap((line) => /^passed: (\S+)/.exec(line)?.[1] ?? []);
+  expect(status).toBe(0);
+  expect(passed).toEqual(
+    expect.arrayContaining(['test', 'long', 'sim', 'crash', 'robustness-short']),
+  );
+  for (const name of ['crash-short', 'robustness', 'kind']) expect(passed).not.toContain(name);
+  expect(ci({ CI_PART: '99', CI_SKIP }).status).toBe(2);
 });
