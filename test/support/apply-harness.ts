@@ -1,5 +1,5 @@
-// Owns the shortcuts that tests of applying share: a whole applier over a store in memory, and
-// commands and results written with texts for keys.
+// Helpers for the tests of applying: an applier over a store in memory, and commands and results
+// whose keys are strings.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';

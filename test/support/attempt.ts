@@ -1,5 +1,5 @@
-// Owns one try of a check outside vitest: whether it passed, why not, and the ends of the logs of
-// what it started.
+// One try of a check outside Vitest: whether it passed, why not, and the last log lines of the
+// programs that it started.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { InvariantViolation } from './failure.ts';

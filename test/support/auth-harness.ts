@@ -1,5 +1,4 @@
-// Owns the shortcuts that tests of users and roles share: a store in memory with tokens that only
-// say what they were told.
+// Helpers for the tests of users and roles: a store in memory, and fake tokens.
 
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { Access } from '../../server/auth/access.ts';

@@ -1,5 +1,5 @@
-// Owns users, roles and rights as one would explain them to a colleague: plain maps, every right
-// looked up key by key, nothing remembered. What the real store is compared with.
+// A simple model of users, roles and permissions, with plain maps and no caches. Tests compare the
+// real store with it.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
 import type { Permission } from '../../lib/proto/gen/auth.ts';

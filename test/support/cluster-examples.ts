@@ -1,5 +1,5 @@
-// Owns examples of specifications, good and bad, and of changes to them: for the operator's own
-// validation and for API servers, which have to be of one mind.
+// Valid and invalid specs and changes to them. The operator's validation and the API server must
+// judge them alike.
 import type { EtcdCluster, EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type { Surface } from '../../operator/api/tls.ts';
 

@@ -1,4 +1,4 @@
-// Owns a socket as systemd has them: datagrams, each with the process that the kernel says sent it.
+// A datagram socket like systemd's, which learns the sender's process ID from the kernel.
 import { closeSync, unlinkSync } from 'node:fs';
 import koffi from 'koffi';
 

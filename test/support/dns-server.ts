@@ -1,5 +1,4 @@
-// Owns a DNS server for tests, and how a process of Node comes to ask it: over UDP on a port of its
-// own, with the records it was given.
+// A DNS server with fixed records on a free UDP port, and the arguments that make Node.js use it.
 import { createSocket, type Socket } from 'node:dgram';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

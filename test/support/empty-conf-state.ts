@@ -1,4 +1,4 @@
-// Owns the membership of a log that names nobody yet.
+// A Raft configuration without members.
 import type { ConfState } from '../../server/raft/types.ts';
 
 export const EMPTY_CONF_STATE: ConfState = {

@@ -1,5 +1,4 @@
-// Owns calling a member over gRPC in the suites outside vitest: grpc-js, which is other people's,
-// with our messages.
+// Calls a member with plain grpc-js, for checks that must not depend on our client.
 
 import { Client, type ClientDuplexStream, credentials, type ServiceError } from '@grpc/grpc-js';
 import {

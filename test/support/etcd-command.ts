@@ -1,5 +1,5 @@
-// Owns running the `etcd` command with any arguments: members that need others to
-// become ready, the gateway, the gRPC proxy. `server-process.ts` is for a single ordinary member.
+// Runs the `etcd` command with exactly the given arguments, for the gateway, the gRPC proxy and
+// discovery. For ordinary members, use ServerProcess or TestCluster.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { SERVER_MAIN } from './server-process.ts';
 

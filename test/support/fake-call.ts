@@ -1,5 +1,4 @@
-// Owns calls without a connection: what a service does to them is recorded, what a client does is
-// played by the test.
+// Calls without a connection. The test acts as the client, and the service's answers are recorded.
 
 import { GrpcStatus, type GrpcStatusCode } from '../../lib/base/errors.ts';
 import { encodeMessage } from '../../server/rpc/grpc/server-call.ts';

@@ -1,5 +1,4 @@
-// Owns telling of tests that failed and passed when they were run again, in the words the other
-// suites use: `.ci/run` repeats these lines at its end.
+// Reports tests that passed only on a second try, in the format that `.ci/run` repeats at its end.
 
 import { relative } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';

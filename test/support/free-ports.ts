@@ -1,5 +1,5 @@
-// Owns ports for programs that a test starts later, and starts again: claimed against other tests
-// until this process ends.
+// Free ports for programs that a test starts later. No other test gets them until this process
+// ends.
 import { claimPort } from '../../server/testing/port-claim.ts';
 
 export async function freePort(): Promise<number> {

@@ -1,4 +1,4 @@
-// Owns gRPC proxies as processes of their own in front of a member, for the tests of one file.
+// Starts gRPC proxies as processes in front of a member.
 import { EtcdClient } from '../../client/client.ts';
 import { EtcdCommand } from './etcd-command.ts';
 import { freePort } from './free-ports.ts';

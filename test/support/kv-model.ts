@@ -1,6 +1,6 @@
-// Owns a dumb model of etcd's key-value semantics for property tests: every revision is a full copy
-// of all keys, every answer is computed from such a copy with sort and filter. It shares no code
-// with what it judges but the requests.
+// A simple model of etcd's key-value semantics for property tests. Each revision is a full copy of
+// all keys, and answers are computed with sort and filter. It shares only the request types with
+// the server.
 
 import { utf8Text } from '../../lib/base/bytes.ts';
 import type {

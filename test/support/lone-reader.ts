@@ -1,5 +1,4 @@
-// Owns a reader of a store that stands alone: time is stepped, and nothing is slow enough to be
-// told of.
+// A reader of a store without a node. Time is stepped, and no request counts as slow.
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';

@@ -1,5 +1,4 @@
-// Owns what an API server keeps about who has set which field of an object (managedFields), for
-// models of one: made from what was applied, and taken over by others.
+// A model of managedFields, in which an API server records who set each field of an object.
 import type { ManagedFields, ObjectMeta } from '../../operator/api/meta.ts';
 import { FIELD_MANAGER } from '../../operator/api/names.ts';
 

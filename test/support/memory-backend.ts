@@ -1,6 +1,6 @@
-// Owns a Backend in memory for tests and the simulator: obviously correct rather than fast. Two
-// copies of the state: what reads see, and what a crash leaves. `commit` makes the second equal to
-// the first, `crash` the reverse.
+// A simple Backend in memory for tests and the simulator. It keeps two copies of the state: what
+// reads see, and what survives a crash. `commit` copies the first to the second, and `crash` does
+// the reverse.
 
 import {
   type Backend,

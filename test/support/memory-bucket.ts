@@ -1,5 +1,5 @@
-// Owns a bucket in memory whose calls fail as a test wants: before anything happened, or after all
-// of it, when only the answer is lost.
+// A bucket in memory. A test can make a call fail before it takes effect, or afterwards, as when
+// the answer is lost.
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import {

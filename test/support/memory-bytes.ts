@@ -1,4 +1,4 @@
-// Owns measuring the memory that objects and buffers of this process really need.
+// Measures the memory that the live objects and buffers of this process use.
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -1,4 +1,4 @@
-// Owns an image of the index in memory, for tests: what storage keeps in a file.
+// An index checkpoint that is kept in memory instead of a file.
 
 import { type IndexImage, readImage } from '../../server/mvcc/image-reader.ts';
 import type { ImageJob } from '../../server/mvcc/index-image.ts';

@@ -1,5 +1,4 @@
-// Owns the shortcuts that tests of the store share: text keys, a store that is ready, jobs run to
-// their end.
+// Helpers for the tests of the store: string keys, a ready store, and running jobs to completion.
 
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { KeyValueReader } from '../../server/mvcc/key-value.ts';

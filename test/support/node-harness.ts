@@ -1,5 +1,5 @@
-// Owns a whole node over memory for tests: a real raft, applier, store and lessor; time is stepped,
-// and the log is durable when the test says so.
+// A whole node in memory, with the real Raft, applier, store and lessor. The test steps the time
+// and decides when the log is durable.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';

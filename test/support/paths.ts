@@ -1,5 +1,4 @@
-// Owns where suites outside vitest find the repository: npm runs them in its root, whether they
-// were built or not.
+// Paths in the repository. Tests, suites and benchmarks run in its root.
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,4 +1,4 @@
-// Owns random choices from lists, for suites with a seed.
+// Seeded random choices from lists.
 
 import type { Prng } from '../../lib/base/prng.ts';
 

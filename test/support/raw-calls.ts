@@ -1,6 +1,5 @@
-// Owns asking a member in somebody's name and saying what came of it in one line: the status and
-// the text of a refusal, or the bytes of the answer without its header. grpc-js carries the call,
-// and nothing is tried twice.
+// Calls a member as a given user, once and with plain grpc-js. The outcome is one line: the status
+// and text of a refusal, or the bytes of the answer without its header.
 
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import { Reader } from '../../lib/proto/reader.ts';

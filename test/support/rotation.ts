@@ -1,6 +1,6 @@
-// Owns which part of a long list a run takes: the commit chooses one of several equal parts, and
-// what its last hours added or changed is in it whatever was chosen. A commit always has the same
-// part, every part is as likely as the others, and CI_FULL=1 runs the whole list.
+// Chooses the share of a long list that a run takes. The commit's hash picks one of several equal
+// shares, and items that changed in the hours before the commit are added. CI_FULL=1 takes the
+// whole list.
 
 import { createHash } from 'node:crypto';
 import { printLine } from '../../lib/process/output.ts';

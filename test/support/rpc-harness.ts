@@ -1,4 +1,4 @@
-// Owns all services over a whole node in memory: what server/cli joins, without sockets and disk.
+// All services over a node in memory, without sockets or a disk.
 
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { Callers } from '../../server/identity/callers.ts';

@@ -1,4 +1,4 @@
-// Owns running other programs from suites outside vitest: bounded in time, output as text.
+// Runs another program with a time limit, and returns its output as text.
 
 import { spawn } from 'node:child_process';
 

@@ -1,5 +1,4 @@
-// Owns a server that speaks S3, for tests: MinIO from conda-forge, which is what many of our users
-// run; where it is not to be had, s3rver from npm.
+// An S3 server for tests: MinIO from conda-forge, or s3rver from npm where MinIO is unavailable.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

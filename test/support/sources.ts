@@ -1,5 +1,5 @@
-// Owns reading this repository's own files, for tests that hold them to its rules: their text,
-// their code without comments and strings, and what they import.
+// Reads the repository's files for the tests of its rules: their text, their code without comments
+// and strings, and their imports.
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 

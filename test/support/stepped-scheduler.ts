@@ -1,5 +1,5 @@
-// Owns time for tests of the node: nothing happens until a test says so. One object is both ports,
-// because the tasks a scheduler runs look at the clock.
+// Time that passes only when a test says so. One object is both the clock and the scheduler,
+// because scheduled tasks read the clock.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';

@@ -1,5 +1,5 @@
-// Owns how long the thread that asks has computed: what is left of a duration when the machine is
-// busy with other things, and other threads of the process compile, compact or collect garbage.
+// The processor time of the calling thread. Unlike elapsed time, it does not grow on a busy machine
+// or with the work of other threads.
 
 import { existsSync, readFileSync } from 'node:fs';
 

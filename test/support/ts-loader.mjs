@@ -1,5 +1,5 @@
-// Owns running the TypeScript sources in processes that tests start: `node --import <this file> script.ts`. The floor,
-// Node 20, cannot strip types itself; the transformer that comes with the test runner can.
+// Runs TypeScript sources on Node.js 20, which cannot strip types itself: `node --import <this
+// file> script.ts`.
 
 import { register } from 'node:module';
 

@@ -1,4 +1,5 @@
-// Owns the module that makes a process ask the DNS server in its query string: `node --import use-dns.mjs?127.0.0.1:5353`.
+// Makes a process use the DNS server in the query string: `node --import
+// use-dns.mjs?127.0.0.1:5353`.
 
 import { setServers } from 'node:dns';
 
