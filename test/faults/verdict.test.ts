@@ -13,7 +13,13 @@ const HAND_OVER: TradeOff = {
 
 function row(ours: Partial<Figures>, old: Partial<Figures> = {}, go: Partial<Figures> = {}) {
   const others = { old: { ...FINE, ...old }, Go: { ...FINE, ...go } };
-  return { name: 'hang/leader', title: 'hangs', role: 'leader', ours: { ...FINE, ...ours }, others };
+  return {
+    name: 'hang/leader',
+    title: 'hangs',
+    role: 'leader',
+    ours: { ...FINE, ...ours },
+    others,
+  };
 }
 
 it.each([

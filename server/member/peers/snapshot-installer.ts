@@ -37,9 +37,11 @@ export function createSnapshotInstaller(
       if (!FAILPOINTS.raftBeforeSaveSnap.holds(saveNow)) saveNow();
     },
     install: (snapshot, done) => {
-      install(parts, snapshot, hooks).then(done).catch((error: unknown) => {
-        if (!parts.snapshots.isStopped) hooks.onFatal(error);
-      });
+      install(parts, snapshot, hooks)
+        .then(done)
+        .catch((error: unknown) => {
+          if (!parts.snapshots.isStopped) hooks.onFatal(error);
+        });
     },
   };
 }
