@@ -4,6 +4,7 @@
 import type { Command } from '../lib/command-line/command.ts';
 import { runProgram } from '../lib/command-line/program.ts';
 import { runMain } from '../lib/process/run-main.ts';
+import { keepToSystemLimit } from '../server/member/parts/memory-limit.ts';
 import {
   checkSourceCommand,
   claimVolumeCommand,
@@ -32,4 +33,5 @@ const program: Command = {
   ],
 };
 
+keepToSystemLimit();
 runMain(() => runProgram(program, process.argv.slice(2)));

@@ -10,6 +10,7 @@ import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { openBucket } from '../../lib/bucket/open-bucket.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { processBudget } from '../../lib/process/memory-tuning.ts';
 
 /** The options of all stores. */
 export const STORE_FLAGS: readonly FlagSpec[] = BUCKET_OPTION_FLAGS.map(({ name, kind, usage }) =>
@@ -36,9 +37,12 @@ export async function withBucketAt<Result>(
   flags: FlagSet,
   use: (bucket: Bucket) => Promise<Result>,
 ): Promise<Result> {
-  const bucket = await openBucket(address, optionsOf(address, flags)).catch((error: unknown) => {
-    throw error instanceof BucketError ? badArgs(error.message) : error;
-  });
+  const bufferBytes = processBudget()?.uploadBytes ?? Infinity;
+  const bucket = await openBucket(address, { ...optionsOf(address, flags), bufferBytes }).catch(
+    (error: unknown) => {
+      throw error instanceof BucketError ? badArgs(error.message) : error;
+    },
+  );
   try {
     return await use(bucket);
   } finally {

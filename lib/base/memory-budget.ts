@@ -1,9 +1,9 @@
-// Divides a member's memory limit among its caches and buffers. The server applies the result, and
-// the operator checks pod limits against the same minimum.
+// Divides a member's memory limit among its uses. The server applies the result, the manual's table
+// is generated from it, and the operator checks pod limits against the same minimum.
 
 const MIB = 1024 * 1024;
 
-/** Node.js, RocksDB and the smallest budgets take most of this under load. */
+/** Node.js, RocksDB and the smallest shares take most of this under load. */
 export const MEMORY_LIMIT_BYTES_MIN: number = 256 * MIB;
 
 /** RocksDB's default memtable. It needs twice this while one is flushed. */
@@ -14,8 +14,21 @@ export const FLUSH_BYTES_MAX: number = 64 * MIB;
  */
 const ROOMY_LIMIT_BYTES = 1024 * MIB;
 
-export interface MemoryBudget {
-  readonly limitBytes: number;
+/** Node.js, RocksDB and the watchdog thread, as measured on a member without keys. */
+const RUNTIME_BYTES = 60 * MIB;
+
+/** The heap and the buffers of a thread that copies the store. */
+const THREAD_BYTES = 20 * MIB;
+
+/** The unreferenced buffers after which V8 collects by itself. */
+const V8_GARBAGE_BYTES = 64 * MIB;
+
+/** Two parts of S3's smallest size, and the parts that keep several connections busy. */
+const SMALL_UPLOAD_BYTES = 10 * MIB;
+const LARGE_UPLOAD_BYTES = 48 * MIB;
+
+/** The uses that a busy member has all at once. With the keys, they add up to the limit. */
+interface Shares {
   /** Writes that the store collects in memory before it flushes them to a table. */
   readonly flushBytes: number;
   readonly valueCacheBytes: number;
@@ -25,23 +38,49 @@ export interface MemoryBudget {
   readonly raftLogBytes: number;
   /** More raft log, kept only while another member catches up. */
   readonly catchUpBytes: number;
-  /** Responses that clients have not read. */
-  readonly responseBytes: number;
-  /** The largest response. Other large reads wait while it exceeds `responseBytes`. */
-  readonly answerBytes: number;
-  /** Writes that this member has accepted and not yet applied. */
-  readonly proposalBytes: number;
-  /** Entries in flight to one follower. */
-  readonly inflightBytes: number;
+  /** gRPC requests that have arrived in part, or wait for their turn to be written. */
+  readonly requestBytes: number;
+  /** Writes that this member has accepted and not yet answered. Further ones wait. */
+  readonly writeBytes: number;
+  /** Responses that clients have not read. Further reads wait. */
+  readonly unreadResponseBytes: number;
   /** Log that is not in the archive yet. */
   readonly archiveBytes: number;
   /** Parts of a file being uploaded to S3. */
   readonly uploadBytes: number;
+  /** Audit lines that are collected; as many again may be on their way to the disk. */
   readonly auditBytes: number;
   /** Buffers that wait for the garbage collector; Infinity where V8's own bound is small enough. */
   readonly garbageBytes: number;
   /** When this many threads are busy, further copies of the store run on the event loop. */
   readonly threadCount: number;
+}
+
+/**
+ * Bounds on uses that are rare, or that a share normally keeps far lower. They have no memory of
+ * their own: they borrow what the shares leave unused.
+ */
+interface Ceilings {
+  /** Values that one request loads at once. */
+  readonly loadedBytes: number;
+  /** The part of `requestBytes` for large requests that have been let in. */
+  readonly admittedRequestBytes: number;
+  /** Bodies of HTTP requests that have arrived in part. */
+  readonly httpRequestBytes: number;
+  /** Requests that wait for their user's turn. */
+  readonly queuedRequestBytes: number;
+  /** Writes of any size and origin that are not yet applied. Further ones are refused. */
+  readonly proposalBytes: number;
+  /** On the leader, the same with the writes that followers have forwarded. */
+  readonly uncommittedBytes: number;
+  /** Entries in flight to one follower. */
+  readonly inflightBytes: number;
+  /** The names of the files of an archive without retention. */
+  readonly surveyBytes: number;
+}
+
+export interface MemoryBudget extends Shares, Ceilings {
+  readonly limitBytes: number;
 }
 
 /** A limit below the minimum gets the budgets of the minimum. */
@@ -54,14 +93,58 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
     valueCacheBytes: Math.min(32 * MIB, share(32)),
     raftLogBytes: Math.min(64 * MIB, share(32)),
     catchUpBytes: share(8),
-    responseBytes: share(8),
-    answerBytes: Math.floor(48 * MIB + (share(1) - MEMORY_LIMIT_BYTES_MIN) / 2),
-    proposalBytes: share(8),
-    inflightBytes: Math.min(256 * MIB, share(32)),
+    requestBytes: share(8),
+    writeBytes: share(32),
+    unreadResponseBytes: share(16),
     archiveBytes: Math.min(64 * MIB, share(8) - 16 * MIB),
-    uploadBytes: Math.min(48 * MIB, share(16)),
+    uploadBytes: share(16) < LARGE_UPLOAD_BYTES ? SMALL_UPLOAD_BYTES : LARGE_UPLOAD_BYTES,
     auditBytes: Math.min(8 * MIB, share(128)),
     garbageBytes: limitBytes > ROOMY_LIMIT_BYTES ? Infinity : share(16),
     threadCount: share(MEMORY_LIMIT_BYTES_MIN),
+    loadedBytes: share(16) - 10 * MIB,
+    admittedRequestBytes: share(32),
+    httpRequestBytes: share(8),
+    queuedRequestBytes: share(8),
+    proposalBytes: share(8),
+    uncommittedBytes: 3 * share(16),
+    inflightBytes: Math.min(256 * MIB, share(32)),
+    surveyBytes: share(8),
   };
+}
+
+export type MemoryUse =
+  | 'runtime'
+  | 'threads'
+  | 'storeWrites'
+  | 'valueCache'
+  | 'raftLog'
+  | 'catchUp'
+  | 'requests'
+  | 'writes'
+  | 'responses'
+  | 'archive'
+  | 'upload'
+  | 'audit'
+  | 'garbage'
+  | 'keys';
+
+/** The memory of each use when its share is full. Keys and watchers get the rest of the limit. */
+export function memoryUsesOf(budget: MemoryBudget): Readonly<Record<MemoryUse, number>> {
+  const uses = {
+    runtime: RUNTIME_BYTES,
+    threads: THREAD_BYTES * budget.threadCount,
+    storeWrites: 2 * budget.flushBytes,
+    valueCache: budget.valueCacheBytes,
+    raftLog: budget.raftLogBytes,
+    catchUp: budget.catchUpBytes,
+    requests: budget.requestBytes,
+    writes: budget.writeBytes,
+    responses: budget.unreadResponseBytes,
+    archive: budget.archiveBytes,
+    upload: budget.uploadBytes,
+    audit: 2 * budget.auditBytes,
+    garbage: Math.min(budget.garbageBytes, V8_GARBAGE_BYTES),
+  };
+  const usedBytes = Object.values(uses).reduce((sum, bytes) => sum + bytes);
+  return { ...uses, keys: budget.limitBytes - usedBytes };
 }

@@ -33,6 +33,8 @@ export class Holdings {
   heldBytes = 0;
   /** Rows only. */
   gatheredBytes = 0;
+  /** The part of the responses that is freed only when their last byte is sent. */
+  orderBytes = 0;
   /** Reads in progress, oldest first. */
   readonly readers: Set<BudgetReader> = new Set();
 
@@ -42,6 +44,15 @@ export class Holdings {
 
   get isFull(): boolean {
     return this.heldBytes >= this.limitBytes;
+  }
+
+  /** The part that only clients can free, by reading. */
+  get unreadBytes(): number {
+    return this.heldBytes - this.gatheredBytes - this.orderBytes;
+  }
+
+  get isCongested(): boolean {
+    return this.unreadBytes >= CROWDED_RATIO * this.limitBytes;
   }
 
   gather(reader: BudgetReader, moreBytes: number): void {
@@ -62,7 +73,7 @@ export class Holdings {
    */
   mayGrow(reader: BudgetReader): boolean {
     if (!this.isFull) return true;
-    if (2 * (this.heldBytes - this.gatheredBytes) >= this.limitBytes) return false;
+    if (2 * this.unreadBytes >= this.limitBytes) return false;
     const [oldest] = this.readers;
     return oldest === reader;
   }
@@ -73,6 +84,8 @@ export class ResponseBudget {
   readonly all: Holdings;
   /** The number of users that hold memory. Used only by ConnectionBudget. */
   holderCount = 0;
+  /** Responses that wait for budget in order to produce their next bytes. */
+  blockedFeeds = 0;
   #hasUsers = false;
   /** Connections with waiting reads, in round-robin order. */
   readonly #waiting: ConnectionBudget[] = [];
@@ -88,7 +101,7 @@ export class ResponseBudget {
 
   /** True while a read waits for room. */
   get isWanted(): boolean {
-    return this.#waiting.length > 0;
+    return this.#waiting.length > 0 || this.blockedFeeds > 0;
   }
 
   /** Creates the budget of a new connection. */
@@ -145,6 +158,7 @@ export class ConnectionBudget {
     this.#user = user;
     for (const reader of this.#own.readers) user.readers.add(reader);
     user.gatheredBytes += this.#own.gatheredBytes;
+    user.orderBytes += this.#own.orderBytes;
     this.#countHolder(this.#own.heldBytes);
     user.heldBytes += this.#own.heldBytes;
   }
@@ -168,16 +182,31 @@ export class ConnectionBudget {
     return this.#budget.isWanted || (this.#all.isFull && this.#all.readers.size > 0);
   }
 
+  /** Like `isWanted`, but only if the memory of this connection is part of what others wait for. */
+  get isInTheWay(): boolean {
+    return this.isWanted && (this.#own.isFull || this.#all.isFull || this.#user?.isFull === true);
+  }
+
+  /** A response that has begun goes on after new reads have to wait, so they cannot starve it. */
+  get mayFeed(): boolean {
+    return !this.#own.isCongested && this.#user?.isCongested !== true && !this.isCrowded;
+  }
+
   /**
    * A higher threshold than the one for reads, so that reads cannot starve work that waits on it.
    */
   get isCrowded(): boolean {
-    return this.#all.heldBytes >= CROWDED_RATIO * this.#all.limitBytes && !this.#isModest();
+    return this.#all.isCongested && !this.#isModest();
   }
 
   /** True if even responses to writes, which cannot wait, use too much memory. */
   get isOverfull(): boolean {
-    return this.#all.heldBytes >= 2 * this.#all.limitBytes && !this.#isModest();
+    return this.#all.unreadBytes >= 2 * this.#all.limitBytes && !this.#isModest();
+  }
+
+  /** True if this connection alone has used up its share. */
+  get isOverShare(): boolean {
+    return this.#own.unreadBytes >= this.#own.limitBytes;
   }
 
   /** Calls back, in order, once there is room. */
@@ -193,6 +222,19 @@ export class ConnectionBudget {
     if (this.#user === undefined) return;
     this.#countHolder(sizeBytes);
     this.#user.heldBytes += sizeBytes;
+  }
+
+  /**
+   * Counts, or with a negative size releases, the order of a sorted response that is being sent. It
+   * counts for half of the share at most, or one slow client would keep all other reads waiting.
+   */
+  holdOrder(orderBytes: number): void {
+    const bytesMax = Math.floor(this.#own.limitBytes / 2);
+    const sizeBytes = Math.max(-bytesMax, Math.min(bytesMax, orderBytes));
+    this.hold(sizeBytes);
+    this.#own.orderBytes += sizeBytes;
+    this.#all.orderBytes += sizeBytes;
+    if (this.#user !== undefined) this.#user.orderBytes += sizeBytes;
   }
 
   /** Releases a response that was read or dropped. */

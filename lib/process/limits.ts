@@ -13,3 +13,12 @@ export const USUAL_FRAGMENT_BYTES = 4096;
 
 /** Cached TLS contexts with the system's CAs: one for each client certificate, about 1 MB each. */
 export const TLS_CONTEXTS_MAX = 8;
+
+/** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
+export const GARBAGE_LOOK_MS = 20;
+
+/** Below this part of the memory limit, unused buffers are not worth a full collection. */
+export const TIGHT_MEMORY_RATIO = 0.75;
+
+/** Freed buffers of this size or more are returned to the system. Socket buffers are smaller. */
+export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;

@@ -6,7 +6,8 @@ import { sizeBytes } from './writer.ts';
 const counted = new WeakMap<readonly Uint8Array[], number>();
 
 /** Bytes of `rows` as a repeated field with a tag of one byte. They must not change afterwards. */
-export function sizeRows(rows: readonly Uint8Array[]): number {
+export function sizeRows(rows: readonly Uint8Array[] | { readonly sizeBytes: number }): number {
+  if ('sizeBytes' in rows) return rows.sizeBytes;
   const known = rows.length < COUNTED_ROWS_MIN ? undefined : counted.get(rows);
   if (known !== undefined) return known;
   let size = 0;

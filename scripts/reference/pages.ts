@@ -5,6 +5,7 @@ import { ETCDUTL } from '../../ctl/utl/program.ts';
 import { operatorFlagsPage, programPage, serverFlagsPage } from './commands.ts';
 import { DECISIONS_PAGE, decisionsPage } from './concerns.ts';
 import { labelsPage } from './labels.ts';
+import { memoryPage } from './memory.ts';
 import { metricsPage } from './metrics.ts';
 import { resourcesPage } from './resources.ts';
 
@@ -17,6 +18,7 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/metrics.md', await metricsPage()],
     ['docs/reference/operator-flags.md', operatorFlagsPage()],
     ['docs/reference/resources.md', resourcesPage()],
+    ['docs/reference/memory.md', memoryPage()],
     ['docs/reference/labels.md', labelsPage()],
     [DECISIONS_PAGE, decisionsPage()],
   ]);

@@ -15,12 +15,7 @@ import { LARGE_VALUE_BYTES } from '../mvcc/limits.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { Command } from './command.ts';
 import { readsRecords } from './compare.ts';
-import {
-  APPLY_ROWS_MAX,
-  READ_SLICE_VALUES,
-  RESPONSE_PARTS_AT_ONCE,
-  VALUE_COMPARISON_COST,
-} from './limits.ts';
+import { APPLY_ROWS_MAX, READ_SLICE_VALUES, VALUE_COMPARISON_COST } from './limits.ts';
 
 /** The cost in rows of loading one value, which may have any size. */
 function valueRows(store: MvccStore): number {
@@ -30,11 +25,8 @@ function valueRows(store: MvccStore): number {
 /**
  * How many values of unknown size may be loaded at once. More are read in steps that count bytes.
  */
-export function valuesAtOnce({ responseBytesMax }: MvccStore): number {
-  return Math.min(
-    READ_SLICE_VALUES,
-    Math.ceil(responseBytesMax / RESPONSE_PARTS_AT_ONCE / LARGE_VALUE_BYTES),
-  );
+export function valuesAtOnce({ loadedBytesMax }: MvccStore): number {
+  return Math.min(READ_SLICE_VALUES, Math.ceil(loadedBytesMax / LARGE_VALUE_BYTES));
 }
 
 /** Most transactions touch a few single keys and need no cost estimate. */

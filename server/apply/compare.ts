@@ -37,7 +37,7 @@ export class CompareJob {
   constructor(store: MvccStore, compare: Compare, revision: number) {
     this.#store = store;
     this.#compare = compare;
-    const options = { revision, limit: 0, countOnly: false, withTotal: false };
+    const options = { revision, limit: 0, countOnly: false, withTotal: false, isResumed: true };
     this.#cursor = store.beginSelect(compare.key, compare.rangeEnd, options, this.#columns);
   }
 

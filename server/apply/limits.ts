@@ -81,5 +81,17 @@ export const USER_SLICE_MS = 0.5;
 /** How often a write checks whether the usage of its quota is known. */
 export const MEASURE_RETRY_MS = 10;
 
-/** A read that does not count bytes may load the maximum response size divided by this. */
-export const RESPONSE_PARTS_AT_ONCE = 8;
+/**
+ * A sort by value keeps this many times the values that other requests may load at once. It reads
+ * the rest again for each comparison that their first bytes do not decide.
+ */
+export const SORTED_LOADS = 4;
+
+/** Rows of a streamed response that are loaded together: 0.5 ms if each is in another block. */
+export const STREAMED_BATCH_ROWS = 64;
+
+/** Rows of a streamed response that are looked up together, and kept while its client is slow. */
+export const STREAMED_SELECT_ROWS = 512;
+
+/** A reference to a smaller value would save less memory than reading it again costs. */
+export const UNLOADED_VALUE_BYTES_MIN = 1024;

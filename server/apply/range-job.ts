@@ -1,17 +1,16 @@
-// Reads a large range in steps: selects and filters rows, sorts them using the index, then loads
-// the values to return. Only a sort by value reads all values first. Despite concurrent writes, the
-// result equals that of `executeRange` at the start, or is an error.
+// Reads a large range in steps: selects and filters rows, sorts them using the index, and measures
+// the response. The values of a small response are then loaded, and those of a large one are left
+// in the store. Despite concurrent writes, the result equals that of `executeRange` at the start,
+// or is an error.
 
 import { EtcdError } from '../../lib/base/errors.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { type RangeRequest, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters } from '../../lib/proto/range-request.ts';
 import { noteRowsSize } from '../../lib/proto/row-bytes.ts';
-import { sizeUint32 } from '../../lib/proto/writer.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectCursor } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { valuesAtOnce } from './command-rows.ts';
 import {
   READ_SLICE_BYTES,
   READ_SLICE_KEYS,
@@ -19,73 +18,84 @@ import {
   RESPONSE_BYTES_MAX,
   ROW_BYTES,
   SORT_SLICE_ROWS,
+  STREAMED_BATCH_ROWS,
   TOP_ROWS_MAX,
 } from './limits.ts';
 import {
-  assembleRange,
   columnOf,
   filterRows,
   giveColumns,
   loadKeys,
-  selectOptions,
   sortSign,
   takeColumns,
   withoutValue,
 } from './range.ts';
-import type { RangeResult } from './result.ts';
+import {
+  beginRangeSelect,
+  type RangeNow,
+  rowsAt,
+  rowsInKeyOrder,
+  rowsInOrder,
+} from './range-rows.ts';
+import type { RangeResult, Rows } from './result.ts';
 import { RowSort } from './row-sort.ts';
 import { SortValues } from './sort-values.ts';
+import { type RowForm, RowMeter, StreamedRows } from './streamed-rows.ts';
 import { TopRows } from './top-rows.ts';
 
-/**
- * The revision of the store when the range was asked for; within a transaction, also how many of
- * its changes it sees.
- */
-export type RangeNow =
-  | { readonly revision: number; readonly changes?: undefined }
-  | { readonly revision: number; readonly changes: number; readonly total: number };
-
 export class RangeJob {
+  /** The oldest revision that it reads. */
+  readonly revision: number;
+  /** A larger response is streamed. A transaction lowers it by the size of its earlier ranges. */
+  loadedBytesMax: number;
   readonly #store: MvccStore;
   readonly #request: RangeRequest;
   readonly #columns: RevisionColumns;
   readonly #cursor: SelectCursor;
   readonly #kvs: Uint8Array[] = [];
-  #phase: 'select' | 'values' | 'sort' | 'load' = 'select';
+  readonly #now: RangeNow;
+  readonly #form: RowForm;
+  readonly #meter: RowMeter;
+  #phase: 'select' | 'values' | 'sort' | 'measure' | 'load' = 'select';
+  /** Rows in the columns that were measured; only for a range in key order. */
+  #measuredRows = 0;
+  /** Rows that were dropped from the columns, because they will be selected again. */
+  #droppedRows = 0;
+  /** The streamed rows of the result use the columns. */
+  #isLent = false;
   /** Number of rows that passed the filters. */
   #filteredRows = 0;
   #sort: RowSort | TopRows | undefined = undefined;
   #values: SortValues | undefined = undefined;
   /** The rows of one step, in response order. */
   #piece: RevisionColumns | undefined = undefined;
-  #sizeBytes = 0;
-  /** Values of the next step; fewer where they are large. */
-  #stepValues: number = READ_SLICE_VALUES;
+  #loadedBytes = 0;
 
   /** `now` overrides the store's current revision. Throws compacted or futureRev. */
   constructor(store: MvccStore, request: RangeRequest, now?: RangeNow) {
     this.#store = store;
     this.#request = request;
     this.#columns = takeColumns();
-    const options = selectOptions(request, true);
-    const isOfNow = options.revision <= 0;
-    if (now !== undefined && isOfNow) options.revision = now.revision;
-    this.#cursor = store.beginSelect(request.key, request.rangeEnd, options, this.#columns);
-    if (now === undefined) return;
-    this.#columns.storeRevision = now.revision;
-    if (isOfNow && now.changes !== undefined) this.#cursor.startWithin(now.changes, now.total);
+    this.#cursor = beginRangeSelect(store, request, this.#columns, { now });
+    this.#now = now ?? { revision: this.#columns.storeRevision };
+    this.revision = this.#columns.readRevision;
+    this.loadedBytesMax = store.streamedBytesMin;
+    const keyForm = request.sortTarget === SortTarget.value ? 'withoutValue' : 'key';
+    this.#form = request.keysOnly ? keyForm : 'whole';
+    this.#meter = new RowMeter(store, this.#form);
   }
 
   /** The response size so far. */
   get sizeBytes(): number {
-    return this.#sizeBytes;
+    return this.#meter.sizeBytes;
   }
 
   /**
    * Memory held by this read: selected rows, values loaded for sorting, and the response so far.
    */
   get heldBytes(): number {
-    return this.#sizeBytes + (this.#values?.heldBytes ?? 0) + ROW_BYTES * this.#columns.count;
+    const rowBytes = ROW_BYTES * this.#columns.count;
+    return this.#loadedBytes + (this.#values?.heldBytes ?? 0) + rowBytes;
   }
 
   /** Returns the result once complete. Throws compacted or responseTooLarge, which ends the job. */
@@ -98,53 +108,113 @@ export class RangeJob {
         return undefined;
       case 'sort':
         if (this.#sort === undefined || this.#sort.step(this.#values?.stepRows ?? SORT_SLICE_ROWS))
-          this.#phase = 'load';
+          this.#phase = 'measure';
         return undefined;
+      case 'measure':
+        return this.#measureSorted();
       case 'load':
         return this.#load();
     }
   }
 
-  /** Starts with a single value to learn their size, so that the read does not delay others. */
-  beginSmall(): void {
-    this.#stepValues = 1;
-  }
-
   /** Releases the job's resources. */
   close(): void {
-    giveColumns(this.#columns);
+    if (!this.#isLent) giveColumns(this.#columns);
     // A transaction keeps the jobs of its finished ranges.
     this.#values = undefined;
     this.#sort = undefined;
   }
 
+  get #isStreamed(): boolean {
+    return this.#meter.sizeBytes > this.loadedBytesMax;
+  }
+
+  /** How many of the rows in the columns belong to the response. */
+  get #wantedRows(): number {
+    const { limit } = this.#request;
+    const { count } = this.#columns;
+    return limit > 0 ? Math.max(0, Math.min(count, limit - this.#droppedRows)) : count;
+  }
+
   #select(): RangeResult | undefined {
-    const request = this.#request;
-    const columns = this.#columns;
-    const isFound = this.#cursor.step(READ_SLICE_KEYS);
-    if (hasRevisionFilters(request)) {
-      filterRows(request, columns, this.#filteredRows);
-      this.#filteredRows = columns.count;
-    }
-    if (!isFound) return undefined;
-    const rowsAtOnce =
-      request.sortTarget === SortTarget.value
-        ? 1
-        : Math.min(this.#stepValues, valuesAtOnce(this.#store));
-    if (request.countOnly || columns.count <= rowsAtOnce) {
-      const result = assembleRange(this.#store, request, columns);
-      this.#measure(result.kvs, 0);
-      return result;
-    }
+    const isInKeyOrder = sortSign(this.#request) === 0;
+    const isMeasuring = isInKeyOrder && this.#measuredRows < this.#wantedRows;
+    if (!isMeasuring) this.#cursor.step(READ_SLICE_KEYS);
+    this.#filter();
+    if (isInKeyOrder && !this.#measureSelected()) return undefined;
+    if (!this.#cursor.done) return undefined;
+    if (isInKeyOrder) return this.#endMeasuring();
     this.#phase = this.#planSort();
     return undefined;
   }
 
-  /** Sorting by key needs no sort: the index has that order, or its reverse. */
-  #planSort(): 'values' | 'sort' | 'load' {
+  /** A single key is selected before the first step. */
+  #filter(): void {
+    if (!hasRevisionFilters(this.#request)) return;
+    filterRows(this.#request, this.#columns, this.#filteredRows);
+    this.#filteredRows = this.#columns.count;
+  }
+
+  /** True when all rows selected so far are measured. */
+  #measureSelected(): boolean {
+    this.#measuredRows = this.#measure(this.#columns, this.#measuredRows, this.#wantedRows);
+    if (this.#measuredRows < this.#wantedRows) return false;
+    if (!this.#isStreamed) return true;
+    this.#droppedRows += this.#columns.count;
+    this.#cursor.dropRows();
+    this.#measuredRows = 0;
+    this.#filteredRows = 0;
+    return true;
+  }
+
+  #measureSorted(): RangeResult | undefined {
+    const from = this.#meter.count;
+    const to = Math.min(this.#wantedRows, from + STREAMED_BATCH_ROWS);
+    this.#measure(this.#gather(from, to), 0, to - from);
+    return this.#meter.count < this.#wantedRows ? undefined : this.#endMeasuring();
+  }
+
+  #measure(columns: RevisionColumns, from: number, to: number): number {
+    columns.isReadOnce = this.#isStreamed;
+    const next = this.#meter.add(columns, from, to);
+    checkResponseSize(this.#meter.sizeBytes);
+    return next;
+  }
+
+  #endMeasuring(): RangeResult | undefined {
+    if (this.#isStreamed) return this.#resultOf(this.#streamedRows());
+    this.#phase = 'load';
+    // A short range takes one step, so that it never waits behind long ones.
+    return this.#meter.count <= READ_SLICE_VALUES ? this.#load() : undefined;
+  }
+
+  #streamedRows(): StreamedRows {
+    const store = this.#store;
+    const { count: length, sizeBytes } = this.#meter;
+    const plan = { store, count: length, form: this.#form };
+    this.#isLent = sortSign(this.#request) !== 0;
+    const batches = this.#isLent
+      ? rowsInOrder(plan, this.#columns, this.#sort?.order)
+      : rowsInKeyOrder(plan, this.#request, this.#now);
+    const heldBytes = ROW_BYTES * this.#columns.count;
+    return new StreamedRows(
+      store,
+      { length, sizeBytes, revision: this.revision, heldBytes },
+      batches,
+    );
+  }
+
+  #resultOf(kvs: Rows): RangeResult {
+    const { count, total, storeRevision } = this.#columns;
+    const more = kvs.length < this.#droppedRows + count;
+    return { kind: 'range', kvs, more, count: total, revision: storeRevision };
+  }
+
+  /** Sorting by key needs no sort: the index has the reverse order. */
+  #planSort(): 'values' | 'sort' | 'measure' {
     const { sortTarget } = this.#request;
     const sign = sortSign(this.#request);
-    if (sign === 0 || sortTarget === SortTarget.key) return 'load';
+    if (sortTarget === SortTarget.key || this.#columns.count === 0) return 'measure';
     if (sortTarget !== SortTarget.value) {
       this.#sort = this.#createSort(columnOf(this.#columns, sortTarget), sign);
       return 'sort';
@@ -164,24 +234,18 @@ export class RangeJob {
   }
 
   #load(): RangeResult | undefined {
-    const { limit } = this.#request;
-    const { count, total, storeRevision } = this.#columns;
     const kvs = this.#kvs;
-    const more = limit > 0 && count > limit;
-    const wanted = more ? limit : count;
+    const { count, sizeBytes } = this.#meter;
     const from = kvs.length;
-    const to = Math.min(wanted, from + this.#stepValues);
-    if (this.#values === undefined) this.#loadRows(from, to);
-    else this.#takeValues(this.#values, from, to);
-    const beforeBytes = this.#sizeBytes;
-    this.#measure(kvs, from);
-    const fitting = Math.ceil(
-      (READ_SLICE_BYTES * (kvs.length - from)) / (this.#sizeBytes - beforeBytes),
-    );
-    this.#stepValues = Math.min(fitting, READ_SLICE_VALUES);
-    if (kvs.length < wanted) return undefined;
-    noteRowsSize(kvs, this.#sizeBytes);
-    return { kind: 'range', kvs, more, count: total, revision: storeRevision };
+    const fitting = Math.ceil((READ_SLICE_BYTES * count) / Math.max(1, sizeBytes));
+    const to = Math.min(count, from + Math.min(fitting, READ_SLICE_VALUES));
+    if (this.#values !== undefined) this.#takeValues(this.#values, from, to);
+    else if (sortSign(this.#request) === 0) this.#loadFrom(this.#columns, from, to);
+    else this.#loadFrom(this.#gather(from, to), 0, to - from);
+    for (let i = from; i < kvs.length; i++) this.#loadedBytes += (kvs[i] as Uint8Array).length;
+    if (kvs.length < count) return undefined;
+    noteRowsSize(kvs, sizeBytes);
+    return this.#resultOf(kvs);
   }
 
   #takeValues(values: SortValues, from: number, to: number): void {
@@ -194,14 +258,10 @@ export class RangeJob {
     }
   }
 
-  #loadRows(from: number, to: number): void {
-    if (this.#sort === undefined && sortSign(this.#request) >= 0) {
-      this.#loadFrom(this.#columns, from, to);
-      return;
-    }
+  #gather(from: number, to: number): RevisionColumns {
     this.#piece ??= new RevisionColumns();
     this.#piece.gather(this.#columns, this.#rows(from, to));
-    this.#loadFrom(this.#piece, 0, to - from);
+    return this.#piece;
   }
 
   #loadFrom(columns: RevisionColumns, from: number, to: number): void {
@@ -209,40 +269,16 @@ export class RangeJob {
     else this.#store.loadSome(columns, from, to, this.#kvs);
   }
 
-  /** The rows at response positions [from, to), sorted or in reverse key order. */
   #rows(from: number, to: number): Uint32Array {
-    if (this.#sort !== undefined) return this.#sort.order.subarray(from, to);
-    const last = this.#columns.count - 1;
-    const rows = new Uint32Array(to - from);
-    for (let i = 0; i < rows.length; i++) rows[i] = last - from - i;
-    return rows;
-  }
-
-  #measure(kvs: readonly Uint8Array[], from: number): void {
-    for (let i = from; i < kvs.length; i++) {
-      const { length } = kvs[i] as Uint8Array;
-      this.#sizeBytes += 1 + sizeUint32(length) + length;
-    }
-    checkResponseSize(this.#store, this.#sizeBytes);
+    return rowsAt(this.#columns, this.#sort?.order, from, to);
   }
 }
 
 /**
- * Throws if a response is too large to send. grpc-go reports the full size; this reports the size
+ * Throws if a response is too large for gRPC. grpc-go reports the full size; this reports the size
  * so far.
  */
-export function checkResponseSize(store: MvccStore, sizeBytes: number): void {
-  const refusal = refusalOfSize(store, sizeBytes);
-  if (refusal !== undefined) throw refusal;
-}
-
-export function refusalOfSize(
-  { responseBytesMax }: MvccStore,
-  sizeBytes: number,
-): EtcdError | undefined {
-  const bytesMax = Math.min(responseBytesMax, RESPONSE_BYTES_MAX);
-  if (sizeBytes <= bytesMax) return undefined;
-  const advice =
-    bytesMax < RESPONSE_BYTES_MAX ? ": read in pages, or raise the member's memory limit" : '';
-  return new EtcdError('responseTooLarge', { detail: `(${sizeBytes} vs. ${bytesMax})${advice}` });
+export function checkResponseSize(sizeBytes: number): void {
+  if (sizeBytes <= RESPONSE_BYTES_MAX) return;
+  throw new EtcdError('responseTooLarge', { detail: `(${sizeBytes} vs. ${RESPONSE_BYTES_MAX})` });
 }

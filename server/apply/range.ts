@@ -8,11 +8,12 @@ import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { type RangeRequest, SortOrder, SortTarget } from '../../lib/proto/gen/rpc.ts';
 import { encodeKeyValueParts } from '../../lib/proto/hot.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
+import { sizeInt64, sizeUint32 } from '../../lib/proto/writer.ts';
 import { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { SelectOptions } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { CHUNK_BYTES_MAX, READ_SLICE_VALUES, SPARE_COLUMNS_MAX, SPARE_ROWS_MAX } from './limits.ts';
-import type { RangeResult } from './result.ts';
+import type { LoadedRange } from './result.ts';
 
 /** The index query for a range, before filtering. */
 export function selectOptions(request: RangeRequest, withTotal: boolean): SelectOptions {
@@ -32,7 +33,7 @@ export function executeRange(
   store: MvccStore,
   request: RangeRequest,
   isWhole: boolean = true,
-): RangeResult {
+): LoadedRange {
   const columns = takeColumns();
   store.select(request.key, request.rangeEnd, selectOptions(request, isWhole), columns);
   columns.isReadOnce = !isWhole;
@@ -47,7 +48,7 @@ export function assembleRange(
   store: MvccStore,
   request: RangeRequest,
   columns: RevisionColumns,
-): RangeResult {
+): LoadedRange {
   const values = sortRows(store, request, columns);
   const count = request.limit > 0 ? Math.min(request.limit, columns.count) : columns.count;
   const kvs = loadRows(store, request, columns, { count, values });
@@ -181,7 +182,7 @@ export function loadKeys(
   to: number,
   into: Uint8Array[],
 ): void {
-  if (columns.readRevision < store.compactRevision) throw new EtcdError('compacted');
+  if (!store.isKept(columns.readRevision)) throw new EtcdError('compacted');
   for (let i = from; i < to; i++) {
     into.push(
       encodeKeyValueParts(
@@ -194,6 +195,17 @@ export function loadKeys(
       ),
     );
   }
+}
+
+/** The size of what `loadKeys` makes of row `i`. */
+export function sizeOfKey(store: MvccStore, columns: RevisionColumns, i: number): number {
+  if (!store.isKept(columns.readRevision)) throw new EtcdError('compacted');
+  const { length } = store.keyView(columns.row[i] as number);
+  const numberBytes =
+    sizeInt64(columns.create[i] as number) +
+    sizeInt64(columns.main[i] as number) +
+    sizeInt64(columns.version[i] as number);
+  return (length === 0 ? 0 : 1 + sizeUint32(length) + length) + 3 + numberBytes;
 }
 
 /** Strips the value from a stored KeyValue, for a keys-only response. */

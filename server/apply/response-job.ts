@@ -5,10 +5,13 @@
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { encodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { checkResponseSize, RangeJob } from './range-job.ts';
-import type { ApplyResult, RangeResult } from './result.ts';
+import { RangeJob } from './range-job.ts';
+import type { ApplyResult, OpResult, RangeResult, Rows } from './result.ts';
+import { StreamedRows } from './streamed-rows.ts';
+import { unload } from './unload.ts';
 
 /** Gives each byte a character of its own. */
 const ONE_BYTE_TEXT = new TextDecoder('latin1');
@@ -31,16 +34,17 @@ interface LateRange {
 }
 
 export class ResponseJob {
+  /** The oldest revision that the response needs. */
+  revision: number = Number.POSITIVE_INFINITY;
   readonly #store: MvccStore;
   readonly #ranges: LateRange[] = [];
-  readonly #known: Map<string, { readonly result: RangeResult; readonly sizeBytes: number }> =
-    new Map();
+  readonly #known: Map<string, RangeResult> = new Map();
   #response: ApplyResult | undefined = undefined;
   /** Total number of changes in the transaction. */
   #changes = 0;
   #next = 0;
   #job: RangeJob | undefined = undefined;
-  #sizeBytes = 0;
+  #loadedBytes = 0;
 
   constructor(store: MvccStore) {
     this.#store = store;
@@ -48,7 +52,7 @@ export class ResponseJob {
 
   /** Bytes in memory for the ranges. */
   get heldBytes(): number {
-    return this.#sizeBytes + (this.#job?.heldBytes ?? 0);
+    return this.#loadedBytes + (this.#job?.heldBytes ?? 0);
   }
 
   get isEmpty(): boolean {
@@ -57,12 +61,22 @@ export class ResponseJob {
 
   add(request: RangeRequest, place: ReadPlace, fill: LateRange['fill']): void {
     this.#ranges.push({ request, place, fill });
+    const revision = request.revision > 0 ? request.revision : place.revision - 1;
+    this.revision = Math.min(this.revision, revision);
   }
 
-  /** Counts values that the transaction has read itself. Returns the size so far. */
-  addBytes(sizeBytes: number): number {
-    this.#sizeBytes += sizeBytes;
-    return this.#sizeBytes;
+  /** Takes the result of an operation that has run, and unloads it if the response is large. */
+  keep(result: OpResult): OpResult {
+    const sizeBytes = valueBytesOf(result);
+    // A result without rows may be filled later, so it must stay the same object.
+    if (sizeBytes === 0 || this.#loadedBytes + sizeBytes <= this.#store.streamedBytesMin) {
+      this.#loadedBytes += sizeBytes;
+      return result;
+    }
+    const unloaded = unload(this.#store, result);
+    const rows = rowsOf(unloaded);
+    if (rows instanceof StreamedRows) this.revision = Math.min(this.revision, rows.revision);
+    return unloaded;
   }
 
   /** Called when the transaction ends, with the response that still lacks the ranges. */
@@ -81,15 +95,13 @@ export class ResponseJob {
     const text = textOf(range);
     let known = this.#known.get(text);
     if (known === undefined) {
-      const result = this.#read(range);
-      if (result === undefined) return undefined;
-      known = { result, sizeBytes: this.#job?.sizeBytes ?? 0 };
+      known = this.#read(range);
+      if (known === undefined) return undefined;
+      if (!(known.kvs instanceof StreamedRows)) this.#loadedBytes += sizeRows(known.kvs);
       this.#known.set(text, known);
       this.close();
     }
-    this.#sizeBytes += known.sizeBytes;
-    checkResponseSize(this.#store, this.#sizeBytes);
-    range.fill(known.result);
+    range.fill(known);
     this.#next++;
     return undefined;
   }
@@ -103,9 +115,8 @@ export class ResponseJob {
   #read({ request, place }: LateRange): RangeResult | undefined {
     try {
       this.#job ??= new RangeJob(this.#store, request, this.#placeAfterAll(place));
-      const result = this.#job.step();
-      checkResponseSize(this.#store, this.#sizeBytes + this.#job.sizeBytes);
-      return result;
+      this.#job.loadedBytesMax = Math.max(0, this.#store.streamedBytesMin - this.#loadedBytes);
+      return this.#job.step();
     } catch (error) {
       // "Compacted" would say that nothing was written.
       if (isEtcdError(error) && error.code === 'compacted') throw new EtcdError('timeout');
@@ -118,6 +129,18 @@ export class ResponseJob {
     if (place.changes < this.#changes) return place;
     return { ...place, changes: ALL_CHANGES };
   }
+}
+
+/** Has none for a nested transaction, whose operations are taken one by one. */
+function rowsOf(result: OpResult): Rows {
+  if (result.kind === 'range') return result.kvs;
+  if (result.kind === 'deleteRange') return result.prevKvs;
+  if (result.kind !== 'put' || result.prevKv === undefined) return [];
+  return result.prevKv instanceof StreamedRows ? result.prevKv : [result.prevKv];
+}
+
+function valueBytesOf(result: OpResult): number {
+  return sizeRows(rowsOf(result));
 }
 
 /** A cache key that is equal for ranges with the same result. */

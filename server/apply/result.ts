@@ -4,12 +4,21 @@
 import type { EtcdError } from '../../lib/base/errors.ts';
 import type { AuthAnswer } from '../auth/types.ts';
 import type { V2Outcome } from '../v2/store.ts';
+import type { StreamedRows } from './streamed-rows.ts';
+
+/** Encoded KeyValues: in memory, or still in the store. */
+export type Rows = readonly Uint8Array[] | StreamedRows;
+
+/** A range whose rows are all in memory. */
+export interface LoadedRange extends RangeResult {
+  readonly kvs: readonly Uint8Array[];
+}
 
 /** Rows of a range, ready for the wire. */
 export interface RangeResult {
   readonly kind: 'range';
   /** Encoded KeyValues in the order asked for. */
-  readonly kvs: readonly Uint8Array[];
+  readonly kvs: Rows;
   /** True when a limit left keys out. */
   readonly more: boolean;
   /** Keys in the interval at that revision, whatever the limit and the filters. */
@@ -21,14 +30,14 @@ export interface RangeResult {
 export interface PutResult {
   readonly kind: 'put';
   readonly revision: number;
-  readonly prevKv: Uint8Array | undefined;
+  readonly prevKv: Uint8Array | StreamedRows | undefined;
 }
 
 export interface DeleteRangeResult {
   readonly kind: 'deleteRange';
   readonly revision: number;
   readonly deleted: number;
-  readonly prevKvs: readonly Uint8Array[];
+  readonly prevKvs: Rows;
 }
 
 export interface TxnResult {

@@ -5,7 +5,7 @@ import { at } from '../../lib/base/assert.ts';
 import { KeyValueReader } from '../mvcc/key-value.ts';
 import type { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { READ_SLICE_VALUES, SORT_SLICE_BYTES, SORT_SLICE_ROWS } from './limits.ts';
+import { READ_SLICE_VALUES, SORT_SLICE_BYTES, SORT_SLICE_ROWS, SORTED_LOADS } from './limits.ts';
 import { prefixNumber } from './row-sort.ts';
 
 const reader = new KeyValueReader();
@@ -34,7 +34,7 @@ export class SortValues {
     this.#store.loadSome(this.#columns, from, to, loaded);
     for (const stored of loaded) {
       const value = valueIn(stored);
-      const isKept = 2 * this.heldBytes < this.#store.responseBytesMax;
+      const isKept = this.heldBytes < SORTED_LOADS * this.#store.loadedBytesMax;
       this.prefixes[this.#stored.length] = prefixNumber(value);
       this.#stored.push(isKept ? stored : undefined);
       this.#values.push(isKept ? value : undefined);

@@ -16,6 +16,8 @@ interface Branch {
 }
 
 export class TxnJob {
+  /** The oldest revision that it may read. */
+  readonly revision: number;
   readonly #store: MvccStore;
   readonly #request: TxnRequest;
   readonly #revision: number;
@@ -32,6 +34,10 @@ export class TxnJob {
     this.#store = store;
     this.#request = request;
     this.#revision = store.revision;
+    this.revision = [...request.success, ...request.failure].reduce((oldest, { requestRange }) => {
+      const revision = requestRange?.revision ?? 0;
+      return revision > 0 ? Math.min(oldest, revision) : oldest;
+    }, store.revision);
     // Ranges that begin while their revision is still the current one count their keys without
     // visiting them.
     while (this.#branch === undefined && !this.#isRangeCompared()) this.#decide();
@@ -103,8 +109,9 @@ export class TxnJob {
       this.#responses.push({ kind: 'empty' });
       return;
     }
+    range.loadedBytesMax = Math.max(0, this.#store.streamedBytesMin - this.#sizeBytes);
     const result = range.step();
-    checkResponseSize(this.#store, this.#sizeBytes + range.sizeBytes);
+    checkResponseSize(this.#sizeBytes + range.sizeBytes);
     if (result === undefined) return;
     this.#sizeBytes += range.sizeBytes;
     this.#responses.push(result);

@@ -1,7 +1,6 @@
 // Applies a large transaction in steps, in the same order as txn.ts: all comparisons, checks, then
-// operations. Large ranges in the response are deferred to an ResponseJob.
+// operations. Large ranges in the response are deferred to a ResponseJob.
 
-import type { EtcdError } from '../../lib/base/errors.ts';
 import {
   createRangeRequest,
   type DeleteRangeRequest,
@@ -9,7 +8,6 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
-import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { ALL_CHANGES } from '../mvcc/select-cursor.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { WriteTxn } from '../mvcc/write-txn.ts';
@@ -19,9 +17,8 @@ import { CompareJob, holds } from './compare.ts';
 import type { KeyWriter } from './key-writer.ts';
 import { APPLY_ROWS_MAX, DELETE_SLICE_KEYS, OPS_SLICE } from './limits.ts';
 import { executeRange } from './range.ts';
-import { refusalOfSize } from './range-job.ts';
 import { type ReadPlace, ResponseJob } from './response-job.ts';
-import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from './result.ts';
+import type { DeleteRangeResult, OpResult, RangeResult, Rows, TxnResult } from './result.ts';
 import { type Choice, checkOp, EMPTY_RANGE, runOp, withoutEtcdErrors } from './txn.ts';
 
 /** Throws EtcdError before anything changed. */
@@ -89,21 +86,13 @@ function isStepOfItsOwn(op: Choice['ops'][number]): boolean {
   return interval === undefined ? op.requestTxn !== undefined : interval.rangeEnd.length > 0;
 }
 
-/** Returns 0 for a nested transaction, whose operations are counted separately. */
-function valueBytesOf(result: OpResult): number {
-  if (result.kind === 'range') return sizeRows(result.kvs);
-  if (result.kind === 'deleteRange') return sizeRows(result.prevKvs);
-  return result.kind === 'put' ? (result.prevKv?.length ?? 0) : 0;
-}
-
 /** The operations of one transaction, at any level. */
 class TxnRun {
   readonly #store: MvccStore;
   readonly #writer: KeyWriter;
   readonly #txn: WriteTxn;
-  /** Undefined if no response is needed, or it has grown too large. */
-  #response: ResponseJob | undefined;
-  #refusal: EtcdError | undefined = undefined;
+  /** Undefined if no response is needed. */
+  readonly #response: ResponseJob | undefined;
 
   constructor(store: MvccStore, writer: KeyWriter, needsResponse: boolean) {
     this.#store = store;
@@ -140,7 +129,7 @@ class TxnRun {
       } else {
         results.push(this.#put(op));
       }
-      this.#count(results[i] as OpResult);
+      if (this.#response !== undefined) results[i] = this.#response.keep(results[i] as OpResult);
       if (i % OPS_SLICE === OPS_SLICE - 1 || isStepOfItsOwn(op)) yield;
       // A put that keeps its value stages a copy of it.
       const stagedMax = op.requestPut?.ignoreValue ? valuesAtOnce(this.#store) : DELETE_SLICE_KEYS;
@@ -161,7 +150,7 @@ class TxnRun {
         this.#response === undefined && prevKv ? { ...request, prevKv: false } : request;
       return this.#writer.deleteRange(txn, asked);
     }
-    const prevKvs: readonly Uint8Array[] = [];
+    const prevKvs = [] as Rows;
     const result = { kind: 'deleteRange' as const, revision: txn.main, deleted: total, prevKvs };
     if (prevKv) {
       this.#readLater(createRangeRequest({ key, rangeEnd }), total, ({ kvs }) => {
@@ -206,16 +195,6 @@ class TxnRun {
       : result;
   }
 
-  /**
-   * The transaction continues even if its response is too large, because other members apply it
-   * too.
-   */
-  #count(result: OpResult): void {
-    if (this.#response === undefined) return;
-    this.#refusal = refusalOfSize(this.#store, this.#response.addBytes(valueBytesOf(result)));
-    if (this.#refusal !== undefined) this.#response = undefined;
-  }
-
   #readLater(request: RangeRequest, total: number, fill: (result: RangeResult) => void): void {
     const place: ReadPlace = {
       revision: this.#store.visibleRevision,
@@ -229,7 +208,7 @@ class TxnRun {
   #applied(outcome: TxnResult | DeleteRangeResult, changes: number): Applied {
     const response = this.#response;
     if (response === undefined || response.isEmpty)
-      return { outcome: this.#refusal ?? outcome, response: undefined };
+      return { outcome: outcome, response: undefined };
     response.begin(outcome, changes);
     return { outcome, response };
   }

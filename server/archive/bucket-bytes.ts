@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { equalBytes } from '../../lib/base/bytes.ts';
 import type { Bucket, BucketFailure } from '../../lib/bucket/bucket.ts';
 import { isEncryptedName } from '../../lib/bucket/encrypted-bucket.ts';
+import { noteBuffers } from '../../lib/process/garbage.ts';
 
 /**
  * Stores bytes under a name unique to this member. If the name exists, an earlier attempt was
@@ -36,7 +36,17 @@ export async function putBytes(
 }
 
 export async function readBytes(bucket: Bucket, name: string): Promise<Uint8Array> {
-  return await buffer(await bucket.read(name));
+  // Not node:stream/consumers, whose Blob makes two more copies of a segment.
+  const pieces: Uint8Array[] = [];
+  for await (const piece of await bucket.read(name)) pieces.push(piece);
+  const bytes = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, at);
+    at += piece.length;
+  }
+  noteBuffers(2 * bytes.length);
+  return bytes;
 }
 
 /** Checks the property rather than the class, because the S3 part has its own class. */

@@ -43,10 +43,14 @@ export const VERIFY_MS_MAX: number = 60 * 60 * 1000;
 export const VERIFY_ROOM_RATIO = 2;
 
 /**
- * Minimum memory for a verification: Node and RocksDB's write buffers. Above that it needs as much
- * as the member, since it builds the same index.
+ * The memory of a verification beside its key index, which is as large as the member's: Node, the
+ * bucket's library, the store's buffers and three copies of a segment.
  */
-export const VERIFY_MEMORY_BYTES_MIN: number = 256 * 1024 * 1024;
+export const VERIFY_MEMORY_BYTES_MIN: number = 96 * 1024 * 1024;
+
+/** Its write buffer and its unused buffers, each half of what the smallest member has. */
+export const VERIFY_FLUSH_BYTES: number = 4 * 1024 * 1024;
+export const VERIFY_GARBAGE_BYTES: number = 8 * 1024 * 1024;
 
 /**
  * The newest base and the log after it are verified again after this time: four times between two
@@ -105,7 +109,13 @@ export const REPLAY_STEP_RECORDS = 10_000;
  * allocate between checks.
  */
 export const VERIFY_SPARE_BYTES: number = 64 * 1024 * 1024;
-export const VERIFY_MEMORY_LOOK_MS = 50;
+export const VERIFY_MEMORY_LOOK_MS = 20;
+
+/** A small member's buffers cannot grow that fast, so it keeps at most this part of its limit. */
+export const VERIFY_SPARE_SHARE: number = 1 / 8;
 
 /** Files whose headers are tried for the names of their recipients; the first may have expired. */
 export const KEY_SET_FILES_MAX = 4;
+
+/** The value cache of a replay, for comparisons of values that were just written. */
+export const REPLAY_CACHE_BYTES: number = 4 * 1024 * 1024;

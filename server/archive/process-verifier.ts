@@ -18,6 +18,7 @@ import {
   VERIFY_MS_MAX,
   VERIFY_ROOM_RATIO,
   VERIFY_SPARE_BYTES,
+  VERIFY_SPARE_SHARE,
 } from './limits.ts';
 import type { Verdict, VerifyOrder } from './verify-base.ts';
 
@@ -31,6 +32,8 @@ export interface ProcessVerifierDeps extends Pick<VerifyOrder, 'url' | 'store' |
   readonly nodeArgs: readonly string[];
   /** The container's memory limit, or 0 for none. */
   readonly memoryLimitBytes: number;
+  /** The memory of the member's key index. */
+  readonly indexBytes: () => number;
   readonly databaseBytes: () => number;
   /** Free space on the directory's disk. */
   readonly freeBytes: () => Promise<number>;
@@ -64,14 +67,21 @@ export class ProcessVerifier implements BaseVerifier {
   }
 
   async #verify(name: string): Promise<Verdict> {
-    const { url, store, identityFiles = [], directory, databaseBytes } = this.#deps;
-    this.#checkMemory();
+    const {
+      url,
+      store,
+      identityFiles = [],
+      directory,
+      databaseBytes,
+      memoryLimitBytes,
+    } = this.#deps;
+    await this.#checkMemory();
     await this.#checkDisk(VERIFY_ROOM_RATIO * databaseBytes());
     await makeDirectories(directory, 0o700);
     // The process of a member that was killed may still be writing to its own.
     const own = await mkdtemp(join(directory, 'base-'));
     if (this.#isStopped) throw new Error('the member is stopping');
-    return await this.#run({ url, store, identityFiles, name, directory: own });
+    return await this.#run({ url, store, identityFiles, name, directory: own, memoryLimitBytes });
   }
 
   /** Resolves when the process has ended. */
@@ -110,10 +120,9 @@ export class ProcessVerifier implements BaseVerifier {
   }
 
   /** Kubernetes ends all processes of a container that exceeds its limit. */
-  #checkMemory(): void {
-    const { memoryLimitBytes } = this.#deps;
-    const ownBytes = process.memoryUsage.rss();
-    const neededBytes = ownBytes + Math.max(ownBytes, VERIFY_MEMORY_BYTES_MIN);
+  async #checkMemory(): Promise<void> {
+    const { memoryLimitBytes, indexBytes } = this.#deps;
+    const neededBytes = (await this.#reservedBytes()) + VERIFY_MEMORY_BYTES_MIN + indexBytes();
     if (memoryLimitBytes === 0 || memoryLimitBytes >= neededBytes) return;
     throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${neededBytes} are needed`);
   }
@@ -121,11 +130,16 @@ export class ProcessVerifier implements BaseVerifier {
   /** The member may have grown since the start. Only Linux reports a child's memory. */
   async #watchMemory({ pid }: ChildProcess): Promise<void> {
     const { memoryLimitBytes } = this.#deps;
-    const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
-    const usedBytes =
-      process.memoryUsage.rss() + 1024 * Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1] ?? 0);
-    if (memoryLimitBytes === 0 || usedBytes + VERIFY_SPARE_BYTES <= memoryLimitBytes) return;
-    throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${usedBytes} are in use`);
+    const usedBytes = (await this.#reservedBytes()) + ((await anonymousBytes(pid)) ?? 0);
+    if (memoryLimitBytes === 0 || usedBytes <= memoryLimitBytes) return;
+    throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${usedBytes} are needed`);
+  }
+
+  /** What the member uses, and what must stay free. */
+  async #reservedBytes(): Promise<number> {
+    const ownBytes = (await anonymousBytes(process.pid)) ?? process.memoryUsage.rss();
+    const shareBytes = Math.floor(VERIFY_SPARE_SHARE * this.#deps.memoryLimitBytes);
+    return ownBytes + Math.min(VERIFY_SPARE_BYTES, shareBytes);
   }
 
   async #checkDisk(bytesToCome: number): Promise<void> {
@@ -139,4 +153,11 @@ export class ProcessVerifier implements BaseVerifier {
   async #clean(): Promise<void> {
     await rm(this.#deps.directory, { recursive: true, force: true }).catch(() => undefined);
   }
+}
+
+/** Without mapped files, such as Node's code, which are shared and which the kernel reclaims. */
+async function anonymousBytes(pid: number | undefined): Promise<number | undefined> {
+  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
+  const kibibytes = /^RssAnon:\s*(\d+)/m.exec(status)?.[1];
+  return kibibytes === undefined ? undefined : 1024 * Number(kibibytes);
 }

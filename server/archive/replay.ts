@@ -18,7 +18,7 @@ import { EntryApplier, readPosition } from '../node/entry-applier.ts';
 import { Proposals } from '../node/proposals.ts';
 import type { Entry } from '../raft/types.ts';
 import { ArchiveError } from './archive-error.ts';
-import { REPLAY_STEP_ENTRIES, REPLAY_STEP_RECORDS } from './limits.ts';
+import { REPLAY_CACHE_BYTES, REPLAY_STEP_ENTRIES, REPLAY_STEP_RECORDS } from './limits.ts';
 import type { Base, Digest } from './records.ts';
 import type { LeaseSettings } from './segment.ts';
 
@@ -43,7 +43,8 @@ export class Replay {
     this.#backend = backend;
     this.#leaseOptions = { minTtlSeconds: 0, checkpoints: false };
     const lessor = new Lessor(backend, this.#leaseOptions);
-    this.#store = new MvccStore(backend);
+    // A replay reads few values, and the member's cache would take memory that a small Pod lacks.
+    this.#store = new MvccStore(backend, { valueCacheBytes: REPLAY_CACHE_BYTES });
     this.#store.restore((key, lease) => lessor.attach(key, lease)).run();
     const book = new MembershipBook(backend, {
       clusterId: 0n,

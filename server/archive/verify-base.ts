@@ -3,8 +3,11 @@
 
 import { readKeys } from '../../lib/age/keys.ts';
 import type { BucketOptions } from '../../lib/base/bucket-options.ts';
+import { memoryBudgetOf } from '../../lib/base/memory-budget.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../lib/bucket/open-bucket.ts';
+import { keepToBudget } from '../../lib/process/memory-tuning.ts';
+import { VERIFY_FLUSH_BYTES, VERIFY_GARBAGE_BYTES } from './limits.ts';
 import { withRestoredBase } from './restore-base.ts';
 import { noVerdict, type Verdict, verifyFromBase } from './verify-archive.ts';
 
@@ -18,6 +21,22 @@ export interface VerifyOrder {
   readonly name: string;
   /** The member removes it. */
   readonly directory: string;
+  /** The limit that this process shares with the member, or 0 for none. */
+  readonly memoryLimitBytes: number;
+}
+
+/** Nobody waits for a verification, so it takes time instead of the member's memory. */
+function keepSmall(sharedBytes: number): void {
+  const budget = memoryBudgetOf(sharedBytes / 2);
+  if (budget.garbageBytes === Infinity) return;
+  keepToBudget({
+    ...budget,
+    // The member's part of the limit is unknown here, so no collection is put off.
+    limitBytes: 0,
+    flushBytes: VERIFY_FLUSH_BYTES,
+    garbageBytes: VERIFY_GARBAGE_BYTES,
+    threadCount: 0,
+  });
 }
 
 async function verify(order: VerifyOrder): Promise<Verdict> {
@@ -36,5 +55,6 @@ async function verify(order: VerifyOrder): Promise<Verdict> {
 // The member ends this process when it has the verdict; a member that was killed cannot.
 process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.once('message', (order: VerifyOrder) => {
+  if (order.memoryLimitBytes > 0) keepSmall(order.memoryLimitBytes);
   void verify(order).then((verdict) => process.send?.(verdict));
 });

@@ -11,62 +11,29 @@
 // second. Letting a small heap grow further costs 30 MB and saves processor time.
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { MEMORY_LIMIT_BYTES_MIN, type MemoryBudget } from '../../lib/base/memory-budget.ts';
-import { cLibrary } from '../../lib/process/c-library.ts';
-import { collectIfDue, limitGarbage } from '../../lib/process/garbage.ts';
+import type { MemoryBudget } from '../../lib/base/memory-budget.ts';
+import { keepToBudget } from '../../lib/process/memory-tuning.ts';
 import { setInterval } from '../../lib/process/real-timers.ts';
 import {
-  GARBAGE_LOOK_MS,
   HEAP_LIMIT_BYTES_MIN,
   HEAP_LOOK_MS,
-  RETURNED_BUFFER_BYTES_MIN,
   SMALL_HEAP_BYTES_MAX,
   SMALL_HEAP_GROWTH_PERCENT,
-  TIGHT_MEMORY_RATIO,
 } from './limits.ts';
 
-/** From glibc's malloc.h. */
-const M_MMAP_THRESHOLD = -3;
-
 /** To be called before there is anything to collect. */
-export function setCollectorFlag({
-  limitBytes: memoryLimitBytes,
-  garbageBytes,
-}: MemoryBudget): void {
+export function setCollectorFlag(budget: MemoryBudget): void {
   setFlagsFromString('--no-parallel-scavenge');
-  if (garbageBytes < Infinity) {
-    limitGarbage(garbageBytes, TIGHT_MEMORY_RATIO * memoryLimitBytes);
-    setInterval(collectIfDue, GARBAGE_LOOK_MS).unref();
-  }
-  if (memoryLimitBytes < 2 * MEMORY_LIMIT_BYTES_MIN) {
-    returnLargeBuffers();
-    keepYoungGenerationSmall();
-    // V8 resets the flag whenever it creates a heap.
-    process.on('worker', (worker) => worker.once('online', keepYoungGenerationSmall));
-  }
+  keepToBudget(budget);
   // 0 leaves it to V8.
   let percent = 0;
   setInterval(() => {
     const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
     const mayGrow =
       usedBytes <= SMALL_HEAP_BYTES_MAX &&
-      Math.min(limitBytes, memoryLimitBytes / 2) >= HEAP_LIMIT_BYTES_MIN;
+      Math.min(limitBytes, budget.limitBytes / 2) >= HEAP_LIMIT_BYTES_MIN;
     const wanted = mayGrow ? SMALL_HEAP_GROWTH_PERCENT : 0;
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   }, HEAP_LOOK_MS).unref();
-}
-
-/** It stays at a few megabytes instead of 32, in each thread. */
-function keepYoungGenerationSmall(): void {
-  setFlagsFromString('--semi-space-growth-factor=1');
-}
-
-/** glibc would keep freed buffers for reuse, about 45 MB of them with large values. */
-function returnLargeBuffers(): void {
-  try {
-    cLibrary().mallopt(M_MMAP_THRESHOLD, RETURNED_BUFFER_BYTES_MIN);
-  } catch {
-    // Another allocator, or koffi is not installed.
-  }
 }

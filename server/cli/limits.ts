@@ -3,15 +3,6 @@
 /** A heap up to this size is small. A 20 MB heap grows to it, including the young generation. */
 export const SMALL_HEAP_BYTES_MAX: number = 128 << 20;
 
-/** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
-export const GARBAGE_LOOK_MS = 20;
-
-/** Below this part of the memory limit, unused buffers are not worth a full collection. */
-export const TIGHT_MEMORY_RATIO = 0.75;
-
-/** Freed buffers of this size or more are returned to the system. Socket buffers are smaller. */
-export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;
-
 /** Lets a 20 MB heap allocate the 64 MB of buffers after which V8 collects anyway. */
 export const SMALL_HEAP_GROWTH_PERCENT = 400;
 

@@ -1,5 +1,6 @@
 // Finds the memory limit that the system sets. Node looks only at the process's own cgroup in its
-// usual place, and so misses the limit of a Pod or a systemd slice.
+// usual place, and so misses the limit of a Pod or a systemd slice. It also takes a soft limit,
+// which the kernel does not enforce, for the limit.
 
 import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
@@ -11,17 +12,24 @@ export type ReadText = (path: string) => string;
 /** Above `memory.high` the kernel slows a process down until it is of no use. */
 const LIMIT_FILES = ['memory.max', 'memory.high', 'memory.limit_in_bytes'];
 
+/** Where a sandbox shows the limit if it does not name the process's cgroup. */
+const USUAL_FOLDERS = ['/sys/fs/cgroup', '/sys/fs/cgroup/memory'];
+
 /** tmpfs and ramfs, from linux/magic.h. */
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
 export function systemMemoryBytes(): number {
-  // Without a limit, Node returns 0 or a huge number, depending on the cgroup version.
-  return Math.min(cgroupLimitBytes(), process.constrainedMemory() || Infinity, totalmem());
+  return Math.min(cgroupLimitBytes(), totalmem());
 }
 
 /** The lowest limit of this process's cgroup and its ancestors; Infinity without one. */
 export function cgroupLimitBytes(read: ReadText = readText): number {
-  const limits = memoryCgroups(read).flatMap((folder) => [
+  const [own, ...ancestors] = memoryCgroups(read);
+  // With cgroup v1, an ancestor may be set to leave its children uncounted.
+  const counting = ancestors.filter(
+    (one) => read(join(one, 'memory.use_hierarchy')).trim() !== '0',
+  );
+  const limits = (own === undefined ? USUAL_FOLDERS : [own, ...counting]).flatMap((folder) => [
     ...LIMIT_FILES.map((file) => read(join(folder, file))),
     // cgroup v1 also reports the limit of ancestors that a container cannot see.
     /^hierarchical_memory_limit (\d+)/m.exec(read(join(folder, 'memory.stat')))?.[1],

@@ -62,6 +62,8 @@ export interface HttpSink {
   /** Queues a part; false asks the caller to wait for onDrain. */
   write(part: Uint8Array | string): boolean;
   end(): void;
+  /** Ends a body that cannot be completed, in a way that no client takes for its end. */
+  abort(): void;
 }
 
 /** `respond` is called exactly once, at any later time. */

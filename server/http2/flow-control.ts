@@ -5,7 +5,7 @@
  * yet announced. Announcing waits for half of the capacity: one WINDOW_UPDATE per half window.
  */
 export class ReceiveWindow {
-  readonly #capacityBytes: number;
+  #capacityBytes: number;
   #available: number;
   #owed = 0;
 
@@ -24,6 +24,19 @@ export class ReceiveWindow {
     if (sizeBytes > this.#available) return false;
     this.#available -= sizeBytes;
     return true;
+  }
+
+  /** Raises the capacity. Returns the increment to announce, or 0. */
+  grow(capacityBytes: number): number {
+    const increment = Math.max(0, capacityBytes - this.#capacityBytes);
+    this.#capacityBytes += increment;
+    this.#available += increment;
+    return increment;
+  }
+
+  /** Undoes `giveBack`. Bytes that were already announced are deducted from later ones. */
+  takeBack(sizeBytes: number): void {
+    this.#owed -= sizeBytes;
   }
 
   /** Releases bytes. Returns the increment to announce now, or 0 to wait for more. */

@@ -97,6 +97,9 @@ export const CONNECTION_QUEUE_BYTES_MAX: number = 256 << 20;
 export const STALLED_TICKS_MAX = 60;
 export const STALLED_TICKS_WANTED_MAX = 10;
 
+/** Ticks without progress after which a connection counts as not reading: at least a second. */
+export const STUCK_TICKS = 2;
+
 /**
  * Payload pieces from this size on are handed out as they are; below, copying is cheaper than one
  * more write.

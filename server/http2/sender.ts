@@ -26,6 +26,7 @@ import {
   STALLED_TICKS_WANTED_MAX,
   STREAM_QUEUE_HIGH_BYTES,
   STREAM_QUEUE_LOW_BYTES,
+  STUCK_TICKS,
   ZERO_COPY_BYTES_MIN,
 } from './limits.ts';
 import type { Stream, StreamSender } from './stream.ts';
@@ -62,6 +63,8 @@ export class Sender implements StreamSender {
   readonly #budget: ConnectionBudget;
   #queuedBytes = 0;
   #tickCount = 0;
+  /** The tick at which queued bytes were last framed, or the first were queued. */
+  #movedTick = 0;
   #window: number = DEFAULT_WINDOW_BYTES;
   #payloadBytesMax: number = DEFAULT_PAYLOAD_BYTES_MAX;
   #initialStreamWindow: number = DEFAULT_WINDOW_BYTES;
@@ -175,6 +178,18 @@ export class Sender implements StreamSender {
     if (bytes.length > 0) this.#enqueue(stream, bytes);
     if (stream.closed) return true;
     stream.endQueued = endStream;
+    return this.#sendQueued(stream);
+  }
+
+  sendParts(stream: Stream, parts: readonly Uint8Array[], isLast: boolean): boolean {
+    if (stream.closed || stream.endQueued) return true;
+    stream.isFed = !isLast;
+    for (let i = 0; i < parts.length; i++) this.#push(stream, parts[i] as Uint8Array);
+    return this.#sendQueued(stream);
+  }
+
+  /** Returns false if the stream's owner must wait for `onDrain`. */
+  #sendQueued(stream: Stream): boolean {
     this.#makeReady(stream);
     this.pump();
     if (stream.closed || stream.queuedBytes === 0) return true;
@@ -255,14 +270,17 @@ export class Sender implements StreamSender {
 
   /**
    * Called once a second. Drops complete responses that the peer has not read for a long time,
-   * sooner if other reads need the memory. Ongoing streams are bounded by their owners.
+   * sooner if other reads need the memory. A streamed message holds little, so it is dropped only
+   * then. Ongoing streams are bounded by their owners.
    */
   tick(): void {
     this.#tickCount++;
     if (this.#queuedBytes === 0) return;
-    const ticksMax = this.#budget.isWanted ? STALLED_TICKS_WANTED_MAX : STALLED_TICKS_MAX;
+    const { isInTheWay } = this.#budget;
+    const ticksMax = isInTheWay ? STALLED_TICKS_WANTED_MAX : STALLED_TICKS_MAX;
     const since = this.#tickCount - ticksMax;
-    const isStalled = (stream: Stream): boolean => stream.endQueued && stream.movedTick <= since;
+    const isStalled = (stream: Stream): boolean =>
+      (stream.endQueued || (stream.isFed && isInTheWay)) && stream.movedTick <= since;
     const stalled = [...this.#ready.filter(isStalled), ...this.#blocked.filter(isStalled)];
     for (const stream of stalled) this.#owner.onExcess(stream, 'the client stopped reading', false);
   }
@@ -348,13 +366,24 @@ export class Sender implements StreamSender {
     // Only bytes already queued count, so a single response may exceed the limits.
     if (this.#queuedBytes > this.#queuedBytesMax) {
       this.#owner.onExcess(stream, 'too many unread responses on the connection', true);
-    } else if (this.#budget.isOverfull && bytes.length >= ZERO_COPY_BYTES_MIN) {
+    } else if (
+      bytes.length >= ZERO_COPY_BYTES_MIN &&
+      this.#budget.isOverfull &&
+      this.#isHoarding()
+    ) {
       this.#owner.onExcess(stream, 'too many unread responses', true);
     }
     if (!stream.closed) this.#push(stream, bytes);
   }
 
+  /** A client that reads its responses does not lose one for what others leave unread. */
+  #isHoarding(): boolean {
+    const isStuck = this.#queuedBytes > 0 && this.#tickCount - this.#movedTick >= STUCK_TICKS;
+    return isStuck || this.#budget.isOverShare;
+  }
+
   #push(stream: Stream, bytes: Uint8Array): void {
+    if (this.#queuedBytes === 0) this.#movedTick = this.#tickCount;
     if (stream.queue === undefined) {
       stream.queue = [];
       stream.movedTick = this.#tickCount;
@@ -476,6 +505,7 @@ export class Sender implements StreamSender {
     }
     stream.queuedBytes -= sizeBytes;
     stream.movedTick = this.#tickCount;
+    this.#movedTick = this.#tickCount;
     this.#queuedBytes -= sizeBytes;
     if (stream.queueIndex === queue.length) {
       stream.queue = undefined;

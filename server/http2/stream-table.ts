@@ -3,7 +3,7 @@
 
 import { NumberMap } from '../../lib/base/number-map.ts';
 import { ReceiveWindow } from './flow-control.ts';
-import { Flag, readUint32, STREAM_ID_MAX } from './frames.ts';
+import { Flag, readUint32, STREAM_ID_MAX, WINDOW_BYTES_MAX } from './frames.ts';
 import { HeaderBlock } from './header-block.ts';
 import { COSTLY_CONTROL_PRICE, STREAMS_TOUCHED_PER_CONTROL } from './limits.ts';
 import { RequestDecoder } from './request-decoder.ts';
@@ -136,8 +136,20 @@ export class StreamTable implements StreamKeeper {
     if (count <= 0) return;
     stream.unconsumedBytes -= count;
     this.#giveBack(count);
-    if (stream.remoteEnded) return;
+    if (stream.remoteEnded || stream.isFrozen) return;
     const increment = stream.receiveWindow.giveBack(count);
+    if (increment > 0) this.#sendWindowUpdate(stream.id, increment);
+  }
+
+  withhold(stream: Stream, sizeBytes: number): void {
+    if (stream.closed) return;
+    stream.unconsumedBytes += sizeBytes;
+    this.#window.takeBack(sizeBytes);
+  }
+
+  growWindow(stream: Stream, sizeBytes: number): void {
+    if (stream.closed || stream.remoteEnded) return;
+    const increment = stream.receiveWindow.grow(Math.min(sizeBytes, WINDOW_BYTES_MAX));
     if (increment > 0) this.#sendWindowUpdate(stream.id, increment);
   }
 
@@ -147,11 +159,14 @@ export class StreamTable implements StreamKeeper {
     this.#remove(stream);
   }
 
-  /** Resets a stream that uses too many resources, and notifies its owner. */
+  /**
+   * Resets a stream whose response is not read, and notifies its owner. gRPC clients would report
+   * ENHANCE_YOUR_CALM as a refusal, but the request may have been applied.
+   */
   drop(stream: Stream): void {
     if (stream.closed) return;
-    this.#sendReset(stream.id, ErrorCode.enhanceYourCalm);
-    this.#abort(stream, ErrorCode.enhanceYourCalm);
+    this.#sendReset(stream.id, ErrorCode.internalError);
+    this.#abort(stream, ErrorCode.internalError);
   }
 
   /** 6.1 */

@@ -18,6 +18,7 @@ export interface StreamSender {
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void;
   sendData(stream: Stream, bytes: Uint8Array, endStream: boolean): boolean;
   sendPrefixed(stream: Stream, prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
+  sendParts(stream: Stream, parts: readonly Uint8Array[], isLast: boolean): boolean;
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void;
   sendUnary(
     stream: Stream,
@@ -39,6 +40,8 @@ export interface StreamSender {
 /** The part of the connection that tracks received data and open streams. */
 export interface StreamKeeper {
   consumed(stream: Stream, sizeBytes: number): void;
+  withhold(stream: Stream, sizeBytes: number): void;
+  growWindow(stream: Stream, sizeBytes: number): void;
   reset(stream: Stream, errorCode: number): void;
 }
 
@@ -62,6 +65,7 @@ export class Stream implements ServerStream {
   // Receiving.
   remoteEnded: boolean;
   readonly receiveWindow: ReceiveWindow;
+  isFrozen = false;
   /** Bytes handed to the owner and not given back yet. */
   unconsumedBytes = 0;
   /** Announced bytes of body still to come, negative when none were announced. */
@@ -93,6 +97,8 @@ export class Stream implements ServerStream {
   endQueued = false;
   trailers: readonly HeaderField[] | undefined = undefined;
   wantsDrain = false;
+  /** More parts of a message follow the queue. */
+  isFed = false;
   /** Links of the Sender's lists: streams that can send, and those that wait for their window. */
   previousWaiting: WaitingLink | undefined = undefined;
   nextWaiting: WaitingLink | undefined = undefined;
@@ -122,6 +128,19 @@ export class Stream implements ServerStream {
     this.#keeper.consumed(this, sizeBytes);
   }
 
+  withhold(sizeBytes: number): void {
+    this.#keeper.withhold(this, sizeBytes);
+  }
+
+  freezeWindow(): void {
+    this.isFrozen = true;
+  }
+
+  growWindow(sizeBytes: number): void {
+    this.isFrozen = false;
+    this.#keeper.growWindow(this, sizeBytes);
+  }
+
   sendHeaders(fields: readonly HeaderField[], endStream: boolean): void {
     this.#sender.sendHeaders(this, fields, endStream);
   }
@@ -132,6 +151,10 @@ export class Stream implements ServerStream {
 
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean {
     return this.#sender.sendPrefixed(this, prefix, bytes, endStream);
+  }
+
+  sendParts(parts: readonly Uint8Array[], isLast: boolean): boolean {
+    return this.#sender.sendParts(this, parts, isLast);
   }
 
   sendTrailers(fields: readonly HeaderField[]): void {

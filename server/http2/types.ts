@@ -65,6 +65,12 @@ export interface ServerStream {
   readonly queuedBytes: number;
   /** Gives `sizeBytes` of receive window back to the peer, on the stream and the connection. */
   consumed(sizeBytes: number): void;
+  /** Takes back the connection's window for bytes that were consumed, until they are so again. */
+  withhold(sizeBytes: number): void;
+  /** Until `growWindow`, consumed bytes open only the connection's window. */
+  freezeWindow(): void;
+  /** Raises the stream's receive window to `sizeBytes`, unless it is that large. */
+  growWindow(sizeBytes: number): void;
   /**
    * Response headers; once, before any data. The encoding of `constantFields`, here and below, is
    * remembered.
@@ -78,6 +84,11 @@ export interface ServerStream {
    * unchanged by the caller.
    */
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
+  /**
+   * Like sendData for the next parts of a message that is produced while it is sent. They share
+   * frames. The caller has checked the budget, so they are not dropped for lack of it.
+   */
+  sendParts(parts: readonly Uint8Array[], isLast: boolean): boolean;
   /** Ends the response with trailers, after all queued data. */
   sendTrailers(fields: readonly HeaderField[]): void;
   /**

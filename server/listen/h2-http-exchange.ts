@@ -5,7 +5,14 @@ import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
 import type { HttpExchange, HttpResponse, HttpSink, HttpStreamBody } from '../http/types.ts';
-import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../http2/types.ts';
+import { STREAM_WINDOW_BYTES } from '../http2/limits.ts';
+import {
+  ErrorCode,
+  type HeaderField,
+  type RequestHead,
+  type ServerStream,
+  type StreamEvents,
+} from '../http2/types.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import {
   askHandler,
@@ -57,6 +64,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   onData(bytes: Uint8Array, endStream: boolean): void {
     this.#stream.consumed(bytes.length);
     if (this.#asked) return;
+    if (!endStream) this.#stream.growWindow(STREAM_WINDOW_BYTES);
     if (this.#body.sizeBytes + bytes.length > this.#context.httpBodyBytesMax) {
       this.#refuse(TOO_LARGE);
       return;
@@ -110,6 +118,11 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     if (this.#gone) return;
     this.#gone = true;
     this.#stream.sendData(new Uint8Array(0), true);
+  }
+
+  abort(): void {
+    this.#gone = true;
+    this.#stream.reset(ErrorCode.internalError);
   }
 
   #respond(response: HttpResponse): void {

@@ -95,6 +95,10 @@ export class Http1Connection implements HttpExchange, HttpSink, ServedConnection
     this.#goOn();
   }
 
+  abort(): void {
+    this.#socket.destroy();
+  }
+
   #receive(chunk: Buffer): void {
     if (this.#state !== 'idle') {
       this.#early = this.#early.length === 0 ? chunk : Buffer.concat([this.#early, chunk]);

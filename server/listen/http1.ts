@@ -104,6 +104,10 @@ class Http1Exchange implements HttpSink, HttpExchange {
     this.#response.end();
   }
 
+  abort(): void {
+    this.#response.destroy();
+  }
+
   #gather(chunk: Buffer): void {
     if (this.#answered) return;
     if (this.#body.sizeBytes + chunk.length <= this.#context.httpBodyBytesMax) {

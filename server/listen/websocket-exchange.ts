@@ -137,6 +137,10 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
     this.#socket.close(NORMAL_CLOSURE);
   }
 
+  abort(): void {
+    this.#socket.terminate();
+  }
+
   #respond({ body }: HttpResponse): void {
     if (this.#isAnswered || this.#isOver) return;
     this.#isAnswered = true;

@@ -17,6 +17,7 @@ import { StartError } from '../host/start-error.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../lease/lessor.ts';
 import { LeaseMetrics } from '../lease/metrics.ts';
 import type { Logging } from '../log/logging.ts';
+import { STREAMED_BYTES_MIN } from '../mvcc/limits.ts';
 import type { RestoreJob } from '../mvcc/restore-job.ts';
 import { MvccStore } from '../mvcc/store.ts';
 import { createAutoCompactor } from '../node/auto-compactor.ts';
@@ -158,7 +159,8 @@ function createStore({ config, host, storage }: Opened): MvccStore {
     engines: { compaction: isPaced ? 'records' : 'sweep', hash: 'sweep' },
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
-    responseBytesMax: findMemoryBudget(config).answerBytes,
+    loadedBytesMax: findMemoryBudget(config).loadedBytes,
+    streamedBytesMin: STREAMED_BYTES_MIN,
     watchSeed: host.random(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });
@@ -274,7 +276,7 @@ function createRaft(
       // Followers forward their proposals too.
       maxUncommittedBytes: Math.min(
         DEFAULT_MAX_UNCOMMITTED_BYTES,
-        1.5 * findMemoryBudget(config).proposalBytes,
+        Math.max(findMemoryBudget(config).uncommittedBytes, 6 * config.maxRequestBytes),
       ),
       logger,
     },
@@ -336,7 +338,10 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       heartbeatIntervalMs: config.heartbeatIntervalMs,
       electionTimeoutMs: config.electionTimeoutMs,
       maxRequestBytes: config.maxRequestBytes,
-      proposalBytesMax: findMemoryBudget(config).proposalBytes,
+      proposalBytesMax: Math.max(
+        findMemoryBudget(config).proposalBytes,
+        4 * config.maxRequestBytes,
+      ),
       quotaBytes: config.quotaBackendBytes,
       persistLeaseCheckpoints: () =>
         config.features.leaseCheckpointPersist || keepsLeaseCheckpoints(base.book.clusterVersion),

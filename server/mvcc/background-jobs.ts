@@ -23,7 +23,7 @@ export interface JobHost {
   readonly engines: WalkEngines;
   /** Changes when the store is replaced, which invalidates existing jobs. */
   readonly epoch: number;
-  /** True when this compaction is the oldest one unfinished and no hash is being computed. */
+  /** True when this compaction is the oldest one unfinished, and no hash or pin delays it. */
   mayCompact(job: CompactionJob): boolean;
   finishCompaction(job: CompactionJob, hash: KeyValueHash, deletedRecords: number): void;
   finishHash(job: HashKvJob): void;

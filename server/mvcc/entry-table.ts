@@ -2,8 +2,9 @@
 // without copying. A key keeps its row number ("id") while it is indexed; id 0 is null.
 //
 // A row holds the main and sub revision of the last modification, the create revision, the version
-// (0 for a deleted key), the key's arena reference and the head of its history. They are adjacent
-// because, with millions of keys, each separate location costs a cache miss.
+// (0 for a deleted key), the key's arena reference, the head of its history and the size of its
+// newest record. They are adjacent because, with millions of keys, each separate location costs a
+// cache miss.
 
 import { assert } from '../../lib/base/assert.ts';
 import { INDEX_ENTRIES_MAX } from './limits.ts';
@@ -16,7 +17,8 @@ const CREATE = 2;
 const VERSION = 3;
 const KEY = 4;
 const HISTORY = 5;
-const COLUMNS = 6;
+const SIZE = 6;
+const COLUMNS = 7;
 
 export class EntryTable {
   readonly #rows: NumberTable = new NumberTable(COLUMNS);
@@ -54,6 +56,16 @@ export class EntryTable {
   /** Overwrites the current state of a row. `version` 0 makes it a tombstone. */
   set(id: number, main: number, sub: number, create: number, version: number): void {
     this.#rows.setFour(id, main, sub, create, version);
+    this.#rows.set(id, SIZE, 0);
+  }
+
+  /** 0 if it is not known. A checkpoint has no sizes, so they are learned again by reading. */
+  size(id: number): number {
+    return this.#rows.get(id, SIZE);
+  }
+
+  setSize(id: number, sizeBytes: number): void {
+    this.#rows.set(id, SIZE, sizeBytes);
   }
 
   main(id: number): number {

@@ -4,6 +4,7 @@
 import type { Backend } from '../../lib/base/backend.ts';
 import type { KeyIndex } from './key-index.ts';
 import { KeyValueReader, KeyValueWriter, storedKey } from './key-value.ts';
+import type { RevisionPin } from './revision-pins.ts';
 import { WatchEvent } from './watch-types.ts';
 import { NO_DELETE, NO_PUT, WITH_PREV_KV } from './watcher.ts';
 
@@ -14,8 +15,10 @@ export interface WatchSource {
   readonly revision: number;
   readonly compactRevision: number;
   readonly isReady: boolean;
-  readonly responseBytesMax: number;
+  readonly loadedBytesMax: number;
+  readonly streamedBytesMin: number;
   readonly stats: WatchCounters;
+  pin(revision: number): RevisionPin;
   valueAt(row: number, revision: number): Uint8Array | undefined;
 }
 
@@ -31,6 +34,11 @@ export interface WatchCounters {
 export class EventBatch {
   /** Bytes of the previous values that were read for its events. */
   previousBytes = 0;
+  /**
+   * Replaces the store's compact revision while a pin keeps the previous values, so that each
+   * reading of a revision gives the same events.
+   */
+  pinnedRevision: number | undefined = undefined;
   readonly #source: WatchSource;
   readonly #reader: KeyValueReader = new KeyValueReader();
   readonly #writer: KeyValueWriter = new KeyValueWriter();
@@ -67,13 +75,17 @@ export class EventBatch {
   /** The events at `items` as a watcher with `flags` sees them. */
   list(items: readonly number[], flags: number): WatchEvent[] {
     const events: WatchEvent[] = [];
-    const withPrev = (flags & WITH_PREV_KV) !== 0;
     for (let i = 0; i < items.length; i++) {
-      const item = items[i] as number;
-      const filter = this.#tombstones[item] === true ? NO_DELETE : NO_PUT;
-      if ((flags & filter) === 0) events.push(this.event(item, withPrev));
+      const event = this.eventFor(items[i] as number, flags);
+      if (event !== undefined) events.push(event);
     }
     return events;
+  }
+
+  /** Undefined if a watcher with `flags` filters it out. */
+  eventFor(item: number, flags: number): WatchEvent | undefined {
+    const filter = this.#tombstones[item] === true ? NO_DELETE : NO_PUT;
+    return (flags & filter) === 0 ? this.event(item, (flags & WITH_PREV_KV) !== 0) : undefined;
   }
 
   mainOf(item: number): number {
@@ -99,7 +111,7 @@ export class EventBatch {
   /** The key's KeyValue one revision earlier. etcd: v3rpc/watch.go, a range at mod_revision - 1. */
   #previous(main: number, tombstone: boolean, value: Uint8Array): Uint8Array | undefined {
     const source = this.#source;
-    if (main - 1 < source.compactRevision) return undefined;
+    if (main - 1 < (this.pinnedRevision ?? source.compactRevision)) return undefined;
     if (!tombstone) {
       this.#reader.read(value);
       if (this.#reader.create === this.#reader.mod) return undefined;

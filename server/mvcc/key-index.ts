@@ -19,6 +19,7 @@ import { EntryTable } from './entry-table.ts';
 import { KeyArena } from './key-arena.ts';
 import { KeyHash } from './key-hash.ts';
 import { KeyTree } from './key-tree.ts';
+import { INDEX_HISTORY_BYTES, INDEX_KEY_BYTES } from './limits.ts';
 import { RevisionHistory } from './revision-history.ts';
 
 export class KeyIndex {
@@ -54,6 +55,11 @@ export class KeyIndex {
   /** Bytes the keys themselves take. */
   get keyBytes(): number {
     return this.#arena.usedBytes;
+  }
+
+  /** An estimate of all its memory. */
+  get memoryBytes(): number {
+    return this.keyBytes + INDEX_KEY_BYTES * this.size + INDEX_HISTORY_BYTES * this.historyCount;
   }
 
   /** One more than the highest row id: the end of a walk over all rows by id. */
@@ -125,6 +131,17 @@ export class KeyIndex {
     this.create = records[after - 2] as number;
     this.version = records[after - 1] as number;
     return this.version !== 0;
+  }
+
+  /** The size of record {main, sub}, if it is the newest of its row and was noted; otherwise 0. */
+  sizeOf(id: number, main: number, sub: number): number {
+    const entries = this.#entries;
+    return entries.main(id) === main && entries.sub(id) === sub ? entries.size(id) : 0;
+  }
+
+  noteSize(id: number, main: number, sub: number, sizeBytes: number): void {
+    const entries = this.#entries;
+    if (entries.main(id) === main && entries.sub(id) === sub) entries.setSize(id, sizeBytes);
   }
 
   /** Records a put and returns the row. The fields receive its create revision and version. */

@@ -257,7 +257,7 @@ function bytesFieldSize(length: number): number {
 }
 
 /** Bytes of a varint of a safe integer >= 0. */
-function varintSize(value: number): number {
+export function varintSize(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;
   if (value < 0x20_0000) return 3;

@@ -86,14 +86,32 @@ export const WATCH_SLICE_RECORDS = 1000;
  */
 export const WATCH_SLICE_RECORDS_MIN = 16;
 
-/** The part of the largest response that those may take: one scan at the smallest memory limit. */
-export const WATCH_SLICE_SHARE: number = 1 / 48;
+/** The part of `loadedBytesMax` that those may take: one scan at the smallest memory limit. */
+export const WATCH_SLICE_SHARE: number = 1 / 6;
 
 /** The assumed size of an unread value: the default request size limit. */
 export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
 
-/** An event is in memory as a record, encoded, and in its response. */
-export const EVENT_COPIES = 3;
+/**
+ * A larger response is read from the store while it is sent. A smaller one is about what the socket
+ * and its queue would hold anyway.
+ */
+export const STREAMED_BYTES_MIN: number = 1024 * 1024;
+
+/**
+ * The events of a revision are streamed from this many times that size on. Until then they are
+ * encoded once for all their watchers.
+ */
+export const SHARED_EVENTS_RATIO = 4;
+
+/** The heap that an event takes beside its bytes. */
+export const EVENT_HEAP_BYTES = 200;
+
+/** Records that are scanned together for streamed events; each may need a previous value. */
+export const STREAMED_EVENT_RECORDS = 64;
+
+/** A batch of streamed events ends at this size, which a slow client leaves in memory. */
+export const STREAMED_EVENT_BYTES: number = 256 * 1024;
 
 /**
  * Watchers that one catch-up slice serves at most. etcd: maxWatchersPerSync, 512, for all records
@@ -142,3 +160,7 @@ export const TREE_HEIGHT_MAX = 8;
 
 /** Index rows whose retained revisions are passed to a sweep per step: about 0.2 ms. */
 export const KEEP_SLICE_ROWS = 8192;
+
+/** What the index takes at most for a key beside its bytes, and for each older revision. */
+export const INDEX_KEY_BYTES = 60;
+export const INDEX_HISTORY_BYTES = 32;

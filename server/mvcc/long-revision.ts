@@ -1,8 +1,12 @@
 // Collects the events of a revision that spans several catch-up slices. They must be sent in one
 // response, so each slice appends to the final lists and the last slice costs no more than the
-// others.
+// others. A list that outgrows its memory is only measured from then on, and is streamed.
 
-import type { EventBatch } from './event-batch.ts';
+import { at } from '../../lib/base/assert.ts';
+import type { EventBatch, WatchSource } from './event-batch.ts';
+import { EVENT_HEAP_BYTES, SHARED_EVENTS_RATIO } from './limits.ts';
+import type { RevisionPin } from './revision-pins.ts';
+import { StreamedEvents, sizeOfEvent } from './streamed-events.ts';
 import type { WatchEvent } from './watch-types.ts';
 import type { Watcher } from './watcher.ts';
 import type { RangePlace } from './watcher-group.ts';
@@ -10,89 +14,76 @@ import type { RangePlace } from './watcher-group.ts';
 /** Called whenever a list of events that will be sent later has grown. */
 export type PrepareEvents = (events: readonly WatchEvent[]) => void;
 
+/** The events for the watchers of one place that have the same flags. */
+export interface EventList {
+  /** Undefined once they are streamed. */
+  events: WatchEvent[] | undefined;
+  heldBytes: number;
+  readonly streamed: StreamedEvents;
+}
+
 export class LongRevision {
   readonly main: number;
+  /** Keeps the revision and its previous values until they are sent. */
+  readonly pin: RevisionPin;
   /** The watchers that wait for it, by place. */
   readonly members: Map<RangePlace, Watcher[]>;
   /** The events so far, by place and by the flags of its watchers. */
-  readonly lists: Map<RangePlace, Map<number, WatchEvent[]>> = new Map();
+  readonly lists: Map<RangePlace, Map<number, EventList>> = new Map();
   /** Where the next slice begins. */
   nextSub = 0;
-  readonly #listBytes: Map<WatchEvent[], number> = new Map();
-  /** An upper bound on the size of the lists, which share events. */
-  #sizeBytes = 0;
+  readonly #heldBytesMax: number;
 
-  constructor(main: number, members: Map<RangePlace, Watcher[]>) {
+  constructor(
+    source: WatchSource,
+    main: number,
+    members: Map<RangePlace, Watcher[]>,
+    fragmentBytes: number,
+  ) {
     this.members = members;
     this.main = main;
+    this.pin = source.pin(Math.max(main - 1, source.compactRevision));
+    this.#heldBytesMax = SHARED_EVENTS_RATIO * source.streamedBytesMin;
+    const origin = { source, main, pinnedRevision: this.pin.revision, fragmentBytes };
     for (const [place, watchers] of members) {
-      this.lists.set(place, new Map(watchers.map(({ flags }) => [flags, []])));
+      const lists = new Map<number, EventList>();
+      for (const watcher of watchers) {
+        if (lists.has(watcher.flags)) continue;
+        const streamed = new StreamedEvents(origin, watcher);
+        lists.set(watcher.flags, { events: [], heldBytes: 0, streamed });
+      }
+      this.lists.set(place, lists);
     }
   }
 
-  /** Moves the events of one slice out of the batch and the places. */
-  take(batch: EventBatch, prepare: PrepareEvents | undefined): void {
-    const added = new Set<WatchEvent>();
-    for (const [place, variants] of this.lists) {
-      for (const [flags, events] of variants) {
-        let listBytes = this.#listBytes.get(events) ?? 0;
-        for (const event of batch.list(place.items, flags)) {
-          events.push(event);
-          added.add(event);
-          listBytes += sizeOf(event);
+  /** Moves the events of one slice out of the batch and the places. `subs` has one per item. */
+  take(batch: EventBatch, subs: readonly number[], prepare: PrepareEvents | undefined): void {
+    for (const [place, lists] of this.lists) {
+      for (const [flags, list] of lists) {
+        for (const item of place.items) {
+          const event = batch.eventFor(item, flags);
+          if (event === undefined) continue;
+          list.streamed.add(event, at(subs, item));
+          list.events?.push(event);
+          list.heldBytes += sizeOfEvent(event) + EVENT_HEAP_BYTES;
         }
-        this.#listBytes.set(events, listBytes);
-        prepare?.(events);
       }
       place.items = [];
     }
-    for (const event of added) this.#sizeBytes += sizeOf(event);
     batch.clear();
+    for (const { events } of this.#shed()) if (events !== undefined) prepare?.(events);
   }
 
-  /**
-   * Drops the largest lists until the rest fit. Returns the watchers whose list alone is too large;
-   * the other affected watchers are served later.
-   */
-  shed(bytesMax: number): Watcher[] {
-    if (this.#sizeBytes <= bytesMax) return [];
-    const lists = [...this.lists].flatMap(([place, variants]) =>
-      [...variants].map(([flags, events]) => ({
-        place,
-        flags,
-        events,
-        sizeBytes: this.#listBytes.get(events) ?? 0,
-      })),
-    );
-    const refused: Watcher[] = [];
-    this.#sizeBytes = 0;
-    for (const { place, flags, events, sizeBytes } of lists.sort(
-      (a, b) => a.sizeBytes - b.sizeBytes,
-    )) {
-      if (this.#sizeBytes + sizeBytes <= bytesMax) {
-        this.#sizeBytes += sizeBytes;
-        continue;
-      }
-      this.#listBytes.delete(events);
-      const dropped = this.#drop(place, flags);
-      if (sizeBytes > bytesMax) refused.push(...dropped);
+  /** Streams the largest lists until the rest fit. Returns those that were in memory. */
+  #shed(): EventList[] {
+    const held = [...this.lists.values()]
+      .flatMap((lists) => [...lists.values()])
+      .filter(({ events }) => events !== undefined);
+    let heldBytes = 0;
+    for (const list of held.sort((a, b) => a.heldBytes - b.heldBytes)) {
+      heldBytes += list.heldBytes;
+      if (heldBytes > this.#heldBytesMax) list.events = undefined;
     }
-    return refused.filter(({ minRevision }) => minRevision <= this.main);
+    return held;
   }
-
-  #drop(place: RangePlace, flags: number): Watcher[] {
-    const watchers = this.members.get(place) ?? [];
-    const others = watchers.filter((watcher) => watcher.flags !== flags);
-    this.lists.get(place)?.delete(flags);
-    this.members.set(place, others);
-    if (others.length === 0) {
-      this.lists.delete(place);
-      this.members.delete(place);
-    }
-    return watchers.filter((watcher) => watcher.flags === flags);
-  }
-}
-
-function sizeOf({ kv, prevKv }: WatchEvent): number {
-  return kv.length + (prevKv?.length ?? 0);
 }

@@ -17,12 +17,15 @@ export interface SelectOptions {
   countOnly: boolean;
   /** True to fill `total`; at an old revision that visits the whole range. */
   withTotal: boolean;
+  /** The read was accepted earlier, so it may use a compacted revision that is pinned. */
+  isResumed?: boolean;
 }
 
 /** The store interface that a cursor reads from. */
 export interface SelectSource {
   readonly index: KeyIndex;
   readonly compactRevision: number;
+  isKept(revision: number): boolean;
   /**
    * The revision that reads see: the current one, or that of the open transaction once it changed
    * something.
@@ -75,7 +78,10 @@ export class SelectCursor {
     const visible = this.#source.visibleRevision;
     if (options.revision > visible) throw new EtcdError('futureRev');
     this.#revision = options.revision > 0 ? options.revision : visible;
-    if (this.#revision < this.#source.compactRevision) throw new EtcdError('compacted');
+    if (this.#revision < this.#source.compactRevision) {
+      const isPinned = options.isResumed === true && this.#source.isKept(this.#revision);
+      if (!isPinned) throw new EtcdError('compacted');
+    }
     this.#out = out;
     out.reset();
     out.storeRevision = visible;
@@ -114,13 +120,19 @@ export class SelectCursor {
    */
   step(maxKeys: number): boolean {
     if (this.#done) return true;
-    if (this.#floor < this.#source.compactRevision) throw new EtcdError('compacted');
+    if (!this.#source.isKept(this.#floor)) throw new EtcdError('compacted');
     const index = this.#source.index;
     const isCurrent = this.#changes === ALL_CHANGES && this.#revision === this.#source.headRevision;
     if (isCurrent) this.#walkCurrent(index, maxKeys);
     else if (index.walk(this.#key, this.#end)) this.#walkHistory(index, maxKeys);
     else this.#done = true;
     return this.#done;
+  }
+
+  /** Empties the columns, so that a long read needs little memory. The rows count for the limit. */
+  dropRows(): void {
+    this.#limit -= this.#out.count;
+    this.#out.count = 0;
   }
 
   #readOne(): void {

@@ -27,6 +27,7 @@ import {
   SCHEDULED_COMPACT_KEY,
 } from './restore-job.ts';
 import { RevisionColumns } from './revision-columns.ts';
+import { type RevisionPin, RevisionPins } from './revision-pins.ts';
 import { SelectCursor, type SelectOptions, type SelectSource } from './select-cursor.ts';
 import { encodeMainRevision } from './stored-revision.ts';
 import { ValueCache } from './value-cache.ts';
@@ -38,8 +39,10 @@ export interface MvccOptions extends WatchOptions {
   readonly valueCacheBytes?: number | undefined;
   /** Records a compaction slice handles. */
   readonly compactionBatchLimit?: number;
-  /** The largest response that there is memory for (default: any). */
-  readonly responseBytesMax?: number;
+  /** Memory for values that one request loads at once (default: no limit). */
+  readonly loadedBytesMax?: number;
+  /** A larger response is read from the store while it is sent (default: none is). */
+  readonly streamedBytesMin?: number;
   /** By default, jobs walk record by record. */
   readonly engines?: WalkEngines;
 }
@@ -50,7 +53,9 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Records a compaction slice should be given. */
   readonly compactionBatchLimit: number;
   readonly watchHub: WatchHub;
-  readonly responseBytesMax: number;
+  readonly pins: RevisionPins = new RevisionPins();
+  readonly loadedBytesMax: number;
+  readonly streamedBytesMin: number;
   readonly engines: WalkEngines;
   #backend: Backend;
   #index: KeyIndex = new KeyIndex();
@@ -76,7 +81,8 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.cache = new ValueCache(options.valueCacheBytes ?? VALUE_CACHE_BYTES);
     this.compactionBatchLimit = options.compactionBatchLimit ?? COMPACTION_BATCH_LIMIT;
     this.engines = options.engines ?? { compaction: 'records', hash: 'records' };
-    this.responseBytesMax = options.responseBytesMax ?? Infinity;
+    this.loadedBytesMax = options.loadedBytesMax ?? Infinity;
+    this.streamedBytesMin = options.streamedBytesMin ?? Infinity;
     this.#backend = backend;
     this.#txn = new WriteTxn(this);
     this.#cursor = new SelectCursor(this, this.#columns);
@@ -99,6 +105,17 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   /** Reads below this revision are refused; -1 when the store was never compacted. */
   get compactRevision(): number {
     return this.#compactRevision;
+  }
+
+  /** Whether a read that has begun can go on: the revision is not compacted, or is pinned. */
+  isKept(revision: number): boolean {
+    return revision >= this.#compactRevision || revision >= this.pins.oldest;
+  }
+
+  /** Keeps what can still be read of `revision` and all later ones, until the pin is released. */
+  pin(revision: number): RevisionPin {
+    if (this.isKept(revision)) return this.pins.add(revision);
+    return this.pins.add(Math.min(this.#compactRevision, this.pins.oldest));
   }
 
   get visibleRevision(): number {
@@ -127,6 +144,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     assert(!this.#txn.isOpen, 'no restore inside a transaction');
     this.#ready = false;
     this.#epoch++;
+    this.pins.revoke();
     this.#backend = backend ?? this.#backend;
     // Keep the old revisions until the restore ends, so that a watcher created meanwhile starts
     // after them.
@@ -221,6 +239,15 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     this.stats.cacheHits += to - from - mains.length;
     if (mains.length > 0) this.#loadMissing(columns, into, first);
     return from + into.length - first;
+  }
+
+  /** The size of row `i`'s KeyValue, or 0 if it must be read to know. */
+  knownSize({ row, main, sub }: RevisionColumns, i: number): number {
+    return this.#index.sizeOf(row[i] as number, main[i] as number, sub[i] as number);
+  }
+
+  noteSize({ row, main, sub }: RevisionColumns, i: number, sizeBytes: number): void {
+    this.#index.noteSize(row[i] as number, main[i] as number, sub[i] as number, sizeBytes);
   }
 
   /** The KeyValue of a key as it is now, own writes of an open transaction included. */
@@ -334,6 +361,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
   }
 
   mayCompact(job: CompactionJob): boolean {
+    if (this.pins.oldest < job.revision) return false;
     // During a transaction, the compaction's commit would include part of it.
     return this.#compactions[0] === job && this.#hashJobs === 0 && !this.#txn.isOpen;
   }

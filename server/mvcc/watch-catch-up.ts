@@ -3,13 +3,13 @@
 // turns, so one that starts a million revisions back does not delay the others. etcd:
 // watchable_store.go syncWatchers reads from the oldest of 512 watchers to the end in one go.
 
+import { must } from '../../lib/base/assert.ts';
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource, wantsPrevious } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
-  EVENT_COPIES,
   WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
   WATCH_SLICE_RECORDS,
@@ -18,6 +18,7 @@ import {
   WATCH_SLICE_WATCHERS,
 } from './limits.ts';
 import { LongRevision, type PrepareEvents } from './long-revision.ts';
+import { StreamedEvents } from './streamed-events.ts';
 import type { WatchEvent } from './watch-types.ts';
 import type { Watcher } from './watcher.ts';
 import { RangePlace, WatcherGroup } from './watcher-group.ts';
@@ -27,6 +28,7 @@ export interface CatchUpHost {
   becomeSynced(watcher: Watcher): void;
   /** Called after each slice with the events of a long revision, before they are sent together. */
   prepare: PrepareEvents | undefined;
+  readonly fragmentBytes: number;
 }
 
 export class WatchCatchUp {
@@ -44,6 +46,8 @@ export class WatchCatchUp {
   /** Read slice by slice, while all others wait. */
   #long: LongRevision | undefined = undefined;
   readonly #matched: RangePlace[] = [];
+  /** The sub revision of each record in the batch. */
+  readonly #subs: number[] = [];
 
   constructor(source: WatchSource, host: CatchUpHost, seed: number) {
     this.#group = new WatcherGroup(seed);
@@ -53,7 +57,7 @@ export class WatchCatchUp {
   }
 
   get hasWork(): boolean {
-    return this.#ready.length > 0;
+    return this.#ready.length > 0 || this.#long !== undefined;
   }
 
   add(watcher: Watcher): void {
@@ -81,7 +85,9 @@ export class WatchCatchUp {
 
   /** Discards buffered events, for example after the store was replaced. */
   forget(): void {
+    this.#long?.pin.release();
     this.#long = undefined;
+    this.#batch.pinnedRevision = undefined;
     this.#batch.clear();
   }
 
@@ -93,7 +99,7 @@ export class WatchCatchUp {
     }
     const members = this.#gather();
     if (members.length > 0) this.#serve(members);
-    return this.#ready.length > 0;
+    return this.hasWork;
   }
 
   /** Picks the next leader and nearby watchers, and handles those that need no records. */
@@ -154,8 +160,9 @@ export class WatchCatchUp {
     const isCut = this.#collect(records, places) || hasMore;
     const upTo = isCut ? this.#lastComplete(records) : this.#source.revision;
     if (records[0]?.main === upTo + 1) {
-      this.#long = new LongRevision(upTo + 1, places);
-      this.#long.take(this.#batch, this.#host.prepare);
+      this.#long = new LongRevision(this.#source, upTo + 1, places, this.#host.fragmentBytes);
+      this.#batch.pinnedRevision = this.#long.pin.revision;
+      this.#long.take(this.#batch, this.#subs, this.#host.prepare);
       this.#long.nextSub = nextSubOf(records);
       return;
     }
@@ -169,32 +176,33 @@ export class WatchCatchUp {
   /** Continues reading a long revision, and sends the events at its end. */
   #readLong(long: LongRevision): void {
     const { main, members, lists } = long;
-    if (main < this.#source.compactRevision) {
-      // The revision was compacted while it was being read.
+    if (long.pin.isLost) {
       this.forget();
       return;
     }
     const limit = this.#recordLimit(lists.size);
     const records = this.#source.backend.scanRevisions(main, long.nextSub, main, limit);
     const isCut = this.#collect(records, members) || isFullScan(records, limit);
-    long.take(this.#batch, this.#host.prepare);
-    for (const watcher of long.shed(this.#source.responseBytesMax / EVENT_COPIES)) {
-      if (isReady(watcher)) watcher.owner.cancelTooLarge(watcher, main);
-    }
-    if (isCut && lists.size > 0) {
+    long.take(this.#batch, this.#subs, this.#host.prepare);
+    if (isCut) {
       long.nextSub = nextSubOf(records);
       return;
     }
-    this.#long = undefined;
-    for (const [place, watchers] of members) this.#deliver(place, watchers, main, lists.get(place));
+    for (const [place, watchers] of members) {
+      for (const watcher of watchers) {
+        const { events, streamed } = must(lists.get(place)?.get(watcher.flags), 'a list of events');
+        if (isDue(watcher, main)) this.#send(watcher, events ?? streamed, main);
+      }
+    }
+    this.forget();
   }
 
   /** One scan, and more while large values keep the slice short and memory allows. */
   #read(from: number, limit: number): { records: RevisionRecord[]; hasMore: boolean } {
-    const { backend, revision, responseBytesMax } = this.#source;
+    const { backend, revision, loadedBytesMax } = this.#source;
     const records = backend.scanRevisions(from, 0, revision, limit);
     let hasMore = isFullScan(records, limit);
-    const scansMax = Math.floor((responseBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
+    const scansMax = Math.floor((loadedBytesMax * WATCH_SLICE_SHARE) / STORE_READ_BYTES);
     for (let i = 1; hasMore && i < scansMax && records.length < WATCH_SLICE_RECORDS_MIN; i++) {
       const { main, sub } = records[records.length - 1] as RevisionRecord;
       const wanted = WATCH_SLICE_RECORDS_MIN - records.length;
@@ -237,14 +245,16 @@ export class WatchCatchUp {
    * returns true.
    */
   #collect(records: RevisionRecord[], members: ReadonlyMap<RangePlace, Watcher[]>): boolean {
+    this.#subs.length = 0;
     for (let i = 0; i < records.length; i++) {
-      const { main, tombstone, value } = records[i] as RevisionRecord;
+      const { main, sub, tombstone, value } = records[i] as RevisionRecord;
       this.#group.match(storedKey(value, this.#reader), this.#matched);
       let item = -1;
       for (let place = this.#matched.pop(); place !== undefined; place = this.#matched.pop()) {
         const watchers = place.round === this.#round ? members.get(place) : undefined;
         if (watchers === undefined) continue;
         if (item < 0) item = this.#batch.add(main, tombstone, value);
+        this.#subs[item] = sub;
         place.items.push(item);
         if (watchers.some(({ flags }) => wantsPrevious(flags, tombstone)))
           this.#batch.event(item, true);
@@ -257,32 +267,37 @@ export class WatchCatchUp {
     return false;
   }
 
-  /** `variants` holds the event lists already built, keyed by flags. */
-  #deliver(
-    place: RangePlace,
-    watchers: readonly Watcher[],
-    upTo: number,
-    variants: Map<number, WatchEvent[]> = new Map(),
-  ): void {
+  #deliver(place: RangePlace, watchers: readonly Watcher[], upTo: number): void {
+    const variants = new Map<number, WatchEvent[]>();
     for (let i = 0; i < watchers.length; i++) {
       const watcher = watchers[i] as Watcher;
-      // A sink that closed its stream meanwhile has taken its watchers out.
-      if (watcher.state !== 'ready' || watcher.minRevision > upTo) continue;
-      const events = this.#eventsFor(watcher, place, variants);
-      if (events.length > 0) {
-        if (watcher.owner.isFull(events)) {
-          this.#leaveReady(watcher);
-          watcher.state = 'blocked';
-          watcher.owner.block(watcher);
-          continue;
-        }
-        this.#source.stats.events += events.length;
-        this.#source.stats.pendingEvents += events.length;
-        watcher.owner.sendEvents(watcher, this.#source.revision, events);
-      }
-      watcher.minRevision = upTo + 1;
-      if (upTo === this.#source.revision && isReady(watcher)) this.#becomeSynced(watcher);
+      if (isDue(watcher, upTo))
+        this.#send(watcher, this.#eventsFor(watcher, place, variants), upTo);
     }
+  }
+
+  /** Gives a watcher all its events up to a revision, or blocks it. */
+  #send(watcher: Watcher, events: WatchEvent[] | StreamedEvents, upTo: number): void {
+    const { owner } = watcher;
+    const { stats, revision } = this.#source;
+    const isStreamed = events instanceof StreamedEvents;
+    const count = isStreamed ? events.whole.count : events.length;
+    if (count > 0) {
+      if (owner.isFull(isStreamed ? undefined : events)) {
+        this.#leaveReady(watcher);
+        watcher.state = 'blocked';
+        owner.block(watcher);
+        return;
+      }
+      stats.events += count;
+      if (isStreamed) owner.sendStreamed(watcher, revision, events);
+      else {
+        stats.pendingEvents += count;
+        owner.sendEvents(watcher, revision, events);
+      }
+    }
+    watcher.minRevision = upTo + 1;
+    if (upTo === revision && isReady(watcher)) this.#becomeSynced(watcher);
   }
 
   /**
@@ -319,6 +334,11 @@ export class WatchCatchUp {
 
 function nextSubOf(records: readonly RevisionRecord[]): number {
   return (records[records.length - 1] as RevisionRecord).sub + 1;
+}
+
+/** A sink that closed its stream meanwhile has taken its watchers out. */
+function isDue(watcher: Watcher, upTo: number): boolean {
+  return isReady(watcher) && watcher.minRevision <= upTo;
 }
 
 /** Rechecked after sending, which may have canceled the watcher. */

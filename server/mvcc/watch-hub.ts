@@ -8,12 +8,7 @@
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { HeldEvents, needsPrevious } from './held-events.ts';
-import {
-  EVENT_COPIES,
-  HELD_WATCHERS_MIN,
-  LARGE_VALUE_BYTES,
-  NOTIFIED_PAIRS_MAX,
-} from './limits.ts';
+import { HELD_WATCHERS_MIN, LARGE_VALUE_BYTES, NOTIFIED_PAIRS_MAX } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { WatchBudget } from './watch-budget.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
@@ -35,6 +30,8 @@ export class WatchHub implements StreamHost, CatchUpHost {
   onWork: (() => void) | undefined = undefined;
   /** Encodes events incrementally when there are too many to encode at once. */
   prepare: PrepareEvents | undefined = undefined;
+  /** Events that would make a response this large start another fragment. */
+  fragmentBytes: number = Number.POSITIVE_INFINITY;
   readonly budget: WatchBudget;
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup;
@@ -220,8 +217,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
    */
   #isTooLarge(changes: TxnChanges): boolean {
     if (changes.count * this.#synced.rangeCount > NOTIFIED_PAIRS_MAX) return true;
-    const bytesMax = this.#source.responseBytesMax / EVENT_COPIES;
-    if (changes.count * LARGE_VALUE_BYTES <= bytesMax) return false;
+    if (changes.count * LARGE_VALUE_BYTES <= 2 * this.#source.loadedBytesMax) return false;
     const trial = new EventBatch(this.#source);
     const needs = new Map<RangePlace, boolean>();
     for (let i = 0; i < changes.count && trial.previousBytes < STORE_READ_BYTES; i++) {

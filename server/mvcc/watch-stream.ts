@@ -4,6 +4,7 @@
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../lib/base/errors.ts';
 import { SHORT_WATCHED_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from './limits.ts';
+import type { StreamedEvents } from './streamed-events.ts';
 import type { WatchBudget } from './watch-budget.ts';
 import {
   NO_WATCH_ID,
@@ -162,18 +163,29 @@ export class WatchStream implements WatcherOwner {
   }
 
   /** For the hub: events of a watcher. */
-  sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void {
+  sendEvents(
+    watcher: Watcher,
+    revision: number,
+    events: readonly WatchEvent[],
+    streamed?: StreamedEvents,
+  ): void {
     watcher.progressDue = false;
     this.#sink.send({
       watchId: watcher.id,
       revision,
       events,
+      streamed,
       created: false,
       canceled: false,
       compactRevision: 0,
       cancelReason: '',
       fragment: watcher.fragment,
     });
+  }
+
+  /** For the hub: the events of one revision, which stay in the store until they are sent. */
+  sendStreamed(watcher: Watcher, revision: number, streamed: StreamedEvents): void {
+    this.sendEvents(watcher, revision, NO_EVENTS, streamed);
   }
 
   /**
@@ -183,13 +195,6 @@ export class WatchStream implements WatcherOwner {
   cancelCompacted(watcher: Watcher, compactRevision: number): void {
     this.#remove(watcher);
     this.#control(watcher.id, false, true, compactRevision, '');
-  }
-
-  /** For the hub: the events of one revision, which go into one response, do not fit in memory. */
-  cancelTooLarge(watcher: Watcher, revision: number): void {
-    this.#remove(watcher);
-    const reason = `etcdserver: the events of revision ${revision} are too large for this member's memory limit`;
-    this.#control(watcher.id, false, true, 0, reason);
   }
 
   /** For the hub: the watcher waits until `drained`. */
@@ -251,6 +256,7 @@ export class WatchStream implements WatcherOwner {
       watchId,
       revision: compactRevision === 0 ? this.#host.revision : 0,
       events: NO_EVENTS,
+      streamed: undefined,
       created,
       canceled,
       compactRevision,

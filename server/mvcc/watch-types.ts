@@ -1,5 +1,7 @@
 // The requests and responses exchanged between the watch hub and the rpc layer.
 
+import type { StreamedEvents } from './streamed-events.ts';
+
 /**
  * Asks for a new watcher. `rangeEnd` as on the wire: empty for one key, a single zero byte for no
  * upper bound.
@@ -56,6 +58,8 @@ export interface WatchResponse {
    * Often one array for many watchers: not to be changed. Empty in control and progress responses.
    */
   readonly events: readonly WatchEvent[];
+  /** In place of `events`, if they are too large for memory. Valid in `send`, or while pinned. */
+  readonly streamed?: StreamedEvents | undefined;
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compactRevision: number;

@@ -9,6 +9,7 @@
 // its sink, and none with a higher one; therefore a watcher can leave the fast path at any time and
 // catch up from the backend.
 
+import type { StreamedEvents } from './streamed-events.ts';
 import type { WatchCreateRequest, WatchEvent } from './watch-types.ts';
 import { watchedKeyOf } from './watched-key.ts';
 
@@ -42,7 +43,7 @@ export interface WatcherOwner {
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;
   /** Cancels a watcher whose next revision was compacted. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
-  cancelTooLarge(watcher: Watcher, revision: number): void;
+  sendStreamed(watcher: Watcher, revision: number, streamed: StreamedEvents): void;
   /** Makes the watcher wait until the sink has room. */
   block(watcher: Watcher): void;
 }

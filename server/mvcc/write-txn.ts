@@ -124,6 +124,7 @@ export class WriteTxn implements TxnChanges {
     const sub = this.#first + this.#keptCount;
     const row = index.put(key, main, sub);
     const bytes = this.#writer.encode(key, value, index.create, main, index.version, lease);
+    index.noteSize(row, main, sub, bytes.length);
     target.backend.putRevision(main, sub, false, bytes);
     target.cache.addWritten(main, sub, bytes);
     target.stats.puts++;

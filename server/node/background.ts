@@ -15,6 +15,7 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
+  PINNED_MS_MAX,
   SWEEP_REST_MS_MIN,
   SWEEP_REST_PARTS,
   SWEEP_RETRY_MS,
@@ -53,6 +54,8 @@ export class Background {
   #writtenMs = Number.NEGATIVE_INFINITY;
   #compactionWaiters: { readonly revision: number; readonly done: () => void }[] = [];
   readonly #hashTurns: HashTurns;
+  /** Since when responses have delayed the oldest compaction. */
+  #pinnedSinceMs: number | undefined = undefined;
   #isDamaged = false;
   /** A compaction waits for the store to be found whole. */
   #isSuspended = false;
@@ -143,11 +146,13 @@ export class Background {
 
   stop(): void {
     this.#isStopped = true;
+    this.#store.pins.revoke();
   }
 
   /** Suspends work on a store that may be damaged, where a scan would crash the process. */
   setDamaged(isDamaged: boolean): void {
     this.#isDamaged = isDamaged;
+    if (isDamaged) this.#store.pins.revoke();
     if (isDamaged || !this.#isSuspended) return;
     this.#isSuspended = false;
     this.#scheduler.soon(() => this.#compactSlice());
@@ -172,6 +177,7 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
+    this.#limitPins(job.revision, startMs);
     if (job.engine === 'sweep') this.#commit();
     if (this.#store.revision !== this.#sliceRevision) this.#writtenMs = startMs;
     const hasWriters = startMs - this.#writtenMs < WRITERS_ACTIVE_MS;
@@ -193,6 +199,18 @@ export class Background {
         Math.max(SWEEP_REST_MS_MIN, SWEEP_REST_PARTS * (nowMs - startMs)),
         slice,
       );
+  }
+
+  /** A compaction waits for responses that are read from its records, but not for ever. */
+  #limitPins(revision: number, nowMs: number): void {
+    const { pins } = this.#store;
+    this.#pinnedSinceMs = pins.oldest < revision ? (this.#pinnedSinceMs ?? nowMs) : undefined;
+    if (this.#pinnedSinceMs === undefined || nowMs - this.#pinnedSinceMs < PINNED_MS_MAX) return;
+    this.#pinnedSinceMs = undefined;
+    this.#logger.warn('ended slow reads that delayed a compaction', {
+      'compact-revision': revision,
+      reads: pins.revoke(revision),
+    });
   }
 
   /** Runs the next slice of a job as soon as it can advance. */

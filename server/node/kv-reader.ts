@@ -10,9 +10,10 @@ import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.
 import { valuesAtOnce } from '../apply/command-rows.ts';
 import { executeRange } from '../apply/range.ts';
 import { RangeJob } from '../apply/range-job.ts';
-import type { RangeResult, TxnResult } from '../apply/result.ts';
+import type { LoadedRange, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
 import { readTxn } from '../apply/txn.ts';
 import { TxnJob } from '../apply/txn-job.ts';
+import { unload } from '../apply/unload.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import type { RequestDurations } from './request-durations.ts';
 import { type ReadCaller, type ReadDone, SlicedReads } from './sliced-reads.ts';
@@ -77,11 +78,16 @@ export class KvReader {
   }
 
   /** The same read as `range` without a total, for streams that count by themselves. */
-  chunk(request: RangeRequest): RangeResult | EtcdError {
+  chunk(request: RangeRequest): LoadedRange | EtcdError {
     const startMs = this.#clock.monotonicMs();
     const result = this.#attempt(() => executeRange(this.#store, request, false));
     this.#durations.range(!isEtcdError(result), this.#clock.monotonicMs() - startMs);
     return result;
+  }
+
+  /** The same response with its values left in the store. To be called when it is received. */
+  unload<R extends OpResult>(result: R): R {
+    return unload(this.#store, result);
   }
 
   /** Reads one of a turn's ranges, which share two clock readings. */
@@ -141,7 +147,6 @@ export class KvReader {
       done(job);
       return;
     }
-    if (caller?.account !== undefined) job.beginSmall();
     this.#sliced.begin(job, done, caller);
   }
 

@@ -7,6 +7,7 @@ import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import { USER_SLICE_MS } from '../apply/limits.ts';
+import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { MvccStore } from '../mvcc/store.ts';
 import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
 
@@ -25,6 +26,8 @@ export type ReadDone<R> = (result: R | EtcdError) => void;
 export interface ReadJob<R> {
   /** Memory held by the read. */
   readonly heldBytes: number;
+  /** The oldest revision that it reads. It is pinned until the callback has returned. */
+  readonly revision?: number;
   /** Returns the result once complete. Throws EtcdError. */
   step(): R | undefined;
   /** Called once, on success or failure. */
@@ -37,12 +40,19 @@ class SlicedRead<R> {
   readonly #done: ReadDone<R>;
   readonly #caller: ReadCaller | undefined;
   readonly #epoch: number;
+  readonly #pin: RevisionPin | undefined;
 
-  constructor(job: ReadJob<R>, done: ReadDone<R>, caller: ReadCaller | undefined, epoch: number) {
+  constructor(
+    job: ReadJob<R>,
+    done: ReadDone<R>,
+    caller: ReadCaller | undefined,
+    store: MvccStore,
+  ) {
     this.#job = job;
     this.#done = done;
     this.#caller = caller;
-    this.#epoch = epoch;
+    this.#epoch = store.epoch;
+    this.#pin = job.revision === undefined ? undefined : store.pin(job.revision);
   }
 
   get owner(): Owner {
@@ -74,6 +84,7 @@ class SlicedRead<R> {
     if (result === undefined) return false;
     this.#job.close();
     this.#done(result);
+    this.#pin?.release();
     return true;
   }
 
@@ -81,6 +92,7 @@ class SlicedRead<R> {
     if (this.#caller?.finished) return new EtcdError('canceled');
     // Rows found before the store was replaced are invalid.
     if (!store.isReady || store.epoch !== this.#epoch) return new EtcdError('timeout');
+    if (this.#pin?.isLost === true) return new EtcdError('timeout');
     const endMs = clock.monotonicMs() + this.sliceMs;
     try {
       do {
@@ -115,7 +127,7 @@ export class SlicedReads {
 
   /** Starts a read of the current state, immediately if this turn's slice is unused. */
   begin<R>(job: ReadJob<R>, done: ReadDone<R>, caller: ReadCaller | undefined): void {
-    const read = new SlicedRead(job, done, caller, this.#store.epoch);
+    const read = new SlicedRead(job, done, caller, this.#store);
     if (this.#isTurnTaken) {
       read.count();
       this.#waiting.push(read.owner, read);

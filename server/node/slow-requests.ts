@@ -162,7 +162,7 @@ function resultBytes(result: Exclude<OpResult, { kind: 'empty' }>): number {
       return sizeRangeResponse(createRangeResponse({ header, more, count })) + sizeRows(kvs);
     }
     case 'put': {
-      const rows = result.prevKv === undefined ? [] : [result.prevKv];
+      const rows = result.prevKv instanceof Uint8Array ? [result.prevKv] : (result.prevKv ?? []);
       return sizePutResponse(createPutResponse({ header })) + sizeRows(rows);
     }
     case 'deleteRange': {

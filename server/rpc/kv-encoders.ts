@@ -16,7 +16,9 @@ import {
   deleteRangePieces,
   hasLargeRows,
   isLargeResponse,
+  putPieces,
   rangePieces,
+  streamOf,
   txnPieces,
 } from './response-pieces.ts';
 
@@ -32,22 +34,26 @@ export function createKvEncoders(header: ResponseHeaderWriter): KvEncoders {
   return {
     range: {
       ...createRangeEncoder(header),
+      stream: (result) => streamOf(header, result, rangePieces),
       pieces: (result, sizeBytes) =>
         isLargeResponse(result, sizeBytes) || hasLargeRows(result, sizeBytes)
           ? rangePieces(header, result)
           : undefined,
     },
     put: {
+      stream: (result) => streamOf(header, result, putPieces),
       sizeBytes: (result) => sizePut(header, result),
       write: (result, out, offset) => writePut(header, result, out, offset),
     },
     deleteRange: {
+      stream: (result) => streamOf(header, result, deleteRangePieces),
       sizeBytes: (result) => sizeDeleteRange(header, result),
       write: (result, out, offset) => writeDeleteRange(header, result, out, offset),
       pieces: (result, sizeBytes) =>
         isLargeResponse(result, sizeBytes) ? deleteRangePieces(header, result) : undefined,
     },
     txn: {
+      stream: (result) => streamOf(header, result, txnPieces),
       sizeBytes: (result) => sizeTxn(header, result),
       write: (result, out, offset) => writeTxn(header, result, out, offset),
       pieces: (result, sizeBytes) =>

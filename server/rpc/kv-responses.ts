@@ -116,7 +116,9 @@ export function writeRangeTail(result: RangeResult, out: Uint8Array, offset: num
 
 export function sizePut(header: HeaderEncoder, result: PutResult): number {
   const size = header.sizeBytes(result.revision);
-  return result.prevKv === undefined ? size : size + sizeField(result.prevKv.length);
+  const { prevKv } = result;
+  if (prevKv === undefined) return size;
+  return size + (prevKv instanceof Uint8Array ? sizeField(prevKv.length) : prevKv.sizeBytes);
 }
 
 export function writePut(
@@ -125,8 +127,12 @@ export function writePut(
   out: Uint8Array,
   offset: number,
 ): number {
-  const o = header.write(result.revision, out, offset);
-  return result.prevKv === undefined ? o : writeField(0x12, result.prevKv, out, o);
+  let o = header.write(result.revision, out, offset);
+  const { prevKv } = result;
+  if (prevKv === undefined) return o;
+  if (prevKv instanceof Uint8Array) return writeField(0x12, prevKv, out, o);
+  for (const kv of prevKv) o = writeField(0x12, kv, out, o);
+  return o;
 }
 
 export function sizeDeleteRange(header: HeaderEncoder, result: DeleteRangeResult): number {

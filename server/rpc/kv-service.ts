@@ -7,8 +7,16 @@ import type { BudgetWaiter } from '../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
 import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
+import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import type { Command } from '../apply/command.ts';
-import type { ApplyOutcome, ApplyResult, RangeResult, TxnResult } from '../apply/result.ts';
+import type {
+  ApplyOutcome,
+  ApplyResult,
+  LoadedRange,
+  OpResult,
+  RangeResult,
+  TxnResult,
+} from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ProposalListener } from '../node/proposals.ts';
@@ -40,7 +48,7 @@ import {
 } from './kv-checks.ts';
 import type { KvEncoders } from './kv-encoders.ts';
 import { statsOf } from './kv-stats.ts';
-import { SMALL_RESPONSE_BYTES, TXN_OPS_IN_ALL_MAX } from './limits.ts';
+import { SMALL_RESPONSE_BYTES, TXN_OPS_IN_ALL_MAX, UNBUDGETED_BYTES_MAX } from './limits.ts';
 import { streamRange } from './range-stream.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith } from './status.ts';
@@ -67,7 +75,9 @@ export interface KvReader {
     caller?: ReadCaller,
   ): void;
   /** Reads a small part of a range, without a total. */
-  chunk(request: RangeRequest): RangeResult | EtcdError;
+  chunk(request: RangeRequest): LoadedRange | EtcdError;
+  /** The same response with its values left in the store. To be called when it is received. */
+  unload<R extends OpResult>(result: R): R;
   /** Schedules `read` with the other large reads. */
   inTurn(read: () => void, caller?: ReadCaller): void;
 }
@@ -125,14 +135,18 @@ const checkPutCommand = (command: Command): Refusal =>
 const checkDeleteCommand = (command: Command): Refusal =>
   command.kind === 'deleteRange' ? checkDeleteRange(command.request) : undefined;
 
+type WriteResult = Extract<ApplyResult, { kind: 'put' | 'deleteRange' | 'txn' }>;
+
 /** A unary call that waits for its entry to be applied. */
-export class ProposedCall<R extends ApplyResult> implements ProposalListener, CallContent {
+class ProposedCall<R extends WriteResult> implements ProposalListener, CallContent {
   readonly #call: UnaryCall;
+  readonly #reader: KvReader;
   readonly #command: Command;
   readonly #encoder: MessageEncoder<R>;
   #result: R | undefined = undefined;
 
-  constructor(call: UnaryCall, command: Command, encoder: MessageEncoder<R>) {
+  constructor(reader: KvReader, call: UnaryCall, command: Command, encoder: MessageEncoder<R>) {
+    this.#reader = reader;
     this.#call = call;
     this.#command = command;
     this.#encoder = encoder;
@@ -150,7 +164,15 @@ export class ProposedCall<R extends ApplyResult> implements ProposalListener, Ca
     }
     // The kind of an outcome follows from the payload that was proposed, so this is the encoder's
     // own type.
-    const result = outcome as R;
+    let result = outcome as R;
+    const hasValues = result.kind !== 'put' || result.prevKv !== undefined;
+    if (
+      hasValues &&
+      !this.#call.hasBudget &&
+      this.#encoder.sizeBytes(result) > UNBUDGETED_BYTES_MAX
+    ) {
+      result = this.#reader.unload(result);
+    }
     this.#result = result;
     this.#call.respond(this.#encoder, result);
   }
@@ -166,7 +188,7 @@ export class ProposedCall<R extends ApplyResult> implements ProposalListener, Ca
   }
 }
 
-function propose<R extends ApplyResult>(
+function propose<R extends WriteResult>(
   deps: KvServiceDeps,
   call: UnaryCall,
   field: PayloadFieldNumber,
@@ -180,7 +202,11 @@ function propose<R extends ApplyResult>(
     const refusal = check(proposal.command);
     if (refusal !== undefined) failWith(call, refusal);
     else if (caller instanceof EtcdError) failCall(call, caller);
-    else deps.proposer.submit(proposal, new ProposedCall(call, proposal.command, encoder));
+    else
+      deps.proposer.submit(
+        proposal,
+        new ProposedCall(deps.reader, call, proposal.command, encoder),
+      );
   } catch (error) {
     failCall(call, error);
   }
@@ -272,8 +298,11 @@ class RangeCall implements ReadListener, BudgetWaiter, CallContent {
    */
   #isTooLarge(result: RangeResult): boolean {
     if (this.#hasBudget || this.#request.rangeEnd.length > 0) return false;
-    const sizeBytes = result.kvs[0]?.length ?? 0;
-    return sizeBytes > SMALL_RESPONSE_BYTES && !this.#call.hasBudget;
+    const sizeBytes = sizeRows(result.kvs);
+    if (sizeBytes <= UNBUDGETED_BYTES_MAX) return false;
+    return (
+      (sizeBytes > SMALL_RESPONSE_BYTES || this.#call.isCrowded === true) && !this.#call.hasBudget
+    );
   }
 
   stats(): CallStats {
@@ -315,7 +344,11 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
     if (refusal !== undefined) failWith(call, refusal);
     else if (isReadOnlyTxn(command.request)) readTxn(deps, call, command.request);
     else if (caller instanceof EtcdError) failCall(call, caller);
-    else deps.proposer.submit(proposal, new ProposedCall(call, command, deps.encoders.txn));
+    else
+      deps.proposer.submit(
+        proposal,
+        new ProposedCall(deps.reader, call, command, deps.encoders.txn),
+      );
   } catch (error) {
     failCall(call, error);
   }

@@ -9,7 +9,7 @@ import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { decodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
 import { sizeUint32, writeUint32 } from '../../lib/proto/writer.ts';
-import type { RangeResult } from '../apply/result.ts';
+import type { LoadedRange, RangeResult } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { ReadCaller } from '../node/sliced-reads.ts';
@@ -40,7 +40,7 @@ export interface RangeStreamDeps {
       caller: ReadCaller,
     ): void;
     /** Reads a small part of a range, without a total. */
-    chunk(request: RangeRequest): RangeResult | EtcdError;
+    chunk(request: RangeRequest): LoadedRange | EtcdError;
     inTurn(read: () => void, caller?: ReadCaller): void;
   };
   readonly header: HeaderEncoder;
@@ -192,13 +192,13 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
     this.#deps.reader.range(request, finish, undefined, this.#call);
   }
 
-  #read(): RangeResult | EtcdError {
+  #read(): LoadedRange | EtcdError {
     const limit = Math.min(this.#chunkKeys, this.#limit - this.#sentKeys);
     return this.#deps.reader.chunk({ ...this.#request, limit });
   }
 
   /** False when the stream ended or the client has to catch up first. */
-  #send(result: RangeResult): boolean {
+  #send(result: LoadedRange): boolean {
     if (this.#headerRevision === 0) this.#headerRevision = result.revision;
     this.#sentKeys += result.kvs.length;
     if (!result.more || this.#sentKeys >= this.#limit) {
@@ -210,7 +210,7 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
   }
 
   /** The last chunk carries the count of the whole range, including keys beyond the limit. */
-  #finish(result: RangeResult): void {
+  #finish(result: LoadedRange): void {
     if (!result.more) {
       this.#sendLast(result, this.#sentKeys, this.#headerRevision);
       return;
@@ -231,7 +231,7 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
    * The next chunk begins after this one's last key, at the same revision, with twice or half as
    * many keys.
    */
-  #advance(result: RangeResult): void {
+  #advance(result: LoadedRange): void {
     const last = result.kvs[result.kvs.length - 1];
     if (last === undefined) return;
     const { key } = decodeKeyValue(last);

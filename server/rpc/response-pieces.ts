@@ -16,8 +16,16 @@ import {
 } from '../../lib/proto/gen/rpc.ts';
 import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import { writeUint32 } from '../../lib/proto/writer.ts';
-import type { DeleteRangeResult, OpResult, RangeResult, TxnResult } from '../apply/result.ts';
-import type { MessageEncoder } from './grpc/types.ts';
+import type {
+  DeleteRangeResult,
+  OpResult,
+  PutResult,
+  RangeResult,
+  Rows,
+  TxnResult,
+} from '../apply/result.ts';
+import type { StreamedRows } from '../apply/streamed-rows.ts';
+import type { MessageEncoder, StreamedMessage } from './grpc/types.ts';
 import {
   EMPTY_HEADER,
   type HeaderEncoder,
@@ -42,6 +50,9 @@ import {
 } from './limits.ts';
 
 export type Pieces = Generator<Uint8Array, void, undefined>;
+
+/** See StreamedMessage. */
+export const PAUSE: Uint8Array = EMPTY_BYTES;
 
 /** An upper bound on the size of any head or tail. */
 const HEAD_BYTES_MAX = 128;
@@ -87,6 +98,47 @@ function rowsOf(result: OpResult): number {
   let count = 0;
   for (const response of result.responses) count += rowsOf(response);
   return count;
+}
+
+/** Pins the rows of `result` that are still in the store. Returns undefined if there are none. */
+export function streamOf<R extends OpResult>(
+  header: HeaderEncoder,
+  result: R,
+  piecesOf: (header: HeaderEncoder, result: R) => Pieces,
+): StreamedMessage | undefined {
+  const found = streamedRowsOf(result, undefined);
+  if (found === undefined) return undefined;
+  const all = [...found];
+  const pin = all.reduce((a, b) => (b.revision < a.revision ? b : a)).pin();
+  return {
+    pieces: piecesOf(header, result),
+    heldBytes: all.reduce((sum, { heldBytes }) => sum + heldBytes, 0),
+    get isLost() {
+      return pin.isLost;
+    },
+    close: () => pin.release(),
+  };
+}
+
+/** Allocates nothing for a response that is in memory. */
+function streamedRowsOf(
+  result: OpResult,
+  before: Set<StreamedRows> | undefined,
+): Set<StreamedRows> | undefined {
+  let found = before;
+  let rows: Rows | Uint8Array | undefined;
+  if (result.kind === 'range') rows = result.kvs;
+  else if (result.kind === 'deleteRange') rows = result.prevKvs;
+  else if (result.kind === 'put') rows = result.prevKv;
+  else if (result.kind === 'txn')
+    for (const one of result.responses) found = streamedRowsOf(one, found);
+  return rows !== undefined && 'batches' in rows ? (found ?? new Set()).add(rows) : found;
+}
+
+export function* putPieces(header: HeaderEncoder, result: PutResult): Pieces {
+  const piece = new Piece();
+  yield* put(piece, header, result);
+  yield piece.take();
 }
 
 export function* rangePieces(header: HeaderEncoder, result: RangeResult): Pieces {
@@ -160,6 +212,12 @@ function* range(piece: Piece, header: HeaderEncoder, result: RangeResult): Piece
   piece.at = writeRangeTail(result, piece.out, piece.at);
 }
 
+function* put(piece: Piece, header: HeaderEncoder, { revision, prevKv }: PutResult): Pieces {
+  yield* room(piece, HEAD_BYTES_MAX);
+  piece.at = header.write(revision, piece.out, piece.at);
+  yield* rows(piece, 0x12, prevKv instanceof Uint8Array ? [prevKv] : (prevKv ?? []));
+}
+
 function* deleteRange(piece: Piece, header: HeaderEncoder, result: DeleteRangeResult): Pieces {
   yield* room(piece, HEAD_BYTES_MAX);
   piece.at = writeDeleteRangeHead(header, result, piece.out, piece.at);
@@ -174,7 +232,9 @@ function* txn(piece: Piece, header: HeaderEncoder, result: TxnResult): Pieces {
 
 function* operation(piece: Piece, result: OpResult): Pieces {
   const sizeBytes = sizeOp(result);
-  if (result.kind === 'empty' || result.kind === 'put' || sizeBytes < RESPONSE_PIECE_BYTES) {
+  const isSmall =
+    sizeBytes < RESPONSE_PIECE_BYTES && streamedRowsOf(result, undefined) === undefined;
+  if (result.kind === 'empty' || isSmall) {
     yield* room(piece, sizeField(sizeBytes));
     piece.at = writeOp(result, sizeBytes, piece.out, piece.at);
     return;
@@ -183,10 +243,24 @@ function* operation(piece: Piece, result: OpResult): Pieces {
   piece.at = writeOpHead(result, sizeBytes, sizeOpBody(result), piece.out, piece.at);
   if (result.kind === 'range') yield* range(piece, INNER_HEADER, result);
   else if (result.kind === 'txn') yield* txn(piece, EMPTY_HEADER, result);
+  else if (result.kind === 'put') yield* put(piece, INNER_HEADER, result);
   else yield* deleteRange(piece, INNER_HEADER, result);
 }
 
-function* rows(piece: Piece, tag: number, kvs: readonly Uint8Array[]): Pieces {
+function* rows(piece: Piece, tag: number, kvs: Rows): Pieces {
+  if (!('batches' in kvs)) {
+    yield* loadedRows(piece, tag, kvs);
+    return;
+  }
+  for (const batch of kvs.batches()) {
+    yield* loadedRows(piece, tag, batch);
+    const filled = piece.take();
+    if (filled.length > 0) yield filled;
+    yield PAUSE;
+  }
+}
+
+function* loadedRows(piece: Piece, tag: number, kvs: readonly Uint8Array[]): Pieces {
   for (let i = 0; i < kvs.length; i++) {
     const kv = kvs[i] as Uint8Array;
     const isOwnPiece = kv.length >= ROW_PIECE_BYTES_MIN;

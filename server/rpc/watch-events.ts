@@ -3,6 +3,7 @@
 // bytes.
 
 import { allocateBytes } from '../../lib/base/slab.ts';
+import { noteBuffers } from '../../lib/process/garbage.ts';
 import {
   encodeEventParts,
   sizeWatchResponseParts,
@@ -10,10 +11,13 @@ import {
   writeWatchResult,
 } from '../../lib/proto/hot.ts';
 import { sizeBytes } from '../../lib/proto/writer.ts';
+import type { RevisionPin } from '../mvcc/revision-pins.ts';
+import type { EventSpan, StreamedEvents } from '../mvcc/streamed-events.ts';
 import type { WatchEvent, WatchResponse } from '../mvcc/watch-types.ts';
 import type { BidiCall, MessageEncoder } from './grpc/types.ts';
 import { EVENTS_PER_PIECE, RESPONSE_ROWS_AT_ONCE, SHARED_EVENTS_BYTES_MAX } from './limits.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
+import { PAUSE, type Pieces } from './response-pieces.ts';
 
 /**
  * The maximum size of a response without events: a 48-byte header, the watch ID and the fragment
@@ -31,10 +35,20 @@ interface Span {
   sizeBytes: number;
 }
 
+const NO_EVENTS = { events: [], from: 0, to: 0, eventsBytes: 0 } as const;
+
 /** A response, or one of its fragments. */
 interface EventsMessage extends WatchResult {
   readonly revision: number;
   readonly eventsBytes: number;
+}
+
+/** A response or a fragment whose events are still in the store. */
+interface StreamedEventsMessage {
+  readonly head: EventsMessage;
+  readonly streamed: StreamedEvents;
+  readonly span: EventSpan;
+  readonly pin: RevisionPin;
 }
 
 /** A list of events, encoded, measured and divided into fragments as it grows. */
@@ -67,8 +81,10 @@ class EncodedList {
 
 /** Sends events for all streams of a member. */
 export class EventSender {
+  /** The events of a fragment stay below this size, unless there is only one. */
+  readonly fragmentBytes: number;
   readonly #encoder: MessageEncoder<EventsMessage>;
-  readonly #fragmentBytes: number;
+  readonly #streamedEncoder: MessageEncoder<StreamedEventsMessage>;
   readonly #prepared: WeakMap<readonly WatchEvent[], EncodedList> = new WeakMap();
   /** The last small response: the hub serves the watchers of a range one after the other. */
   #last: { response: WatchResponse; list: EncodedList; bytes: Uint8Array } | undefined = undefined;
@@ -76,7 +92,8 @@ export class EventSender {
   /** From `fragmentBytes` on a response is split for clients that asked for fragments. */
   constructor(header: ResponseHeaderWriter, fragmentBytes: number) {
     this.#encoder = createEventsEncoder(header);
-    this.#fragmentBytes = fragmentBytes - RESPONSE_OVERHEAD_BYTES;
+    this.#streamedEncoder = createStreamedEncoder(this.#encoder);
+    this.fragmentBytes = fragmentBytes - RESPONSE_OVERHEAD_BYTES;
   }
 
   /** Encodes the new events of a growing list, so that sending it needs no further pass. */
@@ -101,6 +118,22 @@ export class EventSender {
     return call.sendBytes(bytes);
   }
 
+  /** The caller holds the pin until the call has drained or ended. */
+  sendStreamed(
+    call: BidiCall,
+    { watchId, revision, fragment }: WatchResponse,
+    streamed: StreamedEvents,
+    pin: RevisionPin,
+  ): boolean {
+    const spans = fragment ? streamed.fragments : [streamed.whole];
+    let hasRoom = true;
+    for (const span of spans) {
+      const head = { ...NO_EVENTS, watchId, revision, fragment: span !== spans.at(-1) };
+      if (!call.send(this.#streamedEncoder, { head, streamed, span, pin })) hasRoom = false;
+    }
+    return hasRoom;
+  }
+
   #sendLarge(call: BidiCall, response: WatchResponse, list: EncodedList): boolean {
     let hasRoom = true;
     for (const span of response.fragment ? list.fragments : [list.whole]) {
@@ -110,7 +143,7 @@ export class EventSender {
   }
 
   #listOf(events: readonly WatchEvent[]): EncodedList {
-    return (this.#prepared.get(events) ?? new EncodedList()).extend(events, this.#fragmentBytes);
+    return (this.#prepared.get(events) ?? new EncodedList()).extend(events, this.fragmentBytes);
   }
 }
 
@@ -163,10 +196,48 @@ function* eventPieces(
   writeWatchResult(head, first, header.write(message.revision, first, 0));
   yield first;
   for (let from = message.from; from < message.to; from += EVENTS_PER_PIECE) {
-    const to = Math.min(message.to, from + EVENTS_PER_PIECE);
-    const part = { watchId: 0n, fragment: false, events: message.events, from, to };
-    const piece = new Uint8Array(sizeWatchResponseParts(0, part));
-    writeWatchResult(part, piece, 0);
-    yield piece;
+    yield encodeEvents(message.events, from, Math.min(message.to, from + EVENTS_PER_PIECE));
   }
+}
+
+function createStreamedEncoder(
+  heads: MessageEncoder<EventsMessage>,
+): MessageEncoder<StreamedEventsMessage> {
+  function* piecesOf({ head, streamed, span }: StreamedEventsMessage): Pieces {
+    const first = new Uint8Array(heads.sizeBytes(head));
+    heads.write(head, first, 0);
+    yield first;
+    for (const batch of streamed.batches(span)) {
+      if (batch.length > 0) yield encodeEvents(batch.map(eventBytes), 0, batch.length);
+      yield PAUSE;
+    }
+  }
+  return {
+    sizeBytes: ({ head, span }) => heads.sizeBytes(head) + span.sizeBytes,
+    write: (message, out, offset) => {
+      let o = offset;
+      for (const piece of piecesOf(message)) {
+        out.set(piece, o);
+        o += piece.length;
+      }
+      return o;
+    },
+    stream: (message) => ({
+      pieces: piecesOf(message),
+      heldBytes: 0,
+      get isLost() {
+        return message.pin.isLost;
+      },
+      close: () => undefined,
+    }),
+  };
+}
+
+/** Some events of a response, without its other fields. */
+function encodeEvents(events: readonly Uint8Array[], from: number, to: number): Uint8Array {
+  const part = { watchId: 0n, fragment: false, events, from, to };
+  const piece = new Uint8Array(sizeWatchResponseParts(0, part));
+  noteBuffers(piece.length);
+  writeWatchResult(part, piece, 0);
+  return piece;
 }

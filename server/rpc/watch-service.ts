@@ -1,6 +1,7 @@
 // The Watch service: passes client requests to the watch hub and sends its responses.
 // watch-events.ts encodes those with events. etcd: server/etcdserver/api/v3rpc/watch.go.
 
+import { must } from '../../lib/base/assert.ts';
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type WatchCreateRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import type { Identity } from '../auth/types.ts';
+import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
@@ -43,6 +45,7 @@ export interface WatchServiceDeps {
 
 export function createWatchService(deps: WatchServiceDeps): ServiceTable {
   const sender = new EventSender(deps.header, deps.fragmentBytes);
+  deps.hub.fragmentBytes = sender.fragmentBytes;
   deps.hub.prepare = (events) => sender.prepare(events);
   return {
     '/etcdserverpb.Watch/Watch': {
@@ -67,6 +70,8 @@ class WatchCall implements BidiListener, WatchSink {
   #awaitsBudget = false;
   /** Control responses sent since the call became full. */
   #unreadCount = 0;
+  /** Keeps the events of a streamed response. The call is full until they are all sent. */
+  #pin: RevisionPin | undefined = undefined;
   /** Responses delayed by a failpoint. */
   #held: WatchResponse[] | undefined = undefined;
 
@@ -100,6 +105,7 @@ class WatchCall implements BidiListener, WatchSink {
 
   onDrain(call: BidiCall): void {
     const isPaused = this.#unreadCount >= WATCH_RESPONSES_UNREAD_MAX;
+    if (this.#held === undefined) this.#unpin();
     this.#isFull = false;
     this.#unreadCount = 0;
     if (isPaused) call.resume();
@@ -132,6 +138,7 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   send(response: WatchResponse): void {
+    this.#pin ??= response.streamed?.pin();
     if (FAILPOINTS.beforeSendWatchResponse.isSet || this.#held !== undefined) this.#hold(response);
     else this.#sendNow(response);
   }
@@ -156,8 +163,18 @@ class WatchCall implements BidiListener, WatchSink {
   #sendNow(response: WatchResponse): void {
     this.#deps.stats.pendingEvents -= response.events.length;
     if (this.#call.finished) return;
-    if (response.events.length === 0) this.#sendControl(response);
+    const { streamed, events } = response;
+    if (streamed !== undefined) {
+      const pin = must(this.#pin, 'streamed events are pinned');
+      if (this.#sender.sendStreamed(this.#call, response, streamed, pin)) this.#unpin();
+      else this.#isFull = true;
+    } else if (events.length === 0) this.#sendControl(response);
     else if (!this.#sender.send(this.#call, response)) this.#isFull = true;
+  }
+
+  #unpin(): void {
+    this.#pin?.release();
+    this.#pin = undefined;
   }
 
   #create(request: WatchCreateRequest): void {
@@ -221,6 +238,7 @@ class WatchCall implements BidiListener, WatchSink {
   }
 
   #close(): void {
+    this.#unpin();
     this.#stopProgress();
     this.#stream.close();
     this.#share?.update();

@@ -24,7 +24,7 @@ import type { ApplyOutcome, ApplyResult, OpResult } from '../../server/apply/res
 import { AuthStore } from '../../server/auth/auth-store.ts';
 import type { Identity } from '../../server/auth/types.ts';
 import { Lessor } from '../../server/lease/lessor.ts';
-import type { MvccStore } from '../../server/mvcc/store.ts';
+import type { MvccOptions, MvccStore } from '../../server/mvcc/store.ts';
 import { ToldTokens } from './auth-harness.ts';
 import { MemoryBackend } from './memory-backend.ts';
 import { openStore, type PlainKeyValue, plain } from './mvcc-harness.ts';
@@ -40,10 +40,15 @@ export class ApplyWorld {
   readonly applier: Applier;
   readonly told: string[] = [];
 
-  constructor(options: Partial<ApplierDeps> & { readonly backend?: MemoryBackend } = {}) {
+  constructor(
+    options: Partial<ApplierDeps> & {
+      readonly backend?: MemoryBackend;
+      readonly storeOptions?: MvccOptions;
+    } = {},
+  ) {
     this.backend = options.backend ?? new MemoryBackend();
     this.lessor = new Lessor(this.backend, { minTtlSeconds: 2, checkpoints: false });
-    this.store = openStore(this.backend);
+    this.store = openStore(this.backend, options.storeOptions);
     this.alarms = new AlarmStore(this.backend);
     this.auth = new AuthStore(this.backend, this.tokens);
     const { told } = this;

@@ -72,8 +72,10 @@ export function range(
   return { kvs: kvs.map(plain), total: columns.total };
 }
 
+/** Does not wait for reads in progress: it revokes their pins, as the node does after a while. */
 export function compact(store: MvccStore, revision: number, records = 1000): void {
   const job = store.scheduleCompaction(revision);
+  store.pins.revoke(revision);
   while (!job.done) store.pendingCompaction?.step(records);
 }
 

@@ -24,20 +24,42 @@ export interface PrintOptions {
 const TWO_32 = 4294967296;
 
 export class JsonPrinter {
-  readonly #reader: Reader;
+  #reader: Reader;
+  /** Bytes of the message before those of the reader. */
+  #offset = 0;
   readonly #escapesHtml: boolean;
   readonly #levels: Level[] = [];
   #text = '';
 
-  /** The bytes must come from this server, so malformed input is a bug. */
-  constructor(type: JsonMessage, bytes: Uint8Array, { escapesHtml }: PrintOptions) {
+  /**
+   * The bytes must come from this server, so malformed input is a bug. If they are only the start
+   * of a message of `sizeBytes`, the rest is given to `append`.
+   */
+  constructor(
+    type: JsonMessage,
+    bytes: Uint8Array,
+    { escapesHtml }: PrintOptions,
+    sizeBytes: number = bytes.length,
+  ) {
     this.#reader = new Reader(bytes, 0, bytes.length);
     this.#escapesHtml = escapesHtml;
-    this.#push(type, bytes.length);
+    this.#push(type, sizeBytes);
   }
 
   get isDone(): boolean {
     return this.#levels.length === 0;
+  }
+
+  /** True when it cannot go on before `append`. */
+  get needsBytes(): boolean {
+    const { pos, limit } = this.#reader;
+    return pos >= limit && this.#offset + pos < (this.#levels.at(-1)?.end ?? 0);
+  }
+
+  /** The next bytes, once they are needed. Only a nested message may be divided between calls. */
+  append(bytes: Uint8Array): void {
+    this.#offset += this.#reader.limit;
+    this.#reader = new Reader(bytes, 0, bytes.length);
   }
 
   /** The next part: the whole text of most messages. */
@@ -45,12 +67,12 @@ export class JsonPrinter {
     const reader = this.#reader;
     while (this.#levels.length > 0 && this.#text.length < PRINTED_CHARS_AT_ONCE) {
       const level = this.#levels[this.#levels.length - 1] as Level;
-      if (reader.pos >= level.end) {
+      if (this.#offset + reader.pos >= level.end) {
         this.#text += level.list === undefined ? '}' : ']}';
         this.#levels.pop();
-      } else {
+      } else if (reader.pos < reader.limit) {
         this.#field(level);
-      }
+      } else break;
     }
     const text = this.#text;
     this.#text = '';
@@ -72,7 +94,8 @@ export class JsonPrinter {
     }
     if (field.kind === 'message') {
       this.#name(level, field);
-      this.#push(field.message as JsonMessage, reader.end());
+      const sizeBytes = reader.uint32();
+      this.#push(field.message as JsonMessage, this.#offset + reader.pos + sizeBytes);
       return;
     }
     const value = this.#scalar(field);

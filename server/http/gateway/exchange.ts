@@ -60,6 +60,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   /** Sends the messages in the body, or the single `message`, to the call. */
   protected abstract sendRequests(call: GatewayCall, message: Uint8Array): void;
   abstract onMessage(bytes: Uint8Array): boolean;
+  abstract onPart(bytes: Uint8Array, sizeBytes: number): boolean;
   abstract onReadable(): void;
   protected abstract fail(status: GrpcStatusCode, message: string): void;
   protected abstract succeed(): void;

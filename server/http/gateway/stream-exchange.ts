@@ -4,6 +4,7 @@
 //   messages --queue--> printer --parts, one in each turn--> sink --full: wait for its drain
 //                                                              +--all sent: the handler goes on
 
+import { must } from '../../../lib/base/assert.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import type { JsonError } from '../../../lib/proto/json/json-error.ts';
@@ -21,7 +22,8 @@ const IN_LINES = { escapesHtml: true } as const;
 export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   #hasResponded = false;
   #sink: HttpSink | undefined = undefined;
-  #queue: Uint8Array[] = [];
+  /** Messages, and parts of streamed ones, each with the size of its whole message. */
+  #queue: { readonly bytes: Uint8Array; readonly sizeBytes: number }[] = [];
   #printer: JsonPrinter | undefined = undefined;
   /** The sink is full, or the next part is already scheduled. */
   #isWaiting = false;
@@ -53,8 +55,12 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   }
 
   override onMessage(bytes: Uint8Array): boolean {
+    return this.onPart(bytes, bytes.length);
+  }
+
+  override onPart(bytes: Uint8Array, sizeBytes: number): boolean {
     if (this.#isGone) return false;
-    this.#queue.push(bytes);
+    this.#queue.push({ bytes, sizeBytes });
     this.#answer(200);
     this.#send();
     return this.#queue.length === 0 && !this.#isWaiting;
@@ -121,7 +127,7 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   #send(): void {
     const sink = this.#sink;
     if (sink === undefined || this.#isWaiting) return;
-    while (this.#printer !== undefined || this.#queue.length > 0) {
+    while (this.#printer?.needsBytes === false || this.#queue.length > 0) {
       const isFull = !sink.write(this.#nextPart());
       if (this.#printer === undefined && !isFull) continue;
       this.#isWaiting = true;
@@ -133,17 +139,28 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
       return;
     }
     this.#sink = undefined;
+    this.#close(sink);
+    this.call?.taken();
+  }
+
+  /** An error in the middle of a line breaks the transfer, so that no client takes the line. */
+  #close(sink: HttpSink): void {
+    if (this.#printer !== undefined) {
+      sink.abort();
+      return;
+    }
     if (this.#error !== undefined) sink.write(printErrorLine(this.#error, this.context.errorForm));
     sink.end();
-    this.call?.taken();
   }
 
   #nextPart(): string {
     let text = '';
     if (this.#printer === undefined) {
-      const bytes = this.#queue.shift() as Uint8Array;
-      this.#printer = new JsonPrinter(this.route.response, bytes, IN_LINES);
+      const { bytes, sizeBytes } = must(this.#queue.shift(), 'a queued message');
+      this.#printer = new JsonPrinter(this.route.response, bytes, IN_LINES, sizeBytes);
       text = '{"result":';
+    } else if (this.#printer.needsBytes) {
+      this.#printer.append(must(this.#queue.shift(), 'a queued part').bytes);
     }
     text += this.#printer.next();
     if (!this.#printer.isDone) return text;

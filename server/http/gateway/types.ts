@@ -27,6 +27,8 @@ export interface GatewayCallRequest {
 export interface GatewayCaller {
   /** Receives a message. Returning false pauses the handler until `taken` is called. */
   onMessage(bytes: Uint8Array): boolean;
+  /** Like `onMessage`, for the next whole fields of a streamed message of `sizeBytes`. */
+  onPart(bytes: Uint8Array, sizeBytes: number): boolean;
   onEnd(status: GrpcStatusCode, message: string): void;
   /** The handler has caught up after `send` returned false. */
   onReadable(): void;

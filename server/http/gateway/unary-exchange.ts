@@ -14,6 +14,7 @@ const PLAIN = { escapesHtml: false } as const;
 
 export class UnaryExchange extends GatewayExchange {
   #hasResponded = false;
+  #streamed: LongBody | undefined = undefined;
 
   protected override sendRequests(call: GatewayCall, message: Uint8Array): void {
     call.send(withPrefix(message));
@@ -23,11 +24,28 @@ export class UnaryExchange extends GatewayExchange {
   override onMessage(bytes: Uint8Array): boolean {
     const printer = new JsonPrinter(this.route.response, bytes, PLAIN);
     const text = printer.next();
-    const body = printer.isDone ? text : new LongBody(printer, text, () => this.call?.taken());
+    const body = printer.isDone ? text : new LongBody(printer, text, this.#taken, this.#taken);
     this.#hasResponded = true;
     this.respond({ status: 200, headers: RESPONSE_HEADERS, body });
     return true;
   }
+
+  override onPart(bytes: Uint8Array, sizeBytes: number): boolean {
+    if (this.#streamed !== undefined) {
+      this.#streamed.append(bytes);
+      return false;
+    }
+    const printer = new JsonPrinter(this.route.response, bytes, PLAIN, sizeBytes);
+    this.#streamed = new LongBody(printer, '', this.#taken, () => {
+      this.cancel();
+      this.#taken();
+    });
+    this.#hasResponded = true;
+    this.respond({ status: 200, headers: RESPONSE_HEADERS, body: this.#streamed });
+    return false;
+  }
+
+  readonly #taken = (): void => this.call?.taken();
 
   override onReadable(): void {
     // There is one request only.
@@ -38,6 +56,7 @@ export class UnaryExchange extends GatewayExchange {
   }
 
   protected override fail(status: GrpcStatusCode, message: string): void {
+    this.#streamed?.abort();
     if (this.#hasResponded) return;
     this.respond(gatewayErrorResponse({ status, message }, this.context.errorForm));
   }
@@ -46,41 +65,71 @@ export class UnaryExchange extends GatewayExchange {
 /** Streams a large response, one part per turn, and pauses while the client is not reading. */
 class LongBody implements HttpStreamBody {
   readonly #printer: JsonPrinter;
-  readonly #onDone: () => void;
+  readonly #onTaken: () => void;
+  readonly #onGone: () => void;
   #text: string;
   #sink: HttpSink | undefined = undefined;
+  #isAborted = false;
+  /** The sink is full, or the next part is already scheduled. */
+  #isWaiting = false;
 
-  constructor(printer: JsonPrinter, text: string, onDone: () => void) {
+  /** `onTaken` is called when all bytes given so far are printed, and never from `append`. */
+  constructor(printer: JsonPrinter, text: string, onTaken: () => void, onGone: () => void) {
     this.#printer = printer;
     this.#text = text;
-    this.#onDone = onDone;
+    this.#onTaken = onTaken;
+    this.#onGone = onGone;
   }
 
   start(sink: HttpSink): void {
     this.#sink = sink;
-    this.#send();
+    if (this.#isAborted) this.abort();
+    else this.#sendSoon();
+  }
+
+  append(bytes: Uint8Array): void {
+    this.#printer.append(bytes);
+    this.#sendSoon();
+  }
+
+  /** The status line is long gone, so only a broken transfer can tell the client of an error. */
+  abort(): void {
+    this.#isAborted = true;
+    this.#sink?.abort();
+    this.#sink = undefined;
+    this.#onTaken();
   }
 
   onDrain(): void {
+    this.#isWaiting = false;
     this.#send();
   }
 
   onAborted(): void {
     this.#sink = undefined;
-    this.#onDone();
+    this.#onGone();
+  }
+
+  #sendSoon(): void {
+    if (this.#isWaiting) return;
+    this.#isWaiting = true;
+    setImmediate(() => this.onDrain());
   }
 
   #send(): void {
     const sink = this.#sink;
     if (sink === undefined) return;
-    const wantsMore = sink.write(this.#text);
+    if (this.#text === '' && this.#printer.needsBytes) {
+      this.#onTaken();
+      return;
+    }
+    const wantsMore = sink.write(this.#text || this.#printer.next());
+    this.#text = '';
     if (this.#printer.isDone) {
       this.#sink = undefined;
       sink.end();
-      this.#onDone();
-      return;
-    }
-    this.#text = this.#printer.next();
-    if (wantsMore) setImmediate(() => this.#send());
+      this.#onTaken();
+    } else if (wantsMore) this.#sendSoon();
+    else this.#isWaiting = true;
   }
 }

@@ -27,7 +27,7 @@ import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
+import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
 /**
  * Creates the archive's buffer and fills it with the entries applied before this start. It includes
@@ -65,7 +65,7 @@ export async function startArchive(
   logger: Logger,
 ): Promise<Archiver> {
   const { registry, book } = parts;
-  const { archiveBytes, uploadBytes, limitBytes } = findMemoryBudget(parts.config);
+  const { surveyBytes, uploadBytes } = findMemoryBudget(parts.config);
   const keys = await readKeys(archive.keys);
   const recipients = keys.recipients.map(({ name }) => name);
   const canVerify = recipients.length === 0 || archive.keys.identityFiles.length > 0;
@@ -94,10 +94,7 @@ export async function startArchive(
     },
     {
       ...archive,
-      filesMax: Math.min(
-        SURVEY_FILES_MAX,
-        Math.floor(Math.max(limitBytes / 8, archiveBytes) / SURVEYED_FILE_BYTES),
-      ),
+      filesMax: Math.min(SURVEY_FILES_MAX, Math.floor(surveyBytes / SURVEYED_FILE_BYTES)),
     },
   );
   archiver.start();
@@ -105,7 +102,7 @@ export async function startArchive(
 }
 
 function openVerifier(
-  { config, storage }: MemberParts,
+  { config, storage, store: mvcc }: MemberParts,
   { url, store, keys }: ArchiveConfig,
 ): ProcessVerifier {
   const paths = dataPaths(config.dataDir);
@@ -115,7 +112,8 @@ function openVerifier(
     identityFiles: keys.identityFiles,
     directory: paths.verify,
     nodeArgs: process.execArgv,
-    memoryLimitBytes: Math.max(1, findMemoryBudget(config).limitBytes),
+    memoryLimitBytes: Math.max(1, memoryBesideFiles(config)),
+    indexBytes: () => mvcc.index.memoryBytes,
     databaseBytes: () => storage.backend.sizeInUseBytes(),
     freeBytes: () => freeBytesOf(paths.member),
   });

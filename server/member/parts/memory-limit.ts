@@ -7,6 +7,7 @@ import {
   type MemoryBudget,
   memoryBudgetOf,
 } from '../../../lib/base/memory-budget.ts';
+import { keepToBudget } from '../../../lib/process/memory-tuning.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../config/limits.ts';
 import { memoryVolumeBytes, systemMemoryBytes } from '../../host/memory-limit.ts';
@@ -16,12 +17,28 @@ const budgets = new WeakMap<ServerConfig, MemoryBudget>();
 
 export function findMemoryBudget(config: ServerConfig): MemoryBudget {
   const budget =
-    budgets.get(config) ??
-    memoryBudgetOf(
-      Math.max(0, (config.memoryLimitBytes || systemMemoryBytes()) - filesInMemoryBytes(config)),
-    );
+    budgets.get(config) ?? memoryBudgetOf(totalBytes(config) - reservedForFiles(config));
   budgets.set(config, budget);
   return budget;
+}
+
+/** For the entry point of a tool, which the operator runs under the limit of a member. */
+export function keepToSystemLimit(): void {
+  keepToBudget(memoryBudgetOf(systemMemoryBytes()));
+}
+
+/** What is certain to be left for processes, however the member's files grow. */
+export function memoryBesideFiles(config: ServerConfig): number {
+  return Math.max(0, totalBytes(config) - filesInMemoryBytes(config));
+}
+
+function totalBytes(config: ServerConfig): number {
+  return config.memoryLimitBytes || systemMemoryBytes();
+}
+
+/** A volume in memory often has the size of the whole limit, or more, and is never filled. */
+function reservedForFiles(config: ServerConfig): number {
+  return Math.min(filesInMemoryBytes(config), Math.floor(totalBytes(config) / 2));
 }
 
 /** The most that the member's files can take of its memory. */
@@ -36,7 +53,7 @@ export function logMemoryBudget(config: ServerConfig, logger: Logger): void {
   const budget = findMemoryBudget(config);
   logger.info('sized caches for the memory limit', {
     'memory-limit-bytes': budget.limitBytes,
-    'reserved-for-files-bytes': filesInMemoryBytes(config),
+    'reserved-for-files-bytes': reservedForFiles(config),
     'flush-bytes': budget.flushBytes,
     'value-cache-bytes': budget.valueCacheBytes,
     'raft-log-bytes': budget.raftLogBytes,
@@ -49,7 +66,7 @@ export function logMemoryBudget(config: ServerConfig, logger: Logger): void {
   if (budget.limitBytes >= MEMORY_LIMIT_BYTES_MIN) return;
   logger.warn('the memory limit is too small; the member may be killed under load', {
     'memory-limit-bytes': budget.limitBytes,
-    'reserved-for-files-bytes': filesInMemoryBytes(config),
+    'reserved-for-files-bytes': reservedForFiles(config),
     'minimum-bytes': MEMORY_LIMIT_BYTES_MIN,
   });
 }

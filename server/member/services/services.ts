@@ -32,6 +32,7 @@ import { createKvEncoders } from '../../rpc/kv-encoders.ts';
 import { createKvService } from '../../rpc/kv-service.ts';
 import { createLeaseService } from '../../rpc/lease-service.ts';
 import { createMaintenanceService } from '../../rpc/maintenance-service.ts';
+import { traitsOf } from '../../rpc/methods.ts';
 import { createElectionService } from '../../rpc/queue/election-service.ts';
 import { LocalStore } from '../../rpc/queue/local-store.ts';
 import { createLockService } from '../../rpc/queue/lock-service.ts';
@@ -299,8 +300,13 @@ function createGrpcServer(
       timeoutMs: config.grpcKeepaliveTimeoutMs,
     },
     unreadResponseBytes:
-      Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).responseBytes) ||
+      Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).unreadResponseBytes) ||
       Number.POSITIVE_INFINITY,
+    pacing: {
+      uploadBytes: findMemoryBudget(config).admittedRequestBytes,
+      writeBytes: findMemoryBudget(config).writeBytes,
+      isWrite: (path) => traitsOf(path).schedule === 'write',
+    },
     connection: connectionOptions(config.maxConcurrentStreams),
     openBody: (call, evict) => tenancy.admission.openBody(call, evict),
     slowCallMs: config.warningUnaryRequestDurationMs,

@@ -42,6 +42,7 @@ export function createTenancy(
   const settings = member.node.applier.tenants;
   const filesMax = fileDescriptorLimit() ?? Number.POSITIVE_INFINITY;
   const connections = new ConnectionShare({ ...timeOf(member.host), auth, logger, filesMax });
+  const fewRequestsBytes = 4 * (config.maxRequestBytes + GRPC_OVERHEAD_BYTES);
   const admission = new Admission({
     onRootCall: connections.onRootCall,
     ...timeOf(member.host),
@@ -49,10 +50,8 @@ export function createTenancy(
     settings,
     budget,
     nameOf: access.nameOf,
-    requestBytesMax: Math.max(
-      findMemoryBudget(config).responseBytes,
-      4 * (config.maxRequestBytes + GRPC_OVERHEAD_BYTES),
-    ),
+    requestBytesMax: Math.max(findMemoryBudget(config).requestBytes, fewRequestsBytes),
+    queuedBytesMax: Math.max(findMemoryBudget(config).queuedRequestBytes, fewRequestsBytes),
     endsStreams: config.authEndRevokedStreams,
   });
   const reports = new TenantReports(auth, settings, admission.users);

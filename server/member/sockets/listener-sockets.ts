@@ -8,6 +8,6 @@ import { findMemoryBudget } from '../parts/memory-limit.ts';
 export function listenerSockets(
   config: ServerConfig,
 ): Pick<ListenOptions, 'tcpPlace' | 'httpBodiesBytesMax'> {
-  const httpBodiesBytesMax = findMemoryBudget(config).responseBytes;
+  const httpBodiesBytesMax = findMemoryBudget(config).httpRequestBytes;
   return { httpBodiesBytesMax, ...(config.socketReusePort && { tcpPlace: sharedPort }) };
 }

@@ -4,6 +4,7 @@
 import { ByteQueue } from '../../../lib/base/byte-queue.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
+import { STREAM_WINDOW_BYTES } from '../../http2/limits.ts';
 import { MESSAGE_BYTES_PER_TURN, MESSAGES_PER_TURN } from './limits.ts';
 import { ServerCall } from './server-call.ts';
 import type { BidiCall, BidiListener, BidiMethod, CancelListener, MessageGate } from './types.ts';
@@ -23,6 +24,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
 
   /** Runs the interceptor and the handler; once, before any event. */
   start(): void {
+    this.stream.growWindow(STREAM_WINDOW_BYTES);
     try {
       // The session creates this class only for bidi methods.
       if (this.host.admit(this)) this.#listener = (this.entry.method as BidiMethod).open(this);

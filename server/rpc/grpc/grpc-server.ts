@@ -23,9 +23,11 @@ import {
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
   DEFAULT_MESSAGE_BYTES_MAX,
   DEFAULT_RESPONSE_BYTES_MAX,
+  FIRST_WINDOW_BYTES,
   KEEPALIVE_TICK_MS,
 } from './limits.ts';
 import { LocalCalls } from './local-calls.ts';
+import { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import {
   type AnyCall,
@@ -36,6 +38,17 @@ import {
   UNKNOWN_STATS,
   type UnaryCall,
 } from './types.ts';
+import { UploadGate } from './upload-gate.ts';
+import { WriteGate } from './write-gate.ts';
+
+export interface RequestPacing {
+  /** Large requests that are arriving. */
+  readonly uploadBytes: number;
+  /** Writes that have begun and not ended. */
+  readonly writeBytes: number;
+  /** Whether a method writes, and so ends soon whatever other clients do. */
+  readonly isWrite: (path: string) => boolean;
+}
 
 export interface GrpcServerOptions {
   readonly clock: Clock;
@@ -48,6 +61,8 @@ export interface GrpcServerOptions {
   readonly messageBytesMax?: number;
   /** The budget for unread responses across all connections. */
   readonly unreadResponseBytes?: number;
+  /** Makes large requests wait through flow control (default: none waits). */
+  readonly pacing?: RequestPacing;
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
@@ -66,6 +81,9 @@ export class GrpcServer implements SessionServer {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly budget: ResponseBudget;
+  readonly feeds: MessageFeeds;
+  readonly uploads: UploadGate;
+  readonly writes: WriteGate;
   readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly connectionOptions: ConnectionOptions;
@@ -79,6 +97,7 @@ export class GrpcServer implements SessionServer {
   readonly #interceptor: Interceptor | undefined;
   readonly #onFinished: FinishObserver | undefined;
   readonly #sessions: Set<GrpcSession> = new Set();
+  readonly #pacing: RequestPacing | undefined;
   readonly #slowCallMs: number;
   #keepaliveMs: number;
   /** When `tick` was called last. */
@@ -92,6 +111,10 @@ export class GrpcServer implements SessionServer {
     this.bytes = buildByteMetrics(this.#registry);
     this.messageBytesMax = options.messageBytesMax ?? DEFAULT_MESSAGE_BYTES_MAX;
     this.budget = new ResponseBudget(options.unreadResponseBytes ?? DEFAULT_RESPONSE_BYTES_MAX);
+    this.feeds = new MessageFeeds(options.clock, this.budget);
+    this.#pacing = options.pacing;
+    this.uploads = new UploadGate(options.pacing?.uploadBytes ?? Number.POSITIVE_INFINITY);
+    this.writes = new WriteGate(options.pacing?.writeBytes ?? Number.POSITIVE_INFINITY);
     const bodies = new BodyBudget(Math.max(DEFAULT_RESPONSE_BYTES_MAX, this.messageBytesMax));
     this.openBody =
       options.openBody ??
@@ -103,7 +126,10 @@ export class GrpcServer implements SessionServer {
       timeoutMs: DEFAULT_KEEPALIVE_TIMEOUT_MS,
       ...options.keepalive,
     };
-    this.connectionOptions = options.connection ?? {};
+    this.connectionOptions = {
+      ...(options.pacing && { streamWindowBytes: FIRST_WINDOW_BYTES }),
+      ...options.connection,
+    };
     this.tables = { methods: this.#methods, services: this.#services };
     this.local = new LocalCalls(this);
     this.#extensiveMetrics = options.extensiveMetrics ?? false;
@@ -135,7 +161,12 @@ export class GrpcServer implements SessionServer {
       const service = path.slice(1, slash);
       const name = { service, name: path.slice(slash + 1), kind: method.kind };
       const metrics = buildMethodMetrics(this.#registry, name, this.#extensiveMetrics);
-      this.#methods.set(path, { path, method, metrics });
+      this.#methods.set(path, {
+        path,
+        method,
+        metrics,
+        isWrite: this.#pacing?.isWrite(path) ?? false,
+      });
       this.#services.add(service);
     }
   }
@@ -156,6 +187,8 @@ export class GrpcServer implements SessionServer {
     const nowMs = this.clock.monotonicMs();
     this.#tickedMs = nowMs;
     this.wheel.advance(nowMs);
+    this.feeds.retry();
+    this.uploads.tick();
     this.budget.admit();
     if (nowMs - this.#keepaliveMs < KEEPALIVE_TICK_MS) return;
     this.#keepaliveMs = nowMs;

@@ -17,11 +17,14 @@ import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { BodyOpener, CallHost, SessionConnection, SessionServer } from './host.ts';
 import { Keepalive } from './keepalive.ts';
+import type { MessageFeeds } from './message-feed.ts';
 import { ServerStreamServerCall, UnaryServerCall } from './one-message-call.ts';
 import { type HeadRefusal, type JudgedHead, judgeHead, type MethodEntry } from './request-head.ts';
 import { CONTENT_TYPE_FIELD, type ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
 import type { AnyCall, GrpcPeer } from './types.ts';
+import type { UploadGate } from './upload-gate.ts';
+import type { WriteGate } from './write-gate.ts';
 
 /** Discards the events of a refused or finished request. */
 const IGNORED: StreamEvents = {
@@ -123,6 +126,18 @@ export class GrpcSession implements CallHost {
     const { activeStreams, responseFrameCount } = connection;
     if (this.#keepalive.onPing(this.nowMs, activeStreams, responseFrameCount)) return;
     connection.goAwayNow(ErrorCode.enhanceYourCalm, 'too_many_pings');
+  }
+
+  get feeds(): MessageFeeds {
+    return this.#server.feeds;
+  }
+
+  get uploads(): UploadGate {
+    return this.#server.uploads;
+  }
+
+  get writes(): WriteGate {
+    return this.#server.writes;
   }
 
   get openBody(): BodyOpener {

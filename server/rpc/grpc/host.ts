@@ -10,9 +10,12 @@ import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
+import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
+import type { UploadGate } from './upload-gate.ts';
+import type { WriteGate } from './write-gate.ts';
 
 /** Puts a call's unfinished request into the budget of its caller. */
 export type BodyOpener = (call: GrpcCall, evict: () => void) => HeldBody;
@@ -26,6 +29,9 @@ export interface CallHost {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly budget: ConnectionBudget;
+  readonly feeds: MessageFeeds;
+  readonly uploads: UploadGate;
+  readonly writes: WriteGate;
   readonly openBody: BodyOpener;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;
@@ -45,6 +51,9 @@ export interface SessionServer {
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
   readonly budget: ResponseBudget;
+  readonly feeds: MessageFeeds;
+  readonly uploads: UploadGate;
+  readonly writes: WriteGate;
   readonly openBody: BodyOpener;
   readonly keepalive: KeepaliveOptions;
   readonly tables: MethodTables;

@@ -9,6 +9,7 @@ import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { ConnectionBudget } from '../../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
+import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
@@ -22,9 +23,12 @@ import {
   LOCAL_UNREAD_BYTES_MAX,
   MESSAGE_PREFIX_BYTES,
 } from './limits.ts';
+import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcPeer, LocalCaller } from './types.ts';
+import type { UploadGate } from './upload-gate.ts';
+import type { WriteGate } from './write-gate.ts';
 
 /** Tracks open calls, for shutdown and counting. */
 export interface LocalCallKeeper {
@@ -48,6 +52,8 @@ export class LocalCall implements ServerStream, CallHost {
   /** Bytes of requests that the handler has not read. */
   #unreadBytes = 0;
   #isWaitedFor = false;
+  /** The size of the large message that is being sent; 0 between messages. */
+  #messageBytes = 0;
   /** Reassembles a message that is sent in pieces. */
   #gathered: Uint8Array = EMPTY_BYTES;
   #gatheredBytes = 0;
@@ -119,26 +125,53 @@ export class LocalCall implements ServerStream, CallHost {
     this.#caller.onReadable();
   }
 
+  withhold(sizeBytes: number): void {
+    this.#unreadBytes += sizeBytes;
+  }
+
+  freezeWindow(): void {
+    // A local request arrives whole.
+  }
+
+  growWindow(): void {
+    // It has no window.
+  }
+
   sendHeaders(fields: readonly HeaderField[], endStream: boolean): void {
     if (endStream) this.sendTrailers(fields);
   }
 
   sendData(bytes: Uint8Array): boolean {
-    if (this.closed || this.#gathered.length === 0) return false;
+    if (this.closed || this.#messageBytes === 0) return false;
+    if (this.#gathered.length === 0) this.#gather(this.#messageBytes);
     this.#gathered.set(bytes, this.#gatheredBytes);
     this.#gatheredBytes += bytes.length;
     if (this.#gatheredBytes < this.#gathered.length) return true;
     const message = this.#gathered;
     this.#gathered = EMPTY_BYTES;
+    this.#messageBytes = 0;
     this.#holdGathered(0);
     return this.#tell(message);
+  }
+
+  sendParts(parts: readonly Uint8Array[], isLast: boolean): boolean {
+    if (this.closed || parts.length === 0) return true;
+    const bytes = Buffer.concat(parts);
+    noteBuffers(bytes.length);
+    const sizeBytes = this.#messageBytes;
+    if (isLast) this.#messageBytes = 0;
+    this.budget.hold(bytes.length);
+    this.#heldBytes += bytes.length;
+    const isTaken = this.#caller.onPart(bytes, sizeBytes);
+    if (!isTaken) this.#isBlocked = true;
+    return isTaken;
   }
 
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array): boolean {
     if (this.closed) return false;
     const sizeBytes = lengthOf(prefix);
     if (bytes.length === sizeBytes) return this.#tell(bytes);
-    this.#gather(sizeBytes);
+    this.#messageBytes = sizeBytes;
     return true;
   }
 
@@ -165,6 +198,7 @@ export class LocalCall implements ServerStream, CallHost {
     sizeBytes: number,
   ): void {
     if (this.closed) return;
+    this.#messageBytes = sizeBytes;
     this.#gather(sizeBytes);
     this.#takePieces(pieces);
   }
@@ -201,6 +235,18 @@ export class LocalCall implements ServerStream, CallHost {
     return this.#budget;
   }
 
+  get feeds(): MessageFeeds {
+    return this.#server.feeds;
+  }
+
+  get uploads(): UploadGate {
+    return this.#server.uploads;
+  }
+
+  get writes(): WriteGate {
+    return this.#server.writes;
+  }
+
   get openBody(): BodyOpener {
     return this.#server.openBody;
   }
@@ -213,7 +259,9 @@ export class LocalCall implements ServerStream, CallHost {
     this.#keeper.onLocalFinished(call);
     this.#server.onCallFinished(call.asCall(), entry, status);
     // Release the call, which references the response's rows while the caller may be slow to send.
-    if (call.kind === 'unary') this.#call = undefined;
+    // A streamed response has no rows, and its call passes on drains and the cancellation.
+    const isStreamed = this.#messageBytes > 0 && this.#gathered.length === 0;
+    if (call.kind === 'unary' && !isStreamed) this.#call = undefined;
   }
 
   #tell(bytes: Uint8Array): boolean {

@@ -38,6 +38,11 @@ export class MessageReader {
     return !this.#inBody && this.#prefixFilled === 0;
   }
 
+  /** True when `lengthBytes` is that of a message that is incomplete. */
+  get isInBody(): boolean {
+    return this.#inBody;
+  }
+
   /** Memory of the message that is incomplete. */
   get heldBytes(): number {
     return this.#gathered.length;

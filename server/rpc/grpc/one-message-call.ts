@@ -3,9 +3,11 @@
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
-import { MESSAGE_PREFIX_BYTES } from './limits.ts';
+import { noteBuffers } from '../../../lib/process/garbage.ts';
+import { FIRST_WINDOW_BYTES, GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';
+import { encodeGrpcMessage } from './status-message.ts';
 import type {
   CallContent,
   CancelListener,
@@ -13,13 +15,20 @@ import type {
   ServerStreamCall,
   ServerStreamListener,
   ServerStreamMethod,
+  StreamedMessage,
   UnaryCall,
   UnaryMethod,
 } from './types.ts';
+import type { Upload } from './upload-gate.ts';
+import type { WaitingWrite } from './write-gate.ts';
 
-abstract class OneMessageCall extends ServerCall {
+abstract class OneMessageCall extends ServerCall implements WaitingWrite {
   message: Uint8Array = EMPTY_BYTES;
   #handled = false;
+  #upload: Upload | undefined = undefined;
+  /** What it holds of the write gate. */
+  #writeBytes = 0;
+  #isWaiting = false;
 
   protected abstract runHandler(): void;
 
@@ -33,6 +42,21 @@ abstract class OneMessageCall extends ServerCall {
 
   override onEnd(): void {
     this.#checkComplete();
+  }
+
+  onWriteTurn(): void {
+    if (this.finished) return;
+    this.#isWaiting = false;
+    this.stream.consumed(withheldBytes(this.message));
+    this.#enter(this.message);
+  }
+
+  protected override finish(status: GrpcStatusCode): void {
+    if (this.#upload !== undefined) this.host.uploads.close(this.#upload);
+    if (this.#writeBytes > 0) this.host.writes.leave(this.#writeBytes);
+    // A call that ends while it waits stays in the gate's queue until its turn.
+    if (this.#isWaiting) this.message = EMPTY_BYTES;
+    super.finish(status);
   }
 
   #take(bytes: Uint8Array): void {
@@ -56,8 +80,10 @@ abstract class OneMessageCall extends ServerCall {
     const step = reader.next(bytes, 0);
     if (step === 'incomplete') {
       this.holdBody(reader.heldBytes);
+      if (!this.finished && reader.isInBody) this.#pace(reader.lengthBytes);
       return;
     }
+    if (this.#upload !== undefined) this.host.uploads.arrived(this.#upload);
     if (step === 'tooLarge') {
       this.failTooLarge(reader.lengthBytes);
       return;
@@ -71,6 +97,18 @@ abstract class OneMessageCall extends ServerCall {
     reader.message = new Uint8Array(reader.message);
     this.holdBody(reader.message.length);
     this.#openLater();
+  }
+
+  /** Holds back the rest of a large request until there is memory for it. */
+  #pace(lengthBytes: number): void {
+    const sizeBytes = MESSAGE_PREFIX_BYTES + lengthBytes;
+    if (this.#upload !== undefined) this.#upload.idleTicks = 0;
+    else if (sizeBytes > FIRST_WINDOW_BYTES && this.body !== undefined) {
+      const { host, stream } = this;
+      stream.freezeWindow();
+      const open = (): void => stream.growWindow(sizeBytes);
+      this.#upload = host.uploads.open(host, this.body.owner, sizeBytes, open);
+    }
   }
 
   /** A call that ends meanwhile drops its reader, and the queue must not keep it. */
@@ -90,6 +128,30 @@ abstract class OneMessageCall extends ServerCall {
   #run(message: Uint8Array): void {
     this.#handled = true;
     this.reader = undefined;
+    if (message.length < GATED_WRITE_BYTES_MIN || !this.entry.isWrite) this.#handle(message);
+    else if (this.host.writes.isOpen) this.#enter(message);
+    else this.#wait(message);
+  }
+
+  #wait(message: Uint8Array): void {
+    this.#isWaiting = true;
+    // The bytes may be borrowed.
+    noteBuffers(message.length);
+    this.message = new Uint8Array(message);
+    this.holdBody(message.length);
+    if (this.finished) return;
+    this.stream.withhold(withheldBytes(message));
+    this.host.writes.wait(this.body?.owner, this);
+  }
+
+  #enter(message: Uint8Array): void {
+    this.#writeBytes = message.length;
+    this.host.writes.enter(message.length);
+    this.#handle(message);
+  }
+
+  #handle(message: Uint8Array): void {
+    if (this.#upload !== undefined) this.host.uploads.close(this.#upload);
     this.body?.resize(0);
     this.message = message;
     try {
@@ -110,6 +172,11 @@ abstract class OneMessageCall extends ServerCall {
         : 'unexpected EOF';
     this.fail(GrpcStatus.internal, text);
   }
+}
+
+/** The upload gate limits what a connection sends beyond the first window of each request. */
+function withheldBytes(message: Uint8Array): number {
+  return Math.min(message.length, FIRST_WINDOW_BYTES);
 }
 
 /** True when the frame is one uncompressed message and nothing else. */
@@ -157,6 +224,21 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
     this.#end();
   }
 
+  /** As in etcd, the call is counted and logged when its response is ready, not when it is read. */
+  protected override sendStreamed(message: StreamedMessage, sizeBytes: number): void {
+    const wantsMore = this.sendPrefix(sizeBytes);
+    this.#end();
+    this.startFeed(message, sizeBytes, (status) => {
+      if (status === undefined) this.stream.sendTrailers(OK_TRAILERS);
+      else
+        this.stream.sendTrailers([
+          ['grpc-status', String(status.code)],
+          ['grpc-message', encodeGrpcMessage(status.message)],
+        ]);
+    });
+    if (wantsMore) this.feed?.resume();
+  }
+
   #end(): void {
     this.headersSent = true;
     // Sending may have exceeded a limit and already aborted the call.
@@ -169,7 +251,7 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   }
 
   override onDrain(): void {
-    // A unary call has nothing more to send.
+    this.feed?.resume();
   }
 
   protected override runHandler(): void {

@@ -23,6 +23,7 @@ import {
   PIECED_RESPONSE_BYTES_MIN,
   SENT_MESSAGE_BYTES_MAX,
 } from './limits.ts';
+import { type FeedFailure, MessageFeed } from './message-feed.ts';
 import { MessageReader } from './message-reader.ts';
 import { decodeBinaryValue, type MethodEntry, maybeField } from './request-head.ts';
 import { encodeGrpcMessage } from './status-message.ts';
@@ -36,6 +37,7 @@ import type {
   GrpcPeer,
   MessageEncoder,
   ServerStreamListener,
+  StreamedMessage,
 } from './types.ts';
 
 /** The call's parameters from the request head. */
@@ -53,6 +55,23 @@ export const PLAIN_HEADERS: readonly HeaderField[] = constantFields([
   CONTENT_TYPE_FIELD,
 ]);
 export const OK_TRAILERS: readonly HeaderField[] = constantFields([OK_FIELD]);
+
+export interface CutStatus {
+  readonly code: GrpcStatusCode;
+  readonly message: string;
+}
+
+/** Neither says that the request was refused: a write has been applied by then. */
+const CUT_STATUSES: Readonly<Record<FeedFailure, CutStatus>> = {
+  lost: {
+    code: GrpcStatus.unavailable,
+    message: 'etcdserver: the data of this response was compacted or replaced while it was sent',
+  },
+  wrongSize: {
+    code: GrpcStatus.internal,
+    message: 'etcdserver: the data of this response does not have the announced size',
+  },
+};
 
 export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   abstract readonly kind: GrpcCall['kind'];
@@ -83,7 +102,9 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected extra: HeaderField[] | undefined = undefined;
   /** The unsent pieces of a large message. */
   #pieces: Iterator<Uint8Array, void> | undefined = undefined;
-  /** Operations queued after it. */
+  /** Sends a streamed message. That of a unary call outlives the call. */
+  protected feed: MessageFeed | undefined = undefined;
+  /** Operations queued after either. */
   #later: (() => unknown)[] | undefined = undefined;
 
   constructor(host: CallHost, stream: ServerStream, head: RequestHead, start: CallStart) {
@@ -180,6 +201,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   abstract onDrain(): void;
 
   onAborted(_errorCode: number): void {
+    this.feed?.close();
     this.cancel(GrpcStatus.canceled, this.host.disconnected ? 'disconnected' : 'cancelled');
   }
 
@@ -211,6 +233,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Records the end of the call, after everything was sent. */
   protected finish(status: GrpcStatusCode): void {
     this.finished = true;
+    this.feed?.close();
     this.#pieces = undefined;
     this.#later = undefined;
     this.reader = undefined;
@@ -265,6 +288,11 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       if (this.kind === 'unary' && sizeBytes <= BORROWED_BODY_BYTES_MAX) {
         return encodeBorrowed(encoder, value, sizeBytes);
       }
+      const streamed = encoder.stream?.(value);
+      if (streamed !== undefined) {
+        this.sendStreamed(streamed, sizeBytes);
+        return undefined;
+      }
       const pieces =
         sizeBytes < PIECED_RESPONSE_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
       if (pieces === undefined) return encodeMessage(encoder, value, sizeBytes);
@@ -283,12 +311,55 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
    * Starts sending a large message, one piece per turn. Messages sent in the meantime are queued.
    */
   protected sendPieces(pieces: Iterator<Uint8Array, void>, sizeBytes: number): void {
+    this.#pieces = pieces;
+    this.sendPrefix(sizeBytes);
+    this.sendPiece();
+  }
+
+  /** Starts sending a streamed message. Messages sent in the meantime are queued. */
+  protected sendStreamed(message: StreamedMessage, sizeBytes: number): void {
+    const wantsMore = this.sendPrefix(sizeBytes);
+    this.startFeed(message, sizeBytes, (status) => {
+      if (status === undefined) this.onPiecesSent();
+      else this.stop(status.code, status.message);
+    });
+    if (wantsMore) this.feed?.resume();
+  }
+
+  protected sendPrefix(sizeBytes: number): boolean {
     this.countSent(sizeBytes);
     if (!this.headersSent) this.stream.sendHeaders(this.responseHeaders(), false);
     this.headersSent = true;
-    this.#pieces = pieces;
-    this.stream.sendPrefixed(prefixOf(sizeBytes), EMPTY_BYTES, false);
-    this.sendPiece();
+    return this.stream.sendPrefixed(prefixOf(sizeBytes), EMPTY_BYTES, false);
+  }
+
+  /** `onEnd` gets a status if the message was cut short. */
+  protected startFeed(
+    message: StreamedMessage,
+    sizeBytes: number,
+    onEnd: (status: CutStatus | undefined) => void,
+  ): void {
+    const { stream, host } = this;
+    if (stream.closed) {
+      message.close();
+      return;
+    }
+    const end = (failure: FeedFailure | undefined): void => {
+      this.feed = undefined;
+      const status = failure && CUT_STATUSES[failure];
+      if (status !== undefined) {
+        const fields = { 'remote-addr': this.peer.remoteAddress, method: this.path };
+        host.logger.warn('dropped a response', { ...fields, reason: status.message });
+      }
+      onEnd(status);
+    };
+    const target = { stream, budget: host.budget, owner: this.account?.owner, onEnd: end };
+    this.feed = new MessageFeed(host.feeds, target, message, sizeBytes);
+  }
+
+  /** True while a large message is partly sent. */
+  get #isInMessage(): boolean {
+    return this.#pieces !== undefined || this.feed !== undefined;
   }
 
   /** For `sendPieceOf` only. */
@@ -309,14 +380,14 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     this.#later = undefined;
     // If one of them is large too, the rest are queued again.
     for (let i = 0; i < later.length; i++) (later[i] as () => unknown)();
-    if (this.#pieces === undefined) this.onDrain();
+    if (!this.#isInMessage) this.onDrain();
   }
 
   /** Resumes a partly sent large message. Returns false if there is none. */
   protected goesOn(): boolean {
-    if (this.#pieces === undefined) return false;
-    setImmediate(sendPieceOf, this);
-    return true;
+    this.feed?.resume();
+    if (this.#pieces !== undefined) setImmediate(sendPieceOf, this);
+    return this.#isInMessage;
   }
 
   /**
@@ -340,7 +411,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: encodes and sends a message. */
   send<T>(encoder: MessageEncoder<T>, value: T): boolean {
     if (this.finished) return false;
-    if (this.#pieces !== undefined) return this.#sendLater(() => this.send(encoder, value));
+    if (this.#isInMessage) return this.#sendLater(() => this.send(encoder, value));
     const bytes = this.encode(encoder, value);
     return bytes !== undefined && this.sendBytes(bytes);
   }
@@ -348,7 +419,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: sends an encoded message. */
   sendBytes(bytes: Uint8Array): boolean {
     if (this.finished || !this.isSendable(bytes.length)) return false;
-    if (this.#pieces !== undefined) return this.#sendLater(() => this.sendBytes(bytes));
+    if (this.#isInMessage) return this.#sendLater(() => this.sendBytes(bytes));
     this.countSent(bytes.length);
     if (!this.headersSent) {
       this.headersSent = true;
@@ -366,7 +437,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: ends the call with OK. */
   end(): void {
     if (this.finished) return;
-    if (this.#pieces !== undefined) {
+    if (this.#isInMessage) {
       this.#sendLater(() => this.end());
       return;
     }

@@ -34,6 +34,18 @@ export interface MessageEncoder<T> {
    * returns undefined.
    */
   pieces?(value: T, sizeBytes: number): Iterator<Uint8Array, void> | undefined;
+  /** Returns undefined unless the message is to be read from the store while it is sent. */
+  stream?(value: T): StreamedMessage | undefined;
+}
+
+export interface StreamedMessage {
+  /** An empty piece marks a place between two fields at which the sender may pause. */
+  readonly pieces: Iterator<Uint8Array, void>;
+  /** Memory that it holds until it is closed. */
+  readonly heldBytes: number;
+  /** True once the store no longer has what the remaining pieces need. */
+  readonly isLost: boolean;
+  close(): void;
 }
 
 /** Why a call ended before its handler finished it. */
@@ -270,7 +282,9 @@ export interface LocalCaller {
    * called.
    */
   onMessage(bytes: Uint8Array): boolean;
-  /** The end, after all messages. Not called after `cancel`. */
+  /** Like `onMessage`, for the next whole fields of a streamed message of `sizeBytes`. */
+  onPart(bytes: Uint8Array, sizeBytes: number): boolean;
+  /** The end, after all messages or in the middle of a streamed one. Not called after `cancel`. */
   onEnd(status: GrpcStatusCode, message: string): void;
   /** The handler has caught up after `send` returned false. */
   onReadable(): void;

@@ -21,9 +21,10 @@ import type {
   TxnResult,
 } from '../../apply/result.ts';
 import type { Identity } from '../../auth/types.ts';
+import type { StreamedEvents } from '../../mvcc/streamed-events.ts';
 import type { WatchHub } from '../../mvcc/watch-hub.ts';
 import type { WatchStream } from '../../mvcc/watch-stream.ts';
-import type { WatchResponse, WatchSink } from '../../mvcc/watch-types.ts';
+import type { WatchEvent, WatchResponse, WatchSink } from '../../mvcc/watch-types.ts';
 import type { Proposer } from '../../node/api.ts';
 import type { CallAccess } from '../access.ts';
 import type { GrpcCall } from '../grpc/types.ts';
@@ -256,6 +257,15 @@ export class LocalWatch implements WatchSink {
 
   send(response: WatchResponse): void {
     this.#stats.pendingEvents -= response.events.length;
-    if (!this.#isClosed && !response.created) this.#listener.onResponse(response);
+    if (this.#isClosed || response.created) return;
+    const { streamed } = response;
+    // One key has one event in a revision, and a listener to many needs only the first.
+    if (streamed === undefined) this.#listener.onResponse(response);
+    else this.#listener.onResponse({ ...response, events: firstEvents(streamed) });
   }
+}
+
+function firstEvents(streamed: StreamedEvents): readonly WatchEvent[] {
+  for (const events of streamed.batches(streamed.whole)) if (events.length > 0) return events;
+  return [];
 }

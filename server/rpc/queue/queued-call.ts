@@ -213,6 +213,6 @@ export class QueuedCall implements CancelListener {
 /** The first row of a range inside a transaction. */
 function firstOf(result: TxnResult, index: number): KeyValue | undefined {
   const response = result.responses[index];
-  const row = response?.kind === 'range' ? response.kvs[0] : undefined;
+  const [row] = response?.kind === 'range' ? response.kvs : [];
   return row === undefined ? undefined : decodeKeyValue(row);
 }

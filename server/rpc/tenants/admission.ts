@@ -25,8 +25,9 @@ export interface AdmissionDeps {
   readonly budget: () => ResponseBudget;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  /** The size of each of two budgets: partly received requests, and queued ones. */
+  /** The budgets of partly received requests, and of queued ones. */
   readonly requestBytesMax: number;
+  readonly queuedBytesMax: number;
   readonly endsStreams: boolean;
   readonly onRootCall: (remoteAddress: string) => void;
 }
@@ -43,7 +44,7 @@ export class Admission {
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
-    this.#fair = new FairScheduler(deps, deps.requestBytesMax);
+    this.#fair = new FairScheduler(deps, deps.queuedBytesMax);
     this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
     this.#bodies = new BodyBudget(deps.requestBytesMax);
     deps.settings.onAccountsChanged = () => {

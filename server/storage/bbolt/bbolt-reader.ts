@@ -3,7 +3,10 @@
 //
 // The file is untrusted, so every offset, count and page id is checked. Keys must ascend throughout
 // a walk, which also detects page cycles.
+
 import { compareBytes } from '../../../lib/base/bytes.ts';
+import { STORE_READ_BYTES } from '../../../lib/base/limits.ts';
+import { noteBuffers } from '../../../lib/process/garbage.ts';
 import type { DiskFile } from '../file-system.ts';
 import { DEPTH_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN, READ_AHEAD_BYTES } from './limits.ts';
 import {
@@ -84,7 +87,7 @@ export class BboltReader {
   *batches(
     bucketName: Uint8Array,
     countMax: number,
-    bytesMax: number = Number.POSITIVE_INFINITY,
+    bytesMax: number = STORE_READ_BYTES,
   ): Generator<Pair[], void, void> {
     let batch: Pair[] = [];
     let sizeBytes = 0;
@@ -183,6 +186,7 @@ export class BboltReader {
     const isNext = offset >= 0 && offset <= blockPages;
     const wanted = isNext ? Math.max(count, Math.ceil(READ_AHEAD_BYTES / pageSize)) : count;
     const pages = Math.min(wanted, this.meta.pageCount - id);
+    noteBuffers(pages * pageSize);
     const block = new Uint8Array(pages * pageSize);
     if (this.#file.read(block, id * pageSize) < block.length) {
       throw new BboltError(`page ${id}: file ends`);

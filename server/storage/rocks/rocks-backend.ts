@@ -14,7 +14,6 @@ import type {
   SweepRule,
 } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { FLUSH_BYTES_MAX } from '../../../lib/base/memory-budget.ts';
 import {
   REVISION_KEY_BYTES,
   type Revision,
@@ -31,7 +30,7 @@ import { GenerationDirectory, type StoreCheck } from './generations/generation-d
 import { ImageFile, KeptImage, removeImage } from './generations/index-checkpoint.ts';
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
-import { flushBytesOn } from './generations/tuning.ts';
+import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
 import {
   COMMIT_POLL_MS,
   COMPACTION_TURN_WAIT_MS,
@@ -100,7 +99,7 @@ export class RocksBackend implements Backend {
     generations: GenerationDirectory,
     live: Generation,
     state: StoredState,
-    { logger, flushBytes = FLUSH_BYTES_MAX }: RocksBackendOptions,
+    { logger, flushBytes = defaultFlushBytes() }: RocksBackendOptions,
   ) {
     this.#hasImage = false;
     this.#logger = logger;
@@ -138,7 +137,7 @@ export class RocksBackend implements Backend {
     loadNativeCrc();
     detachFirstBuffer();
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
-      flushBytes: flushBytesOn(directory, options.flushBytes ?? FLUSH_BYTES_MAX),
+      flushBytes: flushBytesOn(directory, options.flushBytes ?? defaultFlushBytes()),
       check,
       meanwhile: onImage && ((path) => KeptImage.read(path, onImage)),
     });

@@ -2,35 +2,29 @@
 // failure means a member that its own caches get killed, or one that a large limit makes wasteful.
 
 import { expect, it } from 'vitest';
-import { MEMORY_LIMIT_BYTES_MIN, memoryBudgetOf } from '../../../lib/base/memory-budget.ts';
+import {
+  MEMORY_LIMIT_BYTES_MIN,
+  memoryBudgetOf,
+  memoryUsesOf,
+} from '../../../lib/base/memory-budget.ts';
 
 const MIB = 2 ** 20;
 
-it.each([256, 300, 512, 1023, 1024, 4096, 65_536])(
-  'gives caches under half of %i MiB',
+it.each([256, 300, 512, 767, 768, 1023, 1024, 1025, 4096, 65_536])(
+  'leaves room for keys in %i MiB',
   (mebibytes) => {
-    const {
-      limitBytes,
-      flushBytes,
-      valueCacheBytes,
-      raftLogBytes,
-      catchUpBytes,
-      responseBytes,
-      ...more
-    } = memoryBudgetOf(mebibytes * MIB);
-    const others = { valueCacheBytes, raftLogBytes, catchUpBytes, responseBytes };
-    const sum = Object.values(others).reduce((a, b) => a + b, 2 * flushBytes);
-    expect(sum).toBeLessThan(limitBytes / 2);
-    const buffers =
-      more.proposalBytes +
-      more.inflightBytes +
-      more.archiveBytes +
-      more.uploadBytes +
-      2 * more.auditBytes;
-    expect(buffers).toBeLessThan(limitBytes / 3);
-    expect(more.answerBytes).toBeLessThan(limitBytes / 2);
+    const uses = memoryUsesOf(memoryBudgetOf(mebibytes * MIB));
+    expect(Object.values(uses).reduce((a, b) => a + b)).toBe(mebibytes * MIB);
+    expect(uses.keys).toBeGreaterThan((mebibytes * MIB) / 32);
   },
 );
+
+it.each([
+  [100_000, 256],
+  [1_000_000, 512],
+])('holds %i keys in %i MiB, as the manual says', (keys, mebibytes) => {
+  expect(memoryUsesOf(memoryBudgetOf(mebibytes * MIB)).keys).toBeGreaterThan(75 * keys);
+});
 
 it('stops shrinking at the minimum, and caches stop growing at 2 GiB', () => {
   expect(memoryBudgetOf(1)).toEqual({ ...memoryBudgetOf(MEMORY_LIMIT_BYTES_MIN), limitBytes: 1 });

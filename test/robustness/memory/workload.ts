@@ -1,6 +1,6 @@
 // What clients do to members under a memory limit. Each step checks its result.
 
-import { deepStrictEqual, ok, rejects, strictEqual } from 'node:assert';
+import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { createCipheriv } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -78,10 +78,6 @@ export class Workload {
   async read(member: LimitedMember): Promise<void> {
     await using client = connect([member]);
     const { kv } = client;
-    await rejects(
-      patiently(() => kv.get('/data/', PREFIX)),
-      /larger than max/,
-    );
     await times(8, async () => {
       await using own = connect([member]);
       const page = await patiently(() => own.kv.get('/data/', { ...PREFIX, limit: 32 }));

@@ -1,9 +1,13 @@
 // Goal: a member finds the limit that applies to it. Method: the kernel's files as several systems
 // show them, and a real tmpfs. A failure means caches that are sized for the whole machine.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ServerConfig } from '../../../server/config/config.ts';
-import { cgroupLimitBytes, memoryVolumeBytes } from '../../../server/host/memory-limit.ts';
+import {
+  cgroupLimitBytes,
+  memoryVolumeBytes,
+  systemMemoryBytes,
+} from '../../../server/host/memory-limit.ts';
 import { findMemoryBudget } from '../../../server/member/parts/memory-limit.ts';
 
 const V2 = '1 0 0:1 / /cg rw shared:4 - cgroup2 cgroup2 rw';
@@ -22,6 +26,21 @@ it.each<[string, string, string, Record<string, string>, number]>([
     7,
   ],
   ["another's mount", '4:memory:/a', v1('/b'), { '/my cg/memory.limit_in_bytes': '7\n' }, Infinity],
+  [
+    'a soft limit only',
+    '4:memory:/',
+    v1('/'),
+    { '/my cg/memory.soft_limit_in_bytes': '7\n', '/my cg/memory.limit_in_bytes': '9000\n' },
+    9000,
+  ],
+  [
+    'an ancestor that does not count its children',
+    '4:memory:/a',
+    v1('/'),
+    { '/my cg/memory.use_hierarchy': '0\n', '/my cg/memory.limit_in_bytes': '7\n' },
+    Infinity,
+  ],
+  ['a sandbox', '', '', { '/sys/fs/cgroup/memory/memory.limit_in_bytes': '7\n' }, 7],
   ['no cgroups', '', '', {}, Infinity],
 ])('reads the limit with %s', (_, groups, mounts, files, limit) => {
   const all: typeof files = {
@@ -39,4 +58,12 @@ it.runIf(process.platform === 'linux')('counts a volume in memory against the li
   expect(memoryVolumeBytes('/dev/shm')).toBeGreaterThan(0);
   expect(limitOn('/dev/shm/not/yet')).toBe(2 ** 42 - memoryVolumeBytes('/dev/shm'));
   expect(limitOn('/proc')).toBe(2 ** 42);
+  const small = { ...config, memoryLimitBytes: 1000, dataDir: '/dev/shm' };
+  expect(findMemoryBudget(small as ServerConfig).limitBytes).toBe(500);
+});
+
+it("ignores Node's figure, which is the soft limit if there is one", () => {
+  const figure = vi.spyOn(process, 'constrainedMemory').mockReturnValue(7);
+  expect(systemMemoryBytes()).toBeGreaterThan(7);
+  figure.mockRestore();
 });

@@ -59,6 +59,7 @@ async function verify(
     directory,
     nodeArgs: TS_LOADER_ARGS,
     memoryLimitBytes: 0,
+    indexBytes: () => 0,
     databaseBytes: () => 1e9,
     freeBytes: async () => 1e10,
     ...deps,
@@ -89,6 +90,7 @@ it.each<[string, (record: string) => void]>([
 
 it.each<[string, Partial<ProcessVerifierDeps>]>([
   ['the memory limit is', { memoryLimitBytes: 1e8 }],
+  ['the memory limit is', { memoryLimitBytes: 4e9, indexBytes: () => 4e9 }],
   ['the disk has 2000000000 bytes', { freeBytes: async () => 2e9 }],
   ['the disk has 5 bytes', { freeBytes: vi.fn().mockResolvedValueOnce(1e10).mockResolvedValue(5) }],
   ['', { nodeArgs: ['--no-such-option'] }],

@@ -1,6 +1,6 @@
-// Goal: under a small memory limit, reads of large values give the right result or a clear refusal,
-// and no single read of the store grows with their number. Method: a member with more such values
-// than its largest response holds. test/robustness/memory measures the memory itself.
+// Goal: under a small memory limit, reads of large values give the right result, and no single read
+// of the store grows with their number. Method: a member with more such values than its budget for
+// responses holds. test/robustness/memory measures the memory itself.
 
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import {
@@ -15,7 +15,6 @@ import {
 import { PATIENT, ServerProcess } from '../../support/server-process.ts';
 
 const PREFIX = { prefix: true };
-const REFUSAL = "read in pages, or raise the member's memory limit";
 const KEYS = Array.from({ length: 48 }, (_, n) => `k${String(n).padStart(2, '0')}`);
 
 /** Every sixth is small. Pairs of them differ only in their last byte. */
@@ -54,11 +53,12 @@ async function responses(options: WatchOptions, count: number) {
   return lists;
 }
 
-it('answers a page, and refuses what does not fit', async () => {
+it('answers a page, the whole list, and a transaction of all keys', async () => {
   const { kvs, count } = await client.kv.get('k', { ...PREFIX, limit: 9, sortOrder: 'descend' });
   expect([kvs.map(wholeKey), count]).toEqual([KEYS.slice(-9).reverse(), KEYS.length]);
-  await expect(client.kv.get('k', PREFIX)).rejects.toThrow(REFUSAL);
-  await expect(client.kv.txn({ success: KEYS.map((key) => getOp(key)) })).rejects.toThrow(REFUSAL);
+  expect((await client.kv.get('k', PREFIX)).kvs.map(wholeKey)).toEqual(KEYS);
+  const { responses: all } = await client.kv.txn({ success: KEYS.map((key) => getOp(key)) });
+  expect(all.map(({ responseRange }) => wholeKey(responseRange?.kvs[0]))).toEqual(KEYS);
 });
 
 it('sorts and compares more values than it can hold', async () => {
@@ -75,9 +75,10 @@ it('replays every event, a few at a time', async () => {
   expect(Math.max(...lists.map(({ length }) => length))).toBeLessThan(3);
 });
 
-it('applies a transaction whose response is refused, and keeps its hash in a defragmentation', async () => {
+it('returns all previous values of a transaction, and keeps its hash in a defragmentation', async () => {
   const success = KEYS.map((key) => putOp(key, '', { ignoreValue: true, prevKv: true }));
-  await expect(client.kv.txn({ success })).rejects.toThrow(REFUSAL);
+  const { responses: all } = await client.kv.txn({ success });
+  expect(all.map(({ responsePut }) => wholeKey(responsePut?.prevKv))).toEqual(KEYS);
   const { kvs } = await client.kv.get('k', { ...PREFIX, keysOnly: true });
   expect(kvs.map(({ version }) => version)).toEqual(KEYS.map(() => 2));
   const { hash } = await client.maintenance.hashKv(member.endpoint);
@@ -85,19 +86,19 @@ it('applies a transaction whose response is refused, and keeps its hash in a def
   expect((await client.maintenance.hashKv(member.endpoint)).hash).toBe(hash);
 });
 
-it('counts previous values, and ends only the watchers whose revision does not fit', async () => {
+it('counts previous values, and gives each watcher its part of a large deletion', async () => {
   const first = await client.kv.txn({ success: KEYS.slice(0, 4).map((key) => deleteOp(key)) });
   for (const key of KEYS.slice(4, 10)) await client.kv.delete(key);
   const lists = await responses({ startRevision: first.header?.revision ?? 0, prevKv: true }, 10);
   expect(lists.flat().map(({ prevKv }) => wholeKey(prevKv))).toEqual(KEYS.slice(0, 10));
   expect(lists.map(({ length }) => length)).toEqual([4, 1, 1, 2, 1, 1]);
 
-  const refused = responses({ prevKv: true }, 1).then(() => 'delivered', String);
+  const all = responses({ prevKv: true }, 1);
   const plain = responses({}, 1);
   const few = responses({ prevKv: true, prefix: false, rangeEnd: 'k14' }, 1);
   await client.watches.open('last').whenCreated();
   await client.kv.delete('k', PREFIX);
-  expect(await refused).toContain("too large for this member's memory limit");
+  expect((await all)[0]?.map(({ prevKv }) => wholeKey(prevKv))).toEqual(KEYS.slice(10));
   expect((await plain)[0]).toHaveLength(KEYS.length - 10);
   expect((await few)[0]?.map(({ prevKv }) => wholeKey(prevKv))).toEqual(KEYS.slice(10, 14));
 });

@@ -14,6 +14,7 @@ import {
   COMPACTION_SLICE_MS_MAX,
   COMPACTION_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
+  PINNED_MS_MAX,
 } from '../../../server/node/limits.ts';
 import { createNodeMetrics } from '../../../server/node/metrics.ts';
 import { WatchPump } from '../../../server/node/watch-pump.ts';
@@ -45,6 +46,17 @@ function createBackground({ store }: ApplyWorld, compactionBatchLimit = 100): Ba
 }
 
 describe('compaction', () => {
+  it('waits for a slow read of its records, but not for ever', () => {
+    const [slow, later] = [world.store.pin(1899), world.store.pin(1900)];
+    world.store.scheduleCompaction(1900);
+    background.compact();
+    time.advance(PINNED_MS_MAX - 1000);
+    expect([slow.isLost, world.store.stats.compactedRecords]).toEqual([false, 0]);
+    time.advance(5000);
+    expect([slow.isLost, later.isLost]).toEqual([true, false]);
+    expect(world.store.pendingCompaction).toBeUndefined();
+  });
+
   it('deletes a batch, commits it, pauses, and ends', () => {
     world.store.scheduleCompaction(1900);
     background.compact();

@@ -13,7 +13,11 @@ import {
   SortTarget,
   type TxnRequest,
 } from '../../../lib/proto/gen/rpc.ts';
-import { READ_SLICE_VALUES, SORT_SLICE_ROWS } from '../../../server/apply/limits.ts';
+import {
+  READ_SLICE_KEYS,
+  READ_SLICE_VALUES,
+  SORT_SLICE_ROWS,
+} from '../../../server/apply/limits.ts';
 import { executeRange } from '../../../server/apply/range.ts';
 import type { RangeResult, TxnResult } from '../../../server/apply/result.ts';
 import { readTxn } from '../../../server/apply/txn.ts';
@@ -104,6 +108,7 @@ function spyLoads(): number[] {
 function growValues(bytes: number): number[] {
   const loads: number[] = [];
   const kv = new Uint8Array(bytes);
+  world.store.knownSize = () => bytes;
   world.store.loadSome = (_columns, from, to, into): number => {
     loads.push(to - from);
     for (let i = from; i < to; i++) into.push(kv);
@@ -192,14 +197,14 @@ describe('a sliced range', () => {
     expect(loads).toEqual([]);
   });
 
-  it('stops loading when its answer could not be sent', () => {
+  it('loads nothing of a response that could not be sent', () => {
     const loads = growValues(800_000);
     let result: unknown;
     reader.range(rangeOf('\0', '\0'), (answer) => {
       result = answer;
     });
-    const rows = Math.ceil(2 ** 31 / 800_004);
-    expect(loads).toEqual([READ_SLICE_VALUES, ...Array(rows - READ_SLICE_VALUES).fill(1)]);
+    const rows = READ_SLICE_KEYS;
+    expect(loads).toEqual([]);
     expect(result).toMatchObject({
       code: 'responseTooLarge',
       // Rows have four bytes of frame each.
@@ -230,14 +235,25 @@ describe('a sliced range', () => {
     expect(perTurn).toEqual([1, 2, 3, 4]);
   });
 
-  it.each([{}, { keysOnly: true }])('fails when what it reads is compacted away: %o', (more) => {
+  it.each([{}, { keysOnly: true }])('fails when its pin is revoked: %o', (more) => {
     const { result } = readSliced(rangeOf('\0', '\0', more), (turn) => {
       if (turn !== 5) return;
       for (let i = 0; i < KEYS; i += 2) world.put(`k${String(i).padStart(5, '0')}`, 'new');
       compact(world.store, world.store.revision);
       world.store.cache.clear();
     });
-    expect(result).toBe('compacted');
+    expect(result).toBe('timeout');
+  });
+
+  it('delays a compaction of what it reads, and no longer than it runs', () => {
+    const expected = executeRange(world.store, rangeOf('\0', '\0'));
+    const { result } = readSliced(rangeOf('\0', '\0'), (turn) => {
+      if (turn !== 2) return;
+      world.done(deleteCommand('\0', '\0'));
+      expect(world.store.scheduleCompaction(world.store.revision).step(1000)).toBe('waiting');
+    });
+    expect(result).toEqual(expected);
+    expect(world.store.pendingCompaction?.step(1000)).toBe('working');
   });
 
   it('goes on through a compaction of what is older than its revision', () => {
@@ -383,7 +399,7 @@ describe('a sliced transaction', () => {
     expect(loads).toEqual([]);
   });
 
-  it('stops loading when its answer could not be sent', () => {
+  it('stops loading when its response could not be sent', () => {
     const loads = growValues(800_000);
     const part = rangeOp('k00000', 'k01000');
     expect(txnSliced({ success: Array(10).fill(part) }).result).toBe('responseTooLarge');
@@ -391,14 +407,14 @@ describe('a sliced transaction', () => {
     expect(loadedBytes).toBeLessThan(2 ** 31 + 800_000 * READ_SLICE_VALUES);
   });
 
-  it('fails when what it reads is compacted away', () => {
+  it('fails when its pin is revoked', () => {
     const { result } = txnSliced({ success: [everything, everything] }, (turn) => {
       if (turn !== 5) return;
       for (let i = 0; i < KEYS; i += 2) world.put(`k${String(i).padStart(5, '0')}`, 'new');
       compact(world.store, world.store.revision);
       world.store.cache.clear();
     });
-    expect(result).toBe('compacted');
+    expect(result).toBe('timeout');
   });
 
   it('refuses bad revisions before it reads', () => {

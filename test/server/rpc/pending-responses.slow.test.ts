@@ -219,8 +219,8 @@ it.each([8, 40])(
     expect(lines[0]?.fields['reason']).toBe('the client stopped reading');
     unread.resume();
     await ended;
-    // gRPC clients take this code for ResourceExhausted.
-    expect(unread.rstCode).toBe(11);
+    // gRPC clients take this code for Internal, which does not say that a write was refused.
+    expect(unread.rstCode).toBe(2);
     expect(server.budget.heldBytes).toBe(0);
     expect(await read(range(session, 'b'))).toBe(`${values} MiB, 0`);
     expect(watches[0]?.finished).toBe(false);

@@ -2,6 +2,7 @@
 // open meanwhile. Work that is too small to repay a thread runs on the event loop, in slices.
 
 import { Worker } from 'node:worker_threads';
+import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import type { Borrower, Generation } from '../generations/generation.ts';
 import { THREAD_WORK_BYTES_MIN } from '../limits.ts';
 import { StoreTasks } from './store-tasks.ts';
@@ -32,7 +33,7 @@ export function limitStoreThreads(count: number): void {
 }
 
 export function isThreadFree(): boolean {
-  return threadCount < threadCountMax;
+  return threadCount < Math.min(threadCountMax, processBudget()?.threadCount ?? Infinity);
 }
 
 /** A streamed snapshot always takes a thread, since it would need disk space without one. */

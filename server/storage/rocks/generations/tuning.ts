@@ -7,6 +7,7 @@ import path from 'node:path';
 import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
+import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import {
   BACKGROUND_THREADS,
   FLUSH_BYTES_MIN,
@@ -63,4 +64,9 @@ function diskBytesOf(directory: string): number {
     const parent = path.dirname(directory);
     return parent === directory ? 0 : diskBytesOf(parent);
   }
+}
+
+/** A tool has one budget for all the stores that it opens. */
+export function defaultFlushBytes(): number {
+  return processBudget()?.flushBytes ?? FLUSH_BYTES_MAX;
 }

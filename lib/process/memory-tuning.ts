@@ -1,0 +1,48 @@
+// Makes V8 and the allocator keep to a memory budget. Both would otherwise keep tens of megabytes
+// of freed memory, whatever the limit.
+
+import { setFlagsFromString } from 'node:v8';
+import { MEMORY_LIMIT_BYTES_MIN, type MemoryBudget } from '../base/memory-budget.ts';
+import { cLibrary } from './c-library.ts';
+import { collectIfDue, limitGarbage } from './garbage.ts';
+import { GARBAGE_LOOK_MS, RETURNED_BUFFER_BYTES_MIN, TIGHT_MEMORY_RATIO } from './limits.ts';
+import { setInterval } from './real-timers.ts';
+
+/** From glibc's malloc.h. */
+const M_MMAP_THRESHOLD = -3;
+
+let kept: MemoryBudget | undefined;
+
+/** The budget of this process, which a store follows unless it is given its own. */
+export function processBudget(): MemoryBudget | undefined {
+  return kept;
+}
+
+/** For the entry point of a program, before there is anything to collect. */
+export function keepToBudget(budget: MemoryBudget): void {
+  const { limitBytes, garbageBytes } = budget;
+  kept = budget;
+  if (garbageBytes < Infinity) {
+    limitGarbage(garbageBytes, TIGHT_MEMORY_RATIO * limitBytes);
+    setInterval(collectIfDue, GARBAGE_LOOK_MS).unref();
+  }
+  if (limitBytes >= 2 * MEMORY_LIMIT_BYTES_MIN) return;
+  returnLargeBuffers();
+  keepYoungGenerationSmall();
+  // V8 resets the flag whenever it creates a heap.
+  process.on('worker', (worker) => worker.once('online', keepYoungGenerationSmall));
+}
+
+/** It stays at a few megabytes instead of 32, in each thread. */
+function keepYoungGenerationSmall(): void {
+  setFlagsFromString('--semi-space-growth-factor=1');
+}
+
+/** glibc would keep freed buffers for reuse, about 45 MB of them with large values. */
+function returnLargeBuffers(): void {
+  try {
+    cLibrary().mallopt(M_MMAP_THRESHOLD, RETURNED_BUFFER_BYTES_MIN);
+  } catch {
+    // Another allocator, or koffi is not installed.
+  }
+}

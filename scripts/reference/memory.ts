@@ -1,0 +1,79 @@
+// The reference page of a member's memory budget. A new use does not compile until it is described
+// here.
+
+import {
+  type MemoryBudget,
+  type MemoryUse,
+  memoryBudgetOf,
+  memoryUsesOf,
+} from '../../lib/base/memory-budget.ts';
+import { page } from './markdown.ts';
+
+type Row = readonly [what: string, whenFull: string];
+
+const MIB = 2 ** 20;
+const BUDGETS = [256, 512, 1024, 2048].map((mebibytes) => memoryBudgetOf(mebibytes * MIB));
+
+const USES: Readonly<Record<MemoryUse, Row>> = {
+  runtime: ['Node.js, RocksDB and the watchdog thread', ''],
+  threads: ['threads that copy the store', 'the event loop does the work'],
+  storeWrites: ['writes that are not yet flushed', 'they are flushed'],
+  valueCache: ['cache of values', 'the oldest are evicted'],
+  raftLog: ['Raft log in memory, and what a start replays', 'a Raft snapshot is taken'],
+  catchUp: ['more log while a peer lags', 'the peer gets a snapshot'],
+  requests: ['gRPC requests that are arriving or waiting', '`too many unfinished requests`'],
+  writes: ['writes of 2 KiB or more in progress', 'further ones wait'],
+  responses: ['responses that clients have not read', 'further reads wait'],
+  archive: ['log that is not archived yet', 'the archive gets a gap'],
+  upload: ['an upload of the archive', 'the upload waits'],
+  audit: ['audit lines that are not yet written', 'as when their disk fails'],
+  garbage: ['buffers that await collection', 'they are collected'],
+  keys: ['keys and watchers: the rest', 'nothing is refused'],
+};
+
+const CEILINGS = {
+  admittedRequestBytes: ['requests over 64 KiB that may arrive at once', 'further ones wait'],
+  httpRequestBytes: ['HTTP requests that are arriving', '`too many unfinished requests`'],
+  queuedRequestBytes: ["requests that wait for their user's turn", '`ResourceExhausted`'],
+  proposalBytes: ['writes of any size that are not yet applied', '`too many requests`'],
+  uncommittedBytes: ['the same on the leader, with forwarded ones', 'a timeout'],
+  inflightBytes: ['log on its way to each peer', 'the leader waits'],
+  loadedBytes: [
+    'values that a request loads at once; a sort by value, four times',
+    'it reads in steps',
+  ],
+  surveyBytes: ['the list of an archive without retention', 'the survey fails'],
+} as const satisfies Partial<Record<keyof MemoryBudget, Row>>;
+
+export function memoryPage(): string {
+  return page(
+    'The memory budget',
+    'How a member divides its memory limit, in MiB. [Sizing](../sizing.md#the-memory-budget) says how it finds the limit.',
+    [
+      '\n## Shares\n',
+      'They add up to the limit.\n',
+      table(USES, (budget, use) => memoryUsesOf(budget)[use]),
+      '\n## Ceilings\n',
+      'These uses are rare, or a share normally keeps them far lower. They borrow what the shares leave unused, as do a ' +
+        'defragmentation, the encryption of the archive and its verification.\n',
+      table(CEILINGS, (budget, field) => budget[field]),
+    ],
+  );
+}
+
+function table<Name extends string>(
+  rows: Readonly<Record<Name, Row>>,
+  bytesOf: (budget: MemoryBudget, name: Name) => number,
+): string {
+  const line = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
+  // The keys of a record are its names.
+  const body = (Object.keys(rows) as Name[]).map((name) => {
+    const [what, whenFull] = rows[name];
+    return line([what, ...BUDGETS.map((budget) => bytesOf(budget, name) / MIB), whenFull]);
+  });
+  return [
+    line(['use', ...BUDGETS.map(({ limitBytes }) => `of ${limitBytes / MIB}`), 'when it is full']),
+    line(['---', ...BUDGETS.map(() => '---:'), '---']),
+    ...body,
+  ].join('\n');
+}

@@ -1,0 +1,173 @@
+// Goal: a member with the smallest memory limit serves what Go etcd serves, and one client never
+// fails another. Method: a real member, and responses of several times its budget. A failure means
+// a refusal that an earlier release did not have. The `memory` suite does this in a real cgroup.
+import { createHash } from 'node:crypto';
+import { type IncomingMessage, request } from 'node:http';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type EtcdClient, putOp } from '../../../client/index.ts';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { createRangeRequest, encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
+import { TestCluster } from '../../support/cluster.ts';
+import type { TestMember } from '../../support/cluster-member.ts';
+import { openSession, PacedCall } from '../../support/paced-call.ts';
+
+const COUNT = 6000;
+const PREFIX = { prefix: true, timeoutMs: 120_000 };
+const base64 = (text: string) => Buffer.from(text).toString('base64');
+
+let cluster: TestCluster;
+let member: TestMember;
+let client: EtcdClient;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ size: 1, args: [`--memory-limit-bytes=${256 * 2 ** 20}`] });
+  member = cluster.member('a');
+  client = member.client;
+  await fill('/pods/');
+});
+
+afterAll(() => cluster.close());
+
+function valueAt(key: string, sizeBytes = 10_000): Buffer {
+  return Buffer.alloc(sizeBytes, createHash('md5').update(key).digest());
+}
+
+async function fill(prefix: string, count = COUNT): Promise<void> {
+  for (let first = 0; first < count; first += 100) {
+    const keys = Array.from({ length: 100 }, (_, i) => `${prefix}${first + i}`);
+    await client.kv.txn({ success: keys.map((key) => putOp(key, valueAt(key))) });
+  }
+}
+
+function rightCount(kvs: readonly ({ key: Uint8Array; value: Uint8Array } | undefined)[]): number {
+  const isRight = (kv) => valueAt(String(kv?.key), kv?.value.length || 1).equals(kv.value);
+  return new Set(kvs.filter(isRight).map((kv) => String(kv?.key))).size;
+}
+
+/** Has read the first row of a list, and no more. */
+async function slowList(prefix: string) {
+  const session = openSession(member.url);
+  const interval = { key: utf8Bytes(`${prefix}/`), rangeEnd: utf8Bytes(`${prefix}0`) };
+  const call = new PacedCall(session, 'KV/Range', encodeRangeRequest(createRangeRequest(interval)));
+  const fields = call.fields();
+  await fields.next();
+  return async (): Promise<number> => {
+    let count = 0;
+    try {
+      for await (const [number] of fields) if (number === 2) count++;
+      return count;
+    } finally {
+      session.destroy();
+    }
+  };
+}
+
+function post(path: string, body: unknown): Promise<Response> {
+  return fetch(`${member.url}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
+}
+
+it.each([
+  {},
+  { sortOrder: 'descend' },
+  { sortTarget: 'value', sortOrder: 'ascend' },
+  { sortTarget: 'mod', sortOrder: 'descend' },
+] as const)('serves a list of 60 MB without pages: %j', async (order) => {
+  expect(rightCount((await client.kv.get('/pods/', { ...PREFIX, ...order })).kvs)).toBe(COUNT);
+});
+
+it('serves it as JSON', async () => {
+  const response = await post('kv/range', { key: base64('/pods/'), range_end: base64('/pods0') });
+  const { kvs, count } = await response.json();
+  const decoded = kvs.map(({ key, value }) => ({
+    key: Buffer.from(key, 'base64'),
+    value: Buffer.from(value, 'base64'),
+  }));
+  expect([rightCount(decoded), count]).toEqual([COUNT, String(COUNT)]);
+});
+
+it('gives all previous values of a deleted prefix to the caller and to watchers', async () => {
+  await fill('/gone/');
+  const watch = (more = {}) =>
+    client.watches.open('/gone/', { prefix: true, prevKv: true, ...more });
+  const previous = async (watcher: ReturnType<typeof watch>) => {
+    for await (const { events } of watcher) return rightCount(events.map(({ prevKv }) => prevKv));
+    return 0;
+  };
+  const live = watch();
+  await live.whenCreated();
+  const asked = { key: base64('/gone/'), range_end: base64('/gone0'), prev_kv: true };
+  const lines = await post('watch', { create_request: asked });
+  const { header, prevKvs } = await client.kv.delete('/gone/', { ...PREFIX, prevKv: true });
+  const resumed = watch({ startRevision: header?.revision, fragment: true });
+  expect([rightCount(prevKvs), await previous(live), await previous(resumed)]).toEqual(
+    Array(3).fill(COUNT),
+  );
+  const chunks: Buffer[] = [];
+  let lineCount = 0;
+  for await (const chunk of lines.body ?? []) {
+    chunks.push(chunk);
+    lineCount += chunk.filter((byte: number) => byte === 10).length;
+    if (lineCount === 2) break;
+  }
+  const { events } = JSON.parse(Buffer.concat(chunks).toString().split('\n')[1] ?? '').result;
+  expect(events).toHaveLength(COUNT);
+  expect(events[0].prev_kv.value).toBe(valueAt('/gone/0').toString('base64'));
+});
+
+it('answers puts and keeps watches while other clients are slow to read lists', async () => {
+  const lists = await Promise.all([1, 2, 3, 4].map(() => slowList('/pods')));
+  const watcher = client.watches.open('/node', { prevKv: true });
+  await watcher.whenCreated();
+  for (let i = 0; i < 50; i++) await client.kv.put('/node', valueAt('/node'), { prevKv: true });
+  let count = 0;
+  for await (const { events } of watcher) {
+    count += events.length;
+    if (count === 50) break;
+  }
+  expect(await Promise.all(lists.map((rest) => rest()))).toEqual(Array(4).fill(COUNT));
+  expect(member.log).not.toContain('dropped a response');
+});
+
+it('takes a burst of large writes, and returns their values in a burst of deletions', async () => {
+  const keys = Array.from({ length: 150 }, (_, i) => `/burst/${i}`);
+  const slowly = { timeoutMs: 120_000 };
+  await Promise.all(keys.map((key) => client.kv.put(key, valueAt(key, 1e6), slowly)));
+  const deleted = keys.map((key) => client.kv.delete(key, { ...slowly, prevKv: true }));
+  expect(rightCount((await Promise.all(deleted)).flatMap(({ prevKvs }) => prevKvs))).toBe(150);
+});
+
+it('compacts after a slow list has ended, and refuses new reads at once', async () => {
+  await fill('/slow/', 2000);
+  const rest = await slowList('/slow');
+  const { revision = 0 } = (await client.kv.delete('/slow/', PREFIX)).header ?? {};
+  await client.kv.compact(revision);
+  await expect(client.kv.get('/slow/', { ...PREFIX, revision: revision - 1 })).rejects.toThrow(
+    'compacted',
+  );
+  expect(await rest()).toBe(2000);
+  await member.whenLogged(`compaction","compact-revision":${revision}`);
+  expect(member.log).not.toContain('ended slow reads');
+});
+
+it('ends lists that delay a compaction for a minute, and never as if they were whole', async () => {
+  await fill('/stuck/', 4000);
+  const rest = await slowList('/stuck');
+  const body = JSON.stringify({ key: base64('/stuck/'), range_end: base64('/stuck0') });
+  const json = await new Promise<IncomingMessage>((resolve) => {
+    const headers = { 'content-length': body.length };
+    request(`${member.url}/v3/kv/range`, { method: 'POST', headers }, resolve).end(body);
+  });
+  const { revision = 0 } = (await client.kv.delete('/stuck/', PREFIX)).header ?? {};
+  await client.kv.compact(revision, { physical: true, timeoutMs: 200_000 });
+  await expect(rest()).rejects.toThrow(/early: 14 .*compacted/);
+  await expect(json.toArray()).rejects.toThrow('aborted');
+  expect(rightCount((await client.kv.get('/pods/', PREFIX)).kvs)).toBe(COUNT);
+});
+
+it('stops cleanly during a list, and serves it after the restart', async () => {
+  const rest = await slowList('/pods');
+  expect((await member.stop()).signal ?? 'SIGTERM').toBe('SIGTERM');
+  await expect(rest()).rejects.toThrow();
+  await cluster.restart(member);
+  expect(rightCount((await client.kv.get('/pods/', PREFIX)).kvs)).toBe(COUNT);
+});
