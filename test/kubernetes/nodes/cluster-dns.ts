@@ -1,12 +1,11 @@
-// Owns the DNS server of the cluster: it follows Services and Endpoints, and answers from what it
+// The DNS server of the cluster: it follows Services and Endpoints, and answers from what it
 // knows.
 import { createSocket, type Socket } from 'node:dgram';
 import { createServer, type Server } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isJson, type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import type { Rest } from '../../../operator/kube/rest.ts';
-import { readQuestion, TYPE_PTR, writeAnswer } from './dns-message.ts';
-import { addressesOf, namesOf } from './dns-zone.ts';
+import { answerTo } from './dns-zone.ts';
 
 const PORT = 53;
 const AGAIN_MS = 300;
@@ -65,11 +64,7 @@ export class ClusterDns {
   }
 
   #answer(bytes: Buffer): Buffer | undefined {
-    const question = readQuestion(bytes);
-    if (question === undefined) return undefined;
-    const objects = { services: this.#services, endpoints: this.#endpoints };
-    const find = question.type === TYPE_PTR ? namesOf : addressesOf;
-    return writeAnswer(bytes, question, find(question.name, objects));
+    return answerTo(bytes, { services: this.#services, endpoints: this.#endpoints });
   }
 
   /** Until the end: lists, and watches from there. */

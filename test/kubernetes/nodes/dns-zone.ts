@@ -1,7 +1,12 @@
-// Owns which names Kubernetes' objects have: those of Services, and of Pods behind headless ones.
+// Which names Kubernetes' objects have: those of Services, and of Pods behind headless ones.
 // Pure.
+import dns from 'dns-packet';
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { CLUSTER_DOMAIN } from './plan.ts';
+
+const NXDOMAIN = 3;
+/** A new Pod has another address, so the old one must not be cached for long. */
+const TTL_SECONDS = 2;
 
 /** Objects by "namespace/name". */
 export interface ZoneObjects {
@@ -53,4 +58,27 @@ function podsBehind(
       return { address, host: textAt(entry, 'hostname') ?? address.replaceAll('.', '-') };
     }),
   );
+}
+
+/** Answers one DNS question. Returns undefined for any other message. */
+export function answerTo(bytes: Buffer, objects: ZoneObjects): Buffer | undefined {
+  const { id, flags = 0, questions = [] } = decoded(bytes);
+  if (questions.length !== 1) return undefined;
+  const [{ name, type }] = questions;
+  const found = (type === 'PTR' ? namesOf : addressesOf)(name.toLowerCase(), objects);
+  const records = type === 'A' || type === 'PTR' ? (found ?? []) : [];
+  const answered = dns.AUTHORITATIVE_ANSWER | dns.RECURSION_AVAILABLE;
+  return dns.encode({
+    ...{ id, type: 'response', questions },
+    flags: answered | (flags & dns.RECURSION_DESIRED) | (found === undefined ? NXDOMAIN : 0),
+    answers: records.map((data) => ({ name, type, data, ttl: TTL_SECONDS })),
+  });
+}
+
+function decoded(bytes: Buffer): dns.Packet {
+  try {
+    return dns.decode(bytes);
+  } catch {
+    return {};
+  }
 }

@@ -7,8 +7,7 @@ import { Resolver } from 'node:dns/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../operator/kube/decode.ts';
-import { readQuestion, TYPE_PTR, writeAnswer } from './dns-message.ts';
-import { addressesOf, namesOf, type ZoneObjects } from './dns-zone.ts';
+import { addressesOf, answerTo, type ZoneObjects } from './dns-zone.ts';
 
 const service = (clusterIP: string, publishNotReadyAddresses: boolean): Json => ({
   spec: { clusterIP, publishNotReadyAddresses },
@@ -54,10 +53,7 @@ it.each([
 
 it('is understood by a resolver', async () => {
   const socket = createSocket('udp4', (bytes, { port, address }) => {
-    const question = readQuestion(bytes);
-    if (question === undefined) return;
-    const find = question.type === TYPE_PTR ? namesOf : addressesOf;
-    socket.send(writeAnswer(bytes, question, find(question.name, objects)), port, address);
+    socket.send(answerTo(bytes, objects) ?? '', port, address);
   });
   await new Promise<void>((done) => socket.bind(0, '127.0.0.1', () => done()));
   const resolver = new Resolver({ timeout: 5_000 });
@@ -86,8 +82,7 @@ it('takes nothing else for a question', () => {
   const bytes = fc.uint8Array({ maxLength: 80 }).map((array) => Buffer.from(array));
   fc.assert(
     fc.property(bytes, (message) => {
-      const question = readQuestion(message);
-      if (question !== undefined) expect(question.endsAt).toBeLessThanOrEqual(message.length);
+      if (answerTo(message, objects) !== undefined) expect(message.readUInt16BE(4)).toBe(1);
     }),
   );
 });
