@@ -1,4 +1,4 @@
-// Owns a watch on the objects as a client of Kubernetes keeps one: it lists, follows, goes on where
+// A watch on the objects as a client of Kubernetes keeps one: it lists, follows, goes on where
 // it was when the API server comes back, and lists again when that has been forgotten.
 
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-// Owns the load of an API server: many small objects, written side by side. What fails because a
+// The load of an API server: many small objects, written side by side. What fails because a
 // server is away is asked again, so that in the end every object is as the round wants it.
 
 import { createHash } from 'node:crypto';

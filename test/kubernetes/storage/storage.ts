@@ -9,9 +9,9 @@ import { printLine } from '../../../lib/process/output.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
 import { KubeError } from '../../../operator/kube/kube-error.ts';
 import { Rest } from '../../../operator/kube/rest.ts';
+import { TestCluster } from '../../support/cluster.ts';
+import { type Kind, TLS_FILES } from '../../support/cluster-member.ts';
 import { NotConverged } from '../../support/failure.ts';
-import { SERVER_BIN } from '../../support/paths.ts';
-import { debianEtcd } from '../../support/releases.ts';
 import type { Tally } from '../../support/tally.ts';
 import { until } from '../../support/until.ts';
 import { type ControlPlane, startApiServer } from '../control-plane.ts';
@@ -28,7 +28,6 @@ import {
   seenOf,
   writeAll,
 } from './objects.ts';
-import { TlsCluster } from './tls-cluster.ts';
 
 /** Of these a fifth are changed, and a tenth deleted. */
 const OBJECTS = 5000;
@@ -55,7 +54,7 @@ interface PlayOptions {
 }
 
 interface Storage {
-  readonly members: TlsCluster;
+  readonly cluster: TestCluster;
   readonly plane: ControlPlane;
   readonly kube: Kube;
   /** Of objects. */
@@ -69,8 +68,8 @@ export async function runStorage(
   const count = isNamed || process.env['CI_FULL'] === '1' ? OBJECTS : OBJECTS_OF_A_PART;
   const options = { assets, folder, count };
   await tally.run('an API server sees no difference between etcd and our server', async () => {
-    const etcd = await play(await debianEtcd(), 'etcd', options);
-    const ours = await play(SERVER_BIN, 'ours', options);
+    const etcd = await play('etcd', options);
+    const ours = await play('ours', options);
     const wrong: string[] = [];
     for (const [part, { seen, seconds }] of ours) {
       const beside = etcd.get(part);
@@ -83,21 +82,37 @@ export async function runStorage(
   });
 }
 
-/** `program` is the command of an etcd. */
-async function play(program: string, name: string, options: PlayOptions): Promise<Outcome> {
-  const folder = mkdtempSync(join(options.folder, `${name}-`));
-  try {
-    const members = await TlsCluster.start(program, folder);
-    const flags = [...members.serverFlags, `--etcd-compaction-interval=${COMPACTION}`];
-    const plane = await startApiServer(options.assets, folder, flags);
-    const kube = new Kube(new Rest(openConnection(plane.kubeconfig)));
-    return await playParts({ members, plane, kube, count: options.count });
-  } finally {
-    await stopRunning();
+function play(kind: Kind, options: PlayOptions): Promise<Outcome> {
+  const folder = mkdtempSync(join(options.folder, `${kind}-`));
+  // The API server is alice, by the common name of its certificate.
+  const users = { root: 'secret', alice: 'unused' };
+  return TestCluster.run({ size: 3, kind, hasTls: true, users }, async (cluster) => {
+    try {
+      const plane = await startApiServer(options.assets, folder, [
+        `--etcd-servers=${cluster.members.map(({ url }) => url)}`,
+        `--etcd-cafile=${TLS_FILES.ca}`,
+        `--etcd-certfile=${TLS_FILES.cert}`,
+        `--etcd-keyfile=${TLS_FILES.key}`,
+        `--etcd-compaction-interval=${COMPACTION}`,
+      ]);
+      const kube = new Kube(new Rest(openConnection(plane.kubeconfig)));
+      return await playParts({ cluster, plane, kube, count: options.count });
+    } finally {
+      await stopRunning();
+    }
+  });
+}
+
+/** Each member serves again before the next is killed. */
+async function killEach(cluster: TestCluster): Promise<void> {
+  for (const member of cluster.members) {
+    await member.kill();
+    await cluster.restart(member);
+    await until(`${member.name} serves`, () => member.client.kv.get('health'));
   }
 }
 
-async function playParts({ members, plane, kube, count }: Storage): Promise<Outcome> {
+async function playParts({ cluster, plane, kube, count }: Storage): Promise<Outcome> {
   const outcome = new Map<string, { seen: string; seconds: number }>();
   const followers: Follower[] = [];
   /** Each part begins with one watch more, and ends when all know what there is. */
@@ -112,7 +127,7 @@ async function playParts({ members, plane, kube, count }: Storage): Promise<Outc
     await part('created', () => writeAll(kube, count, create));
     const version = followers[0]?.version ?? '';
     await part('changed while members are killed', () =>
-      changeDuring(kube, { count: count / 5, round: 'changed' }, () => members.restartAll()),
+      changeDuring(kube, { count: count / 5, round: 'changed' }, () => killEach(cluster)),
     );
     await part('deleted while the API server is killed', async () => {
       const deleting = writeAll(kube, count / 10, remove);
