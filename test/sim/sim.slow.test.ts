@@ -1,8 +1,9 @@
 // Goal: a cluster of real members keeps its promises whatever happens to processes, disks, clocks
 // and network. Method: a fixed set of seeds is simulated, every third of them twice, and the two
-// records are compared; SIM_FRESH_SEEDS=n adds n seeds nobody has seen before. A failure prints the
-// last events and the command that plays the run again.
+// records are compared; `SEED=100-200` runs other seeds. A failure prints the last events and the
+// command that plays the run again.
 import { describe, expect, it } from 'vitest';
+import { IS_SEED_GIVEN, seedsOr } from '../support/seeds.ts';
 import { report } from './report.ts';
 import type { SimOptions } from './scenario.ts';
 import { simulate } from './simulate.ts';
@@ -11,10 +12,8 @@ import { simulate } from './simulate.ts';
 const TICKS = 1200;
 
 /** Seeds that found something once stay; the others vary size, network and load. */
-const SEEDS = [1, 3, 5, 8, 10, 11, 13, 14, 22, 24, 30, 32, 35, 57, 63, 68, 88, 29473087];
-
-/** Fresh seeds are as many as there is time for. */
-const FRESH_SEEDS_MS = 5 * 60_000;
+const KEPT = [1, 3, 5, 8, 10, 11, 13, 14, 22, 24, 30, 32, 35, 57, 63, 68, 88, 29473087];
+const SEEDS = IS_SEED_GIVEN ? seedsOr(1, 1) : KEPT;
 
 /** What is not deterministic shows in any seed. */
 const REPEAT_EVERY = 3;
@@ -29,17 +28,4 @@ describe('a simulated cluster', () => {
     const isRepeated = SEEDS.indexOf(seed) % REPEAT_EVERY === 0;
     expect(await problemOf({ seed, ticks: TICKS }, isRepeated)).toBeUndefined();
   });
-
-  const count = Number(process.env['SIM_FRESH_SEEDS'] ?? '0');
-  it.runIf(count > 0)(
-    'keeps its promises under fresh seeds',
-    async () => {
-      const endMs = Date.now() + FRESH_SEEDS_MS;
-      const first = Math.floor(Math.random() * 1e9);
-      for (let i = 0; i < count && Date.now() < endMs; i++) {
-        expect(await problemOf({ seed: first + i, ticks: TICKS }, true)).toBeUndefined();
-      }
-    },
-    FRESH_SEEDS_MS + 60_000,
-  );
 });
