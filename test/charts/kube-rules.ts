@@ -1,4 +1,4 @@
-// Owns Kubernetes' basic rules for objects, as far as a mistake in a template could break them:
+// Kubernetes' basic rules for objects, as far as a mistake in a template could break them:
 // names, labels, selectors, Pod Security, places of references. Says what is wrong; the API server
 // says the rest.
 import type { KubeObject } from '../../scripts/charts/chart.ts';

@@ -1,4 +1,4 @@
-// Owns the proof that an archive restores every moment: members are killed, stopped and all started
+// The proof that an archive restores every moment: members are killed, stopped and all started
 // again under a load of writes, transactions, leases, deletions and compactions; at quiet moments
 // in between the HashKV is noted. Afterwards etcdutl restores each of them, by time and by
 // revision.

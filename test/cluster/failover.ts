@@ -1,4 +1,4 @@
-// Owns the loss of members: leaders killed and stopped under load, one member, a minority, all of
+// The loss of members: leaders killed and stopped under load, one member, a minority, all of
 // them restarted. Kills are measured against etcd's own in the same run.
 
 import { EtcdClient } from '../../client/client.ts';

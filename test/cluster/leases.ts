@@ -1,4 +1,4 @@
-// Owns leases while leaders change: kept alive through followers they live on, and left alone they
+// Leases while leaders change: kept alive through followers they live on, and left alone they
 // end, not before their time, by whoever leads then.
 
 import { isEtcdError } from '../../lib/base/errors.ts';

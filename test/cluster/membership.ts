@@ -1,4 +1,4 @@
-// Owns changes of the membership: adding voters and learners, promoting, moving, updating,
+// Changes of the membership: adding voters and learners, promoting, moving, updating,
 // removing, and the text of every refusal. The texts are etcd's, so the same steps run against etcd
 // too where its release has the same rules.
 

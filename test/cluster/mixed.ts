@@ -1,4 +1,4 @@
-// Owns the proof that our members and those of etcd 3.5 form one cluster: one kind takes the place
+// The proof that our members and those of etcd 3.5 form one cluster: one kind takes the place
 // of the other member by member, in both directions, while puts and watches go on. Snapshots travel
 // in both directions too.
 

@@ -1,4 +1,4 @@
-// Owns links that work in one direction only: whichever of the many connections between members
+// Links that work in one direction only: whichever of the many connections between members
 // data might take, a follower that hears nobody gets none of it, one that nobody hears gets no more
 // than a moment's worth, and neither disturbs the others. A blackhole in front of a member's own
 // port is no such partition: the connections that the member dials do not pass it.

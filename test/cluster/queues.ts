@@ -1,4 +1,4 @@
-// Owns locks and elections between programs of three kinds, each at another member: Debian's
+// Locks and elections between programs of three kinds, each at another member: Debian's
 // etcdctl, whose Go client makes its keys itself, our client, and plain gRPC calls of the services.
 
 import { type ChildProcess, spawn } from 'node:child_process';

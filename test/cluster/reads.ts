@@ -1,4 +1,4 @@
-// Owns linearizable reads while members are cut off from each other: at every member, all the time,
+// Linearizable reads while members are cut off from each other: at every member, all the time,
 // a read that began after a write was acknowledged sees that write or fails.
 
 import { Prng } from '../../lib/base/prng.ts';

@@ -1,4 +1,4 @@
-// Owns a load that goes on while a test changes the cluster under it: puts at a fixed rate, and
+// A load that goes on while a test changes the cluster under it: puts at a fixed rate, and
 // watchers that go on where they stopped. Every put has a value of its own, so that each event
 // belongs to one put. At the end everything must fit: what was acknowledged happened at the
 // revision told, what a watcher saw happened once and in order, and all watchers saw the same.

@@ -1,4 +1,4 @@
-// Owns the proof that users, rights and tokens are one in a cluster of our members and those of
+// The proof that users, rights and tokens are one in a cluster of our members and those of
 // etcd 3.5: whoever is asked, whoever leads, after kills and snapshots, and down to the bytes that
 // are stored.
 

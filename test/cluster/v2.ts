@@ -1,4 +1,4 @@
-// Owns the keys of the v2 API in a cluster of our members and Debian's: all of them have the same
+// The keys of the v2 API in a cluster of our members and Debian's: all of them have the same
 // keys, with the same indexes and expirations, whoever was away and came back.
 
 import { TestCluster } from '../support/cluster.ts';

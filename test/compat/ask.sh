@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns one HTTP request of a transcript: a path and curl's arguments. Prints the status, the headers
+# One HTTP request of a transcript: a path and curl's arguments. Prints the status, the headers
 # that have a meaning, and the body. ASK_URL names the server.
 set -eu
 

@@ -1,4 +1,4 @@
-// Owns the folder of programs that etcd's end-to-end tests run: our server behind the spelling of
+// The folder of programs that etcd's end-to-end tests run: our server behind the spelling of
 // 3.5, Debian's clients, and Debian's server as the release before ours.
 
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns building the program in clientv3/ with Debian's Go and the sources that build-e2e.sh laid out. Prints its path.
+# Building the program in clientv3/ with Debian's Go and the sources that build-e2e.sh laid out. Prints its path.
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns building etcd's own end-to-end tests from Debian's source tree: a GOPATH with the modules linked as .../v3 and a
+# Building etcd's own end-to-end tests from Debian's source tree: a GOPATH with the modules linked as .../v3 and a
 # copy of tests/ without the lines by which Debian switched some off. Prints the folder that holds the programs, which are to
 # be run from its tests/e2e: e2e.test as it is, e2e-ours.test, which believes to test a server of our version, and
 # e2e-proxy.test, whose clients reach each member through a proxy.

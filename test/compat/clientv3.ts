@@ -1,4 +1,4 @@
-// Owns running the program in clientv3/ against our server, and counting the checks it prints.
+// Running the program in clientv3/ against our server, and counting the checks it prints.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// Owns one run of one of etcd's end-to-end tests: a folder of its own, a network of its own where
+// One run of one of etcd's end-to-end tests: a folder of its own, a network of its own where
 // the machine gives one, a time bound, and the end of the servers it left behind.
 
 import { spawn } from 'node:child_process';

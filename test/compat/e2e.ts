@@ -1,4 +1,4 @@
-// Owns running etcd's own end-to-end tests against our server: those of e2e-pass.txt, several side
+// Running etcd's own end-to-end tests against our server: those of e2e-pass.txt, several side
 // by side, because they mostly wait, each in its own process, network and folder, because they have
 // fixed ports and names. Where the machine gives no networks, one after the other. A failure prints
 // the end of the test's log, and gets its second try alone at the end. A line of a list is a test's

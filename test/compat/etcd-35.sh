@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns starting our etcd as the end-to-end tests of etcd 3.5 expect it: with the errors of that release, and without its
+# Starting our etcd as the end-to-end tests of etcd 3.5 expect it: with the errors of that release, and without its
 # --v2-deprecation=not-yet. ETCD_TS_BIN names the launcher.
 set -eu
 

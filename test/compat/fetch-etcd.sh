@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns bringing Debian's etcd (client, server, Go, and etcd's own test tree) into a cache folder, without touching the
+# Bringing Debian's etcd (client, server, Go, and etcd's own test tree) into a cache folder, without touching the
 # system: a private apt state, download only, unpacked with dpkg -x. Prints the folder. Repeated calls are free.
 set -eu
 

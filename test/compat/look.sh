@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns a look into a data directory: starts the server on it, with the flags that follow, prints its members, its keys and
+# A look into a data directory: starts the server on it, with the flags that follow, prints its members, its keys and
 # the hash of its history, and ends it.
 set -eu
 

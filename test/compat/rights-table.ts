@@ -1,4 +1,4 @@
-// Owns what is asked of both servers by everybody in turn: each kind of request for which etcd
+// What is asked of both servers by everybody in turn: each kind of request for which etcd
 // judges rights, with the cases in which the order of its questions shows. Nobody's answer depends
 // on chance: ids and names are given, and what changes the store changes both stores alike.
 

@@ -1,4 +1,4 @@
-// Owns comparing who may do what with Debian's etcd: everything of the table is asked of both
+// Comparing who may do what with Debian's etcd: everything of the table is asked of both
 // servers by everybody, and the statuses, texts and answers must be equal.
 
 import { mkdtempSync, rmSync } from 'node:fs';

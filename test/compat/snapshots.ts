@@ -1,4 +1,4 @@
-// Owns moving data between Debian's etcd and ours in both directions by snapshot and by data
+// Moving data between Debian's etcd and ours in both directions by snapshot and by data
 // directory, with Debian's tools. Authentication is on.
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns the text of transcripts: reading a script, and taking out of an output what two servers may
+// The text of transcripts: reading a script, and taking out of an output what two servers may
 // rightly differ in.
 
 /** Commands for the shell, with what to start the servers with. */

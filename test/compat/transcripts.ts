@@ -1,4 +1,4 @@
-// Owns comparing our server with Debian's etcd command by command: the same etcdctl commands, the
+// Comparing our server with Debian's etcd command by command: the same etcdctl commands, the
 // same outputs, errors and exit codes, and after every command the same hash of everything ever
 // written. Arguments name scripts; none: all.
 

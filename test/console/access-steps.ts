@@ -1,4 +1,4 @@
-// Owns the checks of who gets in and what they see. They follow those of the views.
+// The checks of who gets in and what they see. They follow those of the views.
 import { doesNotMatch, match, rejects, strictEqual } from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';

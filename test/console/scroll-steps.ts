@@ -1,4 +1,4 @@
-// Owns the check of a very long list. Frame times are printed, not judged: they are the machine's.
+// The check of a very long list. Frame times are printed, not judged: they are the machine's.
 
 import { ok } from 'node:assert';
 import { putOp } from '../../client/op.ts';

@@ -1,4 +1,4 @@
-// Owns the checks of every view and action, on three members without authentication.
+// The checks of every view and action, on three members without authentication.
 import { match, ok, rejects, strictEqual } from 'node:assert';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';

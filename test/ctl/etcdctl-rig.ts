@@ -1,4 +1,4 @@
-// Owns what the tests of etcdctl share: one server, the program pointed at it, and what its
+// What the tests of etcdctl share: one server, the program pointed at it, and what its
 // commands end with.
 import { expect } from 'vitest';
 import { ServerProcess } from '../support/server-process.ts';

@@ -1,4 +1,4 @@
-// Owns where Kubernetes' programs are: in KUBEBUILDER_ASSETS (envtest's convention), if it has all
+// Where Kubernetes' programs are: in KUBEBUILDER_ASSETS (envtest's convention), if it has all
 // that are needed, else where fetch-kubernetes.sh brings them.
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,4 +1,4 @@
-// Owns a control plane without nodes: a kube-apiserver whose storage is our server, and of the
+// A control plane without nodes: a kube-apiserver whose storage is our server, and of the
 // controllers the one that counts disruptions.
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

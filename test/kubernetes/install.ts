@@ -1,4 +1,4 @@
-// Owns bringing the operator's definitions and rights into an API server: the files of manifests/,
+// Bringing the operator's definitions and rights into an API server: the files of manifests/,
 // as users apply them, and the same Role in further namespaces. Nobody starts the Deployment that
 // is among them here.
 import { readdirSync, readFileSync } from 'node:fs';

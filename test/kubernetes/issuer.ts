@@ -1,4 +1,4 @@
-// Owns what stands for cert-manager: its API, as far as the operator uses it, and an issuer that
+// What stands for cert-manager: its API, as far as the operator uses it, and an issuer that
 // signs what Certificates ask for, with an authority of its own. The API server refuses an apply
 // with fields that this schema does not have, so that it is a check of the names, too. They are
 // those of cert-manager 1.18: deploy/crds/crd-certificates.yaml.

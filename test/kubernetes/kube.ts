@@ -1,4 +1,4 @@
-// Owns how the suite itself reads and writes objects: paths and JSON, as a user would with kubectl.
+// How the suite itself reads and writes objects: paths and JSON, as a user would with kubectl.
 import { isJson, type Json, listAt } from '../../operator/kube/decode.ts';
 import { KubeError } from '../../operator/kube/kube-error.ts';
 import type { Rest } from '../../operator/kube/rest.ts';

@@ -1,4 +1,4 @@
-// Owns the story of one cluster: made, filled, scaled, hurt, left alone, scaled back, handed from
+// The story of one cluster: made, filled, scaled, hurt, left alone, scaled back, handed from
 // one operator to the next, deleted. Each check says how long it took.
 import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';

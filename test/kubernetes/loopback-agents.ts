@@ -1,4 +1,4 @@
-// Owns the containers that save, restore and delete backups where there are no nodes: each runs
+// The containers that save, restore and delete backups where there are no nodes: each runs
 // once, as the program that the image has, with its mounts as directories of this machine.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Owns a kubelet for machines without nodes: it runs the etcd of each Pod as a process on a
+// A kubelet for machines without nodes: it runs the etcd of each Pod as a process on a
 // loopback address of its own, with the Pod's own arguments and environment, keeps its data in a
 // directory per claim, restarts what ends, and tells the API server how Pods are. Schedules too,
 // and plays the faults of nodes.

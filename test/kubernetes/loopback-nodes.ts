@@ -1,4 +1,4 @@
-// Owns the nodes of the loopback world, which are objects and no machines, and the scheduler: which
+// The nodes of the loopback world, which are objects and no machines, and the scheduler: which
 // Pod goes where. Each namespace has nodes of its own, so that losing some hits nobody else.
 import { type Json, recordAt, textAt } from '../../operator/kube/decode.ts';
 import type { Kube } from './kube.ts';

@@ -1,4 +1,4 @@
-// Owns the container of one Pod on the loopback: its process, its starts with kubelet's patience
+// The container of one Pod on the loopback: its process, its starts with kubelet's patience
 // between them, its data, and what kubelet would say about it.
 import { closeSync, existsSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// Owns the Secrets in a Pod's volumes: files in a directory for each, written again when the Secret
+// The Secrets in a Pod's volumes: files in a directory for each, written again when the Secret
 // has changed, as kubelet does it (in seconds here, not in a minute).
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Owns the world of one machine without nodes: a real API server, members and operators as
+// The world of one machine without nodes: a real API server, members and operators as
 // processes, and a kubelet that is ours. It has everything a namespace needs for itself, so that
 // all faults but those of the API server hit one scenario.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns the measure of many clusters: a hundred EtcdClusters of one, the controller over a real API
+// The measure of many clusters: a hundred EtcdClusters of one, the controller over a real API
 // server, with members that answer by themselves. How long until all are Ready, and what they cost
 // once nothing happens.
 

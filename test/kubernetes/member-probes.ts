@@ -1,4 +1,4 @@
-// Owns asking the members of one cluster, each for itself and each of their Pods with a client of
+// Asking the members of one cluster, each for itself and each of their Pods with a client of
 // its own: what it says of itself, who it says the members are, what it holds.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';

@@ -1,4 +1,4 @@
-// Owns looking at one cluster ten times a second, and handing what was seen to the oracle: objects
+// Looking at one cluster ten times a second, and handing what was seen to the oracle: objects
 // by watches of its own, members by asking them.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdCluster } from '../../operator/api/etcd-cluster.ts';

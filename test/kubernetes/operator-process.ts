@@ -1,4 +1,4 @@
-// Owns the operator under test: the real process, as `npm run operator` starts it, looking names of
+// The operator under test: the real process, as `npm run operator` starts it, looking names of
 // Pods up in the file.
 import { join } from 'node:path';
 import { ROOT } from '../support/paths.ts';

@@ -1,4 +1,4 @@
-// Owns the rules that hold in every scenario, whatever its fault: fed with samples, ten in a
+// The rules that hold in every scenario, whatever its fault: fed with samples, ten in a
 // second, it says what was broken. Each rule is fed bad samples by oracle.test.ts, to show that it
 // can.
 //

@@ -1,4 +1,4 @@
-// Owns where Pods are: asked often and remembered, so that it is known while the API server is
+// Where Pods are: asked often and remembered, so that it is known while the API server is
 // away.
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Json, recordAt, textAt } from '../../operator/kube/decode.ts';

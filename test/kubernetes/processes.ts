@@ -1,4 +1,4 @@
-// Owns the processes of this suite: started with their output in a file, stopped all at the end.
+// The processes of this suite: started with their output in a file, stopped all at the end.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';

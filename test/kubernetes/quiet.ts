@@ -1,4 +1,4 @@
-// Owns the rule that a converged cluster is left alone: nothing about it is written while nothing
+// The rule that a converged cluster is left alone: nothing about it is written while nothing
 // happens; and what happens to one of itself, and is rightly told in its status.
 import { leaderOf } from './oracle.ts';
 import type { Sample } from './sample.ts';

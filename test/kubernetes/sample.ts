@@ -1,4 +1,4 @@
-// Owns the type of what is seen of a cluster at one moment: from the API server, and from its
+// The type of what is seen of a cluster at one moment: from the API server, and from its
 // members, each asked for itself. The operator's own words are in it as `status` only, to be
 // judged.
 

@@ -1,4 +1,4 @@
-// Owns what a scenario is, how one is played, and how many at a time.
+// What a scenario is, how one is played, and how many at a time.
 
 import { NotConverged } from '../support/failure.ts';
 import { seconds, until } from '../support/until.ts';

@@ -1,4 +1,4 @@
-// Owns what a scenario is played on: a namespace of a world with one cluster, its operators, the
+// What a scenario is played on: a namespace of a world with one cluster, its operators, the
 // observer with its oracle, and a writer; and the verbs scenarios are written in.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/client.ts';

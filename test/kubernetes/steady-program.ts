@@ -1,4 +1,4 @@
-// Owns a program that must not notice anything: it writes, watches what it writes, and books each
+// A program that must not notice anything: it writes, watches what it writes, and books each
 // call that fails. One of its clients lasts, as that of a server does; others are new for each
 // write, with the files of the moment, so that every step meets new connections as well as old.
 import { setTimeout as pause } from 'node:timers/promises';

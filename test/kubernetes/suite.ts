@@ -1,4 +1,4 @@
-// Owns which scenarios a run plays in a world, and telling how they went: one line for each.
+// Which scenarios a run plays in a world, and telling how they went: one line for each.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';

@@ -1,4 +1,4 @@
-// Owns an operator that is started again when it ends by itself, as a Deployment would. What a
+// An operator that is started again when it ends by itself, as a Deployment would. What a
 // scenario ends stays ended.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { OperatorHandle } from './world.ts';

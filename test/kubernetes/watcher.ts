@@ -1,4 +1,4 @@
-// Owns a client that watches what the writer writes, from the first revision to the last, and says
+// A client that watches what the writer writes, from the first revision to the last, and says
 // what it was told. It goes on at another member when one ends, as programs do.
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';

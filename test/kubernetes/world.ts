@@ -1,4 +1,4 @@
-// Owns the port between scenarios and the place they are played in: what may be done to a cluster
+// The port between scenarios and the place they are played in: what may be done to a cluster
 // of Kubernetes and to those who live there. Scenarios are written once, against this;
 // loopback-world.ts plays nodes on one machine, nodes/ has kubelets and containers, kubeconfig/ is
 // any cluster, and has no power over its machines.

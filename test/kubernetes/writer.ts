@@ -1,4 +1,4 @@
-// Owns a client that writes ten keys a second for as long as it is let, and books what was
+// A client that writes ten keys a second for as long as it is let, and books what was
 // acknowledged.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../client/client.ts';

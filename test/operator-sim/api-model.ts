@@ -1,4 +1,4 @@
-// Owns the model of the API server: objects with UIDs and resource versions, finalizers, refusals
+// The model of the API server: objects with UIDs and resource versions, finalizers, refusals
 // of stale writes.
 import type { EtcdCluster, EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';
 import type { EtcdMember } from '../../operator/api/etcd-member.ts';

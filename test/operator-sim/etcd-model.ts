@@ -1,4 +1,4 @@
-// Owns the model of etcd that histories run against: who is a member, which data each volume holds,
+// The model of etcd that histories run against: who is a member, which data each volume holds,
 // who runs, who leads. Raft itself is not modelled (test/sim does that); what matters here is what
 // follows from losing, mixing up or emptying volumes: a majority of voters holds every acknowledged
 // write, unless somebody lets a blank volume vote.

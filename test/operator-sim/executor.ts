@@ -1,4 +1,4 @@
-// Owns the carrying out of plans on the model, as the controller would: in order, a chain ended by
+// The carrying out of plans on the model, as the controller would: in order, a chain ended by
 // its first failure, all ended by the operator's death. The rules that concern one act are checked
 // here, before it, against the true state of the world.
 import type { EtcdCluster } from '../../operator/api/etcd-cluster.ts';

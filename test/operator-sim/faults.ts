@@ -1,4 +1,4 @@
-// Owns what goes wrong in a history, and what people change meanwhile. Faults that destroy data
+// What goes wrong in a history, and what people change meanwhile. Faults that destroy data
 // leave a quorum of the voters with theirs: a history in which data is gone for good cannot
 // converge, and has a test of its own.
 import type { EtcdClusterSpec } from '../../operator/api/etcd-cluster.ts';

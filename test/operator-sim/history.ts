@@ -1,4 +1,4 @@
-// Owns one history: from a seed to a trace. The same seed gives the same trace, act by act. Rules
+// One history: from a seed to a trace. The same seed gives the same trace, act by act. Rules
 // about plans and about the state of the world are checked at each step; those about single acts in
 // executor.ts.
 

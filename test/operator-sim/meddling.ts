@@ -1,4 +1,4 @@
-// Owns the faults of others who write to the same namespace: a name that the cluster needs is
+// The faults of others who write to the same namespace: a name that the cluster needs is
 // somebody else's, a Service is edited by hand, or by a program that does it again and again,
 // labels are taken off. What is somebody else's must stay as it is, what is added stays, and what
 // is changed comes back.

@@ -1,4 +1,4 @@
-// Owns the model of Secrets as the files of members: kubelet brings what has changed one round or
+// The model of Secrets as the files of members: kubelet brings what has changed one round or
 // more later, to each Pod at another time. Members read them at once, or, as etcd's own image does
 // with authorities, at their start alone. Beside them is a program that calls members, with files
 // of its own.

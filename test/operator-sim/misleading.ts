@@ -1,4 +1,4 @@
-// Owns the faults between the operator and members that are well: a Pod that the operator alone
+// The faults between the operator and members that are well: a Pod that the operator alone
 // cannot reach, and names under which another cluster answers. Nothing is wrong with any data; what
 // goes wrong is what the operator makes of it.
 import type { Prng } from '../../lib/base/prng.ts';

@@ -1,4 +1,4 @@
-// Owns the rule about patience: a member is given up as unhealthy only after it was found unwell,
+// The rule about patience: a member is given up as unhealthy only after it was found unwell,
 // without a break, for as long as the specification says. Found well means that Kubernetes said its
 // Pod was ready, wherever the operator's own questions went; and while there is no quorum nobody is
 // unwell, since nobody can be.

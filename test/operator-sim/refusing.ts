@@ -1,4 +1,4 @@
-// Owns the faults of an API server that reads and deletes, but refuses to make or change things: a
+// The faults of an API server that reads and deletes, but refuses to make or change things: a
 // quota is used up, a policy forbids it, a webhook is down. They last for rounds, as the refusals
 // of single acts in executor.ts do not.
 import type { Prng } from '../../lib/base/prng.ts';

@@ -1,4 +1,4 @@
-// Owns the model of Secrets with certificates, and what becomes of them: they are deleted, damaged,
+// The model of Secrets with certificates, and what becomes of them: they are deleted, damaged,
 // expire, cannot be read. No keys and no clocks: a certificate has a number, the authority that
 // signed it, and an end.
 

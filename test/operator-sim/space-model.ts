@@ -1,4 +1,4 @@
-// Owns the model of how full databases are. All members hold the same keys and the same history;
+// The model of how full databases are. All members hold the same keys and the same history;
 // the file of each keeps the size it once had until it is defragmented, one member after the other.
 import { type EtcdModel, Violation } from './etcd-model.ts';
 

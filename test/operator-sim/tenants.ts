@@ -1,4 +1,4 @@
-// Owns the model of the EtcdUsers of one cluster: the objects, their Secrets, and etcd's users and
+// The model of the EtcdUsers of one cluster: the objects, their Secrets, and etcd's users and
 // roles; a round of the operator over them, and what people and accidents do meanwhile.
 
 import type { Prng } from '../../lib/base/prng.ts';

@@ -1,4 +1,4 @@
-// Owns the model of etcd's users, as far as the operator needs them to be let in, and what people
+// The model of etcd's users, as far as the operator needs them to be let in, and what people
 // do to them: passwords change, users and Secrets are deleted, authentication is switched by hand.
 // One way in is always left: who shuts out everybody needs a person.
 

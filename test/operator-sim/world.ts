@@ -1,4 +1,4 @@
-// Owns the model of a Kubernetes cluster with one EtcdCluster in it: nodes, Pods that start and
+// The model of a Kubernetes cluster with one EtcdCluster in it: nodes, Pods that start and
 // stop on them, volumes, and what an operator sees of it all. Time moves by `pass`; everything that
 // happens comes from the generator.
 

@@ -1,4 +1,4 @@
-// Owns making programs of the client's pages: each example after the first block, which all begin
+// Making programs of the client's pages: each example after the first block, which all begin
 // with. What a program has to print stands in the comments behind its console.log.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

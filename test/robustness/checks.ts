@@ -1,4 +1,4 @@
-// Owns the checks after a restart: what the member has against what the load knows and the watcher
+// The checks after a restart: what the member has against what the load knows and the watcher
 // saw.
 
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';

@@ -1,4 +1,4 @@
-// Owns the search for requests that cost a member too much: named ones that once did, then random
+// The search for requests that cost a member too much: named ones that once did, then random
 // ones, one after the other over many keys, while another client reads. Prints the slowest turn of
 // the event loop that each of them made, and fails when one was longer than allowed.
 // `npm run test:slow -- cost --keys 120000 --requests 100 --seed 1`.

@@ -1,4 +1,4 @@
-// Owns requests that may cost a server much more than the client that sends them: those that once
+// Requests that may cost a server much more than the client that sends them: those that once
 // did, by name, and random ones in the same manner, all below the limits of size and operations.
 
 import { Prng } from '../../lib/base/prng.ts';

@@ -1,4 +1,4 @@
-// Owns the crash loop: load, SIGKILL at a random moment, restart on the same data, compare. At the
+// The crash loop: load, SIGKILL at a random moment, restart on the same data, compare. At the
 // end the log alone, without the store, must give the same hash: what was served came from the log
 // and nowhere else.
 

@@ -1,4 +1,4 @@
-// Owns the scenarios that are not a plain crash: orderly stops under load, two processes on one
+// The scenarios that are not a plain crash: orderly stops under load, two processes on one
 // directory, damaged and torn logs, full disks, directories nobody may use, segments that are
 // purged while they are written.
 

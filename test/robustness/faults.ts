@@ -1,4 +1,4 @@
-// Owns what is done to a cluster during a robustness run. Every fault leaves the cluster whole:
+// What is done to a cluster during a robustness run. Every fault leaves the cluster whole:
 // processes run, links are fine. Whether it has a leader again is for the run to wait for.
 
 import { existsSync, rmSync, writeFileSync } from 'node:fs';

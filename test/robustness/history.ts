@@ -1,4 +1,4 @@
-// Owns what the load knows: every acknowledged write with its revision, the state of every key that
+// What the load knows: every acknowledged write with its revision, the state of every key that
 // follows from them, and the writes of which nobody heard whether they happened. A key is written
 // by one writer, one write at a time, so at most one write per key is in doubt.
 

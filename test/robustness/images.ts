@@ -1,4 +1,4 @@
-// Owns the scenarios of the image of the index: a member with many keys is killed in every state an
+// The scenarios of the image of the index: a member with many keys is killed in every state an
 // image can be in, and what it serves afterwards must be what the same directory gives without the
 // image, and what was there before the kill.
 

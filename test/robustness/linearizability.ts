@@ -1,4 +1,4 @@
-// Owns the check that answers fit one order of all operations that respects time. Revisions make it
+// The check that answers fit one order of all operations that respects time. Revisions make it
 // linear: a write has a revision of its own, a read happens right after the revision its header
 // tells. So operations are ordered already, and it is left to check that each did what its place in
 // the order says, and that nothing which ended before another began comes after it.

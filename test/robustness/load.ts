@@ -1,4 +1,4 @@
-// Owns the load of the crash loop: writers that each change their own keys one request at a time
+// The load of the crash loop: writers that each change their own keys one request at a time
 // and tell the history what was acknowledged and what is in doubt. Everything random comes from a
 // seed, but not the order of writers.
 

@@ -1,4 +1,4 @@
-// Owns the damage of single files: the directory of a member after a long run, and in copies of it
+// The damage of single files: the directory of a member after a long run, and in copies of it
 // every kind of file removed, emptied, cut, flipped and zeroed, one at a time. A member on such a
 // copy is refused with one line that says why, or serves what was acknowledged; and when a start
 // was refused and the file is put back, everything is there again.

@@ -1,4 +1,4 @@
-// Owns the shape of what clients of a robustness run write down: requests with their answers and
+// The shape of what clients of a robustness run write down: requests with their answers and
 // times, and what watchers were sent. The checker reads nothing else. A request nobody answered may
 // have happened, or may happen later.
 

@@ -1,4 +1,4 @@
-// Owns a robustness run: a cluster of three of ours behind a network that breaks, clients and
+// A robustness run: a cluster of three of ours behind a network that breaks, clients and
 // watchers that write down all they see, one fault after the other, and the verdict. The faults
 // that the commit chooses come first, any of them after that. --seconds N: how long at least (600);
 // --seed N: which requests, and which faults after the first ones.

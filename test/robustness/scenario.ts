@@ -1,4 +1,4 @@
-// Owns what the scenarios of damage share: a directory, a member in it, a load on it, and the
+// What the scenarios of damage share: a directory, a member in it, a load on it, and the
 // comparison afterwards.
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns looking from inside a server at how long its event loop was held: loaded with --import
+// Looking from inside a server at how long its event loop was held: loaded with --import
 // before the server itself, it writes a line for every turn that was too long. On a busy machine a
 // turn is also long because others run; what counts is how long this thread computed in it.
 

@@ -1,4 +1,4 @@
-// Owns the history of the store as the checker takes it for true: every change, by revision, and
+// The history of the store as the checker takes it for true: every change, by revision, and
 // from that the state at any revision. It comes from a watcher; that it is the same for all
 // watchers and fits all answers is what is checked.
 

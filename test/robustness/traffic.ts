@@ -1,4 +1,4 @@
-// Owns the clients of a robustness run: each talks to one member, one request after the other, at
+// The clients of a robustness run: each talks to one member, one request after the other, at
 // random, and writes down what it asked and what it was told. Requests fail all the time here; a
 // client waits a little and goes on.
 

@@ -1,4 +1,4 @@
-// Owns a watcher of everything that lives through crashes: it goes on after the last revision it
+// A watcher of everything that lives through crashes: it goes on after the last revision it
 // saw, and keeps what it saw.
 
 import { utf8Text } from '../../lib/base/bytes.ts';

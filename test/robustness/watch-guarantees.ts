@@ -1,4 +1,4 @@
-// Owns the check of what etcd promises about watches: ordered, unique, atomic, reliable, resumable,
+// The check of what etcd promises about watches: ordered, unique, atomic, reliable, resumable,
 // bookmarkable, and with the right values before. A watcher that was resumed is one watcher here.
 
 import type { Batch, Change, WatchRecord } from './record.ts';

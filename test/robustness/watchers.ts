@@ -1,4 +1,4 @@
-// Owns the watchers of a robustness run, and what they write down: one that sees everything from
+// The watchers of a robustness run, and what they write down: one that sees everything from
 // the beginning, some on parts of it that are asked for progress, and many short ones that begin in
 // the past.
 

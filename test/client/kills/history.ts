@@ -1,4 +1,4 @@
-// Owns what clients saw while their endpoints were killed, and the judgement of it. Pure.
+// What clients saw while their endpoints were killed, and the judgement of it. Pure.
 
 /** One event of the store. Each put of the load has a value of its own; others have none. */
 export interface Change {

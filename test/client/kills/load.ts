@@ -1,4 +1,4 @@
-// Owns the programs that run while endpoints are killed, and write down what they see: writers,
+// The programs that run while endpoints are killed, and write down what they see: writers,
 // watchers and contenders for one lock.
 import { randomUUID } from 'node:crypto';
 import {

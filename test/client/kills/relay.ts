@@ -1,4 +1,4 @@
-// Owns an endpoint that is cheap to kill: a TCP relay in front of a member. To a client its end
+// An endpoint that is cheap to kill: a TCP relay in front of a member. To a client its end
 // looks like that of a process: connections are reset, bytes under way are lost, the port refuses.
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';

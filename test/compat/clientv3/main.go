@@ -1,4 +1,4 @@
-// Owns exercising a server with etcd's own Go client: what programs do with it beyond single requests. Prints a line per
+// Exercising a server with etcd's own Go client: what programs do with it beyond single requests. Prints a line per
 // check and a closing line; the exit code tells whether all passed. Argument: the endpoint.
 package main
 

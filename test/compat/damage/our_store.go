@@ -1,4 +1,4 @@
-// Owns letting etcd's tests damage the store of a member of ours as they damage that of their own. build-e2e.sh puts this
+// Letting etcd's tests damage the store of a member of ours as they damage that of their own. build-e2e.sh puts this
 // file beside their function for it.
 
 package testutil

@@ -1,4 +1,4 @@
-// Owns reaching into the containers of Pods from outside: their processes, by the cgroup kubelet
+// Reaching into the containers of Pods from outside: their processes, by the cgroup kubelet
 // made for them, and with these their signals and their network.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns the images that nodes have from the start, since there is no registry: ours (`npm run
+// The images that nodes have from the start, since there is no registry: ours (`npm run
 // image`), the one that holds a Pod's namespaces, and Debian's etcd as an image that somebody else
 // made.
 

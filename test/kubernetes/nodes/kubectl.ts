@@ -1,4 +1,4 @@
-// Owns doing to the nodes what people do: with kubectl.
+// Doing to the nodes what people do: with kubectl.
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Owns the network of the nodes, as commands: one bridge on this machine, one network namespace for each node, nothing that
+# The network of the nodes, as commands: one bridge on this machine, one network namespace for each node, nothing that
 # leads outside. The addresses are of the range for benchmarks (RFC 2544), which no network of this machine should have.
 #
 #   network.sh bridge | node N COUNT | cut N | heal N | why

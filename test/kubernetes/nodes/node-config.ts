@@ -1,4 +1,4 @@
-// Owns what the programs of a node are configured with: containerd, its plug-ins for the network of
+// What the programs of a node are configured with: containerd, its plug-ins for the network of
 // Pods, kubelet.
 import { CLUSTER_DOMAIN, HOST_ADDRESS, type NodePlan, PAUSE_IMAGE } from './plan.ts';
 

@@ -1,4 +1,4 @@
-// Owns one node: a machine made of namespaces, with containerd, kubelet and kube-proxy of its own,
+// One node: a machine made of namespaces, with containerd, kubelet and kube-proxy of its own,
 // and a plug to be pulled.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns a whole Kubernetes on this machine: control plane, nodes, DNS, volumes, put up and taken
+// A whole Kubernetes on this machine: control plane, nodes, DNS, volumes, put up and taken
 // down together.
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

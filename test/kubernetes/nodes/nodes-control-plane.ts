@@ -1,4 +1,4 @@
-// Owns the control plane of the nodes: our server as storage, kube-apiserver on the bridge,
+// The control plane of the nodes: our server as storage, kube-apiserver on the bridge,
 // controller manager, scheduler. Everybody comes with a token of their own, and with the rights
 // Kubernetes gives to their kind.
 import { existsSync, mkdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns operators of single namespaces as Pods, made like the one of manifests/operator.yaml, and
+// Operators of single namespaces as Pods, made like the one of manifests/operator.yaml, and
 // what is done to their processes. Kubelet starts one that failed again, as a Deployment's; to its
 // handle that is another one.
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns the story of the operator as people meet it, on nodes: installed from manifests/, told what
+// The story of the operator as people meet it, on nodes: installed from manifests/, told what
 // to do with kubectl, with the containers restricted as they are, Services and names of Kubernetes,
 // and the etcd of somebody else. Faults that a scenario plays are not repeated here.
 import { readFileSync } from 'node:fs';

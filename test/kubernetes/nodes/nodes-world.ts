@@ -1,4 +1,4 @@
-// Owns the world of nodes with a kubelet each: members and operators are Pods, faults are done to
+// The world of nodes with a kubelet each: members and operators are Pods, faults are done to
 // containers, disks, cables and machines.
 
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';

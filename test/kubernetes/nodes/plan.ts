@@ -1,4 +1,4 @@
-// Owns names and addresses of the nodes, which network.sh, node.sh and the configurations agree on.
+// Names and addresses of the nodes, which network.sh, node.sh and the configurations agree on.
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 

@@ -1,4 +1,4 @@
-// Owns running the shell scripts of this folder.
+// Running the shell scripts of this folder.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from '../../support/paths.ts';

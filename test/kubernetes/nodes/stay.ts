@@ -1,4 +1,4 @@
-// Owns nodes for people: they are put up, the operator is not, and everything stays until Ctrl-C.
+// Nodes for people: they are put up, the operator is not, and everything stays until Ctrl-C.
 import { once } from 'node:events';
 import { printLine } from '../../../lib/process/output.ts';
 import { kubernetesAssets } from '../assets.ts';

@@ -1,4 +1,4 @@
-// Owns the list of scenarios, in the order they are begun: those that wait longest first, so that
+// The list of scenarios, in the order they are begun: those that wait longest first, so that
 // they wait side by side.
 import type { Scenario } from '../scenario.ts';
 import { ARCHIVE_SCENARIOS } from './archives.ts';

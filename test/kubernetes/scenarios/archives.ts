@@ -1,4 +1,4 @@
-// Owns the scenario of the archive of the log (S30b): it is turned on under a cluster that is
+// The scenario of the archive of the log (S30b): it is turned on under a cluster that is
 // written to, before the keys of its bucket are there, and gives back a second that was noted: by
 // hand, and as a new cluster when the old one is lost.
 import { mkdtempSync, rmSync } from 'node:fs';

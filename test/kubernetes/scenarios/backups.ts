@@ -1,4 +1,4 @@
-// Owns the scenario of backups (S30): a cluster that is written to is saved outside of itself,
+// The scenario of backups (S30): a cluster that is written to is saved outside of itself,
 // lost, and comes back with everything that was acknowledged; of the backup before an upgrade
 // (S11b); and of the restore in place (S30c).
 import type { EtcdBackup } from '../../../operator/api/etcd-backup.ts';

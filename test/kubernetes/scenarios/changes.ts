@@ -1,4 +1,4 @@
-// Owns the scenarios in which the specification changes: while a learner cannot start (S2), again
+// The scenarios in which the specification changes: while a learner cannot start (S2), again
 // and again (S3), in configuration and version (S11), in size (S13), away (S16) and back (S23); and
 // in what there is beside members (S22).
 import { listAt, recordAt } from '../../../operator/kube/decode.ts';

@@ -1,4 +1,4 @@
-// Owns the scenarios of drains (S12): nodes are cordoned and their Pods evicted, as kubectl drain
+// The scenarios of drains (S12): nodes are cordoned and their Pods evicted, as kubectl drain
 // does.
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Json, listAt, textAt } from '../../../operator/kube/decode.ts';

@@ -1,4 +1,4 @@
-// Owns the scenario of TLS that is turned on and off under a running cluster (S22e).
+// The scenario of TLS that is turned on and off under a running cluster (S22e).
 
 import { until } from '../../support/until.ts';
 import type { Scenario } from '../scenario.ts';

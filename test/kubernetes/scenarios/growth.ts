@@ -1,4 +1,4 @@
-// Owns the scenario of a database that is given more space before it is full (S15b). The scenario
+// The scenario of a database that is given more space before it is full (S15b). The scenario
 // itself is the driver of the volumes: it has a storage class whose volumes may grow, and reports
 // that they have.
 import { type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';

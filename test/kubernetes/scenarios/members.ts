@@ -1,4 +1,4 @@
-// Owns the scenarios in which members are lost one at a time, and the quorum holds: a Pod (S4), a
+// The scenarios in which members are lost one at a time, and the quorum holds: a Pod (S4), a
 // node (S5), a volume (S6), good data or a start (S7).
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import type { Scenario } from '../scenario.ts';

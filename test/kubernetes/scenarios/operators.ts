@@ -1,4 +1,4 @@
-// Owns the scenarios about operators: killed between any two acts (S1), blind (S10), one of two
+// The scenarios about operators: killed between any two acts (S1), blind (S10), one of two
 // gone or hanging (S17).
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inconclusive } from '../../support/failure.ts';

@@ -1,4 +1,4 @@
-// Owns the scenarios in which others write to the same namespace (S20), and in which the API server
+// The scenarios in which others write to the same namespace (S20), and in which the API server
 // refuses what the operator is asked for (S21).
 import { listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { until } from '../../support/until.ts';

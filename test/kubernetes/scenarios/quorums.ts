@@ -1,4 +1,4 @@
-// Owns the scenarios in which more is lost than a quorum bears: everything restarts (S8), volumes
+// The scenarios in which more is lost than a quorum bears: everything restarts (S8), volumes
 // of most are gone (S9), most crash (S7d), a member turns out to be another cluster's (S18).
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Scenario } from '../scenario.ts';

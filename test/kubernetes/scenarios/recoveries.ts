@@ -1,4 +1,4 @@
-// Owns the scenarios in which somebody asks the operator to mend what it does not touch by itself:
+// The scenarios in which somebody asks the operator to mend what it does not touch by itself:
 // a quorum that is lost for good (S9b), a database that is full of history (S15).
 
 import { isEtcdError } from '../../../lib/base/errors.ts';

@@ -1,4 +1,4 @@
-// Owns the scenarios of authorities that are replaced under a running cluster while a program calls
+// The scenarios of authorities that are replaced under a running cluster while a program calls
 // it: those of the operator (S22c) and those behind cert-manager (S22d).
 import type { TlsOptions } from '../../../client/tls.ts';
 import { ANNOTATION_ROTATE_CA } from '../../../operator/api/labels.ts';

@@ -1,4 +1,4 @@
-// Owns the scenarios of encrypted clusters (S14, S22): born with TLS, with certificates of the
+// The scenarios of encrypted clusters (S14, S22): born with TLS, with certificates of the
 // operator's making or of the user's, which are lost, renewed, wrong, expired and missing.
 
 import { X509Certificate } from 'node:crypto';

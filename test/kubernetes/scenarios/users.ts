@@ -1,4 +1,4 @@
-// Owns the scenarios of clusters with users (S23). Writer and observer are a user like those of
+// The scenarios of clusters with users (S23). Writer and observer are a user like those of
 // programs: what the operator does about root and about itself must be nothing to them.
 
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';

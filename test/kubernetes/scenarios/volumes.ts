@@ -1,4 +1,4 @@
-// Owns the scenarios of volumes that are to be others: smaller, or of another class (S24a), and of
+// The scenarios of volumes that are to be others: smaller, or of another class (S24a), and of
 // deletions by mistake, refused and not (S24b); and the list of all about space.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Owns a clock for tests: time moves when told to, and everything that is due then runs.
+// A clock for tests: time moves when told to, and everything that is due then runs.
 import type { ControllerClock } from '../../../operator/controller/ports.ts';
 
 interface Timer {

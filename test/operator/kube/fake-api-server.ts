@@ -1,4 +1,4 @@
-// Owns the piece of the Kubernetes API that operator/kube speaks, over real HTTP: objects with UIDs
+// The piece of the Kubernetes API that operator/kube speaks, over real HTTP: objects with UIDs
 // and versions, lists, watches, refusals; and what goes wrong when a test says so.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 

@@ -1,4 +1,4 @@
-// Owns the example of a test for Jest, without any configuration or transform.
+// The example of a test for Jest, without any configuration or transform.
 
 const { afterAll, afterEach, beforeAll, expect, test } = require('@jest/globals');
 const { useEtcd } = require('etcd-ts/testing');

@@ -1,4 +1,4 @@
-// Owns the example of a program that is a module: a lock, a watch, a transaction, types of the
+// The example of a program that is a module: a lock, a watch, a transaction, types of the
 // operator.
 
 import { compareMod, EtcdClient, EtcdError, Mutex, putOp, Session } from 'etcd-ts';

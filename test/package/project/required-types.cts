@@ -1,4 +1,4 @@
-// Owns the example of TypeScript that is compiled to CommonJS.
+// The example of TypeScript that is compiled to CommonJS.
 
 import assert = require('node:assert');
 import etcd = require('etcd-ts');

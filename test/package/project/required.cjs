@@ -1,4 +1,4 @@
-// Owns the example of a program in CommonJS.
+// The example of a program in CommonJS.
 
 const { EtcdClient } = require('etcd-ts');
 

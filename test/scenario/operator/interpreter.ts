@@ -1,4 +1,4 @@
-// Owns the language of the scenario files. Members are called m1, m2, ... in the order in which
+// The language of the scenario files. Members are called m1, m2, ... in the order in which
 // they appear; time is told in seconds since the start. Commands:
 //
 //    cluster key=value...        a cluster on seven nodes: replicas, medium, whenScaled, whenDeleted, maxPerHour, nodes

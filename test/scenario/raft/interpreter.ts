@@ -1,4 +1,4 @@
-// Owns the little language of the raft scenarios: what each command does to a cluster and how what
+// The little language of the raft scenarios: what each command does to a cluster and how what
 // happens is written. A scenario is a text file: `$ command` lines, each followed by what it
 // printed, with comments (#) in between.
 //

@@ -1,4 +1,4 @@
-// Owns the client that the engine's tests talk through: it writes frames, records what the engine
+// The client that the engine's tests talk through: it writes frames, records what the engine
 // tells its owner, and reads back every frame the engine sends.
 
 import { concatBytes } from '../../../lib/base/bytes.ts';

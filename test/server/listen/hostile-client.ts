@@ -1,4 +1,4 @@
-// Owns a client of one HTTP/2 connection that breaks no rule and means harm: it opens as many
+// A client of one HTTP/2 connection that breaks no rule and means harm: it opens as many
 // streams as it may, reads nothing, and measures what its frames cost the server. No socket in
 // between: a turn is what one read brings, handled and answered, and its price is processor time,
 // which a busy machine does not change.

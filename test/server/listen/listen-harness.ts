@@ -1,4 +1,4 @@
-// Owns what the listener tests share: a logger that remembers, an HTTP handler that tells what it
+// What the listener tests share: a logger that remembers, an HTTP handler that tells what it
 // was asked, requests over every protocol, and temporary folders.
 
 import { mkdtempSync, rmSync } from 'node:fs';

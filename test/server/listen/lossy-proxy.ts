@@ -1,4 +1,4 @@
-// Owns a proxy that opens TLS and may lose or cut the bytes inside: what test suites of clients put
+// A proxy that opens TLS and may lose or cut the bytes inside: what test suites of clients put
 // before a server to play a bad network. Both connections stay intact all the while.
 
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Owns a whole raft cluster in memory for the tests: members with a simulated disk and state
+// A whole raft cluster in memory for the tests: members with a simulated disk and state
 // machine, and a network that holds every message until a test delivers it. Nothing happens by
 // itself: tests order every write and delivery.
 

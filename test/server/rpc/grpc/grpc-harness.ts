@@ -1,4 +1,4 @@
-// Owns what the gRPC tests share: a listening server with a small service of every kind of call,
+// What the gRPC tests share: a listening server with a small service of every kind of call,
 // and a grpc-js client that sends and receives raw bytes.
 
 import { Client, type ClientOptions, credentials } from '@grpc/grpc-js';

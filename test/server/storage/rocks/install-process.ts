@@ -1,4 +1,4 @@
-// Owns the process of install-order.test.ts: it takes a database from a peer, makes it the store,
+// The process of install-order.test.ts: it takes a database from a peer, makes it the store,
 // and removes what it was given, in the order of server/cli.
 
 import { createReadStream } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns the process that the damage test takes its store from: several tables and logs, a sync, more
+// The process that the damage test takes its store from: several tables and logs, a sync, more
 // commits, SIGKILL. Prints how many commits were synced and how many there are.
 
 import { writeSync } from 'node:fs';

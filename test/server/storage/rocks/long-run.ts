@@ -1,4 +1,4 @@
-// Owns the commits of a store's long run, and what a store must hold that has the first so many of
+// The commits of a store's long run, and what a store must hold that has the first so many of
 // them. Each puts three revisions and a counter, and deletes a revision of an earlier one, as a
 // compaction does.
 

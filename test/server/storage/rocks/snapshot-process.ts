@@ -1,4 +1,4 @@
-// Owns the process of snapshot-thread.slow.test.ts: there the sources can be loaded by threads too,
+// The process of snapshot-thread.slow.test.ts: there the sources can be loaded by threads too,
 // which the test runner cannot offer. It does what its argument says and prints one line of JSON.
 
 import { readdirSync, readlinkSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Owns reading everything a backend holds in a form tests can compare.
+// Reading everything a backend holds in a form tests can compare.
 
 import { type Backend, META_BUCKETS } from '../../../../lib/base/backend.ts';
 import type { BackendView, BucketName } from '../../../../server/storage/rocks/bulk/view.ts';

@@ -1,4 +1,4 @@
-// Owns the temporary directories of this folder's tests and the stores opened in them.
+// The temporary directories of this folder's tests and the stores opened in them.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// Owns the process that crash.slow.test.ts kills: it commits batch after batch, each with three
+// The process that crash.slow.test.ts kills: it commits batch after batch, each with three
 // revisions and a counter, and prints the counter after each commit. With the argument `defragment`
 // it also defragments all the time.
 
