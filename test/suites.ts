@@ -155,7 +155,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     run: 'cluster/run.ts',
     page: 'cluster/README.md',
     steps: [
-      { name: 'swap', parts: [2, 3, 4, 6, 7, 13], minutes: 10, args: 'swap bulk' },
+      { name: 'swap', parts: [2, 6, 7, 8], minutes: 10, args: 'swap bulk' },
       { parts: [7], minutes: 20 },
     ],
   },
@@ -171,7 +171,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'docs/README.md',
     steps: [
       {
-        ...{ name: 'manual-short', parts: [2, 7, 11, 12], minutes: 15 },
+        ...{ name: 'manual-short', parts: [2, 11, 12], minutes: 15 },
         args: 'upgrade-0.1.0 point-in-time members tour users audit',
       },
       { parts: [8], minutes: 30 },
@@ -183,7 +183,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'kubernetes/README.md',
     steps: [
       {
-        ...{ name: 'shipped', parts: [1, 3, 4, 13, 15], minutes: 25, within: 'nodes' },
+        ...{ name: 'shipped', parts: [1, 3, 4, 15], minutes: 25, within: 'nodes' },
         args: 'nodes shipped',
       },
       { name: 'nodes', parts: [10], minutes: 45, args: 'nodes' },
