@@ -85,7 +85,9 @@ export class Manifest {
   /** The first log that may hold writes which are in no table. */
   get firstLogNumber(): number {
     const numbers = [...this.columns.values()].map(({ logNumber }) => logNumber);
-    return Math.max(this.#minLogNumber, Math.min(...numbers));
+    // An opening records its bound before the last column's table, which a cut may have removed.
+    const bound = this.#minLogNumber > this.number ? this.#minLogNumber : 0;
+    return Math.max(bound, Math.min(...numbers));
   }
 
   /**
