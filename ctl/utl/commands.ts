@@ -24,6 +24,11 @@ import { restoreMade, restoreSnapshot } from './snapshot-restore.ts';
 import { snapshotStatus } from './snapshot-status.ts';
 import { saveStore } from './stopped-member.ts';
 
+const SAVE_FLAGS: readonly FlagSpec[] = [
+  { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
+  ...RECIPIENT_FLAGS,
+];
+
 export const snapshotCommand: Command = {
   use: 'snapshot <subcommand>',
   short: 'Saves, restores and inspects snapshots',
@@ -31,11 +36,14 @@ export const snapshotCommand: Command = {
     {
       use: 'save <filename> --data-dir {data dir}',
       short: 'Saves a snapshot of a stopped member',
-      flags: [
-        { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
-        ...RECIPIENT_FLAGS,
-      ],
-      run: save,
+      flags: SAVE_FLAGS,
+      run: (invocation) => save(invocation, 'save'),
+    },
+    {
+      use: 'salvage <filename> --data-dir {data dir}',
+      short: 'Saves what is readable of a damaged member, and lists what is lost',
+      flags: SAVE_FLAGS,
+      run: (invocation) => save(invocation, 'salvage'),
     },
     {
       use: 'restore <filename or data directory> --data-dir {output dir} [options]',
@@ -144,16 +152,16 @@ async function status(invocation: Invocation): Promise<void> {
   showStatus(format, await readSnapshot(path, invocation.flags, snapshotStatus));
 }
 
-async function save(invocation: Invocation): Promise<void> {
+async function save(invocation: Invocation, command: 'save' | 'salvage'): Promise<void> {
   const [path] = invocation.args;
   if (path === undefined || invocation.args.length > 1) {
-    throw badArgs('snapshot save expects one argument <filename>');
+    throw badArgs(`snapshot ${command} expects one argument <filename>`);
   }
   const dataDir = cleanPath(invocation.flags.text('data-dir'));
   if (dataDir === '')
     throw badArgs('--data-dir is required; of a running member: etcdctl snapshot save');
   await saveWithKeys(path, await encryptionKeys(invocation.flags), (file) =>
-    saveStore(dataDir, file),
+    saveStore(dataDir, file, command === 'salvage'),
   );
   writeOut(`Snapshot saved at ${path}\n`);
 }

@@ -14,12 +14,13 @@ import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
-import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import { damageOf, StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { openStoppedStore } from '../../server/storage/rocks/opening/stopped-store.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { openPartFile } from '../part-file.ts';
 import { MetaKey } from './revision-record.ts';
+import { salvageInto } from './salvage.ts';
 
 function isDataDir(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -68,12 +69,12 @@ export async function withDatabaseOf<Result>(
 }
 
 /** Writes a stopped member's data to `file` and appends its hash. Throws ExitError. */
-export async function saveStore(dataDir: string, file: string): Promise<void> {
+export async function saveStore(dataDir: string, file: string, isSalvage = false): Promise<void> {
   const part = await openPartFile(file, Exit.error);
   try {
     await part.handle.close();
     const database = await maybeBbolt(dataDir);
-    if (database === undefined) await exportStore(dataDir, part.path);
+    if (database === undefined) await exportStore(dataDir, part.path, isSalvage);
     else copyFileSync(database, part.path);
     addHash(part.path);
     NODE_FILE_SYSTEM.rename(part.path, file);
@@ -105,32 +106,44 @@ async function isNewerThanStore(bbolt: string, directory: string): Promise<boole
   }
 }
 
-async function exportStore(dataDir: string, file: string): Promise<void> {
+async function exportStore(dataDir: string, file: string, isSalvage = false): Promise<void> {
   const directory = dataPaths(dataDir).rocks;
   if (!existsSync(directory)) {
     throw new ExitError(Exit.error, `${dataDir} is not the data directory of a member`);
   }
   const fields = { 'data-dir': dataDir };
   try {
-    const { store, isNamed, close } = await openStoppedStore({
-      directory,
-      logger: SILENT_LOGGER,
-      temporaryDirectory: dirname(resolve(file)),
-    });
-    if (!isNamed) logLine('warn', 'CURRENT is missing or damaged; using the only database', fields);
-    await exportSnapshot(store, file, { inThread: false }).finally(close);
+    await (isSalvage ? salvageInto(directory, file) : exportWhole(directory, file, fields));
   } catch (cause) {
     const reason =
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
         : messageOf(cause);
-    throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}`, { cause });
+    const mayHelp = !isSalvage && damageOf(cause) !== undefined;
+    const advice = mayHelp ? '; etcdutl snapshot salvage saves what is readable' : '';
+    throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}${advice}`, {
+      cause,
+    });
   }
   logLine(
     'warn',
     'read the store alone; writes that are only in the write-ahead log are missing',
     fields,
   );
+}
+
+async function exportWhole(
+  directory: string,
+  file: string,
+  fields: { 'data-dir': string },
+): Promise<void> {
+  const { store, isNamed, close } = await openStoppedStore({
+    directory,
+    logger: SILENT_LOGGER,
+    temporaryDirectory: dirname(resolve(file)),
+  });
+  if (!isNamed) logLine('warn', 'CURRENT is missing or damaged; using the only database', fields);
+  await exportSnapshot(store, file, { inThread: false }).finally(close);
 }
 
 function addHash(path: string): void {

@@ -221,3 +221,9 @@ export const COMPACTION_TURN_WAIT_MS = 1000;
 
 /** A failed read ends the member, so one that may have been a passing error is repeated. */
 export const READ_TRIES = 3;
+
+/** A salvage copies a damaged table in pieces of this size, since disks fail by sectors. */
+export const SECTOR_BYTES = 4096;
+
+/** A table's properties lie within this many bytes of its end. */
+export const TABLE_PROPERTIES_BYTES = 4096;

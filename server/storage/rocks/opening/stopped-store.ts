@@ -70,6 +70,35 @@ export async function openStoppedStore(options: StoppedStoreOptions): Promise<St
 }
 
 async function openCopy(directory: string, options: StoppedStoreOptions): Promise<StoppedStore> {
+  const { temporary, isNamed, remove } = await linkStore(directory, options);
+  try {
+    const { logger, flushBytes } = options;
+    const store = await RocksBackend.open({ directory: temporary, logger, flushBytes });
+    const close = async (): Promise<void> => {
+      await store.close();
+      await remove();
+    };
+    return { store, isNamed, close };
+  } catch (error) {
+    await remove();
+    throw error instanceof StoreOpenError ? ofDirectory(error, temporary, directory) : error;
+  }
+}
+
+/** A temporary directory of generations that RocksDB may write to. */
+export interface LinkedStore {
+  readonly temporary: string;
+  /** The name of its only generation. */
+  readonly name: string;
+  readonly isNamed: boolean;
+  remove(): Promise<void>;
+}
+
+/** Throws StoreOpenError 'locked' while the member runs. */
+export async function linkStore(
+  directory: string,
+  options: StoppedStoreOptions,
+): Promise<LinkedStore> {
   const { name, isNamed } = await findGeneration(directory);
   const parent = options.temporaryDirectory ?? tmpdir();
   const temporary = await mkdtemp(path.join(parent, 'etcd-store-'));
@@ -79,21 +108,12 @@ async function openCopy(directory: string, options: StoppedStoreOptions): Promis
     const [from, to] = [path.join(directory, name), path.join(temporary, name)];
     await mkdir(to, { mode: 0o700 });
     // Check this first, because a running member creates and deletes files during the listing.
-    if (await isLinkedLockTaken(from, to)) throw lockedError(temporary);
+    if (await isLinkedLockTaken(from, to)) throw lockedError(directory);
     await linkFiles(from, to);
-    const store = await RocksBackend.open({
-      directory: temporary,
-      logger: options.logger,
-      flushBytes: options.flushBytes,
-    });
-    const close = async (): Promise<void> => {
-      await store.close();
-      await remove();
-    };
-    return { store, isNamed, close };
+    return { temporary, name, isNamed, remove };
   } catch (error) {
     await remove();
-    throw error instanceof StoreOpenError ? ofDirectory(error, temporary, directory) : error;
+    throw error;
   }
 }
 

@@ -1,0 +1,135 @@
+// `etcdutl snapshot salvage` on the tables of a real member, with bits flipped at seeded places. The
+// snapshot is restored and read. A failure means a wrong value, or a loss that was not reported.
+
+import * as fs from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { EtcdClient, putOp } from '../../client/index.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { startServer } from '../../server/embed/index.ts';
+import { flipBit } from '../support/faulty-disk.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { Tool } from '../support/tool-process.ts';
+
+let utl: Tool;
+let run = 0;
+const wanted = new Map<string, { value: string; revision: number }>();
+
+async function withMember<T>(dataDir: string, use: (client: EtcdClient) => Promise<T>) {
+  const [port] = await freePorts(1);
+  const url = `http://127.0.0.1:${port}`;
+  const flags = { 'listen-client-urls': url, 'advertise-client-urls': url, 'data-dir': dataDir };
+  await using server = await startServer({
+    flags: { ...flags, 'listen-peer-urls': 'http://127.0.0.1:0' },
+  });
+  const client = new EtcdClient({ endpoints: [...server.clientUrls] });
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
+beforeAll(async () => {
+  utl = await Tool.make('etcdutl');
+  const put = async (client, keys: string[], text: string) => {
+    const value = (key) => `${text}-${key}-`.padEnd(200, '.');
+    const { header } = await client.kv.txn({ success: keys.map((key) => putOp(key, value(key))) });
+    for (const key of keys) wanted.set(key, { value: value(key), revision: header.revision });
+  };
+  const batch = (at: number) => Array.from({ length: 100 }, (_, i) => `k${at}-${i}`);
+  // Each start turns RocksDB's log into a table, so there are three.
+  await withMember(`${utl.directory}/whole`, async (client) => {
+    await put(client, ['changed', 'deleted'], 'OLD');
+    for (let at = 0; at < 40; at++) await put(client, batch(at), 'FIRST');
+    await client.kv.compact(10, { physical: true });
+  });
+  await withMember(`${utl.directory}/whole`, async (client) => {
+    await put(client, ['changed'], 'NEW');
+    for (let at = 35; at < 45; at++) await put(client, batch(at), 'SECOND');
+    await client.kv.delete('deleted');
+    wanted.delete('deleted');
+    for (let at = 45; at < 50; at++) await put(client, batch(at), 'SECOND');
+  });
+  await withMember(`${utl.directory}/whole`, (client) => put(client, ['last'], 'LAST'));
+  await withMember(`${utl.directory}/whole`, async () => undefined);
+});
+
+afterAll(() => utl.remove());
+
+const contentOf = (folder: string) =>
+  fs
+    .readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.includes('rocks/') && fs.statSync(`${folder}/${name}`).isFile())
+    .map((name) => `${name} ${fs.readFileSync(`${folder}/${name}`, 'base64')}`);
+
+/** Resolves with the report and the keys that differ, all of which the report must cover. */
+async function salvage(damage: (dataDir: string) => void) {
+  const dataDir = `${utl.directory}/${run++}`;
+  fs.cpSync(`${utl.directory}/whole/member/rocks`, `${dataDir}/member/rocks`, { recursive: true });
+  damage(dataDir);
+  const before = contentOf(dataDir);
+  const saved = await utl.run(['snapshot', 'salvage', `${dataDir}.db`, `--data-dir=${dataDir}`]);
+  expect(saved.status, saved.stderr).toBe(0);
+  expect(contentOf(dataDir).join() === before.join(), 'the directory is unchanged').toBe(true);
+  await utl.run(['snapshot', 'restore', `${dataDir}.db`, `--data-dir=${dataDir}.restored`]);
+  const { kvs, header } = await withMember(`${dataDir}.restored`, (client) =>
+    client.kv.get('', { prefix: true }),
+  );
+  const found = new Map(kvs.map(({ key, value }) => [String(key), String(value)]));
+  const ranges = [...saved.stdout.matchAll(/^lost: revisions? (\d+)(?: to (\d+))?$/gm)];
+  const differing = [...wanted].filter(([key, { value }]) => found.get(key) !== value);
+  for (const [key, { revision }] of differing) {
+    const isListed = ranges.some(([, from, to = from]) => revision >= +from && revision <= +to);
+    expect(isListed || saved.stdout.includes(`of "${key}" at`), `${key}:\n${saved.stdout}`).toBe(
+      true,
+    );
+    expect(found.get(key) ?? 'OLD-').toMatch(/^(OLD|FIRST)-/);
+  }
+  const lost = differing.map(([key]) => key);
+  return { report: saved.stdout, lost, revision: header.revision, dataDir };
+}
+
+it('loses nothing of a store that is whole', async () => {
+  expect(await salvage(() => undefined)).toMatchObject({
+    report: expect.stringMatching(/^no damage found\nSnapshot saved/),
+    lost: [],
+  });
+});
+
+it('names the key whose value is damaged, where snapshot save gives up', async () => {
+  const { report, lost, dataDir } = await salvage((at) => flipBit(at, /\.sst$/, 'FIRST-k20-7-'));
+  expect(report).toContain(
+    'put of "k20-7" at revision 23; the snapshot has no version of this key',
+  );
+  expect(lost.length).toBeLessThan(60);
+  const save = await utl.run(['snapshot', 'save', `${dataDir}.2.db`, `--data-dir=${dataDir}`]);
+  expect([save.status, save.stderr]).toEqual([1, expect.stringContaining('snapshot salvage')]);
+});
+
+it('reads the tables before one that is damaged in its first block', async () => {
+  const { report, lost } = await salvage((at) => flipBit(at, /\.sst$/, 'NEW-changed'));
+  expect(report).toContain('"changed" at revision 43; the snapshot has the older revision 2');
+  expect(lost).toContain('changed');
+  expect(lost.length).toBeLessThan(60);
+});
+
+it('keeps the revision when the newest record is lost', async () => {
+  const { lost, revision } = await salvage((at) => flipBit(at, /\.sst$/, 'LAST-last'));
+  expect([lost, revision]).toEqual([['last'], wanted.get('last').revision]);
+});
+
+it('warns when the small buckets are damaged', async () => {
+  const { report, lost } = await salvage((at) => flipBit(at, /\.sst$/, 'consistent_index'));
+  expect([report, lost]).toEqual([expect.stringContaining('lost: possibly leases, users'), []]);
+});
+
+it.each([1, 2, 3])('reports every loss of five flipped bits, under seed %i', async (seed) => {
+  const prng = new Prng(seed);
+  const { lost } = await salvage((at) => {
+    for (const batch of [3, 12, 13, 37, 48]) {
+      flipBit(at, /\.sst$/, `${batch < 35 ? 'FIRST' : 'SECOND'}-k${batch}-${prng.below(100)}-`);
+    }
+  });
+  expect(lost.length).toBeGreaterThanOrEqual(5);
+  expect(lost.length).toBeLessThan(300);
+});
