@@ -201,7 +201,7 @@ export const LEFT_BEHIND_FACTOR = 3;
  * syncs is still answered. For SLOW_SYNC_MEMORY_MS its syncs may then take this long.
  */
 export const SLOW_SYNC_MS_MAX = 3500;
-export const SLOW_SYNC_MEMORY_MS = 60_000;
+export const SLOW_SYNC_MEMORY_MS: number = 5 * 60_000;
 
 /**
  * A member lags if its disk gets an entry this long after the commit, and this many times as long

@@ -65,7 +65,8 @@ export class StallGuard {
     if (this.state !== before) this.#onChange(before);
     if (raft.leadingTerm === 0) return;
     const { isOvertaken, isWaiting, isSlow } = this.#detector;
-    if (isOvertaken) this.#handOver('stalled');
+    if (this.state === 'leftBehind') this.#handOver('stalled');
+    else if (isOvertaken) this.#handOverIfDue();
     // Without clients that write, this entry shows how fast the others are.
     else if (isWaiting && raft.committed === raft.lastIndex) raft.propose([EMPTY_BYTES]);
     // At this moment the members that have the last commit are known to be the fast ones.

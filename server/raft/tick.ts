@@ -40,7 +40,8 @@ function silenceTimeoutOf(core: RaftCore): number {
   const orders = successorsOf(core).map((id) => priorities.compare(id, core.id));
   if (orders.every((order) => order === 0)) return electionTimeout;
   const isOutranked = orders.some((order) => order < 0);
-  return electionTicks + ((electionTimeout - (isOutranked ? 0 : electionTicks)) >> 1);
+  // The ticks of the others may be up to one behind, and they ignore a request that comes early.
+  return electionTicks + Math.max(1, (electionTimeout - (isOutranked ? 0 : electionTicks)) >> 1);
 }
 
 function tickLeader(core: RaftCore): void {
