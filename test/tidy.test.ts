@@ -57,7 +57,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [...lib('base proto process'), ...server('repair')],
     types: server('raft mvcc'),
   },
-  'server/cluster': { values: lib('base proto process'), types: server('raft') },
+  'server/cluster': { values: lib('base proto process'), types: server('raft repair') },
   'server/discovery': { values: [...lib('base proto process'), 'client', ...server('config')] },
   'server/node': {
     values: [...lib('base proto process'), ...server('raft apply mvcc lease auth alarm')],

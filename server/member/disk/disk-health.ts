@@ -7,7 +7,7 @@ import type { DiskConfig } from '../../config/config-disk.ts';
 import type { StallGuard } from '../../node/stall-guard.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { DiskPort } from '../../rpc/disk-service.ts';
-import type { Scrubber } from './scrubber.ts';
+import type { Scrubber } from '../../storage/scrub/scrubber.ts';
 
 export const DAMAGED = 'etcdserver: the store is damaged';
 

@@ -3,18 +3,18 @@
 
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { peerUrlsOf, surveyCluster } from '../../cluster/damage-survey.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { RepairEffect, RepairMachine, SurveyResult } from '../../repair/repair-machine.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { damageOf } from '../../storage/rocks/errors.ts';
+import { CHECK_REST_PARTS } from '../../storage/scrub/limits.ts';
+import { Scrubber } from '../../storage/scrub/scrubber.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 import type { MemberHost } from '../parts/member-host.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { DataDirectory, RepairPeers } from './disk-ports.ts';
-import { CHECK_REST_PARTS } from './limits.ts';
 import { type ClosedStore, isUsable, readOwnLog, replaceStore } from './repair-store.ts';
-import { Scrubber } from './scrubber.ts';
-import { peerUrlsOf, surveyCluster } from './survey.ts';
 
 export interface DiskKeeperDeps {
   readonly config: ServerConfig;
@@ -29,6 +29,12 @@ export interface DiskKeeperDeps {
 }
 
 type Member = Parts<'storage' | 'node' | 'snapshots' | 'raft' | 'book' | 'disk'>;
+
+/** This member, and the peer URLs of the others. */
+interface Identity {
+  readonly self: WalMetadata;
+  readonly urls: readonly string[];
+}
 
 export class DiskKeeper {
   readonly #deps: DiskKeeperDeps;
@@ -85,11 +91,11 @@ export class DiskKeeper {
 
   /** Prepares a repair if the error that ends the member shows damage. It may not return. */
   onCrash(error: unknown): void {
-    const { config, machine, logger } = this.#deps;
+    const { machine, logger } = this.#deps;
     const damage = damageOf(error);
     if (damage === undefined) return;
     try {
-      const hasPeers = peerUrlsOf(readOwnLog(this.#store), config).length > 0;
+      const hasPeers = this.#fromLog().urls.length > 0;
       this.#perform(machine.crashed(damage, { wasRunning: this.#running !== undefined, hasPeers }));
     } catch (cause) {
       logger.warn('the damaged store is not repaired', { error: cause });
@@ -168,7 +174,7 @@ export class DiskKeeper {
     const { directory, peers, machine } = this.#deps;
     let result: SurveyResult;
     try {
-      const { self, urls } = this.#whoToAsk();
+      const { self, urls } = this.#identity();
       const cluster = await surveyCluster(peers, self, urls);
       result = { hasPeers: urls.length > 0, cluster, freeBytes: await directory.freeBytes() };
     } catch (error) {
@@ -177,11 +183,18 @@ export class DiskKeeper {
     return () => machine.surveyed(result);
   }
 
-  #whoToAsk(): { readonly self: WalMetadata; readonly urls: readonly string[] } {
-    if (this.#running === undefined) {
-      const log = readOwnLog(this.#store);
-      return { self: log.contents.metadata, urls: peerUrlsOf(log, this.#deps.config) };
-    }
+  #fromLog(): Identity {
+    const log = readOwnLog(this.#store);
+    const configured = this.#deps.config.initialCluster.flatMap(({ peerUrls }) => peerUrls);
+    const urls = peerUrlsOf(
+      log,
+      configured.map(({ text }) => text),
+    );
+    return { self: log.contents.metadata, urls };
+  }
+
+  #identity(): Identity {
+    if (this.#running === undefined) return this.#fromLog();
     const { book, storage } = this.#running.member;
     const others = book.members().filter(({ id }) => id !== book.localId);
     return { self: storage.metadata, urls: others.flatMap(({ peerUrls }) => peerUrls) };

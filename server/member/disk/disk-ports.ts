@@ -2,11 +2,11 @@
 // RocksDB and the simulator can supply its own.
 
 import type { Logger } from '../../../lib/base/logger.ts';
-import type { Member } from '../../cluster/member.ts';
+import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
 import type { StoreCopy } from '../../cluster/transport/store-copy.ts';
 import type { RepairRecord } from '../../repair/repair-record.ts';
-import type { ScrubRecord } from '../../storage/disk-records.ts';
 import type { FileSystem } from '../../storage/file-system.ts';
+import type { ScrubbedStore } from '../../storage/scrub/scrubbed-store.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
@@ -31,35 +31,7 @@ export interface DataDirectory {
   openScrub(member: Parts<'storage' | 'node' | 'snapshots'>, logger: Logger): ScrubbedStore;
 }
 
-export type Pause = () => Promise<void>;
-
-/** The store and the files of a running member. */
-export interface ScrubbedStore {
-  /** The listener learns of every failed read that looks like damage, from any thread. */
-  onDamage(listener: (damage: string) => void): void;
-  /** Reads a column from a key on, and yields the key to resume from after each step. */
-  verifyRecords(column: 'revisions' | 'meta', start: Uint8Array): AsyncIterable<Uint8Array>;
-  /** In the order of their paths. */
-  listFiles(): Promise<FileCheck[]>;
-  /** Notes the checksums of tables that are new. */
-  noteTables(pause: Pause): Promise<void>;
-  readProgress(): ScrubRecord;
-  writeProgress(record: ScrubRecord): Promise<void>;
-}
-
-export interface FileCheck {
-  readonly path: string;
-  /** Returns a description of the damage, if any. */
-  verify(pause: Pause): Promise<string | undefined>;
-  /** False for a file that has been deleted or replaced since it was listed. */
-  isInUse(): boolean;
-  rewrite(): Promise<void>;
-}
-
-/** Requests to a peer URL, which work before the member has started. */
-export interface RepairPeers {
-  members(url: string, clusterId: bigint): Promise<readonly Member[]>;
-  status(url: string): Promise<Readonly<Record<string, unknown>>>;
+export interface RepairPeers extends SurveyedPeers {
   copy(url: string, self: WalMetadata): Promise<StoreCopy>;
   /** Ends the requests under way. Further ones may follow. */
   close(): void;

@@ -14,6 +14,7 @@ import { verifyImage } from '../../storage/rocks/generations/index-checkpoint.ts
 import { IMAGE_FILE } from '../../storage/rocks/limits.ts';
 import { makeAsideFolder } from '../../storage/rocks/opening/set-aside.ts';
 import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
+import type { FileCheck, ScrubbedStore } from '../../storage/scrub/scrubbed-store.ts';
 import { TableTails } from '../../storage/scrub/table-tails.ts';
 import {
   verifyInSlices,
@@ -25,7 +26,6 @@ import {
 import { verifyRecords } from '../../storage/scrub/verify-records.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { StorageFiles } from '../parts/member-storage.ts';
-import type { FileCheck, ScrubbedStore } from './disk-ports.ts';
 import { REWRITE_TRIES, REWRITE_WAIT_MS } from './limits.ts';
 
 export function scrubbedFiles(

@@ -1,19 +1,32 @@
 // Finds a damaged member's peers, and what they can do for it.
 
-import { ConfChangeType, decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
-import { effectiveMemberIds } from '../../cluster/force-new.ts';
-import { formatId, type Member, parseConfChangeContext } from '../../cluster/member.ts';
-import { parseV2Store } from '../../cluster/v2-store-reader.ts';
-import type { ServerConfig } from '../../config/config.ts';
-import type { ClusterSurvey, PeerState } from '../../repair/repair-plan.ts';
-import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
-import type { FoundLog } from '../boot/raft-log.ts';
-import type { RepairPeers } from './disk-ports.ts';
+import { ConfChangeType, decodeConfChange, EntryType } from '../../lib/proto/gen/raft.ts';
+import type { ConfState, Entry } from '../raft/types.ts';
+import type { ClusterSurvey, PeerState } from '../repair/repair-plan.ts';
+import { effectiveMemberIds } from './force-new.ts';
+import { formatId, type Member, parseConfChangeContext } from './member.ts';
+import { parseV2Store } from './v2-store-reader.ts';
+
+/** Requests to a peer URL, which work before the member has started. */
+export interface SurveyedPeers {
+  members(url: string, clusterId: bigint): Promise<readonly Member[]>;
+  status(url: string): Promise<Readonly<Record<string, unknown>>>;
+}
+
+/** A member's log, from its newest snapshot on. */
+interface OwnLog {
+  readonly snapshotData: Uint8Array;
+  readonly confState: ConfState | undefined;
+  readonly contents: {
+    readonly entries: readonly Entry[];
+    readonly metadata: { readonly nodeId: bigint };
+  };
+}
 
 /** `peerUrls` may be outdated. The first peer to respond provides the current members. */
 export async function surveyCluster(
-  peers: RepairPeers,
-  { nodeId, clusterId }: WalMetadata,
+  peers: SurveyedPeers,
+  { nodeId, clusterId }: { readonly nodeId: bigint; readonly clusterId: bigint },
   peerUrls: readonly string[],
 ): Promise<ClusterSurvey> {
   const members = await Promise.any(peerUrls.map((url) => peers.members(url, clusterId))).catch(
@@ -62,8 +75,8 @@ function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]):
 
 /** The peer URLs of the other members at the end of the log, for when the store cannot be read. */
 export function peerUrlsOf(
-  { snapshotData, confState, contents }: FoundLog,
-  config: Pick<ServerConfig, 'initialCluster'>,
+  { snapshotData, confState, contents }: OwnLog,
+  configured: readonly string[],
 ): string[] {
   const known = new Map(
     parseV2Store(snapshotData)?.members.map(({ id, peerUrls }) => [id, peerUrls]),
@@ -74,9 +87,6 @@ export function peerUrlsOf(
     const { peerUrls } = parseConfChangeContext(change.context).member;
     known.set(change.nodeId, [...(known.get(change.nodeId) ?? []), ...peerUrls]);
   }
-  const configured = config.initialCluster.flatMap(({ peerUrls }) =>
-    peerUrls.map(({ text }) => text),
-  );
   const urls = effectiveMemberIds(confState, contents.entries)
     .filter((id) => id !== contents.metadata.nodeId)
     .flatMap((id) => known.get(id) ?? configured);

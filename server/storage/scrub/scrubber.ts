@@ -6,11 +6,9 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { ScrubFinding } from '../../../lib/proto/gen/disk.ts';
-import type { DiskConfig } from '../../config/config-disk.ts';
 import { SECOND_LOOK_MS } from '../../repair/limits.ts';
-import type { ScrubRecord } from '../../storage/disk-records.ts';
-import { codeOf, damageOf, StoreFatalError } from '../../storage/rocks/errors.ts';
-import type { FileCheck, Pause, ScrubbedStore } from './disk-ports.ts';
+import type { ScrubRecord } from '../disk-records.ts';
+import { codeOf, damageOf, StoreFatalError } from '../rocks/errors.ts';
 import {
   CHECK_REST_PARTS,
   SCRUB_DELAY_MS,
@@ -19,6 +17,7 @@ import {
   SCRUB_REST_PARTS,
   SCRUB_SAVE_MS,
 } from './limits.ts';
+import type { FileCheck, Pause, ScrubbedStore } from './scrubbed-store.ts';
 
 const COLUMNS = ['revisions', 'meta'] as const;
 const PARTS: readonly string[] = [...COLUMNS, 'files'];
@@ -35,7 +34,7 @@ interface Pass {
 
 export interface ScrubberDeps {
   readonly store: ScrubbedStore;
-  readonly config: DiskConfig;
+  readonly config: { readonly scrubIntervalMs: number; readonly repair: string };
   readonly disk: { readonly damage: string };
   /** Reports a failed read, and resolves when the second look has ended. */
   readonly judge: (damage: string) => Promise<void>;

@@ -1,0 +1,84 @@
+// The file operations of a repair, on a store that is closed: reading it without changing it,
+// building another from a peer's database, and putting that in its place.
+
+import { mkdir, readdir, rename } from 'node:fs/promises';
+import type { Backend } from '../../lib/base/backend.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { syncDirectory } from '../../lib/process/files.ts';
+import { ReceivedDatabases } from './received-databases.ts';
+import { StoreOpenError } from './rocks/errors.ts';
+import { findGeneration } from './rocks/generations/generation-directory.ts';
+import { GENERATION_NAME, generationName, writePointer } from './rocks/generations/pointer.ts';
+import { makeAsideFolder, setAside } from './rocks/opening/set-aside.ts';
+import { openStoppedStore } from './rocks/opening/stopped-store.ts';
+import { RocksBackend } from './rocks/rocks-backend.ts';
+import { verifyRecords } from './scrub/verify-records.ts';
+
+export interface Replacement {
+  /** The directory of the store's generations. */
+  readonly rocks: string;
+  /** A directory on the same disk, for what is temporary. */
+  readonly staging: string;
+  readonly flushBytes: number;
+  readonly appliedIndexOf: (store: Backend) => number;
+}
+
+/** Reads all records, and resolves with the last applied index. */
+export async function reviewStore({
+  rocks,
+  staging,
+  flushBytes,
+  appliedIndexOf,
+}: Replacement): Promise<number> {
+  await mkdir(staging, { recursive: true, mode: 0o700 });
+  const options = { logger: SILENT_LOGGER, temporaryDirectory: staging, flushBytes };
+  const { store, isNamed, close } = await openStoppedStore({ ...options, directory: rocks });
+  try {
+    if (!isNamed) throw new StoreOpenError('unreadable', `${rocks}/CURRENT is damaged`);
+    for (const column of ['revisions', 'meta'] as const) {
+      for await (const _ of verifyRecords(store, column));
+    }
+    return appliedIndexOf(store);
+  } finally {
+    await close();
+  }
+}
+
+/** Builds a store in the staging directory. Throws unless it is at that index. */
+export async function stageStore(
+  { staging: directory, flushBytes, appliedIndexOf }: Replacement,
+  database: AsyncIterable<Uint8Array>,
+  index: number,
+): Promise<void> {
+  const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER, flushBytes });
+  try {
+    const received = new ReceivedDatabases(store, () => `${directory}/received.db`);
+    await received.receive(
+      database,
+      index,
+      () => false,
+      () => undefined,
+    );
+    await received.install(index);
+    if (appliedIndexOf(store) !== index) throw new Error(`the copy is not at index ${index}`);
+  } finally {
+    await store.close();
+  }
+}
+
+/** Resolves with the folder that keeps the damaged files. */
+export async function swapIn({ rocks, staging }: Replacement): Promise<string> {
+  const generation = await findGeneration(staging);
+  const folder = await makeAsideFolder(rocks);
+  for (const name of await readdir(rocks)) {
+    if (name === 'CURRENT' || GENERATION_NAME.test(name))
+      await setAside(`${rocks}/${name}`, folder);
+  }
+  await FAILPOINTS.repairAfterSetAside.passed();
+  await rename(`${staging}/${generation.name}`, `${rocks}/${generationName(1)}`);
+  await syncDirectory(rocks);
+  await FAILPOINTS.repairBeforePointer.passed();
+  await writePointer(`${rocks}/CURRENT`, 1);
+  return folder;
+}
