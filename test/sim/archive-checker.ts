@@ -65,7 +65,6 @@ export class ArchiveChecker {
     this.#world.trace.add(what, 0, this.#claimedIndex, bytes?.length);
     if (this.#claimedIndex === 0) return;
     // Nothing in it waits for simulated time: it has ended before the next event.
-    this.#world.settlePromises();
     this.#check().catch((error: unknown) =>
       this.#world.fail(`a restore after ${what} ${name}`, error),
     );

@@ -7,7 +7,6 @@ import { must } from '../../lib/base/assert.ts';
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
-import type { Scheduler } from '../../lib/process/scheduler.ts';
 import { type ArchivedMember, Archiver } from '../../server/archive/archiver.ts';
 import type { BaseSource } from '../../server/archive/base-writer.ts';
 import { BASE_AGE_MS_MAX, BASE_RETRY_MS } from '../../server/archive/limits.ts';
@@ -133,7 +132,7 @@ export class ArchiveWorkload {
       wallMs: () => Math.floor(machine.clock.wallMs()) + (this.#jumpsMs.get(machine) ?? 0),
       monotonicMs: () => machine.clock.monotonicMs(),
     };
-    const { log, position } = parts.disk;
+    const { log, position } = parts.storage;
     const [before, totalBytesMax] = [log.firstIndex - 1, pick(prng, MEMORY_BYTES)];
     const recent = new RecentLog(
       { index: before, term: log.term(before) },
@@ -155,7 +154,7 @@ export class ArchiveWorkload {
         },
         member: this.#member(process, parts, clock.wallMs),
         ...{ verifier: undefined, recent, isFork: false, clock },
-        scheduler: settling(process),
+        scheduler: process.scheduler,
         logger: world.loggerOf(process),
         metrics: createArchiveMetrics(new MetricRegistry()),
       },
@@ -169,7 +168,6 @@ export class ArchiveWorkload {
       new Promise((resolve, reject) =>
         process.scheduler.soon(() =>
           work((result) => {
-            process.host.settlePromises();
             if (result instanceof Error) reject(result);
             else resolve(result);
           }),
@@ -178,7 +176,9 @@ export class ArchiveWorkload {
     const openBase = (): BaseSource | Error => {
       if (!store.isReady) return new Error('a snapshot is being installed');
       const job = store.hashKv(0);
-      while (!job.step(1000));
+      backend.disk.inspect(() => {
+        while (!job.step(1000));
+      });
       const digest = must(job.result, 'nothing happens between the steps');
       const at = { index: node.appliedIndex, term: node.appliedTerm };
       return this.#shelf.open(backend.disk.open(), { at, timeMs: wallMs(), digest });
@@ -195,17 +195,4 @@ export class ArchiveWorkload {
         }),
     };
   }
-}
-
-/** The archiver's timers start promises, which have to run before the next event. */
-function settling({ scheduler, host }: SimProcess): Scheduler {
-  const settled = (task: () => void) => (): void => {
-    host.settlePromises();
-    task();
-  };
-  return {
-    soon: (task) => scheduler.soon(settled(task)),
-    after: (delayMs, task) => scheduler.after(delayMs, settled(task)),
-    every: (intervalMs, task) => scheduler.every(intervalMs, settled(task)),
-  };
 }

@@ -53,5 +53,5 @@ export class BaseShelf {
 export function backendOf(image: StoreImage): SimBackend {
   const disk = new StoreDisk();
   disk.replace(image);
-  return new SimBackend(disk, () => undefined);
+  return new SimBackend(disk);
 }

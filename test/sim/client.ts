@@ -114,7 +114,7 @@ export class Clients {
     };
     world.queue.after(this.#travelUs(), () => {
       const { process } = machine;
-      if (process?.isServing !== true || process.parts === undefined) {
+      if (process?.takesClients !== true || process.parts === undefined) {
         end(lost);
         return;
       }

@@ -2,6 +2,7 @@
 // clients do.
 
 import type { Prng } from '../../lib/base/prng.ts';
+import { MILD_FAULTS, pickMildFault } from './mild-faults.ts';
 import { Plots } from './plots.ts';
 import { pick } from './scenario.ts';
 import type { CrashKind } from './sim-backend.ts';
@@ -16,6 +17,8 @@ export class Faults {
   /** Machines that stay down until the calm. */
   readonly #heldDown: Set<Machine> = new Set();
   readonly #plots: Plots;
+  /** What ends each of the current mild faults. */
+  readonly #mild: Set<() => void> = new Set();
   readonly counts: Map<string, number> = new Map();
 
   constructor(world: SimWorld) {
@@ -37,7 +40,8 @@ export class Faults {
     trace.add('trouble begins', 0);
     this.#world.isTrouble = true;
     network.profile = scenario.network;
-    this.#next();
+    if (scenario.isMild) this.#beginMild();
+    else this.#next();
   }
 
   /** Everything is repaired, and everybody comes back. */
@@ -48,14 +52,49 @@ export class Faults {
     this.#plots.end();
     network.heal();
     this.#heldDown.clear();
+    for (const end of this.#mild) end();
+    this.#mild.clear();
+    this.#world.onlyVictim = undefined;
     for (const machine of presentMachines) {
       machine.slowness = 1;
       machine.diskFailChance = 0;
       machine.releaseDisk();
       // A crash that was set up and did not happen yet is called off.
       machine.process?.lightFuse(-1, 'kill');
+      machine.trap = undefined;
       if (!machine.isUp) this.#bootLater(machine);
     }
+  }
+
+  /** Without a majority that has its data, no repair starts. A person then restores the files. */
+  restoreWithoutMajority(): void {
+    const { presentMachines: machines, scenario } = this.#world;
+    const damaged = machines.filter(({ store }) => store.damage !== undefined);
+    // While members come and go, some of the machines have no vote.
+    const isMinority = !scenario.membershipChanges && 2 * damaged.length < machines.length;
+    if (!isMinority) for (const { store } of damaged) store.damage = undefined;
+  }
+
+  /** One or two faults, on one machine, on two, or on all. */
+  #beginMild(): void {
+    const first = this.#anyMachine();
+    const others = pick(this.#prng, [[], [], [first], [this.#anyMachine()]]);
+    const name = pickMildFault(this.#prng);
+    const victims = this.#prng.chance(0.2) ? this.#world.presentMachines : [first];
+    for (const machine of victims) this.#strikeMildly(machine, name);
+    for (const machine of others) this.#strikeMildly(machine, pickMildFault(this.#prng));
+    // A member that is still damaged from an earlier trouble has a fault too.
+    const unwell = this.#world.presentMachines.filter(
+      ({ store, repairRecord }) => store.damage !== undefined || repairRecord.damage !== '',
+    );
+    if (new Set([...victims, ...others, ...unwell]).size === 1) this.#world.onlyVictim = first;
+  }
+
+  #strikeMildly(machine: Machine, name = pickMildFault(this.#prng)): () => void {
+    this.#count(name);
+    const end = MILD_FAULTS[name](machine, this.#world, this.#prng);
+    this.#mild.add(end);
+    return end;
   }
 
   #next(): void {
@@ -74,7 +113,7 @@ export class Faults {
       else this.#holdAnswers();
       return;
     }
-    const dice = this.#prng.below(100);
+    const dice = this.#prng.below(120);
     if (dice < 30) this.#crashSomewhere();
     else if (dice < 40) this.#crashNow();
     else if (dice < 44) this.#crashAll();
@@ -88,7 +127,9 @@ export class Faults {
     else if (dice < 90) this.#hangDisks();
     else if (dice < 93) this.#failingDisk();
     else if (dice < 96) this.#moveLeader();
-    else this.#pause();
+    else if (dice < 100) this.#pause();
+    else if (dice < 108) this.#crashInStep();
+    else this.#world.queue.after(this.#span(0.5, 15), this.#strikeMildly(this.#anyMachine()));
   }
 
   // ---- processes
@@ -160,15 +201,22 @@ export class Faults {
   #stopInOrder(): void {
     const machine = this.#anyMachine();
     const { process } = machine;
-    if (process === undefined) return;
+    if (process?.isServing !== true) return;
     this.#count('stop in order');
-    process.run(() =>
-      process.stop(() => {
-        this.#world.queue.after(0, () => {
-          if (machine.process === process) this.#crash(machine, 'kill');
-        });
-      }),
-    );
+    process.run(() => process.stop());
+  }
+
+  /** At one of the steps of a start, a stop or a repair, which it also brings about. */
+  #crashInStep(): void {
+    const machine = this.#anyMachine();
+    const { process } = machine;
+    if (process?.isServing !== true) return;
+    const [what, kind] = [pick(this.#prng, ['start', 'stop', 'repair']), this.#kind()];
+    this.#count(`crash in a ${what}`);
+    let steps = this.#prng.below(20);
+    machine.trap = (point) => (point.startsWith(what) && steps-- === 0 ? kind : undefined);
+    if (what === 'repair') this.#strikeMildly(machine, 'flipped bit');
+    process.run(() => process.stop());
   }
 
   #moveLeader(): void {

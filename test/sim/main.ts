@@ -22,6 +22,7 @@ const USAGE = `Runs clusters with simulated machines, network and disks, one per
   --repeat-every N    run only every Nth seed twice
   --stop              end at the first failure
   --plots             only faults that wait for their moment (plots.ts)
+  --mild              only one or two mild faults at a time (default: a quarter of the seeds)
   --archive           members archive their log, and it is restored after every change
   --quotas            prefixes have quotas, which change all the time
   --priorities        members have leader priorities
@@ -43,6 +44,7 @@ async function main(): Promise<number> {
     quiet: { type: 'boolean' },
     stop: { type: 'boolean' },
     plots: { type: 'boolean' },
+    mild: { type: 'boolean' },
     archive: { type: 'boolean' },
     quotas: { type: 'boolean' },
     priorities: { type: 'boolean' },
@@ -62,6 +64,7 @@ async function main(): Promise<number> {
       ticks: Number(values.ticks ?? DEFAULT_TICKS),
       members: values.members === undefined ? undefined : Number(values.members),
       plots: values.plots,
+      mild: values.mild,
       archive: values.archive,
       quotas: values.quotas,
       priorities: values.priorities,

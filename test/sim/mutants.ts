@@ -15,6 +15,8 @@ export interface Mutant {
   readonly flags?: readonly string[];
 }
 
+const MILD = ['--mild', '--members', '3'];
+
 export const MUTANTS: Readonly<Record<string, Mutant>> = {
   'commit-old-terms': {
     what: 'a leader commits entries of older terms by counting who holds them (Raft paper, figure 8)',
@@ -51,6 +53,27 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'server/raft/election.ts',
     from: 'mayVote && core.log.isUpToDate(message.logTerm, message.index);',
     to: 'mayVote;',
+  },
+  'slow-leader-stops-leases': {
+    what: 'no lease expires while the disk of the leader is behind the commits',
+    file: 'server/node/stall-guard.ts',
+    from: 'this.leaseClock.setPaused(this.#defersExpiry());',
+    to: 'this.leaseClock.setPaused(raft.committed > raft.durableIndex);',
+    flags: MILD,
+  },
+  'renewal-chases-commits': {
+    what: 'a forwarded renewal waits until the leader has applied a commit index that keeps moving',
+    file: 'server/member/peers/peer-ports.ts',
+    from: 'renewLease: (id, done) =>',
+    to: 'renewLease: (id, done) => node.appliedIndex < member.raft.committed ? undefined :',
+    flags: MILD,
+  },
+  'damage-is-final': {
+    what: 'a verdict of damage is never reviewed',
+    file: 'server/repair/repair-machine.ts',
+    from: 'if (damage === "") return this.#clear();',
+    to: 'if (damage === "" && before === "suspect") return this.#clear();',
+    flags: MILD,
   },
   'archive-returning-leader': {
     what: 'a member that leads again goes on with the chain and the heads of its earlier term',

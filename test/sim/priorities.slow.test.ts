@@ -4,6 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodePutRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
+import { EntryType } from '../../server/raft/types.ts';
 import { startPriorities } from './priorities.ts';
 import { drawScenario } from './scenario.ts';
 import { SimWorld } from './sim-world.ts';
@@ -84,15 +85,35 @@ describe.each([1, 2, 3, 4])('seed %i', (seed) => {
   });
 });
 
-it.each([300010, 701857])('seed %i ends a lease that a late transfer renewed', async (seed) => {
-  const { failure, world } = await simulate({ seed, ticks: 600, priorities: true });
-  expect(failure).toBeUndefined();
-  // Without a late transfer, the run would end 30 s after the clients, at about 92 s.
-  expect(world.queue.nowUs).toBeGreaterThan(100e6);
+it('ends a lease that a late transfer renewed', async () => {
+  // Without a late transfer, a run ends 30 s after the clients, at about 92 s.
+  for (let seed = 300020, endUs = 0; endUs < 105e6; seed++) {
+    expect(seed).toBeLessThan(300100);
+    const { failure, world } = await simulate({ seed, ticks: 600, members: 3, priorities: true });
+    expect(failure).toBeUndefined();
+    endUs = world.queue.nowUs;
+  }
 });
 
 it('goes on with one of two members, which lost the commit of the removal', async () => {
-  expect((await simulate({ seed: 705159, ticks: 600, priorities: true })).failure).toBeUndefined();
+  const { world, machines, run, atLeader, write } = await start(1, [1, 0]);
+  const [removed, last] = machines;
+  world.appendListeners.add(({ machine }, { type }) => {
+    if (machine !== last || type !== EntryType.confChange) return;
+    world.network.block(removed.id, last.id, true);
+    // The removed member ends up with the longer log.
+    world.queue.after(0, write);
+  });
+  atLeader(({ changes }) => changes.remove(removed.id, () => undefined));
+  await run(0.5);
+  expect(machines.map(({ process }) => process.parts.book.isRemoved(removed.id))).toEqual([
+    true,
+    false,
+  ]);
+  removed.crash('kill');
+  world.network.heal();
+  removed.boot();
+  expect(await run(10)).toEqual([1]);
 });
 
 it('never moves to a member whose link fails every few seconds', async () => {

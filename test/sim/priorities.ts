@@ -1,17 +1,21 @@
-// Gives members the scenario's leader priorities, as the peer headers and the member's timer do.
+// Tells members the scenario's leader priorities, as the peer headers do.
 
 import { electionTimeoutMs } from './sim-process.ts';
 import type { SimWorld } from './sim-world.ts';
 
 export function startPriorities({ scenario, machines, bootListeners }: SimWorld): void {
-  bootListeners.add((process) => {
-    if (scenario.priorities[machines.indexOf(process.machine)] === undefined) return;
-    process.scheduler.every(electionTimeoutMs(scenario), () => {
-      const { raft, node } = process.parts;
+  if (scenario.priorities.length === 0) return;
+  bootListeners.add(({ machine, parts: { raft, node }, scheduler }) => {
+    const announce = (): void => {
       for (const [at, { id }] of machines.entries())
         raft.priorities.set(id, scenario.priorities[at]);
-      node.priority.look(node.stalls.state === 'healthy');
-      node.wake();
-    });
+    };
+    // Like Go etcd, a member without a priority knows of none and never asks to lead.
+    if (scenario.priorities[machines.indexOf(machine)] === undefined)
+      node.priority.look = () => undefined;
+    else {
+      announce();
+      scheduler.every(electionTimeoutMs(scenario), announce);
+    }
   });
 }

@@ -129,7 +129,7 @@ export class RaftChecker {
   #checkCommitted(process: SimProcess, from: number, to: number): void {
     const { parts, machine } = process;
     if (parts === undefined) return;
-    const { log } = parts.disk;
+    const { log } = parts.storage;
     if (to > log.lastIndex) {
       this.#fail(`m${machine.number} commits ${to} beyond its log's end ${log.lastIndex}`);
       return;

@@ -49,7 +49,7 @@ export function summary(result: SimResult, tookMs: number): string {
     `(${((seconds * 1000) / tookMs).toFixed(0)}x)`,
     `entries ${raftChecker.committedIndex}, revision ${world.model.revision}, elections ${raftChecker.elections},`,
     `messages ${network.sent} (${network.lost} lost, ${network.duplicated} twice),`,
-    `requests ${requests}, faults ${faults}, crashes ${stats.crashes}, snapshots ${stats.snapshotsDelivered},`,
+    `requests ${requests}, faults ${faults}, crashes ${stats.crashes}, snapshots ${stats.snapshotsDelivered}, repairs ${stats.repairs},`,
     `digests ${storeChecker.hashesCompared}, events ${watchEvents}, expired ${expirations}, member changes ${membershipChanges}`,
     ...Object.entries(result.archive ?? {}).map(([name, count]) => `${name}=${count}`),
   ].join(' ');

@@ -21,6 +21,8 @@ export interface SimOptions {
   readonly archive?: boolean | undefined;
   /** Prefixes have quotas, which change all the time (quota-workload.ts). */
   readonly quotas?: boolean | undefined;
+  /** Only one or two mild faults at a time, each for a whole trouble (mild-faults.ts). */
+  readonly mild?: boolean | undefined;
   /** Members have leader priorities. */
   readonly priorities?: boolean | undefined;
 }
@@ -70,6 +72,10 @@ export interface Scenario {
   readonly commitEntriesMax: number;
   /** In the order of the machines. Undefined stands for a member that knows no priorities. */
   readonly priorities: readonly (number | undefined)[];
+  readonly scrubIntervalMs: number;
+  readonly stallTimeoutMs: number;
+  /** Nothing goes wrong but one or two mild faults. */
+  readonly isMild: boolean;
 }
 
 const SECOND_US = 1_000_000;
@@ -81,8 +87,23 @@ const SIZES = [1, 3, 3, 3, 3, 5, 5, 2, 4, 7];
 export function drawScenario(options: SimOptions): Scenario {
   const prng = new Prng(options.seed);
   const scenario = drawAny(options, prng);
-  return options.plots === true ? { ...scenario, ...PLOTS } : scenario;
+  if (options.plots === true) return { ...scenario, ...PLOTS };
+  // Tests that draw a scenario without running it bring their own faults.
+  const isMild = options.mild ?? (options.ticks > 0 && prng.chance(0.25));
+  // Clients are hardly held up by mild faults, so the busiest would take most of the time.
+  return isMild ? { ...scenario, ...MILD, thinkUs: Math.max(scenario.thinkUs, 50_000) } : scenario;
 }
+
+/** etcd's defaults, for which the bounds of liveness-checker.ts hold. */
+const MILD: Partial<Scenario> = {
+  isMild: true,
+  electionTicks: 10,
+  preVote: true,
+  maxSizePerMessageBytes: 1024 * 1024,
+  maxInflightMessages: 512,
+  network: CALM_NETWORK,
+  membershipChanges: false,
+};
 
 /** Small messages tell parts of what a leader knows, few members leave little choice. */
 const PLOTS: Partial<Scenario> = {
@@ -131,6 +152,10 @@ function drawAny(options: SimOptions, prng: Prng): Scenario {
     commitIntervalMs: pick(prng, [100, 1000, 5]),
     commitEntriesMax: pick(prng, [64, 5, 1]),
     priorities: options.priorities ? SIZES.map(() => [undefined, -1, 0, 1, 2][prng.below(5)]) : [],
+    scrubIntervalMs: pick(prng, [0, 5000, 20_000]),
+    // Tests that bring their own faults let a disk hang for as long as they like.
+    stallTimeoutMs: options.ticks > 0 && options.seed % 3 === 0 ? 10_000 : 0,
+    isMild: false,
   };
 }
 

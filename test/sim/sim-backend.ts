@@ -3,6 +3,9 @@
 // batches not synced yet.
 
 import type { Backend, MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
+import { Prng } from '../../lib/base/prng.ts';
+import { StoreFatalError, StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import type { SimProcess } from './sim-process.ts';
 import { type StoreChange, StoreImage } from './store-image.ts';
 
 /** What became of the machine. */
@@ -13,8 +16,47 @@ const UNSYNCED_MAX = 200;
 
 /** What survives the process: owned by the machine, used by one backend after the other. */
 export class StoreDisk {
+  /** Chance that a read fails, although nothing is wrong with the data. */
+  readFailChance = 0;
+  /** A record that cannot be read. `isCold`: a start does not read it, as with a checkpoint. */
+  damage: { readonly main: number; readonly isCold: boolean } | undefined = undefined;
+  /** A repair has set the store aside, and not yet put another in its place. */
+  isMissing = false;
+  #isInspected = false;
   #durable: StoreImage = new StoreImage();
   #batches: StoreChange[][] = [];
+  readonly #prng: Prng;
+
+  constructor(prng: Prng = new Prng(1)) {
+    this.#prng = prng;
+  }
+
+  flipBit(prng: Prng): void {
+    const records = this.open().scan(0, 0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+    const record = records[prng.below(records.length || 1)];
+    if (record !== undefined) this.damage ??= { main: record.main, isCold: prng.chance(0.5) };
+  }
+
+  /** RocksDB's message for a read of these revisions, if it fails. */
+  problemOf(fromMain: number, toMain: number, isStart: boolean): string | undefined {
+    if (this.#isInspected) return undefined;
+    const { main = -1, isCold = false } = this.damage ?? {};
+    if (main >= fromMain && main <= toMain && !(isStart && isCold)) {
+      return 'Corruption: block checksum mismatch';
+    }
+    const isFailing = this.readFailChance > 0 && this.#prng.chance(this.readFailChance);
+    return isFailing ? 'IO error: While pread offset 0: Input/output error' : undefined;
+  }
+
+  /** The checkers read without faults. */
+  inspect<T>(read: () => T): T {
+    this.#isInspected = true;
+    try {
+      return read();
+    } finally {
+      this.#isInspected = false;
+    }
+  }
 
   /** Everything a process that starts now sees. */
   open(): StoreImage {
@@ -45,6 +87,8 @@ export class StoreDisk {
 
   /** Another database takes the place of this one, durably and at once. */
   replace(image: StoreImage): void {
+    this.damage = undefined;
+    this.isMissing = false;
     this.#durable = new StoreImage(image);
     this.#batches = [];
   }
@@ -54,19 +98,24 @@ export class StoreDisk {
   }
 }
 
+type Owner = Pick<SimProcess, 'crashPoint'> & Partial<Pick<SimProcess, 'sync' | 'parts'>>;
+
 export class SimBackend implements Backend {
   readonly #disk: StoreDisk;
-  /** Called before and after a commit reaches the machine; may throw to end the process there. */
-  readonly #crashPoint: (name: string) => void;
+  readonly #process: Owner;
+  readonly hasImage = false;
+  onDamage: ((damage: string) => void) | undefined = undefined;
   #image: StoreImage;
   #staged: StoreChange[] = [];
   commits = 0;
   readonly #waiters: (() => void)[] = [];
 
-  constructor(disk: StoreDisk, crashPoint: (name: string) => void) {
+  /** Without a process, nothing crashes. */
+  constructor(disk: StoreDisk, process: Owner = { crashPoint: () => undefined }) {
+    this.#process = process;
     this.#disk = disk;
-    this.#crashPoint = crashPoint;
-    this.#image = disk.open();
+    if (this.#disk.isMissing) throw new StoreOpenError('unreadable', 'CURRENT is missing');
+    this.#image = this.#disk.open();
   }
 
   get disk(): StoreDisk {
@@ -83,6 +132,7 @@ export class SimBackend implements Backend {
   }
 
   getRevision(main: number, sub: number): Uint8Array | undefined {
+    this.#read(main, main);
     const record = this.#image.record(main, sub);
     return record === undefined || record.tombstone ? undefined : record.value;
   }
@@ -99,8 +149,29 @@ export class SimBackend implements Backend {
     toMain: number,
     limit: number,
   ): RevisionRecord[] {
-    return this.#image.scan(fromMain, fromSub, toMain, limit);
+    const records = this.#image.scan(fromMain, fromSub, toMain, limit);
+    if (records.length > 0) this.#read(records[0].main, records.at(-1).main);
+    return records;
   }
+
+  /** The error with which a read of all records fails, if it does. */
+  readAll(): Error | undefined {
+    return this.#failureOf(0, Number.MAX_SAFE_INTEGER, false);
+  }
+
+  async sync(): Promise<void> {
+    const mark = this.#disk.mark();
+    await this.#process.sync();
+    this.#process.crashPoint('before store sync ends');
+    this.#disk.synced(mark);
+    this.#process.crashPoint('after store sync ended');
+  }
+
+  close(): Promise<void> {
+    return this.sync();
+  }
+
+  dropImage(): void {}
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
     this.#stage({ kind: 'put', bucket, pair: [key.slice(), value.slice()] });
@@ -124,10 +195,10 @@ export class SimBackend implements Backend {
   commit(): void {
     this.commits++;
     if (this.#staged.length === 0) return;
-    this.#crashPoint('before store commit');
+    this.#process.crashPoint('before store commit');
     this.#disk.append(this.#staged);
     this.#staged = [];
-    this.#crashPoint('after store commit');
+    this.#process.crashPoint('after store commit');
     for (const done of this.#waiters.splice(0)) done();
   }
 
@@ -154,6 +225,18 @@ export class SimBackend implements Backend {
     this.#disk.replace(image);
     this.#image = new StoreImage(image);
     this.#staged = [];
+  }
+
+  #read(fromMain: number, toMain: number): void {
+    const failure = this.#failureOf(fromMain, toMain, this.#process.parts === undefined);
+    if (failure !== undefined) throw failure;
+  }
+
+  #failureOf(fromMain: number, toMain: number, isStart: boolean): Error | undefined {
+    const problem = this.#disk.problemOf(fromMain, toMain, isStart);
+    if (problem === undefined) return undefined;
+    this.onDamage?.(problem);
+    return new StoreFatalError('cannot read the store', { cause: new Error(problem) });
   }
 
   #stage(change: StoreChange): void {

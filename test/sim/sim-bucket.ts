@@ -94,7 +94,6 @@ export class SimBucket {
       const answer = (settle: () => void): void => {
         world.queue.after(backUs, () =>
           process.run(() => {
-            world.settlePromises();
             settle();
           }),
         );

@@ -18,7 +18,7 @@ export interface DiskHost {
 }
 
 export class SimFileSystem extends MemoryFileSystem {
-  /** Undefined while the machine is off. */
+  /** That of the last process, whose pending promises can then no longer write. */
   host: DiskHost | undefined = undefined;
 
   constructor() {

@@ -3,10 +3,15 @@
 
 import type { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import type { Prng } from '../../lib/base/prng.ts';
 import type { BootstrapLog } from '../../server/cluster/bootstrap.ts';
+import type { ServerConfig } from '../../server/config/config.ts';
+import { configOf } from '../../server/embed/flag-config.ts';
+import type { FoundCluster } from '../../server/member/boot/bootstrap.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import type { Entry, Message, SoftState } from '../../server/raft/types.ts';
+import { NO_RECORD } from '../../server/repair/repair-record.ts';
 import type { Operation } from '../server/storage/wal/memory-file-system.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { Scenario } from './scenario.ts';
@@ -14,6 +19,7 @@ import { type CrashKind, StoreDisk } from './sim-backend.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimFileSystem } from './sim-file-system.ts';
 import { type ProcessParts, SimProcess } from './sim-process.ts';
+import type { SimStats } from './sim-world.ts';
 import type { StoreImage } from './store-image.ts';
 import type { Trace } from './trace.ts';
 
@@ -22,10 +28,9 @@ export interface SimHost {
   readonly queue: EventQueue;
   readonly scenario: Scenario;
   readonly trace: Trace;
+  readonly stats: SimStats;
   /** Something is wrong: the run fails. */
   fail(what: string, cause: unknown): void;
-  /** Promises were settled: the microtasks must run before anything else happens. */
-  settlePromises(): void;
   /** A process did something; also called when it ended. */
   afterTask(process: SimProcess): void;
   /**
@@ -36,20 +41,20 @@ export interface SimHost {
   noteCrashPoint(process: SimProcess, name: string): void;
   loggerOf(process: SimProcess): Logger;
   send(from: SimProcess, message: Message): void;
-  sendSnapshot(from: SimProcess, message: Message, done: (delivered: boolean) => void): void;
-  /**
-   * Asks the member that `from` takes for the leader, over the network; notLeader when that cannot
-   * be.
-   */
-  askLeader<T>(
+  sendSnapshot(from: SimProcess, message: Message): void;
+  /** Asks another member, over the network; notLeader when no answer comes. */
+  ask<T>(
     from: SimProcess,
-    done: (answer: T | EtcdError) => void,
+    to: bigint,
     ask: (parts: ProcessParts, answer: (value: T | EtcdError) => void) => void,
+    done: (answer: T | EtcdError) => void,
   ): void;
+  /** The member with that peer URL, or 0n. */
+  idOf(url: string): bigint;
   /** Since when a peer answers, on the clock of `process`; undefined while it does not. */
   activeSinceMs(process: SimProcess, id: bigint): number | undefined;
-  /** The member learned that it is none any more. */
-  onRemoved(process: SimProcess): void;
+  /** The member was removed, and has stopped. */
+  onLeft(process: SimProcess): void;
   /** Calls back after the other members were asked something and answered. */
   askOthers(from: SimProcess, done: () => void): void;
   onBooted(process: SimProcess): void;
@@ -62,6 +67,27 @@ export interface SimHost {
  */
 const SYNC_MAX_US = 5_000_000;
 
+const DEFAULTS = configOf(
+  { 'data-dir': '/simulated', 'memory-limit-bytes': 2 ** 33, 'quota-backend-bytes': -1 },
+  'disk',
+  SILENT_LOGGER,
+);
+
+function configFor(scenario: Scenario, { name, number }: Identity): ServerConfig {
+  const { heartbeatIntervalMs, electionTicks, preVote, snapshotCount, maxWalFiles } = scenario;
+  return {
+    ...DEFAULTS,
+    ...{ name, heartbeatIntervalMs, preVote, snapshotCount, maxWalFiles },
+    electionTimeoutMs: heartbeatIntervalMs * electionTicks,
+    snapshotCatchupEntries: scenario.catchupEntries,
+    compactionBatchLimit: scenario.compactionBatchLimit,
+    backendBatchIntervalMs: scenario.commitIntervalMs,
+    backendBatchLimit: scenario.commitEntriesMax,
+    leaderPriority: scenario.priorities[number - 1] ?? 0,
+    disk: { ...DEFAULTS.disk, scrubIntervalMs: scenario.scrubIntervalMs, stallTimeoutMs: scenario.stallTimeoutMs },
+  };
+}
+
 /** Who a machine is. */
 export type Identity = Pick<Machine, 'number' | 'id' | 'name' | 'clusterId' | 'bootstrap'>;
 
@@ -72,13 +98,22 @@ export class Machine {
   readonly clusterId: bigint;
   /** What its log begins with; undefined for a member that joins. */
   readonly bootstrap: BootstrapLog | undefined;
+  readonly config: ServerConfig;
   readonly files: SimFileSystem = new SimFileSystem();
-  readonly store: StoreDisk = new StoreDisk();
+  readonly store: StoreDisk;
+  repairRecord = NO_RECORD;
+  scrubRecord = { completedMs: 0, part: '', position: '' };
+  /** Asked at every crash point of every life whether the process ends there. */
+  trap: ((point: string) => CrashKind | undefined) | undefined = undefined;
   readonly clock: SimClock;
   /** Databases received with snapshots, durable, by index. */
   readonly received: Map<number, StoreImage> = new Map();
   /** Syncs take this many times longer than usual. */
   slowness = 1;
+  /** Every sync takes this much longer. */
+  extraSyncUs = 0;
+  /** No copy of the store fits on the disk. */
+  isFull = false;
   /** The syncs that wait while the disk hangs; undefined while it answers. */
   #hung: (() => void)[] | undefined = undefined;
   /** Chance that an operation of the disk fails. */
@@ -99,9 +134,20 @@ export class Machine {
     this.name = identity.name;
     this.clusterId = identity.clusterId;
     this.bootstrap = identity.bootstrap;
+    this.config = configFor(host.scenario, identity);
+    this.store = new StoreDisk(prng.fork());
     const { clockDrift, clockOffsetMs } = host.scenario;
     const rate = 1 + (prng.unit() * 2 - 1) * clockDrift;
     this.clock = new SimClock(host.queue, rate, (prng.unit() * 2 - 1) * clockOffsetMs);
+  }
+
+  get cluster(): FoundCluster {
+    return { memberId: this.id, clusterId: this.clusterId, log: this.bootstrap, others: [] };
+  }
+
+  /** A sync on the event loop takes no simulated time, which would hide this fault. */
+  get isSlow(): boolean {
+    return this.extraSyncUs > 0;
   }
 
   /** The process that runs, if one does. */
@@ -133,7 +179,6 @@ export class Machine {
     if (process === undefined) return;
     process.isAlive = false;
     process.ending = kind;
-    this.files.host = undefined;
     this.#host.trace.add(kind === 'kill' ? 'killed' : 'power lost', this.number);
     if (kind === 'kill') {
       this.files.kill();
@@ -149,7 +194,7 @@ export class Machine {
   /** Runs `task` of a process when a sync begun now ends. */
   afterSync(process: SimProcess, task: () => void): void {
     const { syncMinUs, syncMaxUs } = this.#host.scenario;
-    const delayUs = this.#prng.between(syncMinUs, syncMaxUs) * this.slowness;
+    const delayUs = this.#prng.between(syncMinUs, syncMaxUs) * this.slowness + this.extraSyncUs;
     this.#host.queue.after(Math.min(delayUs, SYNC_MAX_US), () => {
       if (this.#hung === undefined) process.run(task);
       else this.#hung.push(() => process.run(task));
@@ -170,9 +215,5 @@ export class Machine {
     if (this.diskFailChance === 0 || !this.#prng.chance(this.diskFailChance)) return undefined;
     if (operation === 'sync') return 'EIO';
     return operation === 'write' || operation === 'truncate' ? 'ENOSPC' : undefined;
-  }
-
-  releaseReceived(index: number): void {
-    for (const known of [...this.received.keys()]) if (known <= index) this.received.delete(known);
   }
 }

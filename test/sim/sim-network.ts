@@ -51,6 +51,8 @@ export class SimNetwork {
   readonly #prng: Prng;
   readonly #port: NetworkPort;
   readonly #links: Map<bigint, Map<bigint, Link>> = new Map();
+  /** What is wrong with all links of a member. */
+  readonly #degraded: Map<bigint, { delayUs: number; lossChance: number }> = new Map();
   sent = 0;
   lost = 0;
   duplicated = 0;
@@ -70,6 +72,17 @@ export class SimNetwork {
   clog(from: bigint, to: bigint, spanUs: number): void {
     const link = this.#link(from, to);
     link.cloggedUntilUs = Math.max(link.cloggedUntilUs, this.#queue.nowUs + spanUs);
+  }
+
+  /** Makes all links of a member slow or lossy. Returns what ends that. */
+  degrade(id: bigint, fault: { delayUs: number; lossChance: number }): () => void {
+    this.#degraded.set(id, fault);
+    return () => this.#degraded.delete(id);
+  }
+
+  /** The time that degraded links add between two members. */
+  extraUs(from: bigint, to: bigint): number {
+    return (this.#degraded.get(from)?.delayUs ?? 0) + (this.#degraded.get(to)?.delayUs ?? 0);
   }
 
   /** Keeps what is sent in one direction until `release`. */
@@ -108,12 +121,13 @@ export class SimNetwork {
     const { to } = message;
     const link = this.#link(from, to);
     this.sent++;
-    if (link.blocked || this.#prng.chance(this.profile.lossChance)) {
+    const { lossChance = 0 } = this.#degraded.get(from) ?? this.#degraded.get(to) ?? {};
+    if (link.blocked || this.#prng.chance(this.profile.lossChance + lossChance)) {
       this.#lose(from, to);
       return;
     }
     const bytes = encodeMessage(message);
-    this.#travel(link, to, bytes);
+    this.#travel(link, to, bytes, this.extraUs(from, to));
     // Peers talk over connections: they may lose a message, and only raft's own messages may come
     // twice.
     if (message.type !== MessageType.prop && this.#prng.chance(this.profile.duplicateChance)) {
@@ -137,13 +151,13 @@ export class SimNetwork {
     }
   }
 
-  #travel(link: Link, to: bigint, bytes: Uint8Array): void {
+  #travel(link: Link, to: bigint, bytes: Uint8Array, extraUs = 0): void {
     if (link.held !== undefined) {
       link.held.push(bytes);
       return;
     }
     const nowUs = this.#queue.nowUs;
-    let arrivalUs = Math.max(nowUs, link.cloggedUntilUs) + this.delayUs();
+    let arrivalUs = Math.max(nowUs, link.cloggedUntilUs) + this.delayUs() + extraUs;
     if (this.profile.ordered) {
       arrivalUs = Math.max(arrivalUs, link.lastArrivalUs);
       link.lastArrivalUs = arrivalUs;

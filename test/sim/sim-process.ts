@@ -1,48 +1,24 @@
-// Owns one life of a simulated member: the real parts of a server, put together over the machine's
-// simulated disk, clock and network the way server/member/boot/open-storage.ts and
-// server/member/member.ts do it over the real ones. It ends at a crash point, by an error of its
-// own, or in good order; its machine then starts another.
+// One life of a simulated member: the server's RunningServer, with the machine's simulated disk,
+// clock and network as its host. It ends at a crash point, by an error of its own, or in good
+// order; its machine then starts another.
 
-import { isEtcdError } from '../../lib/base/errors.ts';
-import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { MetricRegistry } from '../../lib/base/metrics.ts';
 import type { Prng } from '../../lib/base/prng.ts';
-import { encodeLeaseCheckpointRequest } from '../../lib/proto/gen/rpc.ts';
-import { PayloadField } from '../../lib/proto/payload-field.ts';
-import { AlarmStore } from '../../server/alarm/alarm-store.ts';
-import { AuthStore } from '../../server/auth/auth-store.ts';
-import { MembershipBook } from '../../server/cluster/membership-book.ts';
-import { v2StoreJson } from '../../server/cluster/v2-store.ts';
-import { Lessor, minLeaseTtlSeconds } from '../../server/lease/lessor.ts';
-import { ClusterChanges } from '../../server/member/parts/cluster-changes.ts';
-import { createRaftMembership } from '../../server/member/parts/raft-membership.ts';
-import { MvccStore } from '../../server/mvcc/store.ts';
-import { ClusterDuties } from '../../server/node/cluster-duties.ts';
-import { KvReader } from '../../server/node/kv-reader.ts';
-import { LeaseAccess } from '../../server/node/lease-access.ts';
-import { REQUEST_TIMEOUT_BASE_MS } from '../../server/node/limits.ts';
-import { createNodeMetrics } from '../../server/node/metrics.ts';
-import { Node } from '../../server/node/node.ts';
-import type { LogWriter } from '../../server/node/ready-loop.ts';
-import { SlowRequests } from '../../server/node/slow-requests.ts';
-import { SnapshotKeeper } from '../../server/node/snapshot-keeper.ts';
-import { WatchPump } from '../../server/node/watch-pump.ts';
-import { RawNode } from '../../server/raft/raw-node.ts';
-import { type Entry, type Message, MessageType, type Snapshot } from '../../server/raft/types.ts';
-import { V2Store } from '../../server/v2/store.ts';
-import { ToldTokens } from '../support/auth-harness.ts';
-import type { OpenedDisk } from './open-disk.ts';
-import { openDisk } from './open-disk.ts';
+import { minLeaseTtlSeconds } from '../../server/lease/lessor.ts';
+import { DiskStallError } from '../../server/member/disk/disk-health.ts';
+import type { PeerPorts } from '../../server/member/parts/member-edges.ts';
+import type { MemberParts } from '../../server/member/parts/member-parts.ts';
+import { RunningServer } from '../../server/member/serve.ts';
+import type { KvReader } from '../../server/node/kv-reader.ts';
+import type { LeaseAccess } from '../../server/node/lease-access.ts';
+import { type Entry, type Message, MessageType } from '../../server/raft/types.ts';
+import { damageOf } from '../../server/storage/rocks/errors.ts';
 import type { Scenario } from './scenario.ts';
 import type { CrashKind, SimBackend } from './sim-backend.ts';
 import { SimScheduler } from './sim-clock.ts';
+import { simEdges } from './sim-edges.ts';
 import type { Machine, SimHost } from './sim-machine.ts';
-
-/**
- * One for all lives of all members: nobody looks, and making them anew takes longer than reading
- * most logs.
- */
-const METRICS = createNodeMetrics(new MetricRegistry());
+import { openSimStorage, simDirectory } from './sim-storage.ts';
 
 /** Ends a process from the inside. */
 export class SimCrash extends Error {
@@ -53,25 +29,16 @@ export class SimCrash extends Error {
 export interface OpenCall {
   /** The process is gone; nobody will answer. */
   onLost(): void;
+  /** For a stream, which the member ends when it begins to refuse clients. */
+  close?(): void;
 }
 
 /** What a process is made of once its disk is open. */
-export interface ProcessParts {
-  readonly disk: OpenedDisk;
+export interface ProcessParts extends MemberParts {
   readonly backend: SimBackend;
-  readonly store: MvccStore;
-  readonly lessor: Lessor;
-  readonly alarms: AlarmStore;
-  readonly auth: AuthStore;
-  readonly book: MembershipBook;
-  readonly raft: RawNode;
-  readonly snapshots: SnapshotKeeper;
-  readonly node: Node;
-  readonly duties: ClusterDuties;
-  readonly pump: WatchPump;
+  readonly ports: PeerPorts;
   readonly reader: KvReader;
   readonly leases: LeaseAccess;
-  readonly changes: ClusterChanges;
 }
 
 export class SimProcess {
@@ -79,6 +46,8 @@ export class SimProcess {
   readonly host: SimHost;
   readonly scheduler: SimScheduler;
   readonly calls: Set<OpenCall> = new Set();
+  readonly listening: Set<'peers' | 'clients'> = new Set();
+  readonly server: RunningServer;
   readonly #prng: Prng;
   /** What the checkers remember of this life. */
   readonly seen = { commit: 0, term: 0, applied: 0 };
@@ -87,6 +56,8 @@ export class SimProcess {
   onCommitted: ((entries: readonly Entry[]) => void) | undefined = undefined;
   /** How it ends, once it is decided. */
   ending: CrashKind | undefined = undefined;
+  /** It has asked to be started again. */
+  isRestarting = false;
   isAlive = true;
   #pausedUntilUs = 0;
   /** Crash points left before the process ends by itself; negative for never. */
@@ -100,10 +71,38 @@ export class SimProcess {
     this.host = host;
     this.#prng = prng;
     this.scheduler = new SimScheduler(host.queue, machine.clock.rate, (task) => this.run(task));
+    const logger = host.loggerOf(this);
+    const { maxSizePerMessageBytes, maxInflightMessages } = host.scenario;
+    this.server = new RunningServer(
+      machine.config,
+      { logger: () => logger },
+      {
+        ...{ clock: machine.clock, expiryClock: machine.clock, scheduler: this.scheduler },
+        registry: new MetricRegistry(),
+        random: (limit) => this.#prng.below(limit),
+        raftLimits: { maxSizePerMessageBytes, maxInflightMessages },
+        openStorage: (options) => openSimStorage(this, options),
+        openDirectory: () => simDirectory(this),
+        openEdges: (context) => simEdges(this, context),
+        onStep: (name) => this.crashPoint(name),
+        onBuilt: () => host.onBooted(this),
+        onRemoved: () => host.onLeft(this),
+        onFatal: (error) => this.onFatal(error),
+        restart: () => {
+          this.isRestarting = this.ending === undefined;
+          this.exit();
+        },
+      },
+    );
   }
 
+  /** Peers can reach it. */
   get isServing(): boolean {
-    return this.isAlive && this.parts !== undefined;
+    return this.isAlive && this.listening.has('peers');
+  }
+
+  get takesClients(): boolean {
+    return this.isAlive && this.listening.has('clients') && this.parts?.disk.outage === undefined;
   }
 
   // ---- how things happen to it
@@ -119,10 +118,8 @@ export class SimProcess {
     try {
       task();
     } catch (error) {
-      if (isDiskError(error)) this.onFatal(error);
-      else if (!(error instanceof SimCrash)) {
-        this.host.fail(`member ${this.machine.number} threw`, error);
-      }
+      this.server.onCrash(error);
+      this.onFatal(error);
     }
     this.host.afterTask(this);
   }
@@ -141,35 +138,46 @@ export class SimProcess {
   /** A place between two effects. Throws when the process ends here, and ever after. */
   crashPoint(name: string): void {
     if (this.ending !== undefined || !this.isAlive) throw new SimCrash('ended');
-    if (this.#fuse < 0) return;
-    if (this.#fuse-- > 0) return;
-    this.ending = this.#fuseKind;
+    const kind = this.#fuse >= 0 && this.#fuse-- === 0 ? this.#fuseKind : this.machine.trap?.(name);
+    if (kind === undefined) return;
+    this.ending = kind;
     this.host.noteCrashPoint(this, name);
     throw new SimCrash(name);
+  }
+
+  /** Ends the process from the inside. */
+  exit(): never {
+    this.ending ??= 'kill';
+    throw new SimCrash('exit');
+  }
+
+  /** Resolves when a sync begun now ends. */
+  sync(): Promise<void> {
+    return new Promise((resolve) => this.machine.afterSync(this, resolve));
   }
 
   // ---- life
 
   boot(): void {
-    openDisk(this, (disk, backend) => {
-      this.parts = createParts(this, disk, backend);
-      this.host.onBooted(this);
-      this.parts.node.start();
-      this.parts.duties.start(() => undefined);
-    });
+    this.server.start().catch((error: unknown) => this.onFatal(error));
   }
 
-  /** Ends in good order, as SIGTERM does: the log is closed, then `done`. */
-  stop(done: () => void): void {
-    const { parts } = this;
-    if (parts === undefined) {
-      done();
-      return;
+  /** Ends in good order, as on SIGTERM. */
+  stop(): void {
+    this.server.stop().then(
+      () => {
+        this.ending ??= 'kill';
+      },
+      (error: unknown) => this.onFatal(error),
+    );
+  }
+
+  loseStreams(): void {
+    for (const call of [...this.calls]) {
+      if (call.close === undefined) continue;
+      call.close();
+      call.onLost();
     }
-    parts.duties.stop();
-    parts.pump.stop();
-    parts.node.stop();
-    parts.disk.wal.close(done);
   }
 
   /** After the end: nobody who waited gets an answer. */
@@ -205,7 +213,7 @@ export class SimProcess {
   send(messages: readonly Message[]): void {
     this.crashPoint('before messages leave');
     for (const message of messages) {
-      if (message.type === MessageType.snap) this.#sendSnapshot(message);
+      if (message.type === MessageType.snap) this.host.sendSnapshot(this, message);
       else this.host.send(this, message);
     }
     this.crashPoint('after messages left');
@@ -216,35 +224,9 @@ export class SimProcess {
    */
   onFatal(error: unknown): void {
     if (!this.isAlive || this.ending !== undefined) return;
-    if (isDiskError(error)) this.ending = 'kill';
+    const isStall = error instanceof DiskStallError;
+    if (isStall || isDiskError(error) || damageOf(error) !== undefined) this.ending = 'kill';
     else this.host.fail(`member ${this.machine.number} cannot go on`, error);
-  }
-
-  random(limit: number): number {
-    return this.#prng.below(limit);
-  }
-
-  #sendSnapshot(message: Message): void {
-    this.parts?.snapshots.hold();
-    this.scheduler.soon(() => {
-      const { parts } = this;
-      parts?.backend.whenCommitted(() => this.#sendState(parts, message));
-    });
-  }
-
-  /** The state as it is now, when everything applied is in the store. */
-  #sendState(parts: ProcessParts, message: Message): void {
-    const { node, raft, book } = parts;
-    const index = node.appliedIndex;
-    const metadata = { index, term: node.appliedTerm, confState: raft.confState() };
-    const snapshot: Snapshot = { data: v2StoreJson(book.v2View(), index), metadata };
-    this.host.sendSnapshot(this, { ...message, snapshot }, (delivered) => {
-      this.run(() => {
-        parts.snapshots.release();
-        raft.reportSnapshot(message.to, delivered);
-        node.wake();
-      });
-    });
   }
 }
 
@@ -253,296 +235,6 @@ function isDiskError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (error.cause !== undefined) return isDiskError(error.cause);
   return 'code' in error && (error.code === 'EIO' || error.code === 'ENOSPC');
-}
-
-function createParts(process: SimProcess, disk: OpenedDisk, backend: SimBackend): ProcessParts {
-  const { host } = process;
-  const { scenario } = host;
-  const logger = host.loggerOf(process);
-  const lessor = new Lessor(backend, {
-    minTtlSeconds: minTtlSeconds(scenario),
-    checkpoints: false,
-  });
-  const store = new MvccStore(backend, {
-    compactionBatchLimit: scenario.compactionBatchLimit,
-    valueCacheBytes: scenario.valueCacheBytes,
-  });
-  store.restore((key, lease) => lessor.attach(key, lease)).run();
-  const alarms = new AlarmStore(backend);
-  const auth = new AuthStore(backend, new ToldTokens());
-  const { clusterId, nodeId } = disk.metadata;
-  const book = new MembershipBook(backend, { clusterId, localId: nodeId, logger });
-  const raft = new RawNode(
-    {
-      id: nodeId,
-      random: (limit) => process.random(limit),
-      electionTicks: scenario.electionTicks,
-      preVote: scenario.preVote,
-      savesMessages: true,
-      maxSizePerMessageBytes: scenario.maxSizePerMessageBytes,
-      maxInflightMessages: scenario.maxInflightMessages,
-      logger,
-    },
-    disk.log,
-    {
-      hardState: disk.hardState,
-      confState: book.confStateOfMembers(),
-      applied: disk.position.index,
-    },
-  );
-  const base = { disk, backend, store, lessor, alarms, auth, book, raft };
-  const snapshots = createKeeper(process, base);
-  const node = createNode(process, { ...base, snapshots });
-  const time = { clock: process.machine.clock, scheduler: process.scheduler };
-  return {
-    ...base,
-    snapshots,
-    node,
-    duties: createDuties(process, node, base),
-    changes: createChanges(process, node, base),
-    pump: new WatchPump(store.watchHub, time, () => process.flush()),
-    reader: new KvReader(
-      store,
-      time,
-      METRICS.requests,
-      new SlowRequests(100, SILENT_LOGGER, METRICS.slowApplies),
-    ),
-    leases: new LeaseAccess({
-      leaseClock: node.stalls.leaseClock,
-      ...time,
-      lessor,
-      readIndex: (listener) => node.readIndex(listener),
-      leadership: {
-        term: () => raft.leadingTerm,
-        isCaughtUp: () => node.appliedIndex >= raft.committed,
-        proofMs: electionTimeoutMs(scenario) / 2,
-      },
-      ids: node.ids,
-      leader: {
-        renew: (id, done) =>
-          host.askLeader(process, done, ({ leases }, answer) => leases.renewHere(id, answer)),
-        timeToLive: (id, withKeys, done) =>
-          host.askLeader(process, done, ({ leases }, answer) =>
-            leases.timeToLiveHere(id, withKeys, answer),
-          ),
-      },
-      requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * electionTimeoutMs(scenario),
-      resetCheckpoint: (id, done) => {
-        const raw = encodeLeaseCheckpointRequest({ checkpoints: [{ id, remainingTtl: 0 }] });
-        node.proposeOwn(PayloadField.leaseCheckpoint, raw, (outcome) =>
-          done(isEtcdError(outcome) ? outcome : undefined),
-        );
-      },
-    }),
-  };
-}
-
-type Base = Pick<
-  ProcessParts,
-  'disk' | 'backend' | 'store' | 'lessor' | 'alarms' | 'auth' | 'book' | 'raft'
->;
-
-function createNode(process: SimProcess, base: Base & { snapshots: SnapshotKeeper }): Node {
-  const { host, machine } = process;
-  const { scenario } = host;
-  const logger = host.loggerOf(process);
-  return new Node(
-    {
-      ...base,
-      memberId: machine.id,
-      log: watchedLog(process, base.disk),
-      membership: createRaftMembership(base.book, new V2Store(() => 0n), logger, {
-        onChanged: (outcome) => {
-          if (outcome.kind === 'removed' && outcome.id === machine.id) host.onRemoved(process);
-        },
-        onLowered: () => base.snapshots.forgetHistory(),
-      }),
-      position: base.disk.position,
-      installer: {
-        save: (snapshot, done) => saveReceived(process, base, snapshot, done),
-        install: (snapshot, done) => installReceived(process, base, snapshot, done),
-      },
-      send: (messages) => process.send(messages),
-      flush: () => process.flush(),
-      onLeaderChanged: (state) => host.onLeaderChanged(process, state),
-      onCommitted: (entries) => process.onCommitted?.(entries),
-      onFatal: (error) => process.onFatal(error),
-      clock: machine.clock,
-      scheduler: process.scheduler,
-      logger,
-      metrics: METRICS,
-    },
-    {
-      heartbeatIntervalMs: scenario.heartbeatIntervalMs,
-      electionTimeoutMs: electionTimeoutMs(scenario),
-      maxRequestBytes: 1 << 20,
-      quotaBytes: -1,
-      persistLeaseCheckpoints: () => false,
-      priorityRequests: false,
-      warningApplyMs: 100,
-      compactionBatchLimit: scenario.compactionBatchLimit,
-      compactionPauseMs: 10,
-      commitIntervalMs: scenario.commitIntervalMs,
-      commitEntriesMax: scenario.commitEntriesMax,
-    },
-  );
-}
-
-function createChanges(process: SimProcess, node: Node, { raft, book }: Base): ClusterChanges {
-  const { host, machine } = process;
-  return new ClusterChanges({
-    node,
-    raft,
-    book,
-    clock: machine.clock,
-    logger: host.loggerOf(process),
-    strictReconfigCheck: true,
-    activeSinceMs: (id) => host.activeSinceMs(process, id),
-    promoteAtLeader: (id, _authorization, done) =>
-      host.askLeader(process, done, ({ changes }, answer) => changes.promoteHere(id, answer)),
-  });
-}
-
-function createDuties(process: SimProcess, node: Node, { book, store }: Base): ClusterDuties {
-  const { machine, host, scheduler } = process;
-  return new ClusterDuties({
-    node,
-    memberId: machine.id,
-    name: machine.name,
-    clientUrls: [`http://${machine.name}:2379`],
-    serverMinorVersion: '3.7.0',
-    clusterVersion: () => book.clusterVersion,
-    downgradeTarget: () => undefined,
-    downgradeCheckMs: 0,
-    othersVersions: (done) => host.askOthers(process, () => done(['3.7.0'])),
-    revision: () => store.revision,
-    compactor: undefined,
-    clock: machine.clock,
-    scheduler,
-    logger: host.loggerOf(process),
-  });
-}
-
-/** The log with crash points around it, and the checkers looking on. */
-function watchedLog(process: SimProcess, { wal, log }: OpenedDisk): LogWriter {
-  return {
-    append: (entries, hardState, mustSync, done, isLone) => {
-      process.crashPoint('before append');
-      process.host.onAppend(process, log, entries);
-      const persisted = (): void => {
-        process.crashPoint('before persisted');
-        done();
-        process.crashPoint('after persisted');
-      };
-      const syncsOnLoop = isLone && process.host.scenario.syncsOnLoop;
-      wal.append(entries, hardState, mustSync, persisted, syncsOnLoop);
-      process.crashPoint('after append');
-    },
-  };
-}
-
-function createKeeper(process: SimProcess, base: Base): SnapshotKeeper {
-  const { scenario } = process.host;
-  const { disk, backend, raft, book } = base;
-  return new SnapshotKeeper(
-    {
-      raft,
-      logger: process.host.loggerOf(process),
-      capture: (index) => ({
-        confState: raft.confState(),
-        data: v2StoreJson(book.v2View(), index),
-      }),
-      store: {
-        syncStore: () =>
-          new Promise<void>((resolve) => {
-            const mark = backend.disk.mark();
-            process.machine.afterSync(process, () => {
-              process.crashPoint('before store sync ends');
-              backend.disk.synced(mark);
-              process.crashPoint('after store sync ended');
-              process.host.settlePromises();
-              resolve();
-            });
-          }),
-        saveFile: (snapshot) =>
-          new Promise<void>((resolve, reject) => {
-            disk.snapshots.save(snapshot, (error) => {
-              process.host.settlePromises();
-              if (error === undefined) resolve();
-              else reject(error);
-            });
-          }),
-        saveRecord: (record, done) =>
-          disk.wal.saveSnapshot(record, () => {
-            process.host.settlePromises();
-            done();
-          }),
-        release: (index) => disk.wal.releaseTo(index),
-        purge: () => {
-          disk.wal.purge(scenario.maxWalFiles);
-          disk.snapshots.purge();
-        },
-      },
-    },
-    {
-      entriesPerSnapshot: scenario.snapshotCount,
-      catchupEntries: scenario.catchupEntries,
-      lastIndex: disk.snapshotIndex,
-    },
-    (error) => process.onFatal(error),
-  );
-}
-
-// ---- snapshots from the leader, as server/member/peers/snapshot-installer.ts
-
-function saveReceived(
-  process: SimProcess,
-  { disk, snapshots }: Base & { snapshots: SnapshotKeeper },
-  snapshot: Snapshot,
-  done: () => void,
-): void {
-  const { index, term, confState } = snapshot.metadata;
-  disk.snapshots.save(snapshot, (error) => {
-    if (snapshots.isStopped) return;
-    if (error === undefined) disk.wal.saveSnapshot({ index, term, confState }, done);
-    else process.onFatal(error);
-  });
-}
-
-function installReceived(
-  process: SimProcess,
-  base: Base,
-  snapshot: Snapshot,
-  done: () => void,
-): void {
-  const { backend, lessor, alarms, auth, book, store, disk } = base;
-  const { index } = snapshot.metadata;
-  process.machine.afterSync(process, () => {
-    const image = process.machine.received.get(index);
-    if (image === undefined) {
-      process.host.fail(`member ${process.machine.number} lost database ${index}`, undefined);
-      return;
-    }
-    process.crashPoint('before install');
-    backend.replace(image);
-    process.crashPoint('after install');
-    lessor.restore();
-    const job = store.restore((key, lease) => lessor.attach(key, lease));
-    const slice = (): void => {
-      if (!job.step()) {
-        process.scheduler.soon(slice);
-        return;
-      }
-      alarms.restore();
-      auth.restore();
-      book.restore();
-      disk.wal.releaseTo(index);
-      process.machine.releaseReceived(index);
-      process.crashPoint('after restore');
-      done();
-    };
-    slice();
-  });
 }
 
 export function electionTimeoutMs(scenario: Scenario): number {

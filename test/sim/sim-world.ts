@@ -1,12 +1,14 @@
 // Owns one simulated cluster: machines, network, model and checkers, and the loop that makes the
 // next thing happen.
 
+import { promiseHooks } from 'node:v8';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { decodeRaftRequestEnvelope } from '../../lib/proto/hot.ts';
 import { bootstrapLog, initialCluster } from '../../server/cluster/bootstrap.ts';
+import { LEADER_QUESTION_MS } from '../../server/member/parts/limits.ts';
 import type { MemoryLog } from '../../server/raft/memory-log.ts';
 import { type Entry, EntryType, type Message, type SoftState } from '../../server/raft/types.ts';
 import { EventQueue } from './event-queue.ts';
@@ -34,10 +36,17 @@ export interface TrackedRequest {
 export interface SimStats {
   crashes: number;
   bootCount: number;
+  repairs: number;
   snapshotsSent: number;
   snapshotsDelivered: number;
   crashPoints: Map<string, number>;
 }
+
+/** A promise was made or settled, so its callbacks must run before simulated time moves on. */
+let hasMicrotasks = false;
+const noteMicrotasks = (): void => {
+  hasMicrotasks = true;
+};
 
 export class SimWorld implements SimHost {
   readonly queue: EventQueue = new EventQueue();
@@ -53,6 +62,7 @@ export class SimWorld implements SimHost {
   readonly stats: SimStats = {
     crashes: 0,
     bootCount: 0,
+    repairs: 0,
     snapshotsSent: 0,
     snapshotsDelivered: 0,
     crashPoints: new Map(),
@@ -72,11 +82,13 @@ export class SimWorld implements SimHost {
   /** When set, told every line members log. */
   echoLog: ((text: string) => void) | undefined = undefined;
   failure: Error | undefined = undefined;
+  /** The machine that has all current faults, if there is just one. */
+  onlyVictim: Machine | undefined = undefined;
+  readonly #idsByUrl: Map<string, bigint> = new Map();
   readonly #byId: Map<bigint, Machine> = new Map();
   readonly #requests: Map<string, TrackedRequest> = new Map();
   /** Removed members that were seen to leave a single voter behind. */
   readonly #lastRemoved: Set<bigint> = new Set();
-  #mustSettle = false;
   #isTense = false;
   #isTrouble = false;
   /** When things last stopped going wrong. */
@@ -118,14 +130,13 @@ export class SimWorld implements SimHost {
   /** Removed members that hear nothing any more learn it from a connection that is refused. */
   retireRemoved(): void {
     const present = this.presentMachines;
-    for (const { id, process } of present) {
-      if (process === undefined) continue;
+    for (const { id } of present) {
       const isKnownRemoved = present.some(
         (other) =>
           other.process?.parts?.book.isRemoved(id) === true &&
           !this.network.isBlocked(id, other.id),
       );
-      if (isKnownRemoved) this.onRemoved(process);
+      if (isKnownRemoved) this.#tellRemoved(id);
     }
   }
 
@@ -172,11 +183,18 @@ export class SimWorld implements SimHost {
   /** Lets everything happen that is due in the next `spanUs`. Stops at the first failure. */
   async run(spanUs: number): Promise<void> {
     const untilUs = this.queue.nowUs + spanUs;
-    while (this.failure === undefined) {
-      const event = this.queue.take(untilUs);
-      if (event === undefined) return;
-      event.task();
-      if (this.#mustSettle) await this.#settle();
+    const stopHooks = promiseHooks.createHook({ init: noteMicrotasks, settled: noteMicrotasks });
+    try {
+      await this.#settle();
+      while (this.failure === undefined) {
+        hasMicrotasks = false;
+        const event = this.queue.take(untilUs);
+        if (event === undefined) return;
+        event.task();
+        if (hasMicrotasks) await this.#settle();
+      }
+    } finally {
+      stopHooks();
     }
   }
 
@@ -209,7 +227,8 @@ export class SimWorld implements SimHost {
     if (process.ending !== undefined && process.isAlive) {
       this.stats.crashes++;
       process.machine.crash(process.ending);
-      this.onDown(process.machine);
+      if (process.isRestarting) this.queue.after(RESTART_US, () => process.machine.boot());
+      else this.onDown(process.machine);
       return;
     }
     if (this.failure !== undefined) return;
@@ -219,10 +238,6 @@ export class SimWorld implements SimHost {
 
   observe(process: SimProcess): void {
     if (this.failure === undefined) this.raftChecker.check(process);
-  }
-
-  settlePromises(): void {
-    this.#mustSettle = true;
   }
 
   noteCrashPoint(process: SimProcess, name: string): void {
@@ -250,71 +265,97 @@ export class SimWorld implements SimHost {
     this.network.send(from.machine.id, message);
   }
 
-  sendSnapshot(from: SimProcess, message: Message, done: (delivered: boolean) => void): void {
+  sendSnapshot(from: SimProcess, message: Message): void {
+    const { raft, snapshots } = from.parts.ports;
+    const { to } = message;
+    const report = (isDelivered: boolean): void =>
+      from.run(() => raft.reportSnapshot(to, isDelivered));
+    snapshots.openForSend(message, new AbortController().signal).then(
+      (outgoing) =>
+        this.#carry(from, outgoing, (isDelivered) => {
+          from.run(() => outgoing.close());
+          report(isDelivered);
+        }),
+      () => this.queue.after(100_000, () => report(false)),
+    );
+  }
+
+  #carry(from: SimProcess, { message, chunks }, done: (isDelivered: boolean) => void): void {
     const { snapshot, to } = message;
-    const index = snapshot?.metadata.index ?? 0;
     this.stats.snapshotsSent++;
-    this.trace.add('send snapshot', from.machine.number, this.#numberOf(to), index);
-    const image = from.machine.store.open();
+    this.trace.add(
+      'send snapshot',
+      from.machine.number,
+      this.#numberOf(to),
+      snapshot.metadata.index,
+    );
     const delayUs = this.network.bulkDelayUs(from.machine.id, to);
-    if (delayUs === undefined) {
-      this.queue.after(100_000, () => done(false));
-      return;
-    }
-    this.queue.after(delayUs, () => {
-      const receiver = this.#byId.get(to);
-      const process = receiver?.process;
-      if (receiver === undefined || process?.isServing !== true) {
+    this.queue.after(delayUs ?? 100_000, () => {
+      const process = this.#byId.get(to)?.process;
+      if (delayUs === undefined || process?.isServing !== true) {
         done(false);
         return;
       }
       const call: OpenCall = { onLost: () => this.queue.after(1000, () => done(false)) };
       process.calls.add(call);
-      // The database is on disk before raft hears of it; only then the sender counts it as
-      // delivered.
-      receiver.afterSync(process, () => {
-        process.calls.delete(call);
-        receiver.received.set(index, image);
-        this.stats.snapshotsDelivered++;
-        this.trace.add('received snapshot', receiver.number, index);
-        process.parts?.node.step(message);
-        this.queue.after(1000, () => done(true));
+      const end = (isDelivered: boolean): void => {
+        if (process.calls.delete(call)) this.queue.after(1000, () => done(isDelivered));
+      };
+      process.run(() => {
+        process.parts.ports.snapshots.receive(message, chunks).then(
+          () => end(true),
+          (error) => (error.code === 'ENOSPC' ? end(false) : process.onFatal(error)),
+        );
       });
     });
   }
 
-  askLeader<T>(
+  ask<T>(
     from: SimProcess,
-    done: (answer: T | EtcdError) => void,
+    to: bigint,
     ask: (parts: ProcessParts, answer: (value: T | EtcdError) => void) => void,
+    done: (answer: T | EtcdError) => void,
   ): void {
-    const back = (answer: T | EtcdError): void => {
-      this.queue.after(this.network.delayUs(), () => from.run(() => done(answer)));
+    const { network, queue } = this;
+    const delayUs = (): number => network.delayUs() + network.extraUs(from.machine.id, to);
+    let isOver = false;
+    const back = (answer: T | EtcdError = new EtcdError('notLeader')): void => {
+      if (isOver) return;
+      isOver = true;
+      timeout.isCancelled = true;
+      queue.after(delayUs(), () => from.run(() => done(answer)));
     };
-    const leader = this.#byId.get(from.parts?.node.leader ?? 0n);
-    const isCut =
-      leader === undefined ||
-      this.network.isBlocked(from.machine.id, leader.id) ||
-      this.network.isBlocked(leader.id, from.machine.id);
-    if (leader === undefined || isCut) {
-      back(new EtcdError('notLeader'));
+    const timeout = queue.after(LEADER_QUESTION_MS * 1000, () => back());
+    const peer = this.#byId.get(to);
+    if (!peer || network.isBlocked(from.machine.id, to) || network.isBlocked(to, from.machine.id)) {
+      back();
       return;
     }
-    this.queue.after(this.network.delayUs(), () => {
-      const { process } = leader;
-      const parts = process?.parts;
-      if (process?.isServing !== true || parts === undefined) {
-        back(new EtcdError('notLeader'));
+    queue.after(delayUs(), () => {
+      const { process } = peer;
+      if (process?.isServing !== true) {
+        back();
         return;
       }
-      const call: OpenCall = { onLost: () => back(new EtcdError('notLeader')) };
+      const call: OpenCall = { onLost: () => back() };
       process.calls.add(call);
       process.run(() =>
-        ask(parts, (answer) => {
-          if (process.calls.delete(call)) back(answer);
+        ask(process.parts, (answer) => {
+          if (process.ending === undefined && process.calls.delete(call)) back(answer);
         }),
       );
     });
+  }
+
+  idOf(url: string): bigint {
+    if (!this.#idsByUrl.has(url)) {
+      for (const { process } of this.machines) {
+        for (const { id, peerUrls } of process?.parts?.book.members() ?? []) {
+          this.#idsByUrl.set(peerUrls[0], id);
+        }
+      }
+    }
+    return this.#idsByUrl.get(url) ?? 0n;
   }
 
   activeSinceMs(process: SimProcess, id: bigint): number | undefined {
@@ -326,10 +367,10 @@ export class SimWorld implements SimHost {
     return own.clock.monotonicMs() - ((this.queue.nowUs - sinceUs) / 1000) * own.clock.rate;
   }
 
-  /** etcd: a removed member tells what is still under way and stops after a moment. */
-  onRemoved(process: SimProcess): void {
+  onLeft(process: SimProcess): void {
     this.#noteIfLast(process.machine.id);
-    this.queue.after(REMOVED_STOP_US, () => this.retire(process.machine));
+    process.ending ??= 'kill';
+    this.queue.after(0, () => this.retire(process.machine));
   }
 
   askOthers(from: SimProcess, done: () => void): void {
@@ -339,7 +380,12 @@ export class SimWorld implements SimHost {
   onBooted(process: SimProcess): void {
     const { parts, machine } = process;
     this.stats.bootCount++;
-    this.trace.add('booted', machine.number, parts?.disk.position.index, parts?.disk.log.lastIndex);
+    this.trace.add(
+      'booted',
+      machine.number,
+      parts?.storage.position.index,
+      parts?.storage.log.lastIndex,
+    );
     for (const listener of this.bootListeners) listener(process);
   }
 
@@ -417,7 +463,10 @@ export class SimWorld implements SimHost {
   /** Peers refuse a member that was removed and tell it so. */
   #tellRemoved(id: bigint): void {
     const process = this.#byId.get(id)?.process;
-    if (process !== undefined) this.onRemoved(process);
+    this.#noteIfLast(id);
+    if (process?.isServing === true) process.run(() => process.parts.ports.onRemoved());
+    // It cannot start, and whoever removed it takes its machine away.
+    else if (process?.parts === undefined) this.retire(this.#byId.get(id));
   }
 
   #unreachable(from: bigint, to: bigint): void {
@@ -442,13 +491,15 @@ export class SimWorld implements SimHost {
 
   /** Runs all microtasks. What they did may have ended processes, too. */
   async #settle(): Promise<void> {
-    this.#mustSettle = false;
     await new Promise((resolve) => setImmediate(resolve));
     for (const { process } of this.machines) if (process !== undefined) this.afterTask(process);
   }
 }
 
-/** How long a removed member goes on. */
+/** How long a process takes to execute itself again. */
+const RESTART_US = 300_000;
+
+/** How often to look whether the machine of a removed member may go. */
 const REMOVED_STOP_US = 1_000_000;
 
 /** The last of two asks for votes within two election timeouts, and may have to ask twice. */

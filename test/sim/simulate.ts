@@ -7,6 +7,7 @@ import { Clients } from './client.ts';
 import { Faults } from './faults.ts';
 import { KvWorkload } from './kv-workload.ts';
 import { LeaseWorkload } from './lease-workload.ts';
+import { checkLeasesEnd, OthersGoOn } from './liveness-checker.ts';
 import { MembershipWorkload } from './membership-workload.ts';
 import { startPriorities } from './priorities.ts';
 import { startQuotas } from './quota-workload.ts';
@@ -65,6 +66,8 @@ export async function simulate(options: SimOptions, hooks: SimHooks = {}): Promi
   new KvWorkload(clients).start();
   if (options.quotas === true) startQuotas(clients);
   startPriorities(world);
+  checkLeasesEnd(world);
+  if (scenario.isMild) new OthersGoOn(clients).start();
   leases.start();
   watches.start();
   const membership = new MembershipWorkload(clients);
@@ -130,8 +133,9 @@ class Run {
     // Machines come back, an election may fail a few times, and requests of the trouble run into
     // their time-outs.
     const limitUs = 10 * SECOND_US + 20 * electionTimeoutMs(scenario) * 1000;
-    const untilUs = queue.nowUs + limitUs;
+    const untilUs = queue.nowUs + limitUs + this.#repairUs();
     this.#membership.adoptAll();
+    this.#faults.restoreWithoutMajority();
     const waiting = new Set(this.#world.presentMachines);
     for (const machine of waiting) this.#clients.prove(machine, () => waiting.delete(machine));
     while (waiting.size > 0 && this.#world.failure === undefined) {
@@ -147,6 +151,13 @@ class Run {
       await this.#world.run(100_000);
     }
     trace.add('recovered', 0);
+  }
+
+  /** Reviews and failed repairs back off, at most for as long as the trouble has lasted. */
+  #repairUs(): number {
+    const { presentMachines, scenario } = this.#world;
+    const isUnwell = presentMachines.some(({ repairRecord }) => repairRecord.damage !== '');
+    return isUnwell ? scenario.troubleUs : 0;
   }
 
   /** At the end everybody has applied the same and holds the same. */

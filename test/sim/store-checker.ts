@@ -55,7 +55,7 @@ export class StoreChecker {
     if (parts === undefined || !parts.store.isReady) return;
     const { store } = parts;
     const request = createRangeRequest({ key: new Uint8Array(1), rangeEnd: new Uint8Array(1) });
-    const result = executeRange(store, request);
+    const result = machine.store.inspect(() => executeRange(store, request));
     const problem = compareRows(result.kvs, this.#model.range('\0', '\0', store.revision));
     if (problem !== undefined) this.#fail(`content of m${machine.number}: ${problem}`);
   }
@@ -71,7 +71,9 @@ export class StoreChecker {
       if (isEtcdError(error)) return;
       throw error;
     }
-    while (!job.step(RECORDS_PER_STEP));
+    machine.store.inspect(() => {
+      while (!job.step(RECORDS_PER_STEP));
+    });
     const { result } = job;
     if (result === undefined) return;
     // etcd: without a live key the digest also covers what compactions have not deleted yet, which

@@ -93,7 +93,7 @@ class WatchClient {
     world.queue.after(200, () => {
       const { process } = machine;
       if (life !== this.#life) return;
-      if (process?.isServing !== true) this.#again();
+      if (process?.takesClients !== true) this.#again();
       else new Connection(this, this.#clients, machine, process, life).open();
     });
   }
@@ -300,7 +300,7 @@ class Connection implements WatchSink, OpenCall {
 
   #create(): void {
     const { parts } = this.#process;
-    if (parts === undefined) return;
+    if (parts === undefined || !this.#process.calls.has(this)) return;
     const { wish, next } = this.#client;
     this.#stream = parts.store.watchHub.open(this);
     this.#stream.create({
@@ -345,12 +345,12 @@ class Connection implements WatchSink, OpenCall {
     this.#process.run(() => {
       this.#waiting--;
       if (isWanted) this.#stream?.drained();
-      else this.#close();
+      else this.close();
     });
     if (this.#machine.process !== this.#process) this.onLost();
   }
 
-  #close(): void {
+  close(): void {
     this.#cancelProgress?.();
     this.#process.calls.delete(this);
     this.#stream?.close();
