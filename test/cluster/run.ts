@@ -15,6 +15,7 @@ import { runPriority } from './priority.ts';
 import { runQueues } from './queues.ts';
 import { runQuotas } from './quotas.ts';
 import { runReads } from './reads.ts';
+import { runRepairs } from './repairs.ts';
 import { runRecovery } from './recovery.ts';
 import { runUsers } from './users.ts';
 import { runV2 } from './v2.ts';
@@ -27,6 +28,7 @@ const PARTS = {
   mixed: runMixed,
   'hung-disks': runHungDisks,
   'mild-faults': runMildFaults,
+  repairs: runRepairs,
   leases: runLeases,
   swap: runSwap,
   bulk: runBulk,

@@ -1,0 +1,120 @@
+// The decisions about a damaged store, step by step and over random histories. A failure means a
+// member that waits for ever, leaves a quorum that needs it, or replaces a store that is whole.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { RepairMachine } from '../../../server/repair/repair-machine.ts';
+import { NO_RECORD } from '../../../server/repair/repair-record.ts';
+
+const store = { appliedIndex: 9, sizeBytes: 100, isLeader: false };
+const peer = (id) => ({ id, url: '', isVoter: true, isHealthy: true, isCorrupt: false, store });
+const withPeers = (count: number) => ({
+  hasPeers: true,
+  freeBytes: 1000,
+  cluster: {
+    voterCount: 3,
+    isVoter: true,
+    isRemoved: false,
+    peers: [1n, 2n].slice(0, count).map(peer),
+  },
+});
+const RUNNING = { wasRunning: true, hasPeers: true };
+const kinds = (effects) => effects.map(({ kind }) => kind).filter((kind) => kind !== 'log');
+
+function started(record = {}, options = {}) {
+  const time = { nowMs: 1e9, monotonicMs: () => time.nowMs, wallMs: () => time.nowMs };
+  const machine = new RepairMachine(
+    { mode: 'quorum', canRestart: true, mayCopy: true, ...options },
+    time,
+  );
+  return { machine, time, first: machine.start({ ...NO_RECORD, ...record }) };
+}
+
+it('records nothing of a read error that passes', () => {
+  const { machine } = started();
+  expect(kinds(machine.readFailed('EIO'))).toEqual(['review']);
+  expect([kinds(machine.reviewed('', 1)), machine.state]).toEqual([[], 'healthy']);
+});
+
+it('votes until the others can spare it, and reviews its verdict meanwhile', () => {
+  const { machine, time } = started();
+  machine.readFailed('EIO');
+  expect(kinds(machine.reviewed('EIO', 1))).toEqual(['record', 'survey']);
+  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'survey']);
+  time.nowMs += 1000;
+  expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'review']);
+  machine.reviewed('EIO', 1);
+  expect(kinds(machine.surveyed(withPeers(2)))).toEqual(['handOver', 'record', 'restart']);
+});
+
+it('comes back as a voter after one crash, and repairs from one peer after a second', () => {
+  const first = started().machine;
+  expect(kinds(first.crashed('bit', RUNNING))).toEqual(['record', 'restart']);
+  const second = started(first.record).machine;
+  second.reviewed('bit', 1);
+  expect([kinds(second.surveyed(withPeers(1))), second.state]).toEqual([['open'], 'damaged']);
+  second.crashed('bit', RUNNING);
+  const third = started(second.record).machine;
+  third.reviewed('bit', 1);
+  expect(kinds(third.surveyed(withPeers(0)))).toEqual(['survey']);
+  expect(kinds(third.surveyed(withPeers(1)))).toEqual(['record', 'copy']);
+});
+
+it('does not trust a review after which the start has failed again', () => {
+  const { machine } = started({ damage: 'bit', isFatal: true });
+  expect(kinds(machine.reviewed('', 1))).toEqual(['record', 'open']);
+  machine.crashed('bit', { wasRunning: false, hasPeers: true });
+  expect(kinds(started(machine.record).first)).toEqual(['survey']);
+});
+
+it('backs off after failed attempts, which do not use up the repairs of the day', () => {
+  const { machine, time } = started({ damage: 'bit', isFatal: true });
+  const waitsMs = [];
+  for (let attempt = 0; attempt < 9; attempt++) {
+    const sinceMs = time.nowMs;
+    while (!kinds(machine.surveyed(withPeers(2))).includes('copy')) time.nowMs += 500;
+    waitsMs.push(time.nowMs - sinceMs);
+    machine.copied(attempt === 8);
+  }
+  expect(waitsMs).toEqual([0, 1000, 2000, 4000, 8000, 16_000, 32_000, 60_000, 60_000]);
+  expect(machine.record).toMatchObject({ damage: '', failures: 0, attemptsMs: [time.nowMs] });
+});
+
+it.each([
+  ['it is the only member', {}, { hasPeers: false }],
+  ['repair is off', { mode: 'off' }, {}],
+  ['it forces a new cluster', { mayCopy: false }, {}],
+])('leaves no mark of a crash when %s', (_, options, facts) => {
+  expect(kinds(started({}, options).machine.crashed('bit', { ...RUNNING, ...facts }))).toEqual([]);
+});
+
+it('refuses an input that does not fit its state', () => {
+  expect(() => started().machine.copied(true)).toThrow('a copy ends while healthy');
+});
+
+it('is healthy soon after the cause is gone, whatever came before', () => {
+  const step = fc.record({ isBad: fc.boolean(), peers: fc.nat(2), crashes: fc.nat(5) });
+  const property = fc.property(
+    fc.array(step, { maxLength: 40 }),
+    fc.boolean(),
+    (steps, canRestart) => {
+      let { machine, time, first: effects } = started({}, { canRestart });
+      const calm = Array.from({ length: 100 }, () => ({ isBad: false, peers: 0, crashes: 1 }));
+      for (const { isBad, peers, crashes } of [...steps, ...calm]) {
+        const task = effects.find(({ kind }) => ['review', 'survey', 'copy'].includes(kind));
+        time.nowMs += task?.delayMs ?? 0;
+        if (machine.state === 'ended')
+          ({ machine, time, first: effects } = started(machine.record, { canRestart }));
+        else if (crashes === 0 && !['waiting', 'repairing'].includes(machine.state))
+          effects = machine.crashed('bit', RUNNING);
+        else if (task?.kind === 'review') effects = machine.reviewed(isBad ? 'bit' : '', 1);
+        else if (task?.kind === 'survey') effects = machine.surveyed(withPeers(peers));
+        else if (task?.kind === 'copy') effects = machine.copied(!isBad);
+        else if (kinds(effects).includes('open')) effects = machine.resume();
+        else effects = isBad ? machine.readFailed('bit') : [];
+      }
+      expect([machine.state, machine.record.damage]).toEqual(['healthy', '']);
+    },
+  );
+  fc.assert(property);
+});
