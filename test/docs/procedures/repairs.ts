@@ -31,6 +31,7 @@ const ALARMS = {
 const DISKS = {
   scrub: block('docs/disks.md', 'etcdctl scrub'),
   replace: block('docs/disks.md', 'member replace'),
+  salvage: block('docs/disks.md', 'snapshot salvage'),
 };
 
 export const REPAIRS: readonly Procedure[] = [
@@ -188,4 +189,8 @@ async function replaceDamaged(site: Site): Promise<void> {
     });
     await cluster.check();
   });
+  await first.sh('systemctl restart etcd; systemctl stop etcd');
+  flipBit(`${first.root}/var/lib/etcd`, /\.sst$/, 'COLD-VALUE');
+  await first.follow(DISKS.salvage, /^lost: put of "cold" at .*^Snapshot saved/ms);
+  await first.sh('systemctl start etcd');
 }
