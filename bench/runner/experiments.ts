@@ -14,6 +14,7 @@ import { runLarge } from './large.ts';
 import { runLargeDeletion, runLargeReads, runRangeStream } from './large-requests.ts';
 import { runLayers } from './layers.ts';
 import { runLearner } from './learner.ts';
+import { runLongLists } from './long-lists.ts';
 import { runMaintenance } from './maintenance.ts';
 import { runRequests, type Side } from './requests.ts';
 import type { Emit } from './samples.ts';
@@ -185,6 +186,13 @@ export const EXPERIMENTS: readonly Experiment[] = [
     about: 'one deletion of SIZE keys',
     size: 300_000,
     run: runLargeDeletion,
+  },
+  {
+    row: 'long-lists',
+    section: REQUESTS,
+    about: 'lists of 20,000 values of 4 KiB, 3 members with mutual TLS, 1 client',
+    isOnce: true,
+    run: { together: runLongLists },
   },
   {
     row: 'large-reads',

@@ -14,6 +14,7 @@ export interface ProbeReport {
   readonly answers: number;
   /** The highest latency. Probes are sent on schedule, even while earlier ones are pending. */
   readonly worstMs: number;
+  readonly p99Ms: number;
   readonly p999Ms: number;
   /** This process's worst timer delay. It is included in `worstMs` if the two coincide. */
   readonly lateMs: number;
@@ -44,6 +45,7 @@ async function probe(connection: Connection, seconds: number): Promise<ProbeRepo
   return {
     answers: answersMs.length,
     worstMs: answersMs.at(-1) ?? 0,
+    p99Ms: answersMs[Math.floor(0.99 * answersMs.length)] ?? 0,
     p999Ms: answersMs[Math.floor(0.999 * answersMs.length)] ?? 0,
     lateMs,
   };
