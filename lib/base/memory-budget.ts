@@ -63,6 +63,8 @@ interface Shares {
 interface Ceilings {
   /** Values that one request loads at once. */
   readonly loadedBytes: number;
+  /** A larger response is read from the store while it is sent, which costs a second pass. */
+  readonly builtResponseBytes: number;
   /** The part of `requestBytes` for large requests that have been let in. */
   readonly admittedRequestBytes: number;
   /** Bodies of HTTP requests that have arrived in part. */
@@ -102,6 +104,7 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
     garbageBytes: limitBytes > ROOMY_LIMIT_BYTES ? Infinity : share(16),
     threadCount: share(MEMORY_LIMIT_BYTES_MIN),
     loadedBytes: share(16) - 10 * MIB,
+    builtResponseBytes: Math.min(4 * MIB, share(256)),
     admittedRequestBytes: share(32),
     httpRequestBytes: share(8),
     queuedRequestBytes: share(8),

@@ -42,6 +42,10 @@ const CEILINGS = {
     'values that a request loads at once; a sort by value, four times',
     'it reads in steps',
   ],
+  builtResponseBytes: [
+    'a response that is built whole; watch events, four times',
+    'it is streamed',
+  ],
   surveyBytes: ['the list of an archive without retention', 'the survey fails'],
 } as const satisfies Partial<Record<keyof MemoryBudget, Row>>;
 

@@ -17,7 +17,6 @@ import { StartError } from '../host/start-error.ts';
 import { keepsLeaseCheckpoints, Lessor, minLeaseTtlSeconds } from '../lease/lessor.ts';
 import { LeaseMetrics } from '../lease/metrics.ts';
 import type { Logging } from '../log/logging.ts';
-import { STREAMED_BYTES_MIN } from '../mvcc/limits.ts';
 import type { RestoreJob } from '../mvcc/restore-job.ts';
 import { MvccStore } from '../mvcc/store.ts';
 import { createAutoCompactor } from '../node/auto-compactor.ts';
@@ -160,7 +159,7 @@ function createStore({ config, host, storage }: Opened): MvccStore {
     compactionBatchLimit: config.compactionBatchLimit,
     valueCacheBytes: valueCacheBytes ?? findMemoryBudget(config).valueCacheBytes,
     loadedBytesMax: findMemoryBudget(config).loadedBytes,
-    streamedBytesMin: STREAMED_BYTES_MIN,
+    streamedBytesMin: findMemoryBudget(config).builtResponseBytes,
     watchSeed: host.random(2 ** 32),
     watchBytesMax: WATCH_HEAP_RATIO * getHeapStatistics().heap_size_limit,
   });

@@ -93,14 +93,8 @@ export const WATCH_SLICE_SHARE: number = 1 / 6;
 export const LARGE_VALUE_BYTES: number = 1.5 * 1024 * 1024;
 
 /**
- * A larger response is read from the store while it is sent. A smaller one is about what the socket
- * and its queue would hold anyway.
- */
-export const STREAMED_BYTES_MIN: number = 1024 * 1024;
-
-/**
- * The events of a revision are streamed from this many times that size on. Until then they are
- * encoded once for all their watchers.
+ * The events of a revision are streamed from this many times `streamedBytesMin` on. Until then they
+ * are encoded once for all their watchers.
  */
 export const SHARED_EVENTS_RATIO = 4;
 

@@ -1,13 +1,20 @@
 // A gRPC call that reads its response at the pace of the test, one field at a time. A gRPC library
 // would read a whole message as fast as it can, and hold it.
 
-import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
-import type { SecureContextOptions } from 'node:tls';
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  connect,
+  type SecureClientSessionOptions,
+} from 'node:http2';
 
 const WINDOW_BYTES = 4 << 20;
 
-export function openSession(url: string, tls: SecureContextOptions = {}): ClientHttp2Session {
-  const session = connect(url, { ...tls, maxSessionMemory: 4096 });
+export function openSession(
+  url: string,
+  options: SecureClientSessionOptions = {},
+): ClientHttp2Session {
+  const session = connect(url, { ...options, maxSessionMemory: 4096 });
   session.on('error', () => undefined);
   session.once('connect', () => session.setLocalWindowSize(WINDOW_BYTES));
   return session;
