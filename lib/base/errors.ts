@@ -131,6 +131,8 @@ export const ERROR_TABLE = {
     'etcdserver: request timed out, waiting for the applied index took too long',
   ],
   unhealthy: ['unavailable', 'etcdserver: unhealthy cluster'],
+  // Not in etcd, which crashes on a read that fails.
+  storeUnreadable: ['unavailable', 'etcdserver: this member cannot read its store'],
   corrupt: ['dataLoss', 'etcdserver: corrupt cluster'],
   watchCanceled: ['canceled', 'etcdserver: watch canceled'],
   canceled: ['canceled', 'etcdserver: request canceled'],
@@ -187,4 +189,15 @@ export class EtcdError extends Error {
 /** True for an error of the table, whichever copy of this module made it. */
 export function isEtcdError(error: unknown): error is EtcdError {
   return error instanceof Error && error.name === 'EtcdError' && 'code' in error;
+}
+
+/**
+ * The error with which a request that only reads ends. A read that has met damage has changed
+ * nothing, so the member goes on. Rethrows any other error.
+ */
+export function readFailureOf(error: unknown): EtcdError {
+  if (error instanceof EtcdError) return error;
+  const isDamage = error instanceof Error && 'isDamagedRead' in error;
+  if (isDamage) return new EtcdError('storeUnreadable', { cause: error });
+  throw error;
 }

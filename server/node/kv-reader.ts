@@ -3,7 +3,7 @@
 // writes.
 
 import type { Clock } from '../../lib/base/clock.ts';
-import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import { EtcdError, isEtcdError, readFailureOf } from '../../lib/base/errors.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RangeRequest, RequestOp, TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
@@ -177,8 +177,7 @@ export class KvReader {
     try {
       return read();
     } catch (error) {
-      if (error instanceof EtcdError) return error;
-      throw error;
+      return readFailureOf(error);
     }
   }
 }

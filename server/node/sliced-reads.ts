@@ -2,7 +2,7 @@
 // rotation. A read whose client has disconnected is dropped at its next slice.
 
 import type { Clock } from '../../lib/base/clock.ts';
-import { EtcdError } from '../../lib/base/errors.ts';
+import { EtcdError, readFailureOf } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
@@ -101,8 +101,7 @@ class SlicedRead<R> {
       } while (clock.monotonicMs() < endMs);
       return undefined;
     } catch (error) {
-      if (error instanceof EtcdError) return error;
-      throw error;
+      return readFailureOf(error);
     }
   }
 }

@@ -22,5 +22,8 @@ export const REPAIR_SPAN_MS: number = 24 * 60 * 60 * 1000;
 /** How often a damaged member asks whether its peers can repair it. */
 export const SURVEY_INTERVAL_MS = 500;
 
+/** Unlike a wrong checksum, a read error may pass, so it gets ten seconds before a repair. */
+export const READ_ERROR_SURVEYS = 20;
+
 /** Free space for a copy, per byte of the peer's database: its tables, and some of its logs. */
 export const COPY_SPACE_FACTOR = 1.25;

@@ -5,6 +5,7 @@
 import { assert } from '../../lib/base/assert.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import {
+  READ_ERROR_SURVEYS,
   REPAIRS_MAX,
   REVIEW_MS_MAX,
   REVIEW_MS_MIN,
@@ -220,9 +221,10 @@ export class RepairMachine {
       return [...this.#advise(plan.advice), ...(mayWait ? [this.#next()] : this.#openDamaged())];
     }
     // The first round only transfers leadership and lets calls in flight finish.
-    const isFirst = this.#surveyCount++ === 0;
+    const mayPass = this.#record.damage.includes('Input/output error');
+    const isEarly = this.#surveyCount++ < (mayPass ? READ_ERROR_SURVEYS : 1);
     if (plan.kind !== 'repair') return [...this.#advise(plan.advice), this.#next()];
-    if (isFirst) return [this.#next()];
+    if (isEarly) return [this.#next()];
     if (!canRestart) {
       const advice = 'restart this member, without --force-new-cluster, to repair it from a peer';
       return [...this.#advise(advice), this.#next()];

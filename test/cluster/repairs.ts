@@ -23,6 +23,7 @@ const CHECKS = {
   'a member that cannot start repairs from one peer while the third is away': fromOnePeer,
   'a repair that is killed at each step resumes, and counts once': killed,
   'read errors on all members end with their cause': passing,
+  'a write that meets damage does not end a quorum of two': inWrite,
   'an embedded member repairs damage that stopped its last start': embedded,
 };
 
@@ -74,6 +75,21 @@ async function fromOnePeer(cluster: TestCluster, a: TestMember, b: TestMember, c
   await c.stop();
   await damage(a);
   await cluster.restart(a);
+  await retried('a write', () => b.client.kv.put('k', 'v', { timeoutMs: 1000 }));
+  await cluster.restart(c);
+}
+
+/** A read fails alone. A write cannot be skipped, so the member needs its repair at once. */
+async function inWrite(cluster: TestCluster, a: TestMember, b: TestMember, c: TestMember) {
+  await c.stop();
+  await retried('a write', () => b.client.kv.put('k', 'v', { timeoutMs: 1000 }));
+  flipBit(a.dataDir, /\.sst$/, COLD);
+  await assert.rejects(a.client.kv.get('cold', { timeoutMs: 2000 }));
+  await a.whenLogged('the healthy members are no quorum');
+  await b.client.kv.put('k', 'v');
+  assert.doesNotMatch(a.log, /restarting to repair/);
+  await b.client.kv.put('cold', '', { ignoreValue: true }).catch(() => undefined);
+  await a.whenLogged('repaired the store from a peer');
   await retried('a write', () => b.client.kv.put('k', 'v', { timeoutMs: 1000 }));
   await cluster.restart(c);
 }

@@ -4,7 +4,7 @@
 
 import type { Backend, MetaBucket, RevisionRecord } from '../../lib/base/backend.ts';
 import { Prng } from '../../lib/base/prng.ts';
-import { StoreFatalError, StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import { DamagedReadError, StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import type { SimProcess } from './sim-process.ts';
 import { type StoreChange, StoreImage } from './store-image.ts';
 
@@ -236,7 +236,7 @@ export class SimBackend implements Backend {
     const problem = this.#disk.problemOf(fromMain, toMain, isStart);
     if (problem === undefined) return undefined;
     this.onDamage?.(problem);
-    return new StoreFatalError('cannot read the store', { cause: new Error(problem) });
+    return new DamagedReadError('cannot read the store', { cause: new Error(problem) });
   }
 
   #stage(change: StoreChange): void {

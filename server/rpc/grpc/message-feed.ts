@@ -7,7 +7,7 @@
 //     +--the last byte, an error, or the stream is gone--> closed
 
 import type { Clock } from '../../../lib/base/clock.ts';
-import { EtcdError } from '../../../lib/base/errors.ts';
+import { readFailureOf } from '../../../lib/base/errors.ts';
 import { FairQueue } from '../../../lib/base/fair-queue.ts';
 import type { Owner } from '../../../lib/base/fair-share.ts';
 import type { ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
@@ -103,8 +103,8 @@ export class MessageFeed {
         else if (this.#leftBytes <= untilBytes || clock.monotonicMs() >= endMs) return 'more';
       }
     } catch (error) {
-      if (error instanceof EtcdError) return 'lost';
-      throw error;
+      readFailureOf(error);
+      return 'lost';
     }
     return this.#leftBytes === 0 ? 'done' : 'wrongSize';
   }

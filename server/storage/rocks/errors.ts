@@ -34,6 +34,11 @@ export class StoreFatalError extends Error {
   override readonly name: string = 'StoreFatalError';
 }
 
+/** A read has met damage, and the member knows of it. See `readFailureOf`. */
+export class DamagedReadError extends StoreFatalError {
+  readonly isDamagedRead: true = true;
+}
+
 /** Building a new generation failed. The live one is untouched and the caller may retry. */
 export class GenerationBuildError extends Error {
   override readonly name: string = 'GenerationBuildError';

@@ -47,6 +47,15 @@ it('votes until the others can spare it, and reviews its verdict meanwhile', () 
   expect(kinds(machine.surveyed(withPeers(2)))).toEqual(['handOver', 'record', 'restart']);
 });
 
+it('gives a read error ten seconds to pass before it leaves for a repair', () => {
+  const { machine } = started();
+  machine.readFailed('Input/output error');
+  machine.reviewed('Input/output error', 1);
+  let surveys = 0;
+  while (!kinds(machine.surveyed(withPeers(2))).includes('restart')) surveys++;
+  expect(surveys).toBe(20);
+});
+
 it('comes back as a voter after one crash, and repairs from one peer after a second', () => {
   const first = started().machine;
   expect(kinds(first.crashed('bit', RUNNING))).toEqual(['record', 'restart']);

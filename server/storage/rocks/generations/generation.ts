@@ -28,7 +28,7 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
-import { codeOf, damageOf, StoreFatalError } from '../errors.ts';
+import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
 import { syncFile } from '../files.ts';
 import {
   BALLAST_BYTES,
@@ -457,7 +457,8 @@ export class Generation {
 
   #readError(cause: unknown): StoreFatalError {
     this.noteFailure(cause);
-    return new StoreFatalError(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
+    const Failure = damageOf(cause) === undefined ? StoreFatalError : DamagedReadError;
+    return new Failure(`cannot read ${this.path}: ${messageOf(cause)}`, { cause });
   }
 
   #column(column: ColumnName): External {
