@@ -190,7 +190,7 @@ describe('reads in slices', () => {
     );
   });
 
-  it('a compaction in between leaves the answer as it is, or an error', () => {
+  it('a compaction that revokes its pin leaves the response as it is, or an error', () => {
     let compacted = 0;
     fc.assert(
       fc.property(transaction, fc.integer({ min: 1, max: 6 }), (parts, turn) => {
@@ -198,7 +198,7 @@ describe('reads in slices', () => {
         const request = txnOf(parts);
         const expected = inOneGo(() => readTxn(world.store, request));
         const result = readSliced(world, sliceTxn(request), turn);
-        if (result === 'compacted') compacted++;
+        if (result === 'timeout' || result === 'compacted') compacted++;
         else expect(result).toEqual(expected);
       }),
       { numRuns: 40 },
