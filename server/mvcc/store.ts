@@ -229,6 +229,9 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     const { main, sub } = columns;
     const mains = this.#missingMains;
     const subs = this.#missingSubs;
+    // Emptied before their use, because a read that fails leaves its revisions behind.
+    mains.length = 0;
+    subs.length = 0;
     for (let i = from; i < to; i++) {
       const cached = this.cache.get(main[i] as number, sub[i] as number);
       into[into.length] = cached ?? NOT_LOADED;
@@ -421,18 +424,12 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       const main = mains[i] as number;
       const sub = subs[i] as number;
       const value = values[i];
-      if (value === undefined) {
-        mains.length = 0;
-        subs.length = 0;
-        throw this.#missing(main, sub, readRevision);
-      }
+      if (value === undefined) throw this.#missing(main, sub, readRevision);
       while (into[gap] !== NOT_LOADED) gap++;
       into[gap] = value;
       if (!isReadOnce) this.cache.addRead(main, sub, value);
     }
     if (values.length < mains.length) into.length = into.indexOf(NOT_LOADED, gap);
-    mains.length = 0;
-    subs.length = 0;
   }
 
   #missing(main: number, sub: number, readRevision: number): EtcdError {

@@ -2,7 +2,7 @@
 // stores are refused. Method: small histories with known outcome. A failure means: clients or other
 // members would notice a difference, or a slice would mix two states.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { CorruptRecordError } from '../../../server/mvcc/key-value.ts';
 import { RevisionColumns } from '../../../server/mvcc/revision-columns.ts';
@@ -157,6 +157,18 @@ describe('store', () => {
     const broken = new MemoryBackend();
     broken.putRevision(2, 0, false, new Uint8Array([0x0a, 0x09]));
     expect(() => openStore(broken)).toThrow(CorruptRecordError);
+  });
+
+  it('returns the right values after a read has failed', () => {
+    const backend = new MemoryBackend();
+    const store = openStore(backend, { valueCacheBytes: 0 });
+    for (const key of ['a', 'b', 'c']) put(store, key, `of ${key}`);
+    vi.spyOn(backend, 'getRevisions').mockImplementationOnce(() => {
+      throw new Error('EIO');
+    });
+    expect(() => range(store, 'a')).toThrow('EIO');
+    const { kvs } = range(store, 'b', 'd');
+    expect(kvs.map(({ value }) => value)).toEqual(['of b', 'of c']);
   });
 
   it('is not used before it is restored', () => {
