@@ -175,3 +175,11 @@ export const HPACK_INTEGER_MAX: number = 1 << 24;
  * them all. That covers writes and the reads of most single keys.
  */
 export const BORROWED_BODY_BYTES_MAX = 2048;
+
+/**
+ * When a connection's unfinished messages could send this much without being asked, new streams get
+ * only the narrow window until all are finished. It admits small requests whole, and the most
+ * streams of one connection then hold 20 MB.
+ */
+export const UNFINISHED_BYTES_MAX: number = 4 << 20;
+export const NARROW_WINDOW_BYTES = 2048;

@@ -3,13 +3,25 @@
 
 import { NumberMap } from '../../lib/base/number-map.ts';
 import { ReceiveWindow } from './flow-control.ts';
-import { Flag, readUint32, STREAM_ID_MAX, WINDOW_BYTES_MAX } from './frames.ts';
+import {
+  DEFAULT_WINDOW_BYTES,
+  Flag,
+  readUint32,
+  STREAM_ID_MAX,
+  WINDOW_BYTES_MAX,
+} from './frames.ts';
 import { HeaderBlock } from './header-block.ts';
-import { COSTLY_CONTROL_PRICE, STREAMS_TOUCHED_PER_CONTROL } from './limits.ts';
+import {
+  COSTLY_CONTROL_PRICE,
+  NARROW_WINDOW_BYTES,
+  STREAMS_TOUCHED_PER_CONTROL,
+  UNFINISHED_BYTES_MAX,
+} from './limits.ts';
 import { RequestDecoder } from './request-decoder.ts';
 import type { CheckedRequest } from './request-head.ts';
 import { ResetMemory } from './reset-memory.ts';
 import type { Sender } from './sender.ts';
+import { SettingId } from './settings.ts';
 import { Stream, type StreamKeeper } from './stream.ts';
 import { type ConnectionEvents, ErrorCode } from './types.ts';
 
@@ -46,6 +58,9 @@ export class StreamTable implements StreamKeeper {
   readonly #requests: RequestDecoder;
   readonly #block: HeaderBlock;
   readonly #window: ReceiveWindow;
+  /** What unfinished messages may send with their first window. */
+  #unfinishedBytes = 0;
+  #isNarrow = false;
   readonly #streams: NumberMap<Stream>;
   readonly #resets: ResetMemory = new ResetMemory();
   #lastStreamId = 0;
@@ -147,10 +162,54 @@ export class StreamTable implements StreamKeeper {
     this.#window.takeBack(sizeBytes);
   }
 
+  beginMessage(stream: Stream, sizeBytes: number): boolean {
+    if (stream.closed) return false;
+    const { streamWindowBytes } = this.#options;
+    stream.isFrozen = sizeBytes > (this.#isNarrow ? NARROW_WINDOW_BYTES : streamWindowBytes);
+    stream.unfinishedBytes = Math.min(sizeBytes, streamWindowBytes);
+    this.#unfinishedBytes += stream.unfinishedBytes;
+    if (!this.#isNarrow && this.#unfinishedBytes >= UNFINISHED_BYTES_MAX) this.#narrow();
+    return stream.isFrozen;
+  }
+
+  endMessage(stream: Stream): void {
+    this.#unfinishedBytes -= stream.unfinishedBytes;
+    stream.unfinishedBytes = 0;
+    if (this.#isNarrow && this.#unfinishedBytes === 0) this.#setNarrow(false);
+  }
+
+  /** The grant covers what narrowing has taken from the peer's window, or may take later. */
   growWindow(stream: Stream, sizeBytes: number): void {
     if (stream.closed || stream.remoteEnded) return;
-    const increment = stream.receiveWindow.grow(Math.min(sizeBytes, WINDOW_BYTES_MAX));
+    const takenBytes = this.#mayNarrow ? DEFAULT_WINDOW_BYTES : 0;
+    const wanted = Math.max(sizeBytes, this.#options.streamWindowBytes) + takenBytes;
+    const increment = stream.receiveWindow.grow(Math.min(wanted, WINDOW_BYTES_MAX));
     if (increment > 0) this.#sendWindowUpdate(stream.id, increment);
+  }
+
+  /** A larger window was chosen for speed, by a server that makes no request wait. */
+  get #mayNarrow(): boolean {
+    return this.#options.streamWindowBytes === DEFAULT_WINDOW_BYTES;
+  }
+
+  /**
+   * 6.9.2: the setting shrinks the windows of open streams too, so messages that were let in get
+   * more. Received bytes are still checked against the wide window, which needs no acknowledgement.
+   */
+  #narrow(): void {
+    if (!this.#mayNarrow) return;
+    this.#setNarrow(true);
+    for (const stream of this.#streams.values()) {
+      if (stream.unfinishedBytes > 0 && !stream.isFrozen) this.growWindow(stream, 0);
+    }
+  }
+
+  #setNarrow(isNarrow: boolean): void {
+    this.#isNarrow = isNarrow;
+    if (this.#core.closed) return;
+    const windowBytes = isNarrow ? NARROW_WINDOW_BYTES : this.#options.streamWindowBytes;
+    this.#sender.frames.settings([[SettingId.initialWindowSize, windowBytes]]);
+    this.#core.wroteControl();
   }
 
   reset(stream: Stream, errorCode: number): void {
@@ -490,6 +549,7 @@ export class StreamTable implements StreamKeeper {
       this.#giveBack(stream.unconsumedBytes);
       stream.unconsumedBytes = 0;
     }
+    if (stream.unfinishedBytes > 0) this.endMessage(stream);
     if (this.#streams.size === 0) this.#core.onIdle();
   }
 

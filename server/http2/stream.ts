@@ -41,6 +41,8 @@ export interface StreamSender {
 export interface StreamKeeper {
   consumed(stream: Stream, sizeBytes: number): void;
   withhold(stream: Stream, sizeBytes: number): void;
+  beginMessage(stream: Stream, sizeBytes: number): boolean;
+  endMessage(stream: Stream): void;
   growWindow(stream: Stream, sizeBytes: number): void;
   reset(stream: Stream, errorCode: number): void;
 }
@@ -65,7 +67,10 @@ export class Stream implements ServerStream {
   // Receiving.
   remoteEnded: boolean;
   readonly receiveWindow: ReceiveWindow;
+  /** Consumed bytes do not open its window. */
   isFrozen = false;
+  /** What its unfinished message counts for on the connection. */
+  unfinishedBytes = 0;
   /** Bytes handed to the owner and not given back yet. */
   unconsumedBytes = 0;
   /** Announced bytes of body still to come, negative when none were announced. */
@@ -132,8 +137,12 @@ export class Stream implements ServerStream {
     this.#keeper.withhold(this, sizeBytes);
   }
 
-  freezeWindow(): void {
-    this.isFrozen = true;
+  beginMessage(sizeBytes: number): boolean {
+    return this.#keeper.beginMessage(this, sizeBytes);
+  }
+
+  endMessage(): void {
+    this.#keeper.endMessage(this);
   }
 
   growWindow(sizeBytes: number): void {

@@ -67,9 +67,14 @@ export interface ServerStream {
   consumed(sizeBytes: number): void;
   /** Takes back the connection's window for bytes that were consumed, until they are so again. */
   withhold(sizeBytes: number): void;
-  /** Until `growWindow`, consumed bytes open only the connection's window. */
-  freezeWindow(): void;
-  /** Raises the stream's receive window to `sizeBytes`, unless it is that large. */
+  /**
+   * A message of `sizeBytes` has arrived in part. Returns true if the rest needs `growWindow`, and
+   * until then consumed bytes open only the connection's window.
+   */
+  beginMessage(sizeBytes: number): boolean;
+  /** That message is complete. */
+  endMessage(): void;
+  /** Lets the peer send `sizeBytes` in all without waiting. */
   growWindow(sizeBytes: number): void;
   /**
    * Response headers; once, before any data. The encoding of `constantFields`, here and below, is

@@ -19,7 +19,7 @@ export const MESSAGE_PREFIX_BYTES: number = 5;
  * First buffer for a message that spans frames. It doubles as bytes really arrive, so a peer that
  * only announces large messages on many streams costs this much each.
  */
-export const ASSEMBLY_START_BYTES: number = 16 * 1024;
+export const ASSEMBLY_START_BYTES: number = 2 * 1024;
 
 /**
  * Interval between deadline checks. Clients have their own exact timers; ours only frees abandoned

@@ -129,7 +129,11 @@ export class LocalCall implements ServerStream, CallHost {
     this.#unreadBytes += sizeBytes;
   }
 
-  freezeWindow(): void {
+  beginMessage(): boolean {
+    return false;
+  }
+
+  endMessage(): void {
     // A local request arrives whole.
   }
 

@@ -25,6 +25,8 @@ import type { WaitingWrite } from './write-gate.ts';
 abstract class OneMessageCall extends ServerCall implements WaitingWrite {
   message: Uint8Array = EMPTY_BYTES;
   #handled = false;
+  /** The length of its request is known, and the rest has yet to arrive. */
+  #isArriving = false;
   #upload: Upload | undefined = undefined;
   /** What it holds of the write gate. */
   #writeBytes = 0;
@@ -83,6 +85,7 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
       if (!this.finished && reader.isInBody) this.#pace(reader.lengthBytes);
       return;
     }
+    if (this.#isArriving) this.stream.endMessage();
     if (this.#upload !== undefined) this.host.uploads.arrived(this.#upload);
     if (step === 'tooLarge') {
       this.failTooLarge(reader.lengthBytes);
@@ -101,14 +104,14 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
 
   /** Holds back the rest of a large request until there is memory for it. */
   #pace(lengthBytes: number): void {
-    const sizeBytes = MESSAGE_PREFIX_BYTES + lengthBytes;
     if (this.#upload !== undefined) this.#upload.idleTicks = 0;
-    else if (sizeBytes > FIRST_WINDOW_BYTES && this.body !== undefined) {
-      const { host, stream } = this;
-      stream.freezeWindow();
-      const open = (): void => stream.growWindow(sizeBytes);
-      this.#upload = host.uploads.open(host, this.body.owner, sizeBytes, open);
-    }
+    if (this.#isArriving) return;
+    this.#isArriving = true;
+    const { host, stream } = this;
+    const sizeBytes = MESSAGE_PREFIX_BYTES + lengthBytes;
+    if (!stream.beginMessage(sizeBytes)) return;
+    const open = (): void => stream.growWindow(sizeBytes);
+    this.#upload = host.uploads.open(host, this.body?.owner, sizeBytes, open);
   }
 
   /** A call that ends meanwhile drops its reader, and the queue must not keep it. */

@@ -128,12 +128,15 @@ it('answers puts and keeps watches while other clients are slow to read lists', 
   expect(member.log).not.toContain('dropped a response');
 });
 
-it('takes a burst of large writes, and returns their values in a burst of deletions', async () => {
-  const keys = Array.from({ length: 150 }, (_, i) => `/burst/${i}`);
+it.each([
+  [150, 1e6],
+  [1500, 80_000],
+])('takes %i writes of %i bytes at once, and returns them in deletions', async (count, bytes) => {
+  const keys = Array.from({ length: count }, (_, i) => `/burst/${i}`);
   const slowly = { timeoutMs: 120_000 };
-  await Promise.all(keys.map((key) => client.kv.put(key, valueAt(key, 1e6), slowly)));
+  await Promise.all(keys.map((key) => client.kv.put(key, valueAt(key, bytes), slowly)));
   const deleted = keys.map((key) => client.kv.delete(key, { ...slowly, prevKv: true }));
-  expect(rightCount((await Promise.all(deleted)).flatMap(({ prevKvs }) => prevKvs))).toBe(150);
+  expect(rightCount((await Promise.all(deleted)).flatMap(({ prevKvs }) => prevKvs))).toBe(count);
 });
 
 it('compacts after a slow list has ended, and refuses new reads at once', async () => {

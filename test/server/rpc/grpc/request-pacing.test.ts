@@ -62,7 +62,8 @@ async function answer(count: number): Promise<Buffer[]> {
 it.each([
   [100, MIB, 1],
   [100, MIB, 20],
-  [250, 40_000, 1],
+  [1000, 40_000, 1],
+  [1000, 100_000, 2],
   [4000, 10_000, 2],
 ])('takes %i writes of %i bytes on %i connections', async (count, sizeBytes, connections) => {
   const all = Array.from({ length: connections }, connect);
