@@ -12,8 +12,15 @@ import type { BaseSource } from './base-writer.ts';
 import { isFailure, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
 import { CLOCK_STEP_MS_MAX, LAG_WARNING_MS, ROUND_REMOVALS_MAX, STOP_MS_MAX } from './limits.ts';
-import { encryptedSegmentName, headName, type SegmentName, segmentName } from './names.ts';
+import {
+  encryptedSegmentName,
+  headName,
+  pendingName,
+  type SegmentName,
+  segmentName,
+} from './names.ts';
 import { type OpenChain, openChain, type TakeOver } from './open-chain.ts';
+import { findFirstBase } from './pending-chain.ts';
 import { type Heads, readHead } from './read-head.ts';
 import type { RecentLog } from './recent-log.ts';
 import { type Digest, type EntryMark, encodeHead } from './records.ts';
@@ -181,9 +188,12 @@ export class Archiver {
     // A restore to a later time must start after the entries whose timestamps are too high.
     if (recent.takeClockStep(clock.wallMs())) chain.isBaseDue = true;
     await this.#writeSegments(chain);
+    if (!chain.hasBase && chain.isInherited) await this.#adoptBase(chain);
     if (chain.hasBase) {
       await this.#writeHead(chain, askedMs);
       this.#caughtUpMs = askedAtMs;
+    } else {
+      await this.#writePending(chain, askedMs);
     }
     this.#keepBases(chain);
   }
@@ -221,14 +231,15 @@ export class Archiver {
     const chain = await openChain({ ...this.#deps, ...order, ...own });
     if (chain === undefined) return undefined;
     const fields = { chain: chain.chain, index: chain.last.index, epoch: chain.epoch };
-    if (chain.chain === head?.chain) {
+    if (chain.isInherited) {
+      logger.info('continuing a chain whose first base is pending', fields);
+    } else if (chain.chain === head?.chain) {
       if (nowMs < head.completeMs - CLOCK_STEP_MS_MAX) chain.isBaseDue = true;
       logger.info('continuing the archive', fields);
     } else {
       if (damage !== undefined)
         logger.error('the head of the archive is damaged', { error: damage });
       metrics.chains.inc();
-      logger.info('starting a new chain in the archive', fields);
     }
     if (head?.keySet !== undefined && chain.keySet === undefined) {
       logger.warn('the archive was encrypted, and this member continues it without encryption');
@@ -284,7 +295,37 @@ export class Archiver {
     this.#forkIndex = undefined;
     recent.release(head.last.index);
     chain.heads = chain.heads.slice(await this.#surveyor.remove(old));
+    chain.pending = chain.pending.slice(await this.#surveyor.remove(chain.pending));
     this.#surveyor.onHead(chain, head);
+  }
+
+  async #writePending(chain: OpenChain, completeMs: number): Promise<void> {
+    const { bucket, writer, logger } = this.#deps;
+    const name = pendingName(writer, chain.chain, chain.epoch, ++chain.round);
+    const old = chain.pending.slice(-ROUND_REMOVALS_MAX);
+    chain.pending = [...old, name];
+    try {
+      await putBytes(bucket, name, encodeHead({ ...chain, baseMs: 0, unverified: '', completeMs }));
+      chain.pending = chain.pending.slice(await this.#surveyor.remove(old));
+    } catch (error) {
+      // It only saves work, so the base does not wait for it.
+      logger.warn('failed to record the new chain for the next leader', { error });
+    }
+    if (chain.round > 1 || chain.isInherited) return;
+    const fields = { chain: chain.chain, index: chain.last.index, epoch: chain.epoch };
+    logger.info('starting a new chain in the archive', fields);
+  }
+
+  async #adoptBase(chain: OpenChain): Promise<void> {
+    const base = await findFirstBase(this.#deps, chain.chain, chain.last.index);
+    // Our own base may have been stored meanwhile.
+    if (base === undefined || chain.hasBase) return;
+    chain.baseMs = base.timeMs;
+    chain.unverified = base.name;
+    chain.newestBase = base.name;
+    chain.hasBase = true;
+    this.#bases.adopt(chain);
+    this.#surveyor.makeDue();
   }
 
   #keepBases(chain: OpenChain): void {

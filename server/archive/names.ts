@@ -76,6 +76,16 @@ export function headName({ clusterId }: Writer, epoch: number, round: number = 0
   return `${headsPath(formatId(clusterId))}${hex16(epoch)}-${hex16(round)}.json`;
 }
 
+/** Where the records of chains are that have no head yet. Earlier releases do not look there. */
+export function pendingPath({ clusterId }: Writer): string {
+  return `${formatId(clusterId)}/pending/`;
+}
+
+/** The newest chain sorts last, and within it the latest record. */
+export function pendingName(writer: Writer, chain: string, epoch: number, round: number): string {
+  return `${pendingPath(writer)}${chain}-${hex16(epoch)}-${hex16(round)}.json`;
+}
+
 /** Returns the cluster as in a listing, or undefined if the name is not a head's. */
 export function clusterOfHead(name: string): string | undefined {
   const match = HEAD_PATH.exec(name);

@@ -21,6 +21,7 @@ import {
   segmentEndOf,
   type Writer,
 } from './names.ts';
+import { readPending } from './pending-chain.ts';
 import type { Heads } from './read-head.ts';
 import type { RecentLog } from './recent-log.ts';
 import {
@@ -45,6 +46,10 @@ export interface OpenChain extends ChainBases, Pick<Head, 'format' | 'keySet'> {
   readonly undated: readonly TimeRange[];
   /** No head is written before the first base, because a head must be restorable. */
   hasBase: boolean;
+  /** An earlier leader began it, and may yet finish its first base. */
+  readonly isInherited: boolean;
+  /** Records of pending-chain.ts, to delete once there is a newer one or a head. */
+  pending: string[];
   /** The newest head of this epoch that is known to be stored. */
   claimed: Head | undefined;
   /** The next round reads the heads again. */
@@ -84,6 +89,8 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
     heads,
     claimed: undefined,
     isClosed: false,
+    isInherited: false,
+    pending: [],
   };
   if (head !== undefined && (await isOwn(head, order))) {
     const hasBase = hasEpoch(head) || head.baseMs > 0;
@@ -91,16 +98,23 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
     const isBaseDue = head.isBaseDue === true || head.keySet !== keySet;
     return { ...head, ...open, hasBase, isBaseDue, undated: undatedAfter(head, order) };
   }
+  const { names: pending, record } = await readPending(order.bucket, order.writer);
+  const isNewer = record !== undefined && record.chain > (head?.chain ?? '');
+  if (isNewer && record.keySet === keySet && (await isOwn(record, order))) {
+    const undated = undatedAfter(record, order);
+    return { ...record, ...open, pending, undated, hasBase: false, isInherited: true };
+  }
   // Entries that are committed and not yet applied may come after the first base.
   const [first] = recent.segmentsAfter(appliedIndex);
   const finished = keySet === undefined ? recent.lastFinished : recent.lastFinishedPublic;
   const last = first === undefined ? finished : { ...first.after, crc: 0 };
   if (last === undefined) return undefined;
   // Names keep their order under a clock that is behind; the term keeps two leaders apart.
-  const chain = chainName(Math.max(nowMs, head ? chainTimeMs(head.chain) + term : 0));
+  const earlier = [head, record].map((each) => (each ? chainTimeMs(each.chain) + term : 0));
+  const chain = chainName(Math.max(nowMs, ...earlier));
   const bases = { baseMs: 0, logBytes: 0, unverified: '', verifiedMs: 0 };
   const { damaged = [], undated = [] } = head ?? {};
-  return { chain, ...bases, damaged, undated, ...open, last, hasBase: false };
+  return { chain, ...bases, damaged, undated, ...open, pending, last, hasBase: false };
 }
 
 /** A restore of a time between the last head and this start could lack acknowledged writes. */

@@ -371,3 +371,44 @@ it('writes a full segment at once, so that a burst fits into little memory', asy
   await world.round();
   expect([world.chainCount, await world.restore()]).toEqual([1, world.state]);
 });
+
+describe('a chain whose first base is pending', () => {
+  /** Its leader has begun the base, which lands when the returned function is called. */
+  async function begin(): Promise<[ArchiveWorld, () => Promise<void>]> {
+    const world = await ArchiveWorld.start();
+    const land = holdPut(world, '.db');
+    await breakChain(world);
+    return [world, land];
+  }
+
+  it('is restorable from the base of a deposed leader, while that of the next is slow', async () => {
+    const [world, land] = await begin();
+    for (const member of [1, 2]) {
+      holdPut(world, '.db');
+      world.lead(member);
+      await world.write(2);
+    }
+    await land();
+    await world.write();
+    expect([world.chainCount, await world.restore()]).toEqual([2, world.state]);
+    expect(world.names('.json').filter((name) => name.includes('pending'))).toEqual([]);
+  });
+
+  it('gets the base of the next leader if that one never lands', async () => {
+    const [world] = await begin();
+    await world.write();
+    world.lead(1);
+    await world.write();
+    expect([world.chainCount, await world.restore()]).toEqual([2, world.state]);
+  });
+
+  it.each([true, false])('is not continued by another history (known: %s)', async (isKnown) => {
+    const [world] = await begin();
+    await world.write(3);
+    world.fork(world.log.length - 1, isKnown);
+    world.put();
+    world.lead(1);
+    await world.write(2);
+    expect(await world.restore()).toBe(world.state);
+  });
+});
