@@ -28,9 +28,11 @@ async function run(invocation: Invocation): Promise<void> {
   for (const endpoint of await endpointsToAsk(invocation, settings)) {
     const startMs = performance.now();
     try {
-      const { findings } = await atEndpoint(settings, endpoint, ({ maintenance }) =>
-        maintenance.scrub(endpoint, timeout),
-      );
+      const { findings } = await atEndpoint(settings, endpoint, async ({ maintenance }) => {
+        // Without a deadline, the scrub would wait for ever for a member that cannot be reached.
+        await maintenance.diskStatus(endpoint, timeoutOf(invocation));
+        return await maintenance.scrub(endpoint, timeout);
+      });
       for (const { damage, repaired } of findings) {
         writeOut(
           `${repaired ? 'Repaired' : 'Found'} damage on etcd member[${endpoint}]: ${damage}\n`,
