@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import type { SourceObstacle, SourceReport } from '../../lib/base/source-report.ts';
 import { withSystemCas } from '../../lib/process/system-cas.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { readJwt } from '../../server/identity/jwt.ts';
@@ -31,17 +32,6 @@ export interface SourceOrder {
   /** The new members' --auth-token. */
   readonly authToken: string;
   readonly patienceMs: number;
-}
-
-interface Obstacle {
-  readonly check: 'Reachability' | 'Trust' | 'Tokens';
-  readonly message: string;
-}
-
-export interface SourceReport {
-  readonly obstacles: readonly Obstacle[];
-  /** 0 if the source does not say. */
-  readonly quotaBytes: number;
 }
 
 export async function checkSource(order: SourceOrder): Promise<SourceReport> {
@@ -80,7 +70,7 @@ async function checkPeer(
   url: string,
   tls: CertificateFiles | undefined,
   patienceMs: number,
-): Promise<readonly Obstacle[]> {
+): Promise<readonly SourceObstacle[]> {
   const endMs = performance.now() + patienceMs;
   for (;;) {
     try {
@@ -93,7 +83,7 @@ async function checkPeer(
   }
 }
 
-function peerObstacle(url: string, error: unknown): Obstacle {
+function peerObstacle(url: string, error: unknown): SourceObstacle {
   const code = error instanceof Error && 'code' in error ? String(error.code) : messageOf(error);
   if (url.startsWith('https:') && /ALERT|ECONNRESET|EPIPE|EPROTO/.test(code)) {
     const message = `${url} refuses the certificate of spec.tls.peer (${code}): it needs a CA that the source trusts, client usage, and the members' wildcard with the cluster's domain; the source's log has the reason`;
@@ -117,7 +107,7 @@ async function readQuota(url: string, tls: CertificateFiles | undefined): Promis
 async function checkTokens(
   { endpoints, rootPassword: password, authToken }: SourceOrder,
   tls: CertificateFiles | undefined,
-): Promise<readonly Obstacle[]> {
+): Promise<readonly SourceObstacle[]> {
   if (password === undefined) return [];
   const credentials = { user: 'root', password };
   const client = new EtcdClient({

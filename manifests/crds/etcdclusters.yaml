@@ -101,8 +101,8 @@ spec:
                     tag:
                       type: string
                       description: >-
-                        Tag (default: "v" and the release of the operator for the etcd-ts image,
-                        else "v" and spec.version).
+                        Tag (default: "v" and the release of the operator for the etcd-ts image with
+                        a spec.version that is or was the default, else "v" and spec.version).
                       pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*(@sha256:[0-9a-f]{64})?$
                       maxLength: 200
                     digest:
@@ -240,7 +240,7 @@ spec:
                       type: string
                       description: >-
                         Maximum size of the database, like 2Gi; a larger one raises the NOSPACE
-                        alarm.
+                        alarm (default: status.defaultQuota, or 2Gi).
                       pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                       maxLength: 32
                     autoCompactionMode:
@@ -5048,6 +5048,26 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                           required:
                             - name
+                        crlSecretRef:
+                          type: object
+                          description: >-
+                            A Secret in the same namespace with a certificate revocation list.
+                            Members refuse the certificates on it, and read a new list without a
+                            restart.
+                          properties:
+                            name:
+                              type: string
+                              description: Name.
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+                            key:
+                              type: string
+                              description: Key of the list, which is PEM or DER.
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                          required:
+                            - name
+                            - key
                         certManager:
                           type: object
                           description: Certificates of cert-manager.
@@ -5079,6 +5099,12 @@ spec:
                           type: boolean
                           description: Whether clients need a certificate from the same CA.
                           default: true
+                        ignoreCommonName:
+                          type: boolean
+                          description: >-
+                            With clientCertAuth: the certificate is required, but its common name is
+                            no user, so clients log in with a password. Clients of the JSON gateway
+                            need this. It is etcd's --trusted-ca-file without --client-cert-auth.
                         reloadWithin:
                           type: string
                           description: >-
@@ -5129,6 +5155,26 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
                           required:
                             - name
+                        crlSecretRef:
+                          type: object
+                          description: >-
+                            A Secret in the same namespace with a certificate revocation list.
+                            Members refuse the certificates on it, and read a new list without a
+                            restart.
+                          properties:
+                            name:
+                              type: string
+                              description: Name.
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$
+                            key:
+                              type: string
+                              description: Key of the list, which is PEM or DER.
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                          required:
+                            - name
+                            - key
                         certManager:
                           type: object
                           description: Certificates of cert-manager.
@@ -7089,6 +7135,19 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
+                    aliases:
+                      type: array
+                      description: >-
+                        Further Services in this namespace that lead to the voters, such as those
+                        that a takeover has switched. A missing one is created; one that leads
+                        elsewhere is left alone and reported.
+                      items:
+                        type: string
+                        description: Name.
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 63
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
                     ipFamilyPolicy:
                       type: string
                       description: 'IP family policy of all Services of the cluster (default: SingleStack).'
@@ -7566,6 +7625,28 @@ spec:
                             maxLength: 63
                           maxItems: 32
                           x-kubernetes-list-type: atomic
+                        notCarried:
+                          type: array
+                          description: >-
+                            Restrictions of the source that this spec lacks, as the draft found
+                            them. Each is an obstacle until accept names it.
+                          items:
+                            type: string
+                            description: Name of a setting.
+                            maxLength: 300
+                          maxItems: 32
+                          x-kubernetes-list-type: atomic
+                        accept:
+                          type: array
+                          description: >-
+                            Differences from the source and costs that you accept, by the names that
+                            obstacles give them.
+                          items:
+                            type: string
+                            description: Name.
+                            maxLength: 300
+                          maxItems: 32
+                          x-kubernetes-list-type: atomic
                         removeWhenStopped:
                           type: boolean
                           description: >-
@@ -7809,6 +7890,13 @@ spec:
                   message: >-
                     auth.enabled needs auth.rootSecretRef, or tls.client with clientCertAuth:
                     otherwise root cannot authenticate
+                - rule: >-
+                    !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled ||
+                    has(self.auth.rootSecretRef) || !has(self.tls) || !has(self.tls.client) ||
+                    !has(self.tls.client.ignoreCommonName) || !self.tls.client.ignoreCommonName
+                  message: >-
+                    auth.enabled with tls.client.ignoreCommonName needs auth.rootSecretRef: no
+                    certificate is root
                 - rule: '!has(self.archive) || has(self.archive.s3) != has(self.archive.azure)'
                   message: archive needs either s3 or azure
                 - rule: >-
@@ -7966,6 +8054,13 @@ spec:
                   description: >-
                     Default of spec.auth.endRevokedStreams: true unless the cluster is older than
                     that field.
+                defaultQuota:
+                  type: string
+                  description: >-
+                    Default of spec.options.quotaBackendBytes for a cluster that was created empty
+                    on volumes below 3Gi. It rises when the database needs it and the volumes have
+                    grown.
+                  maxLength: 32
                 clusterToken:
                   type: string
                   description: The --initial-cluster-token of adopted members.
@@ -8756,7 +8851,7 @@ spec:
                         obstacle.
                     obstacles:
                       type: array
-                      description: What the check has found.
+                      description: What the check has found, or the comparison of access before the handover.
                       items:
                         type: object
                         description: An obstacle.
@@ -8831,6 +8926,11 @@ spec:
                       type: string
                       description: Time at which something else last removed a new member.
                       maxLength: 32
+                    keepsTokens:
+                      type: boolean
+                      description: >-
+                        Whether the operator logs in as root and has not added its own user, which
+                        would end every client's JWT.
                     pinnedVersion:
                       type: string
                       description: Highest cluster version that the members allow, like 3.5.

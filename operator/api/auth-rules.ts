@@ -14,4 +14,15 @@ export const AUTH_RULES: readonly Rule[] = [
       auth.rootSecretRef !== undefined ||
       (tls?.client !== undefined && (tls.client.clientCertAuth ?? DEFAULTS.clientCertAuth)),
   },
+  {
+    scope: 'spec',
+    path: 'spec.auth',
+    cel: '!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || has(self.auth.rootSecretRef) || !has(self.tls) || !has(self.tls.client) || !has(self.tls.client.ignoreCommonName) || !self.tls.client.ignoreCommonName',
+    message:
+      'auth.enabled with tls.client.ignoreCommonName needs auth.rootSecretRef: no certificate is root',
+    holds: ({ spec: { auth, tls } }) =>
+      auth?.enabled !== true ||
+      auth.rootSecretRef !== undefined ||
+      tls?.client?.ignoreCommonName !== true,
+  },
 ];

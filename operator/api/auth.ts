@@ -40,17 +40,31 @@ export function adminsOf(cluster: EtcdCluster): readonly Admin[] {
   const isGuest = isTakingOver(cluster);
   const secret = isGuest ? sourceRootOf(cluster) : cluster.spec.auth?.rootSecretRef?.name;
   const own = { user: OPERATOR_USER, secret: operatorSecretName(cluster.metadata.name) };
-  return [
-    ...(callsAsRoot(cluster) || isGuest ? [] : [own]),
-    { user: ROOT, ...(secret === undefined ? {} : { secret }) },
-  ];
+  const root = { user: ROOT, ...(secret === undefined ? {} : { secret }) };
+  if (callsAsRoot(cluster) || isGuest) return [root];
+  return keepsTokens(cluster) ? [root, own] : [own, root];
+}
+
+/**
+ * Every change to users or roles ends all JWTs, and some clients, such as APISIX, do not log in
+ * again when their token is refused. After a takeover the operator therefore adds its own user only
+ * together with a change that the owner has asked for.
+ */
+export function keepsTokens({ status }: EtcdCluster): boolean {
+  return status?.takeover?.keepsTokens === true;
+}
+
+/** True if members take the common name of a client's certificate as its user. */
+export function usesCommonName(cluster: EtcdCluster): boolean {
+  const { clientCertAuth = DEFAULTS.clientCertAuth, ignoreCommonName = false } =
+    cluster.spec.tls?.client ?? {};
+  return clientCertAuth && !ignoreCommonName && encryptionOf(cluster).includes('client');
 }
 
 /** True if members authenticate the operator as root by its client certificate. */
 export function callsAsRoot(cluster: EtcdCluster): boolean {
   const client = cluster.spec.tls?.client;
-  const isChecked = client?.clientCertAuth ?? DEFAULTS.clientCertAuth;
   // A user-supplied Secret holds the members' certificate, which names no etcd user.
   const isRoot = client?.auto === true || client?.certManager !== undefined;
-  return isRoot && isChecked && encryptionOf(cluster).includes('client');
+  return isRoot && usesCommonName(cluster);
 }

@@ -47,7 +47,7 @@ const IMAGE = record('Image of the members: any image with etcd in its PATH.', {
     default: DEFAULTS.repository,
   }),
   tag: text(
-    'Tag (default: "v" and the release of the operator for the etcd-ts image, else "v" and spec.version).',
+    'Tag (default: "v" and the release of the operator for the etcd-ts image with a spec.version that is or was the default, else "v" and spec.version).',
     {
       pattern: `^[A-Za-z0-9_][-A-Za-z0-9_.]*(@${DIGEST_PATTERN})?$`,
       maxLength: 200,
@@ -115,7 +115,7 @@ const OPTIONS = record(
   'Settings of etcd. A change rolls the members one at a time, the leader last.',
   {
     quotaBackendBytes: text(
-      'Maximum size of the database, like 2Gi; a larger one raises the NOSPACE alarm.',
+      'Maximum size of the database, like 2Gi; a larger one raises the NOSPACE alarm (default: status.defaultQuota, or 2Gi).',
       {
         pattern: QUANTITY_PATTERN,
         maxLength: 32,

@@ -2,6 +2,7 @@
 // them. They are applied again here for objects that were stored before a default existed.
 import type { EtcdClusterSpec, ResolvedSpec } from './etcd-cluster.ts';
 import { parseDuration, parseTime } from './time.ts';
+import { compareVersions } from './versions.ts';
 
 export const DEFAULTS = {
   replicas: 3,
@@ -29,6 +30,19 @@ export const DEFAULTS = {
   archiveInterval: '5s',
   archiveRetention: '168h',
 } as const;
+
+/**
+ * Whether the operator's own image serves this spec.version. The API server has stored the default
+ * of its time in every cluster, so all defaults since the first count.
+ */
+export function followsRelease(version: string): boolean {
+  const isPlain = !version.includes('-');
+  return (
+    isPlain &&
+    compareVersions(version, '3.7.1') >= 0 &&
+    compareVersions(version, DEFAULTS.version) <= 0
+  );
+}
 
 export function resolveSpec(spec: EtcdClusterSpec): ResolvedSpec {
   const { image = {}, service = {}, memberServices, disruption = {}, replacement = {} } = spec;

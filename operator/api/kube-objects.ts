@@ -38,6 +38,7 @@ export interface Container {
   readonly readinessProbe: Probe;
   readonly livenessProbe: Probe;
   readonly securityContext: PassedOn;
+  readonly terminationMessagePolicy?: 'FallbackToLogsOnError';
 }
 
 export interface PodSpec {
@@ -75,6 +76,8 @@ export interface ContainerStatus {
   readonly waitingReason?: string;
   /** The reason for its last exit: OOMKilled, Error, ... */
   readonly lastTerminationReason?: string;
+  /** The end of its log before its last exit names a full disk. */
+  readonly wasDiskFull?: true;
   /** The time of its last exit, by its node's clock. */
   readonly endedAt?: string;
   /** The start time of a container that has not passed its startup probe yet. */

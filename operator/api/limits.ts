@@ -74,3 +74,11 @@ export const TAKEOVER_RECORDS_MAX = 64;
 
 /** Sets of recipients in status.archive, the newest ones: a rotation a day for two months. */
 export const ARCHIVE_KEYS_MAX = 64;
+
+/** etcd's quota where none is set. etcd: server/storage/quota.go DefaultQuotaBytes. */
+export const QUOTA_BYTES_DEFAULT: number = 2 * 1024 ** 3;
+/** What a default quota leaves free for the log and for compactions, or else half of the volume. */
+export const VOLUME_RESERVE_BYTES: number = 1024 ** 3;
+
+/** Published sizes follow the real ones in steps, so that a busy cluster causes few writes. */
+export const DB_SIZE_STEP_BYTES = 16_777_216;

@@ -48,7 +48,7 @@ export const CONDITION_REASONS = {
   QuorumLost:
     'Fewer voters than a quorum are alive. The operator recreates missing Pods and otherwise touches nothing. Bring Pods and nodes back; where volumes are permanently lost, recover from the member that is left: docs/operator/recovery.md.',
   NoContact:
-    'No member answers the operator, while Kubernetes says that Pods are ready. Look for network policies, DNS or certificates between operator and members. Members are left alone.',
+    'No member answers the operator, while Kubernetes says that Pods are ready. Look for network policies, DNS or certificates between operator and members. Members are left alone. On DisksHealthy: the named members do not answer, as during a restart or a repair.',
   Bootstrapping:
     'The first member has not reported yet. Check its Pod if this persists for minutes.',
   ScaledToZero:
@@ -164,6 +164,8 @@ export const CONDITION_REASONS = {
     'NOSPACE alarm: writes are refused. The event DatabaseFull names the largest prefixes. With maintenance.noSpaceRemedy the operator compacts, defragments and disarms, with storage.autoGrow it raises the quota and disarms; otherwise do so manually.',
   OutOfMemory:
     'A member was killed for exceeding its memory limit. Raise resources.limits.memory; replacing would not help.',
+  VolumeFull:
+    'A member exits because its volume is full. Raise storage.size, and keep options.quotaBackendBytes at half of it or less.',
   VolumeNotShrunk:
     'storage.size is less than a new volume needs for the database of this member: volumes stay as they are. Raise storage.size, or compact and defragment.',
   VolumeNotGrown:
@@ -227,7 +229,7 @@ export const CONDITION_REASONS = {
   ArchivePending:
     'The leader has not begun the archive yet, or does not answer at port 2381 (network policies). Wait; if this persists, its log says why.',
   ArchiveBehind:
-    'The leader cannot write to the archive: what was written since would be lost with the cluster. Its log says why, most often keys, certificates or a bucket that is missing. Members catch up by themselves for as long as they remember what is missing (64 MiB).',
+    'The leader cannot write to the archive: what was written since would be lost with the cluster. Its log says why, most often keys, certificates or a bucket that is missing. Members catch up by themselves for as long as they remember what is missing: 16 MiB of log with a memory limit of 256Mi, and up to 64 MiB from 640Mi on.',
   BaseNotVerified:
     'The leader could not restore the newest base and the log after it as a test; its log says why. After damage it writes a new base by itself. If disk space or memory is short, raise storage.size or the memory limit, or set archive.verify to false.',
   ArchiveNotSupported:

@@ -73,6 +73,11 @@ export const SERVICE_SCHEMA: Schema = record(
         maxItems: LIST_ITEMS_MAX,
       },
     ),
+    aliases: list(
+      'Further Services in this namespace that lead to the voters, such as those that a takeover has switched. A missing one is created; one that leads elsewhere is left alone and reported.',
+      text('Name.', { pattern: PORT_NAME_PATTERN, maxLength: 63 }),
+      LIST_ITEMS_MAX,
+    ),
     ipFamilyPolicy: text(
       'IP family policy of all Services of the cluster (default: SingleStack).',
       { enum: ['SingleStack', 'PreferDualStack', 'RequireDualStack'] },

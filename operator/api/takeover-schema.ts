@@ -39,6 +39,16 @@ export const TAKEOVER_SCHEMA: Schema = record(
       text('Name.', { pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', maxLength: 63 }),
       LIST_ITEMS_MAX,
     ),
+    notCarried: list(
+      'Restrictions of the source that this spec lacks, as the draft found them. Each is an obstacle until accept names it.',
+      text('Name of a setting.', { maxLength: 300 }),
+      LIST_ITEMS_MAX,
+    ),
+    accept: list(
+      'Differences from the source and costs that you accept, by the names that obstacles give them.',
+      text('Name.', { maxLength: 300 }),
+      LIST_ITEMS_MAX,
+    ),
     removeWhenStopped: flag(
       "Remove each member of the source only after you have stopped it. For members that add themselves again, like Bitnami's.",
     ),
@@ -63,7 +73,7 @@ export const TAKEOVER_STATUS_SCHEMA: Schema = record(
       'In the phase Checking: whether the check is complete and has found no obstacle.',
     ),
     obstacles: list(
-      'What the check has found.',
+      'What the check has found, or the comparison of access before the handover.',
       record(
         'An obstacle.',
         {
@@ -101,6 +111,9 @@ export const TAKEOVER_STATUS_SCHEMA: Schema = record(
     lastEviction: text('Time at which something else last removed a new member.', {
       maxLength: 32,
     }),
+    keepsTokens: flag(
+      "Whether the operator logs in as root and has not added its own user, which would end every client's JWT.",
+    ),
     pinnedVersion: text('Highest cluster version that the members allow, like 3.5.', {
       maxLength: 16,
     }),

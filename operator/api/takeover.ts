@@ -48,3 +48,7 @@ export function isPastReturn({ phase, source = [] }: Takeover): boolean {
 export function checkPodName(cluster: string): string {
   return `${cluster}-takeover`;
 }
+
+export function isAccepted(cluster: EtcdCluster, name: string): boolean {
+  return takeoverSpecOf(cluster).accept?.includes(name) === true;
+}

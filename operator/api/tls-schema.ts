@@ -16,6 +16,14 @@ const SOURCES: Readonly<Record<string, Schema>> = {
     { name: objectName('Name.') },
     { required: ['name'] },
   ),
+  crlSecretRef: record(
+    'A Secret in the same namespace with a certificate revocation list. Members refuse the certificates on it, and read a new list without a restart.',
+    {
+      name: objectName('Name.'),
+      key: text('Key of the list, which is PEM or DER.', { pattern: '^[-._a-zA-Z0-9]+$' }),
+    },
+    { required: ['name', 'key'] },
+  ),
   certManager: record(
     'Certificates of cert-manager.',
     {
@@ -46,6 +54,9 @@ export const TLS_SCHEMA: Schema = record(
       clientCertAuth: flag('Whether clients need a certificate from the same CA.', {
         default: DEFAULTS.clientCertAuth,
       }),
+      ignoreCommonName: flag(
+        "With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth.",
+      ),
       reloadWithin: text(
         'Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed.',
         { pattern: DURATION_PATTERN, maxLength: 16, default: DEFAULTS.reloadWithin },

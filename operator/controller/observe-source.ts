@@ -3,8 +3,14 @@
 import { messageOf } from '../../lib/base/message-of.ts';
 import { ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
-import { isTakingOver, takeoverOf } from '../api/takeover.ts';
-import type { MemberEndpoint, Observed, ObservedSource, StatusResult } from '../model/observed.ts';
+import { isTakingOver, takeoverOf, takeoverSpecOf } from '../api/takeover.ts';
+import type {
+  MemberEndpoint,
+  Observed,
+  ObservedAccess,
+  ObservedSource,
+  StatusResult,
+} from '../model/observed.ts';
 import { sourceAnswers } from '../reconcile/view/source.ts';
 import { MEMBER_LIST_DEADLINE_MS, STATUS_DEADLINE_MS } from './limits.ts';
 import { sourceLoginOf } from './observe-auth.ts';
@@ -18,7 +24,7 @@ function sourceEndpoints(cluster: EtcdCluster): readonly MemberEndpoint[] {
 
 export async function observeSource(
   member: MemberPort,
-  cluster: EtcdCluster,
+  { cluster, own }: { readonly cluster: EtcdCluster; readonly own: readonly MemberEndpoint[] },
   within: (delayMs: number) => AbortSignal,
 ): Promise<ObservedSource | undefined> {
   if (!isTakingOver(cluster)) return undefined;
@@ -28,7 +34,12 @@ export async function observeSource(
     member
       .status(endpoint, within(STATUS_DEADLINE_MS))
       .catch((cause: unknown) => ({ kind: 'failed', message: messageOf(cause) }));
-  const [memberList, answers, auth] = await Promise.all([
+  const tryAccess = (endpoint: MemberEndpoint): Promise<ObservedAccess> =>
+    member
+      .access(endpoint, within(MEMBER_LIST_DEADLINE_MS))
+      .then((refuses) => ({ kind: 'known', refuses }) as const, unknown);
+  const tried = accessEndpoints(cluster, own);
+  const [memberList, answers, auth, access] = await Promise.all([
     member
       .memberList(endpoints, cluster.status?.clusterID, within(MEMBER_LIST_DEADLINE_MS))
       .catch(unknown),
@@ -36,8 +47,20 @@ export async function observeSource(
     takeoverOf(cluster)?.phase === 'Checking'
       ? member.auth(endpoints, [{ user: ROOT }], within(MEMBER_LIST_DEADLINE_MS)).catch(unknown)
       : undefined,
+    Promise.all(tried.map(async (endpoint) => [endpoint.name, await tryAccess(endpoint)] as const)),
   ]);
-  return { memberList, statuses: new Map(answers), auth };
+  return { memberList, statuses: new Map(answers), auth, access: new Map(access) };
+}
+
+/** Each refusal leaves a warning in a member's log, so access is tried only when it matters. */
+function accessEndpoints(
+  cluster: EtcdCluster,
+  own: readonly MemberEndpoint[],
+): readonly MemberEndpoint[] {
+  const phase = takeoverOf(cluster)?.phase;
+  if (phase === 'Checking') return sourceEndpoints(cluster);
+  const isDue = phase === 'Joined' && takeoverSpecOf(cluster).stage === 'HandOver';
+  return isDue ? [...sourceEndpoints(cluster), ...own] : [];
 }
 
 /** The endpoints that have just answered as members of this cluster. */

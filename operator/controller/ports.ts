@@ -12,6 +12,7 @@ import type {
   MemberListResult,
   ObservedObjects,
   RestoreProgress,
+  Restrictions,
   StatusResult,
 } from '../model/observed.ts';
 
@@ -62,6 +63,8 @@ export interface MemberPort {
     accounts: readonly Account[],
     signal: AbortSignal,
   ): Promise<ObservedAuth>;
+  /** What the client port refuses. Leaves warnings in the member's log. */
+  access(endpoint: MemberEndpoint, signal: AbortSignal): Promise<Restrictions>;
   /** The certificates that a member has in use. */
   loaded(endpoint: MemberEndpoint, signal: AbortSignal): Promise<LoadedCertificates>;
   /** The leader's archive metrics; undefined if it writes no archive. */

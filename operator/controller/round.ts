@@ -127,7 +127,7 @@ async function observeMembers(
   const endpoints = endpointsOf(objects);
   const clusterId = objects.cluster.status?.clusterID;
   const [source, loaded, memberList, ...answers] = await Promise.all([
-    observeSource(member, objects.cluster, within),
+    observeSource(member, { cluster: objects.cluster, own: endpoints }, within),
     observeLoaded(endpoints, objects, (endpoint) =>
       member.loaded(endpoint, within(STATUS_DEADLINE_MS)),
     ),

@@ -147,14 +147,16 @@ export class ClusterObjects {
     ]);
     const own = foundPods.filter((pod) => pod !== undefined && isControlledBy(seen.cluster, pod));
     const { namespace } = seen.cluster.metadata;
-    const { services: kept = [] } = takeoverSpecOf(seen.cluster);
-    const found = await Promise.all(
-      kept.map((name) => writer.find('Service', { namespace, name })),
-    );
-    const services = found.flatMap((service) => service ?? []);
+    const findServices = async (names: readonly string[] = []) => {
+      const found = names.map((name) => writer.find('Service', { namespace, name }));
+      return (await Promise.all(found)).flatMap((service) => service ?? []);
+    };
+    const services = await findServices(takeoverSpecOf(seen.cluster).services);
+    const aliases = await findServices(seen.cluster.spec.service?.aliases);
     return {
       ...seen,
       ...(seen.takeover && { takeover: { ...seen.takeover, services } }),
+      aliases,
       secrets,
       logins,
       requests,

@@ -203,6 +203,9 @@ function decodeContainer(container: Json): ContainerStatus {
   const endedAt =
     textAt(recordAt(container, 'state', 'terminated'), 'finishedAt') ??
     textAt(recordAt(container, 'lastState', 'terminated'), 'finishedAt');
+  const lastWords =
+    textAt(recordAt(container, 'state', 'terminated'), 'message') ??
+    textAt(recordAt(container, 'lastState', 'terminated'), 'message');
   const startedAt = textAt(recordAt(container, 'state', 'running'), 'startedAt');
   const isStarting = startedAt !== undefined && container['started'] === false;
   const restartCount = container['restartCount'];
@@ -211,6 +214,9 @@ function decodeContainer(container: Json): ContainerStatus {
     ready: container['ready'] === true,
     ...(waitingReason === undefined ? {} : { waitingReason }),
     ...(lastTerminationReason === undefined ? {} : { lastTerminationReason }),
+    ...(/no space left on device|disk quota exceeded/i.test(lastWords ?? '') && {
+      wasDiskFull: true,
+    }),
     ...(endedAt === undefined ? {} : { endedAt }),
     ...(isStarting ? { startingSince: startedAt } : {}),
   };

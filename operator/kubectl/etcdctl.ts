@@ -9,7 +9,7 @@ import { basename, delimiter, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Command } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
-import { adminsOf, callsAsRoot } from '../api/auth.ts';
+import { adminsOf, callsAsRoot, ROOT } from '../api/auth.ts';
 import type { EtcdCluster } from '../api/etcd-cluster.ts';
 import { callerSecretOf, encryptionOf } from '../api/tls.ts';
 import { listAt, recordAt, textAt } from '../kube/decode.ts';
@@ -41,9 +41,35 @@ export const runCommand: Command = command(
     argsMax: Number.POSITIVE_INFINITY,
   },
   async (workplace, { args: [name, ...rest] }) => {
-    await runEtcdctl(workplace, await findCluster(workplace, name), rest);
+    const cluster = await findCluster(workplace, name);
+    const own = rest.includes('--') ? rest.slice(0, rest.indexOf('--')) : rest;
+    const at = own.findIndex((word) => /^--cluster(=true)?$/.test(word));
+    if (at < 0 || isInPod()) await runEtcdctl(workplace, cluster, rest);
+    else await runOnAll(workplace, cluster, rest.toSpliced(at, 1));
   },
 );
+
+/**
+ * With --cluster etcdctl would call the names that members advertise, which only Pods can resolve.
+ * It gets a forwarded port for each member instead, healthy or not.
+ */
+async function runOnAll(
+  workplace: Workplace,
+  cluster: EtcdCluster,
+  args: readonly string[],
+): Promise<void> {
+  const listed = (cluster.status?.members ?? []).filter(({ role }) => role !== 'None');
+  const names = (isAnswering: boolean): readonly string[] =>
+    listed.filter(({ version }) => (version !== undefined) === isAnswering).map(({ name }) => name);
+  const words = [...process.execArgv, ETCDCTL, ...args];
+  await within(workplace, cluster, (env) => exitCodeOf(process.execPath, words, env), names(true));
+  if (names(false).length > 0)
+    throw new ExitError(Exit.error, `left out, as they do not answer: ${names(false).join(', ')}`);
+}
+
+function isInPod(): boolean {
+  return process.env['KUBERNETES_SERVICE_HOST'] !== undefined;
+}
 
 export const shellCommand: Command = command(
   {
@@ -130,6 +156,7 @@ async function within(
   workplace: Workplace,
   cluster: EtcdCluster,
   use: (environment: Environment, directory: string) => Promise<number>,
+  members: readonly string[] = healthyVoters(cluster),
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'kubectl-etcd-ts-'));
   // Survive signals in order to delete the directory. The child exits on the same signal.
@@ -139,7 +166,7 @@ async function within(
   let exitCode: number;
   try {
     const credentials = await credentialsFor(workplace, cluster, directory);
-    const { addresses, close } = await waysTo(workplace, cluster);
+    const { addresses, close } = await waysTo(workplace, cluster, members);
     const scheme = encryptionOf(cluster).includes('client') ? 'https' : 'http';
     const endpoints = addresses.map((address) => `${scheme}://${address}`).join(',');
     try {
@@ -155,23 +182,26 @@ async function within(
   if (exitCode !== 0) throw new SilentExit(exitCode);
 }
 
+function healthyVoters({ status }: EtcdCluster): readonly string[] {
+  return (status?.members ?? [])
+    .filter(({ role, healthy }) => healthy && role !== 'Learner')
+    .map(({ name }) => name);
+}
+
 /** Uses the members' own addresses inside a Pod, and port forwarding elsewhere. */
 async function waysTo(
   { kubectlFlags }: Workplace,
   { metadata, status = {} }: EtcdCluster,
+  members: readonly string[],
 ): Promise<{ readonly addresses: readonly string[]; readonly close: () => void }> {
-  const { endpoints = [], members = [] } = status;
-  const voters = members.filter(({ role, healthy }) => healthy && role !== 'Learner');
-  if (voters.length === 0) {
+  const { endpoints = [] } = status;
+  if (members.length === 0) {
     throw new ExitError(Exit.badConnection, `no member of ${metadata.name} is healthy`);
   }
-  if (process.env['KUBERNETES_SERVICE_HOST'] !== undefined) {
+  if (isInPod()) {
     return { addresses: endpoints.map((url) => new URL(url).host), close: () => undefined };
   }
-  return await forwardPorts(
-    kubectlFlags,
-    voters.map(({ name }) => name),
-  );
+  return await forwardPorts(kubectlFlags, members);
 }
 
 async function credentialsFor(
@@ -193,7 +223,8 @@ async function credentialsFor(
       environment[name] = path;
     }
   }
-  const admin = adminsOf(cluster).findLast(({ secret }) => secret !== undefined);
+  const admins = adminsOf(cluster).filter(({ secret }) => secret !== undefined);
+  const admin = admins.find(({ user }) => user === ROOT) ?? admins[0];
   if (admin?.secret !== undefined && !callsAsRoot(cluster)) {
     environment['ETCDCTL_USER'] = admin.user;
     environment['ETCDCTL_PASSWORD'] = (await secretAt(workplace, admin.secret))('password');

@@ -1,6 +1,7 @@
 // Implements `takeover`: drafts the EtcdCluster, sets each stage, and follows it.
 
 import { dump } from 'js-yaml';
+import { messageOf } from '../../lib/base/message-of.ts';
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
@@ -21,6 +22,7 @@ import { KubeError } from '../kube/kube-error.ts';
 import { findCluster } from './clusters.ts';
 import { command } from './command.ts';
 import { draftCluster } from './draft.ts';
+import { OPERATOR_NAMESPACE } from './draft-policies.ts';
 import { Follower, failure, WAIT_FLAGS } from './follow.ts';
 import { type SecretKey, SourceSettings } from './source-settings.ts';
 import { takeoverLines } from './tree.ts';
@@ -45,6 +47,12 @@ const draftCommand = command(
         initial: 'false',
         usage: "copy the source's root password and JWT keys into the Secrets that the draft names",
       },
+      {
+        name: 'operator-namespace',
+        kind: 'text',
+        initial: OPERATOR_NAMESPACE,
+        usage: 'where the operator runs, for the NetworkPolicies of the draft',
+      },
     ],
     argsMax: 2,
   },
@@ -56,12 +64,14 @@ const draftCommand = command(
     for (const each of new SourceSettings(statefulSet).configMapNames) {
       configMaps.set(each, (await dataOf(workplace, `configmaps/${each}`)) ?? {});
     }
-    const { cluster, notes, copies } = draftCluster({
+    const { cluster, policies, notes, copies } = draftCluster({
       name,
       namespace: workplace.namespace,
       statefulSet,
       settings: new SourceSettings(statefulSet, configMaps),
       services: await workplace.list(workplace.core('services')),
+      policies: await listPolicies(workplace),
+      operatorNamespace: flags.text('operator-namespace'),
       rootSecret: flags.text('root-secret'),
     });
     const lines = [...notes];
@@ -70,12 +80,26 @@ const draftCommand = command(
       else lines.push(`Create the Secret ${secret}: run this command with --copy-secrets.`);
     }
     const comments = lines.map((line) => `# ${line.replace(/\s/g, ' ')}\n`).join('');
-    writeOut(`${escapeControls(comments)}${dump(cluster, { lineWidth: -1 })}`);
+    const objects = [cluster, ...policies].map((each) =>
+      dump(each, { lineWidth: -1, noRefs: true }),
+    );
+    writeOut(`${escapeControls(comments)}${objects.join('---\n')}`);
   },
 );
 
 function statefulSetPath({ namespace }: Workplace, name: string): string {
   return `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name.replace(/^(statefulsets?(\.apps)?|sts)\//, '')}`;
+}
+
+async function listPolicies(workplace: Workplace): Promise<readonly Json[] | 'forbidden'> {
+  try {
+    return await workplace.list(
+      `/apis/networking.k8s.io/v1/namespaces/${workplace.namespace}/networkpolicies`,
+    );
+  } catch (error) {
+    if (error instanceof KubeError && error.status === 403) return 'forbidden';
+    throw error;
+  }
 }
 
 async function dataOf(workplace: Workplace, resource: string): Promise<Json | undefined> {
@@ -121,40 +145,85 @@ const SCALE_DOWN: FlagSpec = {
   usage: "the source's StatefulSet, which is scaled down whenever a member has to stop",
 };
 
+const ACCEPT: FlagSpec = {
+  name: 'accept',
+  kind: 'list',
+  initial: '',
+  usage: 'differences and costs that you accept, by the names that obstacles give them',
+};
+
 function stageCommand(verb: string, stage: Stage, short: string): Command {
-  const own = stage === 'HandOver' ? [SCALE_DOWN] : [];
+  const own = [
+    ...(stage === 'Abort' ? [] : [ACCEPT]),
+    ...(stage === 'HandOver' ? [SCALE_DOWN] : []),
+  ];
   return command(
     { use: `${verb} [cluster]`, short, flags: [...WAIT_FLAGS, ...own], argsMax: 1 },
     async (workplace, { args: [name], flags }) => {
       const cluster = await findCluster(workplace, name);
       refuseIfLate(cluster, stage);
-      const statefulSet = own.length > 0 ? flags.text(SCALE_DOWN.name) : '';
+      const statefulSet = own.includes(SCALE_DOWN) ? flags.text(SCALE_DOWN.name) : '';
       if (statefulSet !== '' && !flags.bool('wait')) throw badArgs('--scale-down needs --wait');
       const shrink =
         statefulSet === '' ? undefined : await shrinker(workplace, statefulSet, cluster);
-      await patchTakeover(workplace, cluster, { stage });
-      if (!flags.bool('wait')) return;
-      const last = await new Follower(workplace, cluster.metadata.name, flags).until(
-        async (seen) => {
-          const { takeover, observedGeneration, conditions } = seen.status ?? {};
-          if (takeover === undefined || observedGeneration !== seen.metadata.generation)
-            return 'waiting for the operator';
-          if (takeoverSpecOf(seen).stage !== stage) throw failure('somebody has set another stage');
-          refuseIfLate(seen, stage);
-          const { phase, checked, obstacles, next } = takeover;
-          const reason = findCondition(conditions, 'Progressing')?.reason;
-          if (phase === 'Done' || (phase === 'HandingOver' && reason === 'TakeoverWaiting'))
-            await shrink?.(takeover);
-          const isThere =
-            stage === 'Check' ? checked : phase === GOALS[stage] && reason !== 'TakingOver';
-          return isThere || obstacles !== undefined ? undefined : `${phase}: ${next}`;
-        },
-      );
-      writeOut(escapeControls([...takeoverLines(last), ''].join('\n')));
-      if (last.status?.takeover?.obstacles !== undefined)
-        throw failure('the check has found obstacles; the operator keeps checking');
+      const added = own.includes(ACCEPT) ? flags.list(ACCEPT.name) : [];
+      const accept = [...new Set([...(takeoverSpecOf(cluster).accept ?? []), ...added])];
+      try {
+        await patchTakeover(workplace, cluster, { stage, ...(added.length > 0 && { accept }) });
+        if (flags.bool('wait'))
+          await follow(new Follower(workplace, cluster.metadata.name, flags), stage, shrink);
+      } catch (error) {
+        if (stage === 'HandOver') await withdraw(workplace, cluster);
+        throw error;
+      }
     },
   );
+}
+
+async function follow(
+  follower: Follower,
+  stage: Stage,
+  shrink: ((takeover: Takeover) => Promise<void>) | undefined,
+): Promise<void> {
+  const last = await follower.until(async (seen) => {
+    const { takeover, observedGeneration, conditions } = seen.status ?? {};
+    if (takeover === undefined || observedGeneration !== seen.metadata.generation)
+      return 'waiting for the operator';
+    if (takeoverSpecOf(seen).stage !== stage) throw failure('somebody has set another stage');
+    refuseIfLate(seen, stage);
+    const { phase, checked, obstacles, next } = takeover;
+    const reason = findCondition(conditions, 'Progressing')?.reason;
+    if (phase === 'Done' || (phase === 'HandingOver' && reason === 'TakeoverWaiting'))
+      await shrink?.(takeover);
+    const isThere = stage === 'Check' ? checked : phase === GOALS[stage] && reason !== 'TakingOver';
+    return isThere || obstacles !== undefined ? undefined : `${phase}: ${next}`;
+  });
+  writeOut(escapeControls([...takeoverLines(last), ''].join('\n')));
+  if (last.status?.takeover?.obstacles !== undefined)
+    throw failure('the check has found obstacles; the operator keeps checking');
+}
+
+/** A handover whose command has failed must not run by itself once the cause is gone. */
+async function withdraw(workplace: Workplace, before: EtcdCluster): Promise<void> {
+  const { name } = before.metadata;
+  try {
+    const cluster = await findCluster(workplace, name);
+    const takeover = takeoverOf(cluster);
+    if (takeover === undefined || takeover.phase === 'Done') return;
+    if (takeoverSpecOf(cluster).stage !== 'HandOver') return;
+    if (isPastReturn(takeover)) {
+      writeOut('the source has lost a member, so the handover goes on: run this command again\n');
+      return;
+    }
+    const hasJoined = !['Checking', 'Aborting', 'Aborted'].includes(takeover.phase);
+    const stage = hasJoined || takeoverSpecOf(before).stage === 'Join' ? 'Join' : 'Check';
+    await patchTakeover(workplace, cluster, { stage });
+    writeOut(`the handover is withdrawn: the stage is ${stage}\n`);
+  } catch (error) {
+    writeOut(
+      `the handover may still be pending (${escapeControls(messageOf(error))}): set spec.bootstrap.takeover.stage of ${name} to Join\n`,
+    );
+  }
 }
 
 function refuseIfLate(cluster: EtcdCluster, stage: Stage): void {

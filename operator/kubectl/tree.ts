@@ -2,6 +2,7 @@
 
 import type { EtcdBackup } from '../api/etcd-backup.ts';
 import type { EtcdCluster, MemberStatusEntry } from '../api/etcd-cluster.ts';
+import { DB_SIZE_STEP_BYTES } from '../api/limits.ts';
 import type { Condition } from '../api/meta.ts';
 
 /** Conditions that are good when they are False. */
@@ -40,7 +41,7 @@ export function drawCluster(
 function rowOf(member: MemberStatusEntry, node: string): readonly string[] {
   const { name, role, phase, healthy, version = '', dbSizeBytes, raftIndexLag = 0 } = member;
   const state = role === 'None' || role === 'Learner' ? `${role} (${phase})` : role;
-  const size = dbSizeBytes === undefined ? '' : sizeText(dbSizeBytes);
+  const size = dbSizeBytes === undefined ? '' : databaseText(dbSizeBytes);
   const troubles = [
     healthy ? '' : 'unhealthy',
     raftIndexLag > 0 ? `${raftIndexLag} entries behind` : '',
@@ -100,6 +101,11 @@ function backupText({ metadata, status = {} }: EtcdBackup): string {
   const at = revision === undefined ? '' : `revision ${revision}`;
   const mark = phase === 'Failed' ? '!' : ' ';
   return `${mark} backup ${metadata.name}  ${phase}  ${completionTime}  ${at}`.trimEnd();
+}
+
+/** The status has sizes rounded down to whole steps. */
+function databaseText(bytes: number): string {
+  return bytes === 0 ? `<${sizeText(DB_SIZE_STEP_BYTES)}` : `~${sizeText(bytes)}`;
 }
 
 function sizeText(bytes: number): string {

@@ -4,6 +4,7 @@
 import { EtcdClient } from '../../client/client.ts';
 import type { TlsOptions } from '../../client/tls.ts';
 import type { TokenSource } from '../../client/token.ts';
+import { ROOT } from '../api/auth.ts';
 import type { MemberLogin } from '../model/observed.ts';
 import { codeOf } from './error-code.ts';
 import { DIAL_TIMEOUT_MS, LOGIN_TIMEOUT_MS } from './limits.ts';
@@ -28,12 +29,15 @@ export class ClusterTokens implements TokenSource {
   #current: Promise<string | undefined> | undefined;
   /** The resolved value of `#current`. */
   #fetched: string | undefined;
+  /** Tried last: where root is the only login, it is what can set root's new password. */
+  #accepted: Password | undefined;
 
   constructor(way: Way, passwordOf: PasswordSource) {
     this.way = way;
     this.#passwordOf = passwordOf;
     this.#current = way.login.isCertified ? Promise.resolve(undefined) : undefined;
     this.#fetched = undefined;
+    this.#accepted = undefined;
   }
 
   token(): Promise<string | undefined> {
@@ -65,11 +69,16 @@ export class ClusterTokens implements TokenSource {
 
   async #logIn(): Promise<string | undefined> {
     let refusal: unknown;
-    for (const secret of this.way.login.secrets) {
-      const password = this.#passwordOf(secret);
-      if (password === undefined) continue;
+    const passwords = this.way.login.secrets.flatMap((secret) => this.#passwordOf(secret) ?? []);
+    const last = this.#accepted;
+    const isChanged = passwords.some(
+      ({ user, password }) => user === ROOT && last?.user === ROOT && password !== last.password,
+    );
+    for (const password of isChanged && last ? [...passwords, last] : passwords) {
       try {
-        return await logIn(this.way, password);
+        const token = await logIn(this.way, password);
+        this.#accepted = password;
+        return token;
       } catch (error) {
         if (!isRefusal(error)) throw error;
         refusal = error;

@@ -40,6 +40,16 @@ const NO_FAILURES: Readonly<Partial<Record<AuthCall['call'], string>>> = {
   roleRevoke: 'permissionNotGranted',
 };
 
+/** Errors that refuse the operator. Any other, such as a timeout, says nothing about its login. */
+const REFUSALS: readonly string[] = [
+  'authFailed',
+  'noPasswordUser',
+  'permissionDenied',
+  'userEmpty',
+  'userNotFound',
+  'invalidAuthToken',
+];
+
 interface Known {
   readonly tokens: ClusterTokens;
   /** The last successful observation, and the accounts that it covers. */
@@ -84,6 +94,7 @@ export class ClusterUsers {
       });
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);
+      if (!REFUSALS.includes(codeOf(error))) return { kind: 'unknown', message: problem };
       return { kind: 'known', isEnabled, accounts: found, problem };
     }
     const auth: ObservedAuth = { kind: 'known', isEnabled, accounts: found };

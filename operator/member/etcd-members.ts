@@ -20,6 +20,7 @@ import type {
   MemberEndpoint,
   MemberList,
   RestoreProgress,
+  Restrictions,
 } from '../model/observed.ts';
 import { readAppliedIndex } from './applied-index.ts';
 import { readArchiveFigures } from './archive-figures.ts';
@@ -32,6 +33,7 @@ import { readLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
 import { readRestoreProgress } from './restore-progress.ts';
+import { tryAccess } from './try-access.ts';
 import { verifyLearner } from './verify-learner.ts';
 
 /** etcd's alarm type numbers. */
@@ -173,6 +175,10 @@ export class EtcdMembers {
     return await this.#users.observe(way, accounts, signal);
   }
 
+  access({ url, secret }: MemberEndpoint, signal: AbortSignal): Promise<Restrictions> {
+    return tryAccess(url, secret === undefined ? undefined : this.#materialOf(secret), signal);
+  }
+
   async loaded({ url }: MemberEndpoint, signal: AbortSignal): Promise<LoadedCertificates> {
     return await readLoaded(url, signal);
   }
@@ -238,7 +244,8 @@ export class EtcdMembers {
         if (endpoint === undefined) throw new Error(`${name} does not answer`);
         return { url: endpoint.url, client: this.#clients.get(endpoint) };
       };
-      return await verifyLearner(work, [reach(work.learner), reach(work.source)], signal);
+      const source = work.source === undefined ? undefined : reach(work.source);
+      return await verifyLearner(work, [reach(work.learner), source], signal);
     }
     if (work.kind !== 'compare') {
       return await maintain(await this.#find(endpoints, change, signal), work, signal);

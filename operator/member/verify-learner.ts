@@ -17,10 +17,10 @@ class VerificationError extends Error {
 /** Resolves with a summary for the event. */
 export async function verifyLearner(
   { learner: name, peers }: Verification,
-  both: readonly [learner: ReachedMember, source: ReachedMember],
+  [learner, source]: readonly [ReachedMember, ReachedMember | undefined],
   signal: AbortSignal,
 ): Promise<string> {
-  const [{ url }] = both;
+  const { url } = learner;
   const soon = AbortSignal.any([signal, AbortSignal.timeout(VERIFY_QUESTION_MS)]);
   const absent = notConnected(await readMetrics(url, soon), peers);
   if (absent.length > 0) {
@@ -28,7 +28,8 @@ export async function verifyLearner(
       `no connection from ${absent.join(', ')} to ${new URL(url).hostname}:${PORTS.peer}. The source has to resolve and reach this name, and each side has to accept the other's peer certificate`,
     );
   }
-  return await compareHashes(name, both, signal);
+  if (source === undefined) return 'the source has connected to it';
+  return await compareHashes(name, [learner, source], signal);
 }
 
 export async function compareHashes(

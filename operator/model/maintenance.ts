@@ -10,7 +10,8 @@ export type MaintenanceWork =
   | {
       readonly kind: 'verify';
       readonly learner: string;
-      readonly source: string;
+      /** Without it, only the connections are checked. */
+      readonly source?: string;
       readonly peers: readonly { readonly id: string; readonly name: string }[];
     }
   /** Enables a downgrade to this version. Without a version, cancels the downgrade. */

@@ -170,6 +170,20 @@ export interface TakeoverObjects {
   readonly services: readonly Service[];
 }
 
+/** What a client port refuses. */
+export interface Restrictions {
+  /** A client without a certificate. */
+  readonly certificate: boolean;
+  /** A client without a token, whatever its certificate. Undefined if that cannot be told. */
+  readonly password: boolean | undefined;
+  /** A client that speaks only TLS 1.2. */
+  readonly 'tls-version': boolean;
+}
+
+export type ObservedAccess =
+  | { readonly kind: 'known'; readonly refuses: Restrictions }
+  | { readonly kind: 'unknown'; readonly message: string };
+
 /** What the source of a takeover answers. */
 export interface ObservedSource {
   readonly memberList: MemberListResult;
@@ -177,6 +191,8 @@ export interface ObservedSource {
   readonly statuses: ReadonlyMap<string, StatusResult>;
   /** Queried only during the check. */
   readonly auth?: ObservedAuth | undefined;
+  /** By endpoint, and by the name of our member. Tried in the check and before the handover. */
+  readonly access?: ReadonlyMap<string, ObservedAccess> | undefined;
 }
 
 export interface ObservedNode {
@@ -200,6 +216,8 @@ export interface ObservedObjects {
   readonly clientService?: Service;
   /** Per-member Services, including those that the spec no longer requests. */
   readonly memberServices: readonly Service[];
+  /** Those of spec.service.aliases that exist. Undefined until they have been read. */
+  readonly aliases?: readonly Service[];
   readonly budget?: PodDisruptionBudget;
   /** Certificate Secrets, by name. */
   readonly secrets: ReadonlyMap<string, ObservedSecret>;

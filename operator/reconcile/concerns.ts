@@ -12,6 +12,7 @@ import { addLearner } from './members/learner.ts';
 import { continueRemoval } from './members/removal.ts';
 import { recreateBrokenPod, replaceUnhealthy } from './members/replacement.ts';
 import { scale, scaleBesideRefusal } from './members/scale.ts';
+import { reportAliases } from './objects/aliases.ts';
 import { prepareDowngrade } from './rollout/downgrade.ts';
 import { rollConfiguration, upgrade } from './rollout/roll.ts';
 import { awaitRollSlot } from './rollout/roll-queue.ts';
@@ -83,4 +84,5 @@ export const CONCERNS: readonly ConcernEntry[] = [
   { run: awaitAuth, does: 'reports users or passwords that are not set yet' },
   { run: reportEarlier, does: 'reports what an earlier cluster of this name left' },
   { run: placeLeader, does: 'moves leadership to a [preferred zone](placement.md#the-leader)' },
+  { run: reportAliases, does: 'reports a Service of `service.aliases` that leads elsewhere' },
 ];

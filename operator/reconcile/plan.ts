@@ -26,6 +26,7 @@ import { answerRestoreRequest } from './lifecycle/restore-request.ts';
 import { disarmLeftovers } from './members/corrupt.ts';
 import { cleanUpRemoved } from './members/removal.ts';
 import { adoptMembers } from './objects/adopt.ts';
+import { reconcileAliases } from './objects/aliases.ts';
 import { evaluateApplied, untilApplied } from './objects/applied.ts';
 import { markClaims } from './objects/claims.ts';
 import { recordMembers } from './objects/member-records.ts';
@@ -128,6 +129,7 @@ function decide(view: ClusterView, versionProblem: string | undefined): Decision
     ...adoptLate(view),
     ...records,
     ...reconcileServices(view),
+    ...reconcileAliases(view),
     ...reconcileRequests(view),
     ...reconcileCertificates(view),
     ...refreshSecrets(view, rotationOf(view)),

@@ -86,16 +86,18 @@ export function memberNames(context: ClusterContext): readonly string[] {
 
 export function clientNames(context: ClusterContext): readonly string[] {
   const { name, namespace, clusterDomain, spec } = context;
-  const service = clientServiceName(name);
+  const services = [clientServiceName(name), ...(spec.service.aliases ?? [])];
   const host = spec.memberServices?.advertisedHost;
   // A wildcard can replace only the first DNS label.
   const outside = host?.replace(/^[^.]*\{member\}[^.]*/, '*');
   return [
     ...memberNames(context),
-    service,
-    `${service}.${namespace}`,
-    `${service}.${namespace}.svc`,
-    `${service}.${namespace}.svc.${clusterDomain}`,
+    ...services.flatMap((service) => [
+      service,
+      `${service}.${namespace}`,
+      `${service}.${namespace}.svc`,
+      `${service}.${namespace}.svc.${clusterDomain}`,
+    ]),
     'localhost',
     '127.0.0.1',
     ...(outside === undefined || outside.includes(MEMBER_PLACEHOLDER) ? [] : [outside]),

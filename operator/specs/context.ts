@@ -2,7 +2,7 @@
 // build.
 
 import { RELEASE } from '../../lib/base/release.ts';
-import { DEFAULTS } from '../api/defaults.ts';
+import { followsRelease } from '../api/defaults.ts';
 import { API_VERSION, type EtcdCluster, type ResolvedSpec } from '../api/etcd-cluster.ts';
 import type { OwnerReference } from '../api/meta.ts';
 import type { MemberPlace } from '../api/names.ts';
@@ -87,10 +87,10 @@ export function imageOf({ spec: { image }, targetVersion }: ClusterContext): str
 }
 
 /**
- * Our image of the etcd version that this release implements has the operator's own tag, so that a
+ * Our image of an etcd version that a release has implemented has the operator's own tag, so that a
  * fix rolls out with the operator. Any other image is tagged by its etcd version.
  */
 function defaultTag({ repository, digest }: ResolvedSpec['image'], version: string): string {
-  const isOurs = isOurRepository(repository) && version === DEFAULTS.version;
+  const isOurs = isOurRepository(repository) && followsRelease(version);
   return `v${isOurs && digest === undefined ? RELEASE : version}`;
 }

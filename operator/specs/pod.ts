@@ -66,6 +66,14 @@ export interface PodRequest {
 export function buildPod(context: ClusterContext, request: PodRequest): Pod {
   const { place, role, initialCluster, authorities, image = imageOf(context) } = request;
   const { pod } = context.spec;
+  const spec = podSpec(context, place, image);
+  const [etcd, ...sidecars] = spec.containers;
+  // The end of the log tells of a full disk. This is not in the fingerprint, so it rolls no Pod.
+  // Audit records share that log, and must not appear in a Pod's status.
+  const isAudited = /audit.log.path/i.test(JSON.stringify([etcd.args, etcd.env]));
+  const lastWords = isAudited
+    ? {}
+    : ({ terminationMessagePolicy: 'FallbackToLogsOnError' } as const);
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -89,7 +97,11 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
       },
       ownerReferences: ownerOf(context),
     },
-    spec: { ...podSpec(context, place, image), ...schedulingOf(context, request.outgoing ?? []) },
+    spec: {
+      ...spec,
+      containers: [{ ...etcd, ...lastWords }, ...sidecars],
+      ...schedulingOf(context, request.outgoing ?? []),
+    },
   };
 }
 

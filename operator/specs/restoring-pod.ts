@@ -4,8 +4,14 @@
 import { OPERATOR_USER } from '../api/auth.ts';
 import { DEFAULTS } from '../api/defaults.ts';
 import type { BucketSpec } from '../api/etcd-backup.ts';
+import { fingerprint } from '../api/hash.ts';
 import type { PassedOn, PersistentVolumeClaim, Pod } from '../api/kube-objects.ts';
-import { ANNOTATION_VOLUME_UID, clusterLabels, RESTORE_COMPONENT } from '../api/labels.ts';
+import {
+  ANNOTATION_APPLIED_HASH,
+  ANNOTATION_VOLUME_UID,
+  clusterLabels,
+  RESTORE_COMPONENT,
+} from '../api/labels.ts';
 import { clusterToken, DATA_MOUNT, type MemberPlace, PORTS, peerUrl } from '../api/names.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import type { AgentPod } from '../model/backups.ts';
@@ -29,7 +35,12 @@ export interface RestoreSource {
 }
 
 export function withRestore(pod: Pod, request: RestoreRequest, context: ClusterContext): Pod {
-  return withAgent(pod, restoreAgent(request, context), context);
+  const annotations = {
+    ...pod.metadata.annotations,
+    [ANNOTATION_APPLIED_HASH]: fingerprint(context.spec.backupPods ?? {}),
+  };
+  const marked = { ...pod, metadata: { ...pod.metadata, annotations } };
+  return withAgent(marked, restoreAgent(request, context), context);
 }
 
 /** For the survivor of a lost quorum, before it serves: ctl/backup/raise-revision.ts. */

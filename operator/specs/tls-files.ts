@@ -1,7 +1,7 @@
 // Builds the volumes and flags for a member's certificates. The kubelet replaces the files when a
 // Secret changes, and etcd reads them at each handshake.
 import type { PassedOn } from '../api/kube-objects.ts';
-import { tlsSecretNames } from '../api/tls.ts';
+import { SURFACES, tlsSecretNames } from '../api/tls.ts';
 import { type ClusterContext, takesTls } from './context.ts';
 import { SECRET_FILE_MODE } from './limits.ts';
 
@@ -15,6 +15,8 @@ function filesOf(context: ClusterContext): Readonly<Record<string, string>> {
     ...(client === undefined ? {} : { 'tls-server': secrets.server }),
     ...(peer === undefined ? {} : { 'tls-peer': secrets.peer }),
     ...(peer?.auto === true ? { 'tls-peer-client': secrets.peerClient } : {}),
+    ...(client?.crlSecretRef && { 'tls-client-crl': client.crlSecretRef.name }),
+    ...(peer?.crlSecretRef && { 'tls-peer-crl': peer.crlSecretRef.name }),
   };
 }
 
@@ -28,10 +30,14 @@ function settingsOf(context: ClusterContext): ClusterContext['spec']['tls'] {
 }
 
 export function tlsVolumes(context: ClusterContext): readonly PassedOn[] {
-  return Object.entries(filesOf(context)).map(([name, secretName]) => ({
-    name,
-    secret: { secretName, defaultMode: SECRET_FILE_MODE },
-  }));
+  const settings = settingsOf(context);
+  return Object.entries(filesOf(context)).map(([name, secretName]) => {
+    // The Secret of a list may also hold the CA's key, which members must not see.
+    const port = SURFACES.find((each) => name === `tls-${each}-crl`);
+    const key = port && settings[port]?.crlSecretRef?.key;
+    const items = key === undefined ? {} : { items: [{ key, path: 'crl' }] };
+    return { name, secret: { secretName, defaultMode: SECRET_FILE_MODE, ...items } };
+  });
 }
 
 export function tlsMounts(
@@ -57,7 +63,10 @@ export function tlsArgs(context: ClusterContext): readonly string[] {
           ...pair('', 'tls-server'),
           // The CA file alone makes etcd require client certificates, regardless of the other flag.
           ...(client.clientCertAuth
-            ? [`--trusted-ca-file=${DIRECTORY}/tls-server/ca.crt`, '--client-cert-auth=true']
+            ? [
+                `--trusted-ca-file=${DIRECTORY}/tls-server/ca.crt`,
+                ...(client.ignoreCommonName === true ? [] : ['--client-cert-auth=true']),
+              ]
             : []),
         ]),
     ...(peer === undefined
@@ -68,5 +77,7 @@ export function tlsArgs(context: ClusterContext): readonly string[] {
           '--peer-client-cert-auth=true',
         ]),
     ...(peer?.auto === true ? pair('peer-client-', 'tls-peer-client') : []),
+    ...(client?.crlSecretRef ? [`--client-crl-file=${DIRECTORY}/tls-client-crl/crl`] : []),
+    ...(peer?.crlSecretRef ? [`--peer-crl-file=${DIRECTORY}/tls-peer-crl/crl`] : []),
   ];
 }

@@ -45,13 +45,17 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
 export const NOT_RUN: readonly Listed[] = [
   ['docs/performance.md', 'npm run bench', 'needs an idle machine for 45 minutes'],
   ['docs/releasing.md', 'npm run release', 'rewrites the version in the sources'],
+  ...['certs renew', 'set image'].map(
+    (words): Listed => ['docs/kubeadm.md', words, 'not part of test/kind/kubeadm.ts'],
+  ),
   ['docs/s3.md', '"Rules"', 'settings of an Amazon S3 bucket; only parsed'],
   ...operator('install', "needs the reader's own cluster", 'KUBECONFIG='),
   ...operator('platforms', 'needs Argo CD', 'argocd-cm'),
   ...operator('platforms', 'needs OpenShift', 'oc adm'),
   ['docs/dashboards/README.md', 'helm upgrade', 'needs the Prometheus operator'],
   ...operator('kubectl', "installs into the machine's own npm", 'npm install --global'),
-  ...operator('migration', "names the reader's own etcd; only validated", 'spec:'),
+  ...operator('migration', "names the reader's own etcd; only validated", 'stage: Check'),
+  ...operator('migration', 'needs cert-manager; only validated', 'certManager'),
   ...operator('network', 'needs a dual-stack Kubernetes; only validated', 'ipFamilies'),
   ...operator('tls', 'needs cert-manager, for which a scenario has a stand-in', 'certManager'),
   ...operator('capacity', 'acts only at night; only validated', '"minFree"'),

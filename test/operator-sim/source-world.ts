@@ -158,6 +158,17 @@ export class SourceWorld extends World {
         : listOf('old'),
       statuses: new Map(this.names.map((name) => [urlOf(name, 2379), this.#answerOf(name)])),
       auth: { kind: 'known', isEnabled: false, accounts: new Map() },
+      access: new Map(
+        [...this.etcd.processes.keys()]
+          .filter((name) => this.isReached(name))
+          .map((name) => [
+            this.names.includes(name) ? urlOf(name, 2379) : name,
+            {
+              kind: 'known',
+              refuses: { certificate: false, password: false, 'tls-version': false },
+            },
+          ]),
+      ),
     };
     const agent = this.api.agents.get('main-takeover');
     const status = {

@@ -5,11 +5,17 @@ import { expect, it } from 'vitest';
 import { must } from '../../lib/base/assert.ts';
 import { Prng } from '../../lib/base/prng.ts';
 import { findCondition } from '../../operator/api/conditions.ts';
-import { ANNOTATION_ROTATE_CA } from '../../operator/api/labels.ts';
+import {
+  ANNOTATION_RECOVER_QUORUM,
+  ANNOTATION_ROTATE_CA,
+  LABEL_CLUSTER_UID,
+} from '../../operator/api/labels.ts';
 import { type Takeover, type TakeoverSpec, takeoverSpecOf } from '../../operator/api/takeover.ts';
+import type { Action } from '../../operator/model/action.ts';
 import type { MemberList, Observed } from '../../operator/model/observed.ts';
-import { plan } from '../../operator/reconcile/plan.ts';
+import { type Plan, plan } from '../../operator/reconcile/plan.ts';
 import { execute } from './executor.ts';
+import { settle } from './history.ts';
 import type { SourceShape } from './source-world.ts';
 import { editMetadata, SOURCE_FAULTS, TakeoverRun } from './takeover.ts';
 import { World } from './world.ts';
@@ -55,6 +61,24 @@ const service =
   ({ takeover }) =>
     Object.assign(takeover.services[0]?.spec ?? {}, fields);
 
+const refuses =
+  (fields: object, prefix = 'http://old-0'): Change =>
+  ({ source }) => {
+    const [, access] = [...(source.access ?? [])].find(([name]) => name.startsWith(prefix)) ?? [];
+    Object.assign(access?.kind === 'known' ? access.refuses : {}, fields);
+  };
+const takeoverSpec =
+  (fields: object): Change =>
+  ({ cluster }) =>
+    Object.assign(takeoverSpecOf(cluster), fields);
+
+/** The plan for what the operator would see now, after these changes. */
+function planAfter({ world }: TakeoverRun, ...changes: readonly Change[]): Plan {
+  const seen = structuredClone(world.observe(0)) as Required<Observed>;
+  for (const change of changes) change(seen);
+  return plan(seen, world.nowMs);
+}
+
 it.each<[RegExp, Change]>([
   [/Version: .*3.4.37/, answer({ version: '3.4.37' })],
   [/Version: .*downgrade cancel/, answer({ downgradeTarget: '3.5.0' })],
@@ -83,6 +107,13 @@ it.each<[RegExp, Change]>([
   [
     /Credentials: .*set spec.auth/,
     ({ source }) => Object.assign(source.auth ?? {}, { isEnabled: true }),
+  ],
+  [/Access: the source refuses clients without a certificate/, refuses({ certificate: true })],
+  [/Access: the source refuses TLS 1.2/, refuses({ 'tls-version': true })],
+  [/Access: .*ignoreCommonName to true/, refuses({ password: true })],
+  [
+    /Access: .*add audit-log-path to/,
+    takeoverSpec({ notCarried: ['audit-log-path'], accept: ['a'] }),
   ],
   [/Tokens: other keys/, report('{"obstacles":[{"check":"Tokens","message":"other keys"}]}')],
   [/Pod: .*OOMKilled/, report('OOMKilled')],
@@ -198,4 +229,185 @@ it('does not take a returned member that is starting for one that was stopped', 
   reach(run, 'HandOver', /^stop old-1/);
   run.world.addVoter('old-2');
   reach(run, 'HandOver', /may be starting/);
+});
+
+it('joins once each difference is accepted by name', () => {
+  const run = start();
+  reach(run, 'Check', /no obstacle/);
+  const asked = { stage: 'Join', notCarried: ['cors'], accept: ['cors', 'certificate'] };
+  const { status } = planAfter(run, refuses({ certificate: true }), takeoverSpec(asked));
+  expect(status.takeover?.phase).toBe('Joining');
+});
+
+it('hands over only to members that refuse what the source does', () => {
+  const run = start();
+  reach(run, 'Join', /3 of 5 votes/);
+  for (let round = 0; round < 40; round++) run.round();
+  const after = (accept: readonly string[], ...changes: readonly Change[]) =>
+    planAfter(run, takeoverSpec({ stage: 'HandOver', accept }), ...changes).status.takeover;
+  expect(after([])?.phase).toBe('HandingOver');
+  for (const change of [refuses({ password: true }), refuses({ password: true }, 'main')]) {
+    expect(after([], change)).toMatchObject({ phase: 'Joined', obstacles: [{ check: 'Access' }] });
+    expect(after(['password'], change)?.phase).toBe('HandingOver');
+  }
+  const silence: Change = ({ source }) => {
+    for (const each of source.access?.values() ?? [])
+      Object.assign(each, { kind: 'unknown', message: 'timed out' });
+  };
+  expect(after([], silence)).toMatchObject({
+    phase: 'Joined',
+    next: expect.stringMatching(/timed out.*accept/),
+  });
+  expect(after(['certificate', 'password', 'tls-version'], silence)?.phase).toBe('HandingOver');
+});
+
+it('holds a withdrawn handover, unless the source has lost a member', () => {
+  const run = start();
+  const { world } = run;
+  reach(run, 'HandOver', /^entering the phase HandingOver/);
+  reach(run, 'Join', /withdrawn/);
+  for (let round = 0; round < 20; round++) run.round();
+  expect([world.removals, world.isServiceAsBefore]).toEqual([0, true]);
+  reach(run, 'HandOver', /2 of 3 left/);
+  reach(run, 'Join', /delete the source/);
+});
+
+/** Whom each learner is compared with, up to the end of the handover. */
+function references(run: TakeoverRun): readonly (string | undefined)[] {
+  const { world } = run;
+  const found: (string | undefined)[] = [];
+  const intercept = world.intercept.bind(world);
+  world.intercept = (action: Action) => {
+    if (action.kind === 'maintain' && action.work.kind === 'verify')
+      found.push(action.work.source?.replace(/^main.*/, 'ours').replace(/^http.*/, 'source'));
+    return intercept(action);
+  };
+  reach(run, 'HandOver', /delete the source/);
+  return found.filter((each, i) => i === 0 || each !== found[i - 1]);
+}
+
+it('hashes the source only until a member of ours votes', () => {
+  expect(references(start({ size: 1 }))).toEqual(['source', 'ours']);
+  for (const [size, first] of [
+    [1, undefined],
+    [3, 'source'],
+  ] as const) {
+    const run = start({ size });
+    run.world.ask({ accept: ['unverified-copy'] });
+    expect(references(run)).toEqual([first, 'ours']);
+  }
+});
+
+it('asks before it stops the writes of a single Go member, and of no other', () => {
+  const large = answer({ dbSizeBytes: 422e6 });
+  const obstacles = (size: number, ...changes: readonly Change[]): string => {
+    const run = start({ size });
+    reach(run, 'Check', /no obstacle/);
+    return JSON.stringify(planAfter(run, ...changes).status.takeover?.obstacles ?? []);
+  };
+  expect(obstacles(1, large)).toMatch(/about 17 s.*write-pause.*unverified-copy/);
+  expect([
+    obstacles(1),
+    obstacles(3, large),
+    obstacles(1, large, answer({ disk: {} })),
+    obstacles(1, large, takeoverSpec({ accept: ['write-pause'] })),
+  ]).toEqual(Array(4).fill('[]'));
+});
+
+it("recovers from the learner's copy when a sole source is lost, if that is named", () => {
+  const ask = (run: TakeoverRun, name: string): string => {
+    editMetadata(run.world, { annotations: { [ANNOTATION_RECOVER_QUORUM]: name } });
+    for (let round = 0; round < 3; round++) run.round();
+    return run.world.events.findLast(({ reason }) => reason === 'RecoveryRefused')?.message ?? '';
+  };
+  const three = start();
+  reach(three, 'Join', /3 of 5 votes/);
+  for (const name of three.world.names) three.world.crashed.add(name);
+  expect(ask(three, [...three.world.api.members.keys()][0] ?? '')).toMatch(/start them again/);
+  const run = start({ size: 1 });
+  const { world } = run;
+  reach(run, 'Join', /1 of 1 votes/);
+  const [learner = ''] = world.api.members.keys();
+  expect(ask(run, learner)).toMatch(/start them again/);
+  world.crashed.add('old-0');
+  expect(ask(run, 'auto')).toContain(`recover from: ${learner}`);
+  editMetadata(world, { annotations: { [ANNOTATION_RECOVER_QUORUM]: learner } });
+  world.stages.add('HandOver');
+  settle(world, []);
+  expect([world.takeover?.phase, world.etcd.forced, reasonOf(run, 'Ready')]).toEqual([
+    'Done',
+    1,
+    'AllMembersReady',
+  ]);
+  expect(world.service.spec.selector[LABEL_CLUSTER_UID]).toBe(world.api.cluster?.metadata.uid);
+});
+
+it('adds its own user to a cluster with JWTs only together with a new password for root', () => {
+  const run = start();
+  reach(run, 'HandOver', /1 of 3 left/);
+  const withUsers = (extraArgs: readonly string[]): Change =>
+    spec({ auth: { enabled: true, rootSecretRef: { name: 'root' } }, options: { extraArgs } });
+  const jwt = withUsers(['--auth-token=jwt,priv-key=/key']);
+  expect(planAfter(run, withUsers([])).status.takeover?.keepsTokens).toBeUndefined();
+  const { status } = planAfter(run, jwt);
+  expect(status.takeover).toMatchObject({ phase: 'Done', keepsTokens: true });
+  const after = (accounts: object) => {
+    const { actions, status: next } = planAfter(run, jwt, (seen) =>
+      Object.assign(seen, {
+        cluster: { ...seen.cluster, status },
+        logins: new Map(
+          ['root', 'main-operator-user'].map((name) => [name, { kind: 'present', isOwn: true }]),
+        ),
+        auth: { kind: 'known', isEnabled: true, accounts: new Map(Object.entries(accounts)) },
+      }),
+    );
+    const calls = actions.flatMap((each) => (each.kind === 'changeAuth' ? each.change.call : []));
+    return [
+      calls.filter((call) => call !== 'roleAdd'),
+      calls.length > 0,
+      next.takeover?.keepsTokens,
+    ];
+  };
+  // As Bitnami's scripts leave it: root has a role that was never added.
+  const root = { roles: ['root'], isLetIn: true };
+  expect(after({ root })).toEqual([[], false, true]);
+  expect(after({ root: { ...root, isLetIn: false } })[0]).toEqual([
+    'userPassword',
+    'userAdd',
+    'userGrantRole',
+  ]);
+  expect(after({ root, 'etcd-ts-operator': root })[2]).toBeUndefined();
+});
+
+it('points an alias at a cluster that was created again, and takes no other Service', () => {
+  const run = start();
+  const { world } = run;
+  const before = world.service;
+  const aliased =
+    (...aliases: readonly object[]): Change =>
+    (seen) => {
+      Object.assign(seen, { aliases });
+      Object.assign(seen.cluster.spec, { service: { aliases: ['old'] } });
+    };
+  const writes = ({ actions }: Plan) => actions.filter(({ chain }) => chain === 'Service old');
+  reach(run, 'Join', /3 of 5 votes/);
+  expect(writes(planAfter(run, aliased(), takeoverSpec({ services: [] })))).toEqual([]);
+  reach(run, 'HandOver', /delete the source/);
+  settle(world, []);
+  const after = (...aliases: readonly object[]) =>
+    planAfter(run, aliased(...aliases), spec({ bootstrap: undefined }), (seen) =>
+      Object.assign(seen, { takeover: undefined }),
+    );
+  const { service: kept } = world;
+  const selector = { ...kept.spec.selector, [LABEL_CLUSTER_UID]: 'earlier' };
+  expect(writes(after(kept))).toEqual([]);
+  expect(writes(after({ ...kept, spec: { ...kept.spec, selector } }))).toMatchObject([
+    { kind: 'switchService', selector: kept.spec.selector },
+  ]);
+  expect(writes(after())).toMatchObject([{ kind: 'applyService' }]);
+  expect(writes(after(before))).toEqual([]);
+  expect(findCondition(after(before).status.conditions, 'Ready')).toMatchObject({
+    status: 'False',
+    reason: 'NameTaken',
+  });
 });

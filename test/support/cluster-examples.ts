@@ -45,6 +45,9 @@ export const GOOD_SPECS: readonly EtcdClusterSpec[] = [
   { tls: { client: { secretRef: { name: 'x' }, clientCertAuth: false }, peer: { auto: true } } },
   { auth: { enabled: true, rootSecretRef: { name: 'root' } } },
   { auth: { enabled: true }, tls: { client: { auto: true } } },
+  {
+    tls: { client: { auto: true, ignoreCommonName: true, crlSecretRef: { name: 'a', key: 'b' } } },
+  },
   { tls: {}, auth: { enabled: false }, maintenance: { noSpaceRemedy: true } },
   { tls: { client: { certManager: { issuerRef: { name: 'x', kind: 'ClusterIssuer' } } } } },
   { version: '3.6.5', options: { extraArgs: ['--experimental-initial-corrupt-check=true'] } },
@@ -276,6 +279,10 @@ export const BAD_SPECS: readonly (readonly [string, EtcdClusterSpec])[] = [
   [
     'spec.auth',
     { auth: { enabled: true }, tls: { client: { auto: true, clientCertAuth: false } } },
+  ],
+  [
+    'spec.auth',
+    { auth: { enabled: true }, tls: { client: { auto: true, ignoreCommonName: true } } },
   ],
   ['spec.archive', { archive: {} }],
   [

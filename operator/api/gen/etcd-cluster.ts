@@ -11,7 +11,7 @@ export interface EtcdClusterSpec {
   readonly image?: {
     /** Repository without a tag, like quay.io/coreos/etcd. */
     readonly repository?: string;
-    /** Tag (default: "v" and the release of the operator for the etcd-ts image, else "v" and spec.version). */
+    /** Tag (default: "v" and the release of the operator for the etcd-ts image with a spec.version that is or was the default, else "v" and spec.version). */
     readonly tag?: string;
     /** Digest, like sha256:4f5a... It takes precedence over the tag: change it with spec.version. */
     readonly digest?: string;
@@ -50,7 +50,7 @@ export interface EtcdClusterSpec {
   };
   /** Settings of etcd. A change rolls the members one at a time, the leader last. */
   readonly options?: {
-    /** Maximum size of the database, like 2Gi; a larger one raises the NOSPACE alarm. */
+    /** Maximum size of the database, like 2Gi; a larger one raises the NOSPACE alarm (default: status.defaultQuota, or 2Gi). */
     readonly quotaBackendBytes?: string;
     /** Unit of autoCompactionRetention: time (periodic) or revisions. */
     readonly autoCompactionMode?: 'periodic' | 'revision';
@@ -169,6 +169,13 @@ export interface EtcdClusterSpec {
         /** Name. */
         readonly name: string;
       };
+      /** A Secret in the same namespace with a certificate revocation list. Members refuse the certificates on it, and read a new list without a restart. */
+      readonly crlSecretRef?: {
+        /** Name. */
+        readonly name: string;
+        /** Key of the list, which is PEM or DER. */
+        readonly key: string;
+      };
       /** Certificates of cert-manager. */
       readonly certManager?: {
         /** Who signs them. */
@@ -183,6 +190,8 @@ export interface EtcdClusterSpec {
       };
       /** Whether clients need a certificate from the same CA. */
       readonly clientCertAuth?: boolean;
+      /** With clientCertAuth: the certificate is required, but its common name is no user, so clients log in with a password. Clients of the JSON gateway need this. It is etcd's --trusted-ca-file without --client-cert-auth. */
+      readonly ignoreCommonName?: boolean;
       /** Time that clients may take to reload renewed files. A CA rotation waits this long before the new CA signs, and again before the old CA is removed. */
       readonly reloadWithin?: string;
       /** Additional DNS names and IP addresses for the certificate with auto: those under which clients outside of the cluster reach it. */
@@ -198,6 +207,13 @@ export interface EtcdClusterSpec {
       readonly secretRef?: {
         /** Name. */
         readonly name: string;
+      };
+      /** A Secret in the same namespace with a certificate revocation list. Members refuse the certificates on it, and read a new list without a restart. */
+      readonly crlSecretRef?: {
+        /** Name. */
+        readonly name: string;
+        /** Key of the list, which is PEM or DER. */
+        readonly key: string;
       };
       /** Certificates of cert-manager. */
       readonly certManager?: {
@@ -382,6 +398,8 @@ export interface EtcdClusterSpec {
       /** Node port, with type NodePort or LoadBalancer (default: chosen by Kubernetes). */
       readonly nodePort?: number;
     }[];
+    /** Further Services in this namespace that lead to the voters, such as those that a takeover has switched. A missing one is created; one that leads elsewhere is left alone and reported. */
+    readonly aliases?: readonly string[];
     /** IP family policy of all Services of the cluster (default: SingleStack). */
     readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
     /** IP families of all Services of the cluster, the primary one first. The primary one is immutable. */
@@ -540,6 +558,10 @@ export interface EtcdClusterSpec {
       readonly stage?: 'Check' | 'Join' | 'HandOver' | 'Abort';
       /** Services in this namespace that clients use. The handover points them at the new members, and the operator keeps them so. */
       readonly services?: readonly string[];
+      /** Restrictions of the source that this spec lacks, as the draft found them. Each is an obstacle until accept names it. */
+      readonly notCarried?: readonly string[];
+      /** Differences from the source and costs that you accept, by the names that obstacles give them. */
+      readonly accept?: readonly string[];
       /** Remove each member of the source only after you have stopped it. For members that add themselves again, like Bitnami's. */
       readonly removeWhenStopped?: boolean;
       /** Keep the source's cluster version, so that its etcd can run on the data again. false takes effect after the handover, and is final. */
@@ -595,6 +617,8 @@ export interface EtcdClusterStatus {
   readonly clusterID?: string;
   /** Default of spec.auth.endRevokedStreams: true unless the cluster is older than that field. */
   readonly endRevokedStreams?: boolean;
+  /** Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown. */
+  readonly defaultQuota?: string;
   /** The --initial-cluster-token of adopted members. */
   readonly clusterToken?: string;
   /** The spec that the operator heals from while the current one is invalid. */
@@ -907,7 +931,7 @@ export interface EtcdClusterStatus {
     readonly next?: string;
     /** In the phase Checking: whether the check is complete and has found no obstacle. */
     readonly checked?: boolean;
-    /** What the check has found. */
+    /** What the check has found, or the comparison of access before the handover. */
     readonly obstacles?: readonly {
       /** What was checked, like Version or Quota. */
       readonly check: string;
@@ -935,6 +959,8 @@ export interface EtcdClusterStatus {
     readonly replicas?: number;
     /** Time at which something else last removed a new member. */
     readonly lastEviction?: string;
+    /** Whether the operator logs in as root and has not added its own user, which would end every client's JWT. */
+    readonly keepsTokens?: boolean;
     /** Highest cluster version that the members allow, like 3.5. */
     readonly pinnedVersion?: string;
   };

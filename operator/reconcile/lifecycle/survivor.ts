@@ -5,6 +5,7 @@
 import { ANNOTATION_RECOVER_QUORUM, RECOVER_KEEP_REVISION } from '../../api/labels.ts';
 import { isTakingOver } from '../../api/takeover.ts';
 import { isVolumeGoing } from '../view/pod-problems.ts';
+import { sourceAnswers } from '../view/source.ts';
 import { type ClusterView, isJoining, type MemberView } from '../view/view.ts';
 
 const ANY = 'auto';
@@ -18,10 +19,7 @@ export function answerTo(view: ClusterView): Answer | undefined {
   const value = view.cluster.metadata.annotations?.[ANNOTATION_RECOVER_QUORUM];
   if (value === undefined) return undefined;
   const asked = keepsRevision(view) ? value.slice(0, -RECOVER_KEEP_REVISION.length) : value;
-  if (isTakingOver(view.cluster))
-    return refused(
-      "during a takeover the source's members could form a second cluster: start them again",
-    );
+  if (isTakingOver(view.cluster)) return duringTakeover(view, asked);
   if (view.clusterId === undefined) return refused('the cluster has not started yet');
   if (view.list !== undefined) return refused('a quorum answers, and nothing has to be recovered');
   if (!view.isQuorumLost) return undefined;
@@ -48,11 +46,38 @@ export function keepsRevision({ cluster }: ClusterView): boolean {
   return value.endsWith(RECOVER_KEEP_REVISION);
 }
 
+/**
+ * When a source of one member is lost, ours may hold the only copy. The member has to be named,
+ * since the operator cannot fence the source.
+ */
+function duringTakeover(view: ClusterView, asked: string): Answer {
+  const { cluster, observed, members, list, spec } = view;
+  const source = (cluster.status?.takeover?.source ?? []).filter(
+    ({ state }) => state !== 'Removed',
+  );
+  const isSilent = sourceAnswers(cluster, observed.source).size === 0;
+  const copies = members.filter(
+    (member) =>
+      hasVoterData(member) || (hasData(member) && member.object.status?.verified === true),
+  );
+  const isLost = source.length === 1 && isSilent && list === undefined;
+  const risk = "during a takeover the source's members could form a second cluster";
+  if (!isLost || copies.length === 0 || spec.storage.medium !== 'Disk')
+    return refused(`${risk}: start them again`);
+  if (copies.some(({ name }) => name === asked)) return { kind: 'survivor', name: asked };
+  return refused(
+    `${risk}: start ${source[0]?.name} again, or make sure that it never starts, and name the member to recover from: ${copies.map(({ name }) => name).join(' or ')}`,
+  );
+}
+
 function hasVoterData(member: MemberView): boolean {
-  const { isBooted, isVolumeLost, isForeign, answer, object } = member;
-  const isVoter = !isJoining(member) && answer?.isLearner !== true;
+  return !isJoining(member) && member.answer?.isLearner !== true && hasData(member);
+}
+
+function hasData(member: MemberView): boolean {
+  const { isBooted, isVolumeLost, isForeign, object } = member;
   const isKept = isBooted && !isVolumeLost && !isVolumeGoing(member);
-  return isVoter && isKept && !isForeign && object.status?.removed !== true;
+  return isKept && !isForeign && object.status?.removed !== true;
 }
 
 function position({ answer }: MemberView): { readonly index: number; readonly term: number } {

@@ -12,6 +12,7 @@ import {
   hasImageProblem,
   hasOldConfig,
   hasOldPod,
+  hasOldRestore,
   isOutOfMemory,
   isStarting,
   isWaiting,
@@ -37,9 +38,10 @@ export function recreateBrokenPod(view: ClusterView): Step | undefined {
       !isStarting(view, member) &&
       (isWaiting(member) ||
         (view.list !== undefined && member.object.status?.unhealthySince !== undefined)) &&
-      (heldImage(view, member) === undefined
-        ? hasOldPod(view, member)
-        : hasOldConfig(view, member)),
+      (hasOldRestore(view, member) ||
+        (heldImage(view, member) === undefined
+          ? hasOldPod(view, member)
+          : hasOldConfig(view, member))),
   );
   if (broken?.pod === undefined) return undefined;
   const refused = awaitDryRun(view, broken, 'Repairing');

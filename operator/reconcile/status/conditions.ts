@@ -16,6 +16,7 @@ import { securedCondition } from '../tls/certificates.ts';
 import { evaluateAuth } from '../users/auth.ts';
 import { evaluatePlacement } from '../view/placement.ts';
 import {
+  hasFullVolume,
   hasImageProblem,
   hasUsedVolume,
   isFailing,
@@ -87,7 +88,9 @@ function availableCondition(view: ClusterView, clusterId: string | undefined): C
   if (view.observed.memberList.kind === 'known') {
     return draft('Unknown', 'ClusterIdMismatch', view.listProblem);
   }
-  if (view.isQuorumLost) return draft('False', 'QuorumLost', `no quorum: ${view.listProblem}`);
+  const full = members.filter(hasFullVolume).map(({ name }) => name);
+  const why = full.length === 0 ? view.listProblem : `full volumes: ${full.join(', ')}`;
+  if (view.isQuorumLost) return draft('False', 'QuorumLost', `no quorum: ${why}`);
   return draft('Unknown', 'NoContact', view.listProblem);
 }
 
@@ -160,6 +163,7 @@ function degradedCondition(view: ClusterView): ConditionDraft {
     ],
     ['VolumeLost', voters.filter((member) => member.isVolumeLost)],
     ['VolumeTerminating', voters.filter(isVolumeGoing)],
+    ['VolumeFull', voters.filter(hasFullVolume)],
     ['OutOfMemory', voters.filter((member) => isOutOfMemory(member))],
     ['ImageUnavailable', inUse.filter((member) => hasImageProblem(view, member))],
     ['RollHalted', voters.filter((member) => hasFailedRoll(view, member))],

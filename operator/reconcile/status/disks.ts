@@ -5,7 +5,7 @@ import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
 import { formatTime } from '../../api/time.ts';
 import { type Action, warning } from '../../model/action.ts';
 import { REPAIR_SHOWN_MS } from '../view/limits.ts';
-import type { ClusterView } from '../view/view.ts';
+import { type ClusterView, isLeaving } from '../view/view.ts';
 
 const type = 'DisksHealthy';
 const WORST_FIRST = ['DiskDamaged', 'DiskStalled', 'DiskRepaired'] as const;
@@ -16,11 +16,27 @@ interface Finding {
 }
 
 export function evaluateDisks(view: ClusterView): ConditionDraft | undefined {
-  if (view.members.every(({ answer }) => answer?.disk === undefined)) return undefined;
+  const isKnown = findCondition(view.cluster.status?.conditions, type) !== undefined;
+  const silent = view.members.filter(
+    (member) => member.phase === 'Voter' && member.answer === undefined && !isLeaving(member),
+  );
+  const isReported = view.members.some(({ answer }) => answer?.disk !== undefined);
+  if (!isReported && !(isKnown && silent.length > 0)) return undefined;
   const findings = findingsOf(view);
   const reason = findings[0]?.reason ?? 'NoDiskFaults';
-  const status = reason === 'DiskDamaged' || reason === 'DiskStalled' ? 'False' : 'True';
-  return { type, status, reason, message: joined(findings) };
+  const message = joined(findings);
+  if (reason === 'DiskDamaged' || reason === 'DiskStalled')
+    return { type, status: 'False', reason, message };
+  if (silent.length === 0) return { type, status: 'True', reason, message };
+  // A member that repairs its store from a peer has restarted for that, and does not answer.
+  const names = silent.map(({ name }) => name).join(', ');
+  const unknown = `no report from ${names}, which may be down or repairing its store`;
+  return {
+    type,
+    status: 'Unknown',
+    reason: 'NoContact',
+    message: [message, unknown].filter(Boolean).join('; '),
+  };
 }
 
 /** An Event for each finding that the stored condition does not have yet. */

@@ -6,6 +6,7 @@ import { RELEASE } from '../../../lib/base/release.ts';
 import { type ConditionDraft, mergeConditions } from '../../api/conditions.ts';
 import type { EtcdClusterStatus, MemberStatusEntry } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_IMAGE, podSelector, selectorText } from '../../api/labels.ts';
+import { DB_SIZE_STEP_BYTES } from '../../api/limits.ts';
 import { clientUrl } from '../../api/names.ts';
 import { archiveIn } from '../backups/archive.ts';
 import { restoreProgressIn } from '../backups/restore.ts';
@@ -15,14 +16,14 @@ import { keptRestoring } from '../lifecycle/restore-status.ts';
 import { keptLeadership } from '../members/leadership.ts';
 import { keptReplacements } from '../members/replacement-budget.ts';
 import { keptVolumeSize } from '../members/surge.ts';
-import { keptGrown } from '../storage/auto-grow.ts';
+import { defaultQuotaIn, keptGrown } from '../storage/auto-grow.ts';
 import { keptSpace } from '../storage/space.ts';
 import { keptGrowth } from '../storage/volume-expansion.ts';
 import { takeoverIn } from '../takeover/report.ts';
 import { rotationOf } from '../tls/ca-rotation.ts';
 import { certificatesIn } from '../tls/certificates.ts';
 import { authIn } from '../users/auth.ts';
-import { DB_SIZE_STEP_BYTES, LAG_STEP_ENTRIES, STEADY_RATIO } from '../view/limits.ts';
+import { LAG_STEP_ENTRIES, STEADY_RATIO } from '../view/limits.ts';
 import type { Latches, Step } from '../view/step.ts';
 import { lowestVersion } from '../view/target-version.ts';
 import { type ClusterView, isLeaving, type MemberView } from '../view/view.ts';
@@ -59,6 +60,7 @@ export function buildStatus(
     ...certificatesIn(view),
     ...authIn(view),
     ...(context.endsStreamsByDefault && { endRevokedStreams: true }),
+    ...defaultQuotaIn(view),
     ...archiveIn(view),
     ...restoreProgressIn(view),
     ...lastValidIn(view),

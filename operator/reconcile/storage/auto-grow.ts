@@ -4,13 +4,20 @@
 // while a member is unavailable or lacks the previous one.
 
 import { findCondition } from '../../api/conditions.ts';
+import { defaultQuota, quotaFor } from '../../api/default-quota.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { grownAbove } from '../../api/grown.ts';
 import { formatBytes, parseQuantity, quantityOf } from '../../api/quantity.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
-import { FREE_ENOUGH_RATIO, GROWTH_MS_MAX, WAIT_REPORT_MS } from '../view/limits.ts';
-import { hasOldConfig, hasOldPod } from '../view/pod-problems.ts';
+import {
+  FREE_ENOUGH_RATIO,
+  GROWTH_FACTOR,
+  GROWTH_MS_MAX,
+  SHRINK_ROOM_RATIO,
+  WAIT_REPORT_MS,
+} from '../view/limits.ts';
+import { hasFullVolume, hasOldConfig, hasOldPod } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type GrowthStep, nextGrowth } from './growth-step.ts';
@@ -18,8 +25,8 @@ import { quotaWanted, usageOf } from './space.ts';
 import { refusedGrowth } from './volume-expansion.ts';
 
 export function growStorage(view: ClusterView): Step | undefined {
-  if (!isSteady(view)) return undefined;
-  const next = growthDue(view);
+  const due = isSteady(view) ? growthDue(view) : undefined;
+  const next = due === undefined || due.kind === 'limit' ? roomDue(view) : due;
   if (next?.kind !== 'quota' && next?.kind !== 'volumes') return undefined;
   const [before, after] = [quotaWanted(view.spec), formatBytes(next.bytes)];
   const since = formatTime(view.nowMs);
@@ -45,6 +52,17 @@ export function keptGrown({ cluster }: ClusterView): Latches {
   return grown === undefined ? {} : { grown };
 }
 
+/** A larger quota rolls the members, so it follows larger volumes only once it is needed. */
+export function defaultQuotaIn(view: ClusterView): Pick<EtcdClusterStatus, 'defaultQuota'> {
+  const quota = defaultQuota(view.cluster);
+  if (quota === undefined) return {};
+  const { size, medium } = view.spec.storage;
+  const volumes = medium === 'Disk' ? view.members.map(capacityOf) : [];
+  const bytes = quotaFor(Math.min(parseQuantity(size) ?? 0, ...volumes));
+  const isDue = nearlyFull(view).length > 0 && bytes > quotaWanted(view.spec);
+  return { defaultQuota: isDue ? quantityOf(bytes) : quota };
+}
+
 /** True while an expansion or a quota increase is in progress and likely to succeed. */
 export function isGrowing(view: ClusterView): boolean {
   const { cluster, members, nowMs, spec } = view;
@@ -67,6 +85,28 @@ export function noteLimit({ cluster }: ClusterView, status: EtcdClusterStatus): 
   const { limit = '' } = cluster.spec.storage?.autoGrow ?? {};
   const message = `the database is nearly full, and volumes may not grow beyond ${limit}`;
   return [{ kind: 'recordEvent', event: warning('GrowthLimitReached', message) }];
+}
+
+/**
+ * Volumes that fill up before the quota is reached, because that is too large for them. A member
+ * that has exited on a full disk needs the room whether or not there is a quorum.
+ */
+function roomDue(view: ClusterView): GrowthStep | undefined {
+  const { cluster, members, nowMs, spec } = view;
+  const [size = 0, limit = 0] = [spec.storage.size, spec.storage.autoGrow?.limit ?? '0'].map(
+    (text) => parseQuantity(text),
+  );
+  const isTight = (member: MemberView): boolean => {
+    const room = Math.max(size, capacityOf(member));
+    const usedBytes = usageOf(view, member)?.sizeBytes ?? 0;
+    return quotaWanted(spec) >= room && usedBytes >= room * SHRINK_ROOM_RATIO;
+  };
+  // An exit from before the last expansion says nothing about the volume of today.
+  const sinceMs = parseTime(cluster.status?.grown?.since) ?? Number.NEGATIVE_INFINITY;
+  const isFull = nowMs - sinceMs >= GROWTH_MS_MAX && members.some(hasFullVolume);
+  const isExpanded = members.every((member) => capacityOf(member) >= size);
+  if (size >= limit || !isExpanded || !(isFull || members.some(isTight))) return undefined;
+  return { kind: 'volumes', bytes: Math.min(size * GROWTH_FACTOR, limit) };
 }
 
 function growthDue(view: ClusterView): GrowthStep | undefined {

@@ -3,12 +3,13 @@
 // keeps serving.
 
 import type { EtcdClusterStatus, ResolvedSpec } from '../../api/etcd-cluster.ts';
+import { QUOTA_BYTES_DEFAULT } from '../../api/limits.ts';
 import { formatBytes, parseQuantity } from '../../api/quantity.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { normal } from '../../model/action.ts';
 import { moveLeader } from '../members/removal.ts';
-import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS, QUOTA_BYTES_DEFAULT } from '../view/limits.ts';
+import { DEFRAGMENT_MS_MAX, DEFRAGMENT_RETRY_MS } from '../view/limits.ts';
 import { hasOldConfig, isWaiting } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';

@@ -1,5 +1,6 @@
 // Runs the Pod that checks a takeover's source from a member's position, and reads its report.
 
+import type { SourceReport } from '../../../lib/base/source-report.ts';
 import type { PodStatus } from '../../api/kube-objects.ts';
 import { ANNOTATION_APPLIED_HASH } from '../../api/labels.ts';
 import { MESSAGE_LENGTH_MAX } from '../../api/limits.ts';
@@ -11,12 +12,10 @@ import { buildCheckPod } from '../../specs/takeover.ts';
 import { CHECK_AGAIN_MS } from '../view/limits.ts';
 import type { ClusterView } from '../view/view.ts';
 
-export interface PodCheck {
+export interface PodCheck extends Partial<Pick<SourceReport, 'quotaBytes'>> {
   readonly obstacles: readonly TakeoverObstacle[];
   readonly actions: readonly Action[];
   readonly pending?: string;
-  /** etcd 3.5 reports its quota only as a metric. */
-  readonly quotaBytes?: number;
 }
 
 export function checkFromPod(view: ClusterView, entries: readonly ListedMember[]): PodCheck {
@@ -53,7 +52,6 @@ export function checkFromPod(view: ClusterView, entries: readonly ListedMember[]
   return { ...report, actions: report.obstacles.length > 0 && isOld ? removeCheckPod(view) : [] };
 }
 
-/** ctl/backup/check-source.ts writes it. */
 function readReport({
   agentExitCode,
   report = '',
@@ -65,7 +63,7 @@ function readReport({
     fromPod: true,
   });
   try {
-    const { obstacles, quotaBytes = 0 }: PodCheck = JSON.parse(report);
+    const { obstacles, quotaBytes }: SourceReport = JSON.parse(report);
     return { obstacles: obstacles.map(clip), quotaBytes };
   } catch {
     const message = `the check ended with code ${agentExitCode ?? 'unknown'}, and will run again: ${report || problem}`;

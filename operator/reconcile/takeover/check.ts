@@ -3,7 +3,7 @@
 
 import { callsAsRoot, wantsAuth } from '../../api/auth.ts';
 import { DEFAULTS } from '../../api/defaults.ts';
-import { MESSAGE_LENGTH_MAX, TAKEOVER_RECORDS_MAX } from '../../api/limits.ts';
+import { MESSAGE_LENGTH_MAX, QUOTA_BYTES_DEFAULT, TAKEOVER_RECORDS_MAX } from '../../api/limits.ts';
 import { headlessServiceName } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import {
@@ -21,11 +21,13 @@ import type { ObservedSecret } from '../../model/secrets.ts';
 import { memberNames } from '../../specs/certificates.ts';
 import { awaitCertificates } from '../tls/certificates.ts';
 import { memberOfUrls } from '../view/identity.ts';
-import { FREE_ENOUGH_RATIO, JOIN_ROOM_FACTOR, QUOTA_BYTES_DEFAULT } from '../view/limits.ts';
+import { FREE_ENOUGH_RATIO, JOIN_ROOM_FACTOR } from '../view/limits.ts';
 import { minorOf } from '../view/upgrade-notes.ts';
 import type { ClusterView } from '../view/view.ts';
+import { expectedDifferences } from './access.ts';
 import { checkFromPod, type PodCheck } from './check-pod.ts';
 import { serviceProblems } from './kept-services.ts';
+import { hashCost } from './reference.ts';
 
 export interface Check {
   readonly obstacles: readonly TakeoverObstacle[];
@@ -55,11 +57,13 @@ export function checkSource(view: ClusterView): Check {
     ? checkFromPod(view, entries)
     : { obstacles: [], actions: [], pending: 'the source and the certificates' };
   const rest = named({
+    Access: expectedDifferences(view),
     Version: versions(view),
     Alarms: answersOf(view).some(({ hasAlarms }) => hasAlarms) ? [ALARM_ADVICE] : [],
     Health: health(view, list),
     Quota: quota(view, pod.quotaBytes),
     Names: [...names(view, entries), ...serviceProblems(view, entries)],
+    Cost: hashCost(view),
     Replicas: view.spec.replicas === 0 ? ['spec.replicas is 0: raise it'] : [],
   });
   return {
@@ -71,7 +75,9 @@ export function checkSource(view: ClusterView): Check {
 export const ALARM_ADVICE =
   'an alarm is raised: see etcdctl alarm list, remove its cause, and run etcdctl alarm disarm';
 
-function named(found: Readonly<Record<string, readonly string[]>>): readonly TakeoverObstacle[] {
+export function named(
+  found: Readonly<Record<string, readonly string[]>>,
+): readonly TakeoverObstacle[] {
   return Object.entries(found).flatMap(([check, messages]) =>
     [...new Set(messages)].map((message) => ({
       check,

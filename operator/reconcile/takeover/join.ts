@@ -1,8 +1,9 @@
 // Adds our members to the source with the ordinary concerns, and guards each addition and
 // promotion.
 
+import { assert } from '../../../lib/base/assert.ts';
 import { peerUrl } from '../../api/names.ts';
-import type { Takeover } from '../../api/takeover.ts';
+import { isAccepted, type Takeover } from '../../api/takeover.ts';
 import { parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { addLearner } from '../members/learner.ts';
@@ -12,11 +13,13 @@ import { EVICTION_PAUSE_MS } from '../view/limits.ts';
 import { outcomeOf } from '../view/outcomes.ts';
 import { awaitDryRun } from '../view/pod-dry-run.ts';
 import { hasOldPod } from '../view/pod-problems.ts';
+import { quorumOf } from '../view/quorum.ts';
 import { votersOf } from '../view/source.ts';
 import { changePhase, type Step } from '../view/step.ts';
 import { type ClusterView, type MemberView, stayingVoters } from '../view/view.ts';
 import { ALARM_ADVICE } from './check.ts';
 import { spareVotes } from './phases.ts';
+import { referenceOf, UNVERIFIED_COPY } from './reference.ts';
 import { blocked, working } from './steps.ts';
 
 /** Undefined when all members are there that the phase allows. */
@@ -42,7 +45,14 @@ export function joinSource(view: ClusterView, takeover: Takeover): Step | undefi
     ({ listed }) => action?.kind === 'memberPromote' && listed?.id === action.memberId,
   );
   if (learner === undefined || action === undefined) return withAdvice(view, step);
-  if (mayVote) return verify(view, learner, action);
+  if (mayVote) {
+    const [source, voters] = [votersOf(view.source).length, view.counts.voters + 1];
+    assert(
+      takeover.phase === 'HandingOver' || source >= quorumOf(voters),
+      `promoting ${learner.name} would leave the source ${source} of ${voters} votes`,
+    );
+    return verify(view, learner, action);
+  }
   if (learner.object.status?.verified === true) return undefined;
   const event = normal('PhaseChanged', `${learner.name} stays a learner until the handover`);
   return verify(
@@ -65,16 +75,22 @@ function withAdvice({ members }: ClusterView, step: Step): Step {
 /** The actions share a chain, so `then` happens only if the verification has passed. */
 function verify(view: ClusterView, learner: MemberView, then: Action): Step {
   const { name } = learner;
-  // The hash reads the whole database, so the leader is spared.
-  const voters = votersOf(view.source);
-  const reference = voters.find(({ isLeader }) => !isLeader) ?? voters[0];
-  if (!learner.isCaughtUp || reference?.endpoint === undefined)
+  const reference = referenceOf(view);
+  if (!learner.isCaughtUp || reference === undefined)
     return working(`waiting for ${name} to catch up`);
-  const peers = voters.map((member) => ({ id: member.listed.id, name: member.name }));
+  const isSkipped = reference.isBlocking && isAccepted(view.cluster, UNVERIFIED_COPY);
+  const peers = votersOf(view.source).map(({ listed, name }) => ({ id: listed.id, name }));
   const action: Action = {
     kind: 'maintain',
-    work: { kind: 'verify', learner: name, source: reference.endpoint, peers },
-    event: normal('DataCompared', `compared the data of ${name} and ${reference.name}`),
+    work: {
+      kind: 'verify',
+      learner: name,
+      ...(!isSkipped && { source: reference.endpoint }),
+      peers,
+    },
+    event: isSkipped
+      ? warning('DataCompared', `did not compare the data of ${name}, as takeover.accept allows`)
+      : normal('DataCompared', `compared the data of ${name} and ${reference.name}`),
     refusal: warning('TakeoverBlocked', `${name} stays a learner`),
   };
   const problem = outcomeOf(view.observed.outcomes, action)?.refusal?.message;

@@ -94,9 +94,12 @@ function selectorOf({ context }: ClusterView): StringMap {
   return { ...voterSelector(context.name), [LABEL_CLUSTER_UID]: context.uid };
 }
 
-export function switchServices(view: ClusterView): readonly Action[] {
+export function switchServices(
+  view: ClusterView,
+  services: readonly Service[] = servicesOf(view),
+): readonly Action[] {
   const wanted = selectorOf(view);
-  return servicesOf(view).flatMap((service) => {
+  return services.flatMap((service) => {
     const {
       metadata: { name, annotations = {} },
       spec: { selector = {}, ports = [] },
@@ -172,11 +175,22 @@ function change({ metadata, spec }: Service, { selector, ports }: Former) {
 
 /** After the handover, the source's Helm release may still reset these Services, or delete them. */
 export function keepServices(view: ClusterView): readonly Action[] {
+  return [
+    ...switchServices(view),
+    ...createServices(view, missingNames(view), 'takeover.services'),
+  ];
+}
+
+export function createServices(
+  view: ClusterView,
+  names: readonly string[],
+  field: string,
+): readonly Action[] {
   const { metadata, ...built } = buildClientService({
     ...view.context,
     spec: { ...view.spec, service: { type: 'ClusterIP' } },
   });
-  const created = missingNames(view).map(
+  return names.map(
     (name): Action => ({
       kind: 'applyService',
       service: {
@@ -185,8 +199,7 @@ export function keepServices(view: ClusterView): readonly Action[] {
         spec: { ...built.spec, selector: selectorOf(view) },
       },
       chain: `Service ${name}`,
-      event: normal('ServiceApplied', `created Service ${name}, which takeover.services names`),
+      event: normal('ServiceApplied', `created Service ${name}, which ${field} names`),
     }),
   );
-  return [...switchServices(view), ...created];
 }

@@ -5,7 +5,10 @@
 //       v  |         v           v            v
 //     Aborted <-- Aborting <------------------+
 
+import { OPERATOR_USER, ROOT, wantsAuth } from '../../api/auth.ts';
+import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { TAKEOVER_RECORDS_MAX } from '../../api/limits.ts';
+import { memberSetting } from '../../api/member-setting.ts';
 import {
   isPastReturn,
   type SourceRecord,
@@ -17,21 +20,38 @@ import type { ListedMember } from '../../model/observed.ts';
 import { pinnedIn } from '../../specs/takeover.ts';
 import { votersOf } from '../view/source.ts';
 import { type ClusterView, isLeaving, stayingVoters } from '../view/view.ts';
-import { checkSource, clusterVersionOf } from './check.ts';
+import { compareAccess } from './access.ts';
+import { checkSource, clusterVersionOf, named } from './check.ts';
 import { switchServicesBack } from './kept-services.ts';
 
 export function nextTakeover(view: ClusterView, stored: Takeover): Takeover {
   const { next: _, obstacles: __, checked: ___, ...kept } = stored;
-  if (stored.phase === 'Done') {
-    const { pinnedVersion: _pin, ...released } = kept;
-    return takeoverSpecOf(view.cluster).pinVersion === false ? released : kept;
-  }
+  if (stored.phase === 'Done') return afterDone(view, kept);
   if (stored.phase === 'Checking') return afterCheck(view);
   const seen = { ...kept, ...observeRecords(view, stored), replicas: view.spec.replicas };
   const phase = nextPhase(view, seen);
+  if (phase === 'Done' && hasJwtUsers(view.cluster)) return { ...seen, phase, keepsTokens: true };
   if (phase !== 'HandingOver' || stored.phase === phase) return { ...seen, phase };
+  const { differences, pending } = compareAccess(view);
+  if (differences.length > 0) return { ...seen, obstacles: named({ Access: differences }) };
+  if (pending !== undefined) return seen;
   // Members that left earlier are not the handover's doing, and do not rule out an abort.
   return { ...seen, phase, source: (seen.source ?? []).filter(({ state }) => state !== 'Removed') };
+}
+
+function hasJwtUsers(cluster: EtcdCluster): boolean {
+  return wantsAuth(cluster) && memberSetting(cluster, 'auth-token')?.startsWith('jwt') === true;
+}
+
+function afterDone({ cluster, observed: { auth } }: ClusterView, stored: Takeover): Takeover {
+  const { pinnedVersion, keepsTokens, ...rest } = stored;
+  const own = auth?.kind === 'known' ? auth.accounts.get(OPERATOR_USER) : undefined;
+  const hasOwnUser = own?.roles?.includes(ROOT) === true && own.isLetIn === true;
+  return {
+    ...rest,
+    ...(pinnedVersion && takeoverSpecOf(cluster).pinVersion !== false && { pinnedVersion }),
+    ...(keepsTokens && !hasOwnUser && { keepsTokens }),
+  };
 }
 
 function afterCheck(view: ClusterView): Takeover {
@@ -131,7 +151,18 @@ export function hasLeft(view: ClusterView): boolean {
   );
 }
 
-/** How many more voters of ours the source would still outnumber; negative if it does not. */
+/**
+ * How many more of our members may vote before the handover; negative if too many do.
+ *
+ * The source has to form a quorum alone, so that it works on if all our members fail or are taken
+ * away. With `n` more voters that is `source > (voters + n) / 2`, or `n <= 2 * source - voters - 1`.
+ * Before any of ours votes, `voters` equals `source`:
+ *
+ *    source   ours that may vote   quorum
+ *    1        0                    1 of 1
+ *    3        2                    3 of 5
+ *    5        4                    5 of 9
+ */
 export function spareVotes({ source, counts }: ClusterView): number {
   return 2 * votersOf(source).length - counts.voters - 1;
 }

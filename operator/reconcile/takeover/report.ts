@@ -26,11 +26,12 @@ export function takeoverIn(
     return { takeover: { ...takeover, ...(takeover.pinnedVersion && { next }) } };
   }
   const list = observed.source?.memberList;
-  const clusterID =
-    view.clusterId ?? view.listClusterId ?? (list?.kind === 'known' ? list.clusterId : undefined);
+  const clusterID = view.listClusterId ?? (list?.kind === 'known' ? list.clusterId : undefined);
   return {
     takeover: { ...takeover, next: step.message.slice(0, MESSAGE_LENGTH_MAX) },
-    ...(takeover.phase === 'Joining' && clusterID !== undefined && { clusterID }),
+    ...(takeover.phase === 'Joining' &&
+      view.clusterId === undefined &&
+      clusterID !== undefined && { clusterID }),
   };
 }
 

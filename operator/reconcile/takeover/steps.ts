@@ -21,6 +21,10 @@ export function pluginCommand({ context }: ClusterView, verb: string): string {
   return `kubectl etcd-ts takeover ${verb} ${context.name} -n ${context.namespace}`;
 }
 
+export function acceptAdvice(name: string): string {
+  return `add ${name} to spec.bootstrap.takeover.accept`;
+}
+
 export function namesOfAll(members: readonly { readonly name: string }[]): string {
   return members.map(({ name }) => name).join(', ');
 }

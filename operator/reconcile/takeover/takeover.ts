@@ -12,6 +12,7 @@ import {
 } from '../../api/takeover.ts';
 import { isChangingEncryption } from '../../api/tls.ts';
 import type { Action } from '../../model/action.ts';
+import { recoverQuorum } from '../lifecycle/recovery.ts';
 import { noteRequest } from '../lifecycle/restore-request.ts';
 import { replaceCorrupt } from '../members/corrupt.ts';
 import { recreateBrokenPod, replaceUnhealthy } from '../members/replacement.ts';
@@ -20,6 +21,7 @@ import { hasOldPod } from '../view/pod-problems.ts';
 import { votersOf } from '../view/source.ts';
 import type { Step } from '../view/step.ts';
 import { type ClusterView, stayingVoters } from '../view/view.ts';
+import { compareAccess } from './access.ts';
 import { checkSource } from './check.ts';
 import { removeCheckPod } from './check-pod.ts';
 import { handOver } from './hand-over.ts';
@@ -32,7 +34,7 @@ import { abortTakeover, finishLeaving, restoreMajority } from './withdraw.ts';
 export function takeOver(view: ClusterView): Step | undefined {
   const stored = takeoverOf(view.cluster);
   if (stored === undefined || stored.phase === 'Done') return undefined;
-  const step = noteRequest(view) ?? stepOf(view, stored);
+  const step = recoverQuorum(view) ?? noteRequest(view) ?? stepOf(view, stored);
   return { ...step, message: [step.message, ...postponed(view, stored)].join('; ') };
 }
 
@@ -58,12 +60,30 @@ function stepOf(view: ClusterView, stored: Takeover): Step {
     replaceUnhealthy(view) ??
     joinSource(view, next);
   if (step !== undefined) return step;
-  if (phase === 'HandingOver') return handOver(view, next);
+  if (phase === 'HandingOver') {
+    const isWanted = takeoverSpecOf(view.cluster).stage === 'HandOver' || isPastReturn(next);
+    return isWanted
+      ? handOver(view, next)
+      : awaitUser(
+          `the handover was withdrawn. Next: ${pluginCommand(view, 'hand-over')}, or abort`,
+        );
+  }
   const votes = `the source has ${votersOf(view.source).length} of ${view.counts.voters} votes`;
   return (
     whyUnsafe(view) ??
     awaitVoters(view) ??
+    awaitAccess(view) ??
     awaitUser(`${votes}. Next: ${pluginCommand(view, 'hand-over')}`)
+  );
+}
+
+/** Reports why the phase stays Joined although the handover was asked for. */
+function awaitAccess(view: ClusterView): Step | undefined {
+  if (takeoverSpecOf(view.cluster).stage !== 'HandOver') return undefined;
+  const { differences, pending } = compareAccess(view);
+  if (differences.length === 0) return pending === undefined ? undefined : working(pending);
+  return blocked(
+    `${differences.join('; ')}. Voters get a corrected spec only if you abort and join again`,
   );
 }
 

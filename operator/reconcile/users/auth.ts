@@ -6,7 +6,15 @@
 //
 // Whether authentication is enabled is queried from members, never inferred from a failed call.
 
-import { adminsOf, hasAuth, operatorSecretName, ROOT, wantsAuth } from '../../api/auth.ts';
+import {
+  adminsOf,
+  hasAuth,
+  keepsTokens,
+  OPERATOR_USER,
+  operatorSecretName,
+  ROOT,
+  wantsAuth,
+} from '../../api/auth.ts';
 import type { ConditionDraft } from '../../api/conditions.ts';
 import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { ANNOTATION_END_REVOKED_STREAMS, clusterLabels } from '../../api/labels.ts';
@@ -86,6 +94,12 @@ function callsToKeep(
     const seen = { ...accounts.get(user), ...(permissions === undefined ? {} : { permissions }) };
     calls.push(...callsFor({ user, role: ROOT, ...from }, seen));
   }
+  // Bitnami's scripts grant the role root without adding it, which works. Only a new password for
+  // root, or an own user that is half set up, is worth the tokens.
+  const isNeeded =
+    calls.some((each) => each.call === 'userPassword') ||
+    accounts.get(OPERATOR_USER)?.roles !== undefined;
+  if (isEnabled && keepsTokens(cluster) && !isNeeded) return [];
   // Record it in the status first, so that the operator knows to disable it if the spec is
   // reverted.
   const isRecorded = cluster.status?.authEnabled === true;

@@ -1,12 +1,12 @@
 // Chooses a user's credentials by the client port of its cluster: a certificate that the operator
 // issues, the user's own, or a password.
-import { DEFAULTS } from '../../api/defaults.ts';
+import { usesCommonName } from '../../api/auth.ts';
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import { type EtcdUser, usernameOf, userSecretName } from '../../api/etcd-user.ts';
 import { fingerprint } from '../../api/hash.ts';
 import { ANNOTATION_APPLIED_HASH, clusterLabels } from '../../api/labels.ts';
 import type { ObjectMeta } from '../../api/meta.ts';
-import { encryptionOf, tlsSecretNames } from '../../api/tls.ts';
+import { tlsSecretNames } from '../../api/tls.ts';
 import { normal } from '../../model/action.ts';
 import type { CertificateTemplate } from '../../model/secrets.ts';
 import type { ObservedUser, UserAct } from '../../model/users.ts';
@@ -22,10 +22,8 @@ export type Credentials =
   | 'password';
 
 export function credentialsOf(cluster: EtcdCluster): Credentials {
-  const client = cluster.spec.tls?.client;
-  const isAsked = client?.clientCertAuth ?? DEFAULTS.clientCertAuth;
-  if (!encryptionOf(cluster).includes('client') || !isAsked) return 'password';
-  return client?.auto === true ? 'certificate' : 'brought';
+  if (!usesCommonName(cluster)) return 'password';
+  return cluster.spec.tls?.client?.auto === true ? 'certificate' : 'brought';
 }
 
 /** The actions that create or renew the user's Secret, if needed. */

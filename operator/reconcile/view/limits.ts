@@ -52,7 +52,6 @@ export const REPLACEMENTS_KEPT = 60;
  * busy API server.
  */
 export const STEADY_RATIO = 0.25;
-export const DB_SIZE_STEP_BYTES = 16_777_216;
 export const LAG_STEP_ENTRIES = 1_000;
 
 /** Attempts to find an unused name. A cluster uses about a dozen out of 14 million. */
@@ -79,8 +78,6 @@ export const POD_HELD_AFTER_MS = 60_000;
 /** How long a dry run stays valid: enough to roll nine members at a minute each. */
 export const CHECK_VALID_MS = 600_000;
 
-/** etcd's quota where none is set. etcd: server/storage/quota.go DefaultQuotaBytes. */
-export const QUOTA_BYTES_DEFAULT: number = 2 * 1024 ** 3;
 /** Below this share of the quota there is space for more writes, so the alarm is disarmed. */
 export const FREE_ENOUGH_RATIO = 0.8;
 /** A defragmentation that frees less of the database is not worth the pause. */
@@ -182,3 +179,8 @@ export const EVICTION_SHOWN_MS = 3_600_000;
 export const RETURNED_START_MS = 60_000;
 /** A joining member holds the received database, its converted copy, and the log. */
 export const JOIN_ROOM_FACTOR = 3;
+
+/** How fast Go etcd hashes its database on a busy machine: 422 MB took 16 s. */
+export const HASH_BYTES_PER_SECOND: number = 25 * 1024 ** 2;
+/** A pause of writes up to this is like a change of leader, and is below etcd's shortest lease. */
+export const HASH_PAUSE_MS_MAX = 1_000;

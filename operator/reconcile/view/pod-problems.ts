@@ -2,9 +2,16 @@
 // fix from those that it would repeat.
 
 import { USED_VOLUME } from '../../../lib/base/used-volume.ts';
+import { DEFAULTS, followsRelease } from '../../api/defaults.ts';
+import { fingerprint } from '../../api/hash.ts';
 import type { PersistentVolumeClaim, Pod } from '../../api/kube-objects.ts';
-import { ANNOTATION_CONFIG_HASH, ANNOTATION_IMAGE } from '../../api/labels.ts';
+import {
+  ANNOTATION_APPLIED_HASH,
+  ANNOTATION_CONFIG_HASH,
+  ANNOTATION_IMAGE,
+} from '../../api/labels.ts';
 import { parseTime } from '../../api/time.ts';
+import { isOurRepository } from '../../api/versions.ts';
 import { hasOldAuthorities } from '../tls/ca-rotation.ts';
 import { CLOCK_SKEW_MS_MAX, RESTART_MS_MAX, START_MS_MAX, STEADY_START_MS } from './limits.ts';
 import { podOutcome } from './outcomes.ts';
@@ -80,8 +87,25 @@ export function symptomOf(view: ClusterView, member: MemberView): string {
   const isReplaying = status?.kind === 'failed' && status.appliedIndex !== undefined;
   const starting = isStarting(view, member) ? 'is starting' : undefined;
   const startText = isReplaying ? 'is replaying its log' : starting;
-  const parts = [pod.status?.problem, startText, isUnbound(member) ? claimText(claim) : undefined];
+  const full = hasFullVolume(member) ? 'its volume is full' : undefined;
+  const parts = [
+    full,
+    pod.status?.problem,
+    unbuiltText(view, member),
+    startText,
+    isUnbound(member) ? claimText(claim) : undefined,
+  ];
   return parts.filter((part) => part !== undefined).join('; ');
+}
+
+/** Such a version is not refused: the repository may hold an image that the user has built. */
+function unbuiltText({ spec, context }: ClusterView, { pod }: MemberView): string | undefined {
+  const { repository, tag, digest } = spec.image;
+  const isPulling = /ImagePull|NeverPull/.test(pod?.status?.container?.waitingReason ?? '');
+  const isByVersion = isOurRepository(repository) && (tag ?? digest) === undefined;
+  return isPulling && isByVersion && !followsRelease(context.targetVersion)
+    ? `this release of etcd-ts implements version ${DEFAULTS.version}, not ${context.targetVersion}`
+    : undefined;
 }
 
 /** With the symptoms in brackets: "m2 (ErrImagePull: manifest unknown)". */
@@ -117,6 +141,14 @@ export function isOutOfMemory({ pod, isPodReady, object }: MemberView): boolean 
   return waitingReason !== undefined || failingMs - endedMs < RESTART_MS_MAX;
 }
 
+/** Kubernetes shows the last exit for as long as the Pod exists, so it counts only while down. */
+export function hasFullVolume({ pod, isPodReady, answer, object }: MemberView): boolean {
+  const { wasDiskFull, endedAt, waitingReason } = pod?.status?.container ?? {};
+  if (isPodReady || wasDiskFull !== true || answer !== undefined) return false;
+  const failingMs = parseTime(object.status?.unhealthySince) ?? 0;
+  return waitingReason !== undefined || failingMs - (parseTime(endedAt) ?? 0) < RESTART_MS_MAX;
+}
+
 /** True if the container is not running, so that deleting the Pod is harmless. */
 export function isWaiting({ pod }: MemberView): boolean {
   return pod?.status?.phase === 'Pending' || pod?.status?.container?.waitingReason !== undefined;
@@ -143,6 +175,13 @@ export function isVolumeGoing({ claim }: MemberView): boolean {
 /** True if the Pod was built from an outdated spec. */
 export function hasOldPod(view: ClusterView, member: MemberView): boolean {
   return hasOldConfig(view, member) || hasOldImage(view, member);
+}
+
+/** spec.backupPods is not in a member's fingerprint, but may be what a failing restore needs. */
+export function hasOldRestore({ spec }: ClusterView, { pod }: MemberView): boolean {
+  const built = pod?.metadata.annotations?.[ANNOTATION_APPLIED_HASH];
+  const isFailing = pod?.status?.phase === 'Pending' && pod.status.problem !== undefined;
+  return isFailing && built !== undefined && built !== fingerprint(spec.backupPods ?? {});
 }
 
 export function hasOldConfig(view: ClusterView, member: MemberView): boolean {

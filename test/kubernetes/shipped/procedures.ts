@@ -9,7 +9,9 @@ import { runRollBack } from './roll-back.ts';
 import {
   runAborts,
   runBitnami,
+  runLostSource,
   runOneWay,
+  runRestricted,
   runSourceOfFive,
   runSourceOfOne,
   runUnderApiServer,
@@ -42,6 +44,12 @@ export const PROCEDURES: readonly Job[] = [
     name: 'takeover-trust',
     title: 'goes on once wrong Secrets are corrected',
     run: runWrongSecrets,
+  },
+  { name: 'takeover-access', title: 'keeps who may connect, and their tokens', run: runRestricted },
+  {
+    name: 'takeover-lost',
+    title: 'recovers from the learner of a lost source',
+    run: runLostSource,
   },
   { name: 'takeover-five', title: 'of five members of etcd-ts', run: runSourceOfFive },
   { name: 'takeover-abort', title: 'in each phase leaves the source as it was', run: runAborts },

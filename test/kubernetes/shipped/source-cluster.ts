@@ -2,6 +2,7 @@
 // it only through the Service, at its node port.
 
 import { generateKeyPairSync } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { EtcdClient } from '../../../client/client.ts';
 import type { TlsOptions } from '../../../client/tls.ts';
 import type { Json } from '../../../operator/kube/decode.ts';
@@ -15,6 +16,11 @@ import { API_VERSION, STEP_MS, type Workspace } from './workspace.ts';
 export const ROOT_LOGIN = { user: 'root', password: 'root-secret' };
 export const SERVICE_HOST = planNode(1).address;
 const APP_LOGIN = { user: 'app', password: 'app-secret' };
+const RESTRICTIONS = [
+  '--client-cert-auth=false',
+  '--client-crl-file=/secrets/crl',
+  '--tls-min-version=TLS1.3',
+];
 const LABELS = { app: 'old-etcd' };
 
 export interface SourceOptions {
@@ -23,6 +29,8 @@ export interface SourceOptions {
   readonly authority?: Authority;
   /** The variables, Secrets and users of Bitnami's chart. The tests act as its scripts. */
   readonly isBitnami?: boolean;
+  /** With TLS: a revocation list and TLS 1.3, and a certificate's name is no user. */
+  readonly isRestricted?: boolean;
   readonly image?: string;
   readonly pod?: Json;
 }
@@ -156,6 +164,7 @@ export class SourceCluster {
       ...files,
       'etcd-root-password': ROOT_LOGIN.password,
       'jwt-token.pem': newJwtKey(),
+      crl: readFileSync(new URL('../../fixtures/tls/revoked.crl', import.meta.url), 'utf8'),
     });
     const ports = [{ name: 'etcd', port: 2379, targetPort: 'etcd' }];
     const object = (kind: string, name: string, rest: Json): Json => ({
@@ -227,6 +236,7 @@ export class SourceCluster {
         `--advertise-client-urls=${this.#urlOf('$(POD)', 2379)}`,
         `--initial-advertise-peer-urls=${this.#urlOf('$(POD)', 2380)}`,
         ...(authority === undefined ? [] : tls.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
+        ...(this.#options.isRestricted ? RESTRICTIONS : []),
       ],
       env: [{ name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
       envFrom: [{ configMapRef: { name: 'etcd' } }],

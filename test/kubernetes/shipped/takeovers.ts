@@ -11,6 +11,7 @@ import { DEFAULTS } from '../../../operator/api/defaults.ts';
 import type { Takeover } from '../../../operator/api/takeover.ts';
 import { type Json, listAt, recordAt } from '../../../operator/kube/decode.ts';
 import { readMetrics } from '../../../operator/member/metrics-text.ts';
+import { tryAccess } from '../../../operator/member/try-access.ts';
 import { Inconclusive } from '../../support/failure.ts';
 import { until } from '../../support/until.ts';
 import { Authority } from './authority.ts';
@@ -116,7 +117,11 @@ export async function runSourceOfOne(space: Workspace): Promise<string> {
       // Verifying a base needs more memory than this limit.
       const archive = { verify: false, s3: await space.s3({ bucket: 'etcd-archive' }) };
       await draft(space, { archive, resources: { limits: { memory: '256Mi' } } });
-      await takeover(space, 'join');
+      match(
+        (await space.plugin('takeover', 'hand-over')).stdout,
+        /Cost: .*write-pause.*withdrawn/s,
+      );
+      await takeover(space, 'join --accept=write-pause');
       deepStrictEqual(await roles(source), ['etcd', 'learner']);
       await takeover(space, 'hand-over --scale-down=etcd');
       await checkDone(source, 1, '3.5');
@@ -295,4 +300,60 @@ async function checkDone(source: SourceCluster, replicas: number, version: strin
   deepStrictEqual(await roles(source), Array(replicas).fill('main'));
   strictEqual(await clusterVersion(space), version);
   doesNotMatch(JSON.stringify(await space.voters('main')), /OOMKilled/);
+}
+
+/** Users and --trusted-ca-file without --client-cert-auth, a revocation list, TLS 1.3, and JWTs. */
+export async function runRestricted(space: Workspace): Promise<string> {
+  const authority = await Authority.create('company');
+  const members = `*.main-peers.${space.namespace}.svc`;
+  const names = [members, `${members}.cluster.local`, 'etcd', '127.0.0.1', SERVICE_HOST];
+  const options = { size: 1, authority, isBitnami: true, isRestricted: true };
+  return await SourceCluster.with(space, options, async (source) => {
+    for (const port of ['client', 'peer'])
+      await space.secret(`main-${port}-port`, await authority.issue('main', names));
+    const files = await authority.issue('root');
+    const tls = { ca: files['ca.crt'], cert: files['tls.crt'], key: files['tls.key'] };
+    const access = () =>
+      until('the Service answers', () => tryAccess(source.url, tls, AbortSignal.timeout(5_000)));
+    const strict = { certificate: true, password: true, 'tls-version': true };
+    deepStrictEqual(await access(), strict);
+    const before = (await source.client().auth.status()).authRevision;
+    await draft(space, {}, '--copy-secrets');
+    await edit(space, { tls: { client: { ignoreCommonName: false } } });
+    match((await space.plugin('takeover', 'check')).stdout, /Access: .*ignoreCommonName/);
+    await edit(space, { tls: { client: { ignoreCommonName: true } } });
+    await takeover(space, 'hand-over');
+    await checkDone(source, 1, '3.5');
+    deepStrictEqual(await access(), strict);
+    match(JSON.stringify(await space.voters('main')), /--client-crl-file=/);
+    // A token is valid for as long as this revision stays.
+    strictEqual((await source.client().auth.status()).authRevision, before);
+    await space.rig.kube.patch(`${space.core}/secrets/main-root`, {
+      stringData: { password: 'new' },
+    });
+    const hasOwnUser = async () => (await stateOf(space))['keepsTokens'] === undefined;
+    await until('root has its new password, and the operator its user', hasOwnUser, STEP_MS);
+    await space.ready('main');
+    return '';
+  });
+}
+
+export async function runLostSource(space: Workspace): Promise<string> {
+  return await SourceCluster.with(space, { size: 1 }, async (source) => {
+    await source.client().kv.put('kept', 'yes');
+    await draft(space);
+    await takeover(space, 'join');
+    await source.scale(0);
+    await awaitNext(space, /^the member list cannot be read/);
+    const learner = await space.kubectl(
+      'get',
+      'etcdmembers',
+      '--output=jsonpath={.items[0].metadata.name}',
+    );
+    await space.shell(`kubectl etcd-ts recover main ${learner}`);
+    await checkDone(source, 1, '3.5');
+    const { kvs } = await until('the Service answers', () => source.client().kv.get('kept'));
+    strictEqual(kvs.length, 1);
+    return '';
+  });
 }

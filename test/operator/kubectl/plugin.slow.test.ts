@@ -81,7 +81,15 @@ function putObjects(): void {
       readyReplicas: 2,
       authEnabled: true,
       members: [
-        { name: 'main-a', id: '1f', role: 'Leader', phase: 'Voter', healthy: true },
+        {
+          name: 'main-a',
+          id: '1f',
+          role: 'Leader',
+          phase: 'Voter',
+          healthy: true,
+          version: '3.7.1',
+          dbSizeBytes: 0,
+        },
         { name: 'main-b', id: '2f', role: 'Voter', phase: 'Voter', healthy: true },
       ],
       conditions: [
@@ -127,7 +135,7 @@ function stored(path: string): StoredObject | undefined {
 it('draws a cluster, and marks what is not as it should be', async () => {
   const text = await run('status', 'main');
   expect(text).toContain('main  2 of 2 ready');
-  expect(text).toMatch(/├─ main-a {2}Leader .*node1/);
+  expect(text).toMatch(/├─ main-a {2}Leader .* <16 MiB .*node1/);
   expect(text).toContain('└─ main-b  Voter');
   expect(text).toContain('  Ready=True  AllMembersReady: 2 members');
   expect(text).toContain('! Protected=False  BudgetDisabled');
@@ -139,6 +147,13 @@ it('runs etcdctl with the password of root, and leaves nothing behind', async ()
   const left = readdirSync(tmpdir()).filter((name) => name.startsWith('kubectl-etcd-ts-'));
   expect(left).toEqual([]);
   await expect(run('run', 'main', '--', 'get')).rejects.toMatchObject({ code: 128 });
+});
+
+it('serves --cluster through forwarded ports, and fails for a member that it leaves out', async () => {
+  const failure = await run('run', 'main', '--', 'scrub', '--cluster').catch((error) => error);
+  expect(failure).toMatchObject({ code: 1, stderr: expect.stringMatching(/left out.*main-b/) });
+  expect(failure.stdout).toMatch(/^No damage on etcd member.*\n$/);
+  expect(failure.stdout).not.toContain(member.endpoint);
 });
 
 it('lets a cluster sleep, and wakes it with as many members', async () => {

@@ -118,3 +118,20 @@ it('switches authentication off again', async () => {
   await client.kv.put('a', 'b');
   client.close();
 });
+
+it('does not take a timeout for a refusal', async () => {
+  const own = new EtcdMembers(undefined, (secret) => passwords.get(secret));
+  const stop = new AbortController();
+  // Reading the role comes after the call that finds authentication enabled.
+  const account = {
+    user: 'root',
+    get role(): string {
+      if (++reads > 1) stop.abort(new DOMException('timed out', 'TimeoutError'));
+      return 'root';
+    },
+  };
+  let reads = 0;
+  expect(await own.auth([endpoint], [account], stop.signal)).toMatchObject({ kind: 'unknown' });
+  expect(reads).toBeGreaterThan(1);
+  own.close();
+});

@@ -16,11 +16,13 @@ it('reports each fault of a disk once, and counts its member as unhealthy', () =
   settle(world, []);
   let seen = world.observe(0) as Observed;
   expect(findCondition(seen.cluster.status?.conditions, 'DisksHealthy')).toBeUndefined();
-  const report = (change: Partial<DiskReport>) => {
+  const report = (change: Partial<DiskReport> | 'silent') => {
     const statuses = new Map(
       [...seen.statuses].map(([name, answer], i) => [
         name,
-        { ...answer, disk: { ...HEALTHY, ...(i === 2 && change) } },
+        i === 2 && change === 'silent'
+          ? ({ kind: 'failed', message: 'refused' } as const)
+          : { ...answer, disk: { ...HEALTHY, ...(i === 2 && change !== 'silent' && change) } },
       ]),
     );
     const { status, actions } = plan({ ...seen, statuses }, world.nowMs);
@@ -43,6 +45,7 @@ it('reports each fault of a disk once, and counts its member as unhealthy', () =
   expect(report({ isStalled: true })).toEqual(['DiskStalled', 'False', 'False', 1]);
   expect(report({ isStalled: true, ...damaged })).toEqual(['DiskDamaged', 'False', 'False', 1]);
   expect(report(damaged)).toEqual(['DiskDamaged', 'False', 'False', 0]);
+  expect(report('silent')).toEqual(['NoContact', 'Unknown', 'False', 0]);
   expect(report(repaired)).toEqual(['DiskRepaired', 'True', 'True', 1]);
   expect(report(repaired)).toEqual(['DiskRepaired', 'True', 'True', 0]);
   expect(report({ lastRepairMs: world.nowMs - 4_000_000 })[0]).toBe('NoDiskFaults');

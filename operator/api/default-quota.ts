@@ -1,0 +1,35 @@
+// Lowers etcd's default quota for a small volume, so that the NOSPACE alarm comes before a full
+// disk. A cluster that already has data keeps etcd's default, since it may be above the lower one.
+
+import { DEFAULTS } from './defaults.ts';
+import type { EtcdCluster } from './etcd-cluster.ts';
+import { QUOTA_BYTES_DEFAULT, VOLUME_RESERVE_BYTES } from './limits.ts';
+import { parseQuantity, quantityOf } from './quantity.ts';
+
+/** In status.defaultQuota while planning: etcd's own default, although the cluster looks new. */
+export const NO_DEFAULT_QUOTA = '0';
+
+/** Undefined where the user has set a quota, or etcd's own default applies. */
+export function defaultQuota(cluster: EtcdCluster): string | undefined {
+  const { spec, status } = cluster;
+  if (hasOwnQuota(cluster) || status?.defaultQuota === NO_DEFAULT_QUOTA) return undefined;
+  const { restore, takeover, adoptVolumes = false } = spec.bootstrap ?? {};
+  const startsEmpty = (restore ?? takeover) === undefined && !adoptVolumes;
+  if (status?.defaultQuota !== undefined || status?.clusterID !== undefined || !startsEmpty)
+    return status?.defaultQuota;
+  const bytes = quotaFor(parseQuantity(spec.storage?.size ?? DEFAULTS.storageSize) ?? 0);
+  return bytes > 0 && bytes < QUOTA_BYTES_DEFAULT ? quantityOf(bytes) : undefined;
+}
+
+export function quotaFor(volumeBytes: number): number {
+  const bytes = Math.ceil(Math.max(volumeBytes / 2, volumeBytes - VOLUME_RESERVE_BYTES));
+  return Math.min(bytes, QUOTA_BYTES_DEFAULT);
+}
+
+/** A member refuses a setting that is given both as a flag and as a variable. */
+function hasOwnQuota({ spec: { options, pod } }: EtcdCluster): boolean {
+  return (
+    options?.quotaBackendBytes !== undefined ||
+    pod?.env?.some(({ name }) => name === 'ETCD_QUOTA_BACKEND_BYTES') === true
+  );
+}
