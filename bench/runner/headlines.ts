@@ -10,10 +10,10 @@ import { NEWEST_ETCD, OURS } from './systems.ts';
 type Headline = readonly [work: string, row: string, figure: string, unit: string];
 
 const HEADLINES: readonly Headline[] = [
-  ['nodes of a control plane', 'control-plane', 'nodes', ''],
   ...TOOL_LOADS.map(({ about, row }): Headline => [about, row, 'rate', '/s']),
   ["Kubernetes' transaction, 3 members, no TLS", 'txn-kube/3', 'rate', '/s'],
-  ['watch events, at most 1 million/s offered', 'fan-out', 'rate', '/s'],
+  ['watch events, 1 million/s offered, which overloads etcd', 'fan-out', 'rate', '/s'],
+  ['simulated nodes whose events are on time during maintenance', 'control-plane', 'nodes', ''],
   ["first write after the leader's kill -9", 'leader-kill', 'first write ms', 'ms'],
   ['first write after a leadership transfer', 'hand-over', 'first write ms', 'ms'],
   ['memory with 1 million keys, after churn', 'large', 'memory after churn', 'MB'],

@@ -29,7 +29,6 @@ const ARCHIVE = {
   enable: block('docs/archive.md', 'file:///mnt/archive'),
   verify: block('docs/archive.md', 'archive verify'),
   toTime: block('docs/backup.md', '--to-time'),
-  toRevision: block('docs/archive.md', '--to-revision'),
 };
 const S3 = block('docs/archive.md', 's3://');
 const FROM_S3 = block('docs/operator/restore.md', 'etcdutl restore');
@@ -88,8 +87,8 @@ async function pointInTime(site: Site): Promise<void> {
   const folder = (await first.sh(`ls -d /mnt/archive/*${header.clusterId.toString(16)}`)).trim();
 
   await restore(cluster, ARCHIVE.toTime, revision, { '2026-12-24T14:00:00Z': time });
-  await restore(cluster, ARCHIVE.toRevision, earlier, {
-    123456: `${earlier}`,
+  await restore(cluster, ARCHIVE.toTime, earlier, {
+    '--to-time 2026-12-24T14:00:00Z': `--to-revision ${earlier}`,
     '/mnt/archive': folder,
   });
   await restoreAlone(cluster, `etcdutl restore --archive ${folder}`);

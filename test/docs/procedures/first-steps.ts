@@ -16,8 +16,10 @@ const INSTALL = {
   use: block(HOUR, 'put greeting'),
 };
 const TOUR = {
-  english: block('README.md', 'put greeting'),
-  chinese: block('README.zh-CN.md', 'put greeting'),
+  englishStart: block('README.md', 'put greeting hello'),
+  english: block('README.md', 'put greeting hi'),
+  chineseStart: block('README.zh-CN.md', 'put greeting hello'),
+  chinese: block('README.zh-CN.md', 'put greeting hi'),
   leases: block(HOUR, 'lease grant'),
   elect: block(HOUR, 'etcdctl elect'),
   backup: block(HOUR, 'snapshot save'),
@@ -71,13 +73,14 @@ async function tour(site: Site): Promise<void> {
     match(await english.sh('curl -fsS http://localhost:2390'), /<html/),
   );
   await chinese.type('etcd --data-dir /var/lib/etcd');
-  for (const [machine, commands] of [
-    [english, TOUR.english],
-    [chinese, TOUR.chinese],
+  for (const [machine, start, commands] of [
+    [english, TOUR.englishStart, TOUR.english],
+    [chinese, TOUR.chineseStart, TOUR.chinese],
   ] as const) {
+    await machine.follow(start, /^OK\ngreeting\nhello\n$/);
     await machine.follow(
       commands,
-      /^OK\ngreeting\nhello\nOK\ngreeting\nhello\ngreeting\nhi\n.*Snapshot saved.*"health":"true"/s,
+      /^OK\ngreeting\nhello\ngreeting\nhi\n.*Snapshot saved.*"health":"true"/s,
       LEASE,
     );
   }
