@@ -16,12 +16,14 @@ import { ROOT } from '../../auth/auth-store.ts';
 import type { RootPassword } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
 import { createPasswords } from '../parts/call-access.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Member = Parts<'host' | 'config' | 'store' | 'auth' | 'node'>;
 
 /**
  * Throws StartError. Never resolves if the member stops first, so that it does not begin to serve.
  */
-export async function applyRootPassword(member: MemberParts, logger: Logger): Promise<void> {
+export async function applyRootPassword(member: Member, logger: Logger): Promise<void> {
   const { auth, config, node, host } = member;
   if (config.rootPassword === undefined || auth.isEnabled) return;
   if (!isUnused(member)) {
@@ -46,15 +48,12 @@ export async function applyRootPassword(member: MemberParts, logger: Logger): Pr
 /**
  * No key was ever written, and users were changed only by the steps below. Each adds a revision.
  */
-function isUnused({ auth, store }: MemberParts): boolean {
+function isUnused({ auth, store }: Member): boolean {
   const steps = Number(auth.userNames().includes(ROOT)) + Number(auth.hasRole(ROOT, ROOT));
   return store.revision === 1 && auth.revision === 1 + steps;
 }
 
-function nextCommand(
-  { auth }: MemberParts,
-  hashedPassword: string,
-): [PayloadFieldNumber, Uint8Array] {
+function nextCommand({ auth }: Member, hashedPassword: string): [PayloadFieldNumber, Uint8Array] {
   if (auth.hasRole(ROOT, ROOT)) return [PayloadField.authEnable, EMPTY_BYTES];
   if (auth.userNames().includes(ROOT)) {
     return [
@@ -66,7 +65,7 @@ function nextCommand(
   return [PayloadField.authUserAdd, encodeAuthUserAddRequest(user)];
 }
 
-async function hashOf({ config }: MemberParts, { text, file }: RootPassword): Promise<string> {
+async function hashOf({ config }: Member, { text, file }: RootPassword): Promise<string> {
   try {
     // Files, and Secrets made from them, usually end with a line break.
     const password = (file === '' ? text : readTextFile(file)).replace(/[\r\n]+$/, '');

@@ -23,7 +23,7 @@ import { V2Store } from '../../v2/store.ts';
 import type { V2Traffic } from '../../v2/traffic.ts';
 import { V2_EXPIRY_INTERVAL_MS } from '../parts/limits.ts';
 import type { MemberHost } from '../parts/member-host.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { createRaftMembership } from '../parts/raft-membership.ts';
 import { replay } from './adopt-membership.ts';
@@ -116,7 +116,7 @@ export async function v2SnapshotData(
  * Expires keys by the leader's clock. The leader proposes the time, and every member deletes the
  * keys when it applies that entry. etcd: server/etcdserver/server.go sync.
  */
-export function startV2Expiry({ node, v2, host }: MemberParts): Cancel {
+export function startV2Expiry({ node, v2, host }: Parts<'host' | 'v2' | 'node'>): Cancel {
   let isPending = false;
   return host.scheduler.every(V2_EXPIRY_INTERVAL_MS, () => {
     if (isPending || !v2.hasExpiringKeys || !node.isLeader) return;

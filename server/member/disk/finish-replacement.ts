@@ -4,11 +4,14 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { ConfChangeType } from '../../../lib/proto/gen/raft.ts';
 import { formatId, promoteContext } from '../../cluster/member.ts';
 import { readReplacement, writeReplacement } from '../../storage/disk-records.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import { PROMOTION_RETRY_MS } from './limits.ts';
 
 /** To be called once the member has applied its own first proposal, and so has caught up. */
-export function finishReplacement(member: MemberParts, logger: Logger): void {
+export function finishReplacement(
+  member: Parts<'host' | 'config' | 'book' | 'node'>,
+  logger: Logger,
+): void {
   const { config, book, node, host } = member;
   const record = readReplacement(config.dataDir);
   const nodeId = book.localId;

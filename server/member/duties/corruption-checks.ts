@@ -24,9 +24,9 @@ import type { PeerHashKv } from '../../cluster/transport/types.ts';
 import type { FeatureGates, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
 import { RECOVERY_LOOK_MS } from '../parts/limits.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 
-type CheckedMember = Pick<MemberParts, 'book' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
+type CheckedMember = Parts<'book' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
 
 export interface CorruptionCheckDeps {
   readonly member: CheckedMember;

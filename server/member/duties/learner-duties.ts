@@ -6,11 +6,13 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.ts';
 import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Member = Parts<'host' | 'config' | 'book' | 'raft' | 'node' | 'changes'>;
 
 /** Starts the periodic check. Returns a function that stops it. */
 export function startLearnerDuties(
-  member: MemberParts,
+  member: Member,
   activeSinceMs: (id: bigint) => number | undefined,
   logger: Logger,
 ): Cancel {
@@ -34,7 +36,7 @@ export function startLearnerDuties(
 
 function look(
   keeper: LearnerKeeper,
-  { raft, book, host }: MemberParts,
+  { raft, book, host }: Member,
   activeSinceMs: (id: bigint) => number | undefined,
 ): LearnerDecision | undefined {
   const { members, lastIndex } = raft.status();
@@ -48,7 +50,7 @@ function look(
 }
 
 function execute(
-  { changes }: MemberParts,
+  { changes }: Member,
   decision: LearnerDecision,
   logger: Logger,
   done: () => void,

@@ -25,9 +25,11 @@ import { RecentLog, recentLogLimits } from '../../archive/recent-log.ts';
 import type { Digest } from '../../archive/records.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
+
+type Member = Parts<'config' | 'storage' | 'store' | 'book' | 'node' | 'exports' | 'registry'>;
 
 /**
  * Creates the archive's buffer and fills it with the entries applied before this start. It includes
@@ -59,7 +61,7 @@ export function openRecentLog(
 
 /** Starts writing to the archive. */
 export async function startArchive(
-  parts: MemberParts,
+  parts: Member,
   archive: ArchiveConfig,
   recent: RecentLog,
   logger: Logger,
@@ -102,7 +104,7 @@ export async function startArchive(
 }
 
 function openVerifier(
-  { config, storage, store: mvcc }: MemberParts,
+  { config, storage, store: mvcc }: Member,
   { url, store, keys }: ArchiveConfig,
 ): ProcessVerifier {
   const paths = dataPaths(config.dataDir);
@@ -119,7 +121,7 @@ function openVerifier(
   });
 }
 
-function archivedMember(parts: MemberParts): ArchivedMember {
+function archivedMember(parts: Member): ArchivedMember {
   const { node, store, storage } = parts;
   return {
     isLeader: () => node.isLeader && node.appliedTerm === node.term,
@@ -135,7 +137,7 @@ function archivedMember(parts: MemberParts): ArchivedMember {
   };
 }
 
-async function openBase({ exports, node, store }: MemberParts): Promise<BaseSource> {
+async function openBase({ exports, node, store }: Member): Promise<BaseSource> {
   let view: Pick<BaseSource, 'at' | 'timeMs' | 'digest'> | undefined;
   const opening = exports.open('client', () => {
     view = {
@@ -156,10 +158,7 @@ async function openBase({ exports, node, store }: MemberParts): Promise<BaseSour
   };
 }
 
-function digestOf(
-  background: MemberParts['node']['background'],
-  revision: number,
-): Promise<Digest> {
+function digestOf(background: Member['node']['background'], revision: number): Promise<Digest> {
   return new Promise((resolve, reject) => {
     background.hashKv(revision, (result) => {
       if (isEtcdError(result)) reject(result);

@@ -4,15 +4,17 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Cancel } from '../../../lib/process/scheduler.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { announcedPriority, senderOf } from '../../cluster/transport/peer-headers.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 
-export function notePriority({ book, raft }: MemberParts, headers: IncomingHttpHeaders): void {
+type Member = Parts<'host' | 'config' | 'alarms' | 'book' | 'raft' | 'node' | 'disk'>;
+
+export function notePriority({ book, raft }: Member, headers: IncomingHttpHeaders): void {
   const id = senderOf(headers, book.clusterId);
   if (id !== undefined && id !== book.localId) raft.priorities.set(id, announcedPriority(headers));
 }
 
 /** To be called once the member serves. Returns a function that stops it. */
-export function startPriorityDuties(member: MemberParts): Cancel {
+export function startPriorityDuties(member: Member): Cancel {
   const { host, config, node, disk, alarms, book } = member;
   return host.scheduler.every(config.electionTimeoutMs, () => {
     const isCorrupt = alarms

@@ -16,7 +16,7 @@ import { type CallAccess, unlessOutdated } from '../../rpc/access.ts';
 import type { TokenWait } from '../../rpc/await-tokens.ts';
 import { PASSWORD_THREADS_MAX } from './limits.ts';
 import type { MemberHost } from './member-host.ts';
-import type { MemberParts } from './member-parts.ts';
+import type { Parts } from './member-parts.ts';
 
 /** Called before storage is opened, so that invalid options fail early. Throws StartError. */
 export function openMemberTokens(config: ServerConfig, host: MemberHost, logger: Logger): Tokens {
@@ -38,7 +38,7 @@ export interface MemberAccess extends CallAccess, TokenWait {
 }
 
 export function createCallAccess(
-  { node, config, tokens, host }: Pick<MemberParts, 'host' | 'node' | 'config' | 'tokens'>,
+  { node, config, tokens, host }: Parts<'host' | 'node' | 'config' | 'tokens'>,
   logger: Logger,
 ): MemberAccess {
   const rules = node.applier.access;

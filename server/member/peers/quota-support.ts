@@ -6,17 +6,19 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { formatId } from '../../cluster/member.ts';
 import { headerText, senderOf } from '../../cluster/transport/peer-headers.ts';
 import { type Message, MessageType } from '../../raft/types.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Member = Parts<'host' | 'book' | 'raft' | 'node'>;
 
 export class QuotaSupport {
-  readonly #member: MemberParts;
+  readonly #member: Member;
   readonly #logger: Logger;
   readonly #supports: Map<bigint, boolean> = new Map();
   readonly #warned: Set<bigint> = new Set();
   /** The first entry that may have removed the last quota; -1 if there never was one. */
   #removalIndex = -1;
 
-  constructor(member: MemberParts, logger: Logger) {
+  constructor(member: Member, logger: Logger) {
     this.#member = member;
     this.#logger = logger;
   }

@@ -8,13 +8,26 @@ import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
+import { requestDowngrade } from '../../node/downgrade.ts';
 import type { HealthState } from '../../rpc/health-service.ts';
 import type { MaintenancePort } from '../../rpc/maintenance-service.ts';
 import type { SnapshotSource } from '../../rpc/snapshot-stream.ts';
 import { hashStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { SnapshotBytes } from '../../storage/snapshot-export.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
-import { requestDowngrade } from './downgrade.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+type Member = Parts<
+  | 'config'
+  | 'storage'
+  | 'store'
+  | 'alarms'
+  | 'book'
+  | 'raft'
+  | 'node'
+  | 'disk'
+  | 'exports'
+  | 'metrics'
+>;
 
 /** Alarm types as status and health print them. */
 export function alarmName(alarm: number): string {
@@ -23,7 +36,7 @@ export function alarmName(alarm: number): string {
 }
 
 export function createMaintenancePort(
-  member: MemberParts,
+  member: Member,
   health: HealthState,
   logger: Logger,
 ): MaintenancePort {
@@ -74,7 +87,7 @@ export function createMaintenancePort(
 }
 
 function defragment(
-  { storage, metrics }: MemberParts,
+  { storage, metrics }: Member,
   logger: Logger,
   done: (error?: unknown) => void,
 ): void {
@@ -98,7 +111,7 @@ function defragment(
 
 /** etcd: server.go MoveLeader. Polls at every heartbeat, for up to two election timeouts. */
 function moveLeader(
-  { node, raft, book, config }: MemberParts,
+  { node, raft, book, config }: Member,
   targetId: bigint,
   done: (error?: EtcdError) => void,
 ): void {
@@ -122,7 +135,7 @@ function moveLeader(
   look();
 }
 
-function statusOf(member: MemberParts): ReturnType<MaintenancePort['status']> {
+function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
   const { storage, book, alarms, config } = member;
   const view = member.node.raftView();
   const errors = alarms
@@ -150,7 +163,7 @@ function statusOf(member: MemberParts): ReturnType<MaintenancePort['status']> {
 }
 
 function hashKv(
-  { node, store }: MemberParts,
+  { node, store }: Member,
   revision: number,
   done: Parameters<MaintenancePort['hashKv']>[1],
 ): void {

@@ -20,8 +20,10 @@ import { AuditFile } from '../../log/audit-file.ts';
 import type { AuditSubject } from '../../rpc/audit/audit-event.ts';
 import { AuditPolicy } from '../../rpc/audit/audit-policy.ts';
 import { Auditor } from '../../rpc/audit/auditor.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import { asCall } from './tenancy.ts';
+
+type Member = Parts<'auth' | 'access' | 'registry'>;
 
 export interface OpenAudit {
   readonly policy: AuditPolicy;
@@ -50,7 +52,7 @@ function readPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
 }
 
 export function createAuditor(
-  { registry, access, auth }: MemberParts,
+  { registry, access, auth }: Member,
   { policy, file }: OpenAudit,
 ): Auditor {
   const counters = [
@@ -77,7 +79,7 @@ export function auditV2(auditor: Auditor | undefined, handler: HttpHandler): Htt
 
 /** Its requests below /v3/ become gRPC calls, and are audited as such. */
 export function auditConsole(
-  { access }: MemberParts,
+  { access }: Member,
   auditor: Auditor | undefined,
   handler: HttpHandler,
 ): HttpHandler {

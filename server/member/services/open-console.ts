@@ -17,14 +17,16 @@ import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenOptions } from '../../listen/types.ts';
 import type { LeaseAccess } from '../../node/lease-access.ts';
 import { identityOfToken } from '../parts/call-access.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { alarmName } from './maintenance.ts';
 import { auditConsole } from './open-audit.ts';
 import { createGateway, type Services } from './services.ts';
 
+type Shown = Parts<'config' | 'storage' | 'alarms' | 'book' | 'raft' | 'node'>;
+
 export interface ConsoleParts {
-  readonly member: MemberParts;
+  readonly member: Shown & Parts<'lessor' | 'auth' | 'access' | 'registry'>;
   readonly services: Services;
   readonly network: PeerNetwork;
   readonly leases: LeaseAccess;
@@ -101,7 +103,7 @@ function processUsage(): string {
 }
 
 async function describeCluster(
-  { book, node, raft, alarms, storage, config }: MemberParts,
+  { book, node, raft, alarms, storage, config }: Shown,
   { asker }: PeerNetwork,
 ): Promise<Cluster> {
   const own = {

@@ -21,9 +21,11 @@ import { WatchShare } from '../../rpc/tenants/watch-share.ts';
 import type { WatchServiceDeps } from '../../rpc/watch-service.ts';
 import { GRPC_OVERHEAD_BYTES, SHARED_PART, WATCH_HEAP_RATIO } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { ConnectionShare } from '../sockets/connection-share.ts';
+
+type Member = Parts<'host' | 'config' | 'auth' | 'v2' | 'node' | 'access' | 'registry'>;
 
 export interface Tenancy {
   readonly admission: Admission;
@@ -34,7 +36,7 @@ export interface Tenancy {
 }
 
 export function createTenancy(
-  member: MemberParts,
+  member: Member,
   budget: () => ResponseBudget,
   logger: Logger,
 ): Tenancy {
@@ -81,7 +83,7 @@ export function asCall(request: HttpRequest): NamedCall {
   return { peer: peerOf(request), metadata: (name) => fields.find(([key]) => key === name)?.[1] };
 }
 
-export function warnOfBypasses({ auth, config, v2 }: MemberParts, logger: Logger): void {
+export function warnOfBypasses({ auth, config, v2 }: Member, logger: Logger): void {
   if (!auth.isEnabled) return;
   const { clientCertAuth, trustedCaFile } = config.peerTls;
   const isEncrypted = config.listenPeerUrls.every(({ text }) => /^(?:https|unixs):/.test(text));

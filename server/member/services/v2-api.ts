@@ -9,13 +9,13 @@ import type { Passwords } from '../../identity/passwords.ts';
 import type { Logging } from '../../log/logging.ts';
 import { V2Traffic } from '../../v2/traffic.ts';
 import { wallNs } from '../boot/v2-content.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import type { Parts } from '../parts/member-parts.ts';
 
-export function createV2Api(
-  member: MemberParts,
-  passwords: Passwords,
-  logging: Logging,
-): HttpHandler {
+type Member = Parts<
+  'config' | 'storage' | 'auth' | 'v2' | 'v2Traffic' | 'node' | 'access' | 'changes'
+>;
+
+export function createV2Api(member: Member, passwords: Passwords, logging: Logging): HttpHandler {
   const { node, storage, v2, config } = member;
   return createV2Handler({
     store: v2,
@@ -38,7 +38,7 @@ export function createV2Api(
  * The v2 API cannot authenticate v3 users, so it refuses membership changes while v3 authentication
  * is enabled.
  */
-function createCluster({ changes, access }: MemberParts): V2Cluster {
+function createCluster({ changes, access }: Member): V2Cluster {
   const ifAllowed = (done: (error: EtcdError) => void, act: () => void): void => {
     try {
       if (access.rules.isEnabled) access.rules.checkAdmin(undefined);

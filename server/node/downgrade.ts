@@ -1,19 +1,23 @@
 // Validates, enables and cancels a downgrade of the cluster. The leader does the rest, see
-// server/node/version-monitor.ts. etcd: server/etcdserver/version/version.go and v3_server.go
+// version-monitor.ts. etcd: server/etcdserver/version/version.go and v3_server.go
 // Downgrade.
 
-import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
-import type { Logger } from '../../../lib/base/logger.ts';
-import { minorBelow } from '../../../lib/base/version.ts';
-import { encodeDowngradeInfoSetRequest } from '../../../lib/proto/gen/membership.ts';
-import { DowngradeAction, type DowngradeRequest } from '../../../lib/proto/gen/rpc.ts';
-import { PayloadField } from '../../../lib/proto/payload-field.ts';
-import type { MemberParts } from '../parts/member-parts.ts';
+import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { minorBelow } from '../../lib/base/version.ts';
+import { encodeDowngradeInfoSetRequest } from '../../lib/proto/gen/membership.ts';
+import { DowngradeAction, type DowngradeRequest } from '../../lib/proto/gen/rpc.ts';
+import { PayloadField } from '../../lib/proto/payload-field.ts';
+import type { MembershipBook } from '../cluster/membership-book.ts';
+import type { Node } from './node.ts';
 
 /** The cluster's version as major.minor, or why the request is refused. */
 export type DowngradeDone = (result: string | EtcdError) => void;
 
-type Parts = Pick<MemberParts, 'node' | 'book'>;
+interface Parts {
+  readonly node: Node;
+  readonly book: MembershipBook;
+}
 
 export function requestDowngrade(
   member: Parts,

@@ -5,7 +5,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { DowngradeAction } from '../../../lib/proto/gen/rpc.ts';
 import { MembershipBook } from '../../../server/cluster/membership-book.ts';
-import { requestDowngrade } from '../../../server/member/services/downgrade.ts';
+import { requestDowngrade } from '../../../server/node/downgrade.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
