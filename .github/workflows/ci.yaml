@@ -16,34 +16,61 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     # .ci/run ends by itself before this.
-    timeout-minutes: 360
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 360 || 90 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # Earlier releases are built from the history, and recently changed checks always run.
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
           cache: npm
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: Let root use the runner's checkout
         run: sudo git config --system --add safe.directory '*'
-      # The steps with kubelets are left out: they need cgroup v1, which hosted runners lack.
+      # Our own nodes need cgroup v1, which hosted runners lack. The jobs below use kind instead.
       - name: Run the checks
         run: sudo --preserve-env env "PATH=$PATH" .ci/run
         env:
           CI_SKIP: shipped nodes kind
           CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
 
+  # The examples and combinations of features, on real kubelets.
+  shipped:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 180 || 45 }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v3
+      - run: npm ci
+      - run: npm run kind:up
+      - name: Route the runner to the Pods
+        run: |
+          kubectl get nodes --output='jsonpath={range .items[*]}{.spec.podCIDR} {.status.addresses[?(@.type=="InternalIP")].address}{"\n"}{end}' |
+            while read -r pods node _; do sudo ip route add "$pods" via "$node"; done
+      # Root is needed for the PID namespaces that end the suite's commands with it.
+      - name: Run the checks
+        run: |
+          sudo git config --system --add safe.directory '*'
+          sudo --preserve-env env "PATH=$PATH" "KUBECONFIG=$HOME/.kube/config" npm run test:slow -- kubernetes shipped
+        env:
+          CI_FULL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1' || '' }}
+
   # On the runner's own Docker, kind, kubectl and Helm, with images from their registries.
   kind:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
           cache: npm

@@ -78,7 +78,7 @@ async function runAll(tally: Tally, folder: string): Promise<void> {
   const ids = scenarioIds(chosen);
   if (chosen.includes('stay')) return await stay(folder, NODES);
   if (isForKubeconfig(chosen, ids)) {
-    await runKubeconfig(tally, { chosen, ids });
+    await runKubeconfig(tally, { chosen, ids, folder });
   } else {
     const isOfNodes = chosen.includes('nodes');
     if (isOfNodes || args.length === 0) {

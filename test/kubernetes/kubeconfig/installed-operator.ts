@@ -1,4 +1,4 @@
-// Owns the operator of a cluster somewhere: the one that people have installed there, or the one of
+// The operator of a cluster somewhere: the one that people have installed there, or the one of
 // manifests/, which the suite puts there and takes away. It is everybody's, so that no scenario may
 // end it.
 import { type Json, listAt, recordAt, textAt } from '../../../operator/kube/decode.ts';

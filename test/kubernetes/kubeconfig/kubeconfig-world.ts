@@ -1,4 +1,4 @@
-// Owns the world of any cluster that KUBECONFIG leads to: the operator is the one that is installed
+// The world of any cluster that KUBECONFIG leads to: the operator is the one that is installed
 // there, members are reached through the API server, and nothing is done that a user of the cluster
 // could not do.
 

@@ -1,4 +1,4 @@
-// Owns the part of the suite that is played on a cluster of somebody's: KUBECONFIG says which.
+// The part of the suite that is played on a cluster of somebody's: KUBECONFIG says which.
 
 import { printLine } from '../../../lib/process/output.ts';
 import { openConnection } from '../../../operator/kube/connection.ts';
@@ -7,8 +7,10 @@ import type { Tally } from '../../support/tally.ts';
 import { installDefinitions } from '../install.ts';
 import { Kube } from '../kube.ts';
 import { runRules } from '../rules.ts';
+import { namesShipped } from '../shipped/run-shipped.ts';
 import { chooseScenarios, runScenarios } from '../suite.ts';
 import { KubeconfigWorld } from './kubeconfig-world.ts';
+import { runShippedThere } from './shipped-there.ts';
 
 /** Clusters side by side: it may be somebody's only node. */
 const WIDTH = 2;
@@ -23,17 +25,20 @@ export function isForKubeconfig(chosen: readonly string[], ids: readonly string[
 }
 
 function isPart(word: string): boolean {
-  return word === 'scenarios' || word === 'rules';
+  return word === 'scenarios' || word === 'rules' || namesShipped(word);
 }
 
 interface KubeconfigOptions {
+  readonly folder: string;
   readonly chosen: readonly string[];
   /** Of single scenarios. */
   readonly ids: readonly string[];
 }
 
 export async function runKubeconfig(tally: Tally, options: KubeconfigOptions): Promise<void> {
-  const { chosen, ids } = options;
+  const { chosen, ids, folder } = options;
+  const shipped = chosen.filter(namesShipped);
+  if (shipped.length > 0) await runShippedThere(tally, folder, shipped);
   if (chosen.includes('rules')) await runRulesThere(tally);
   if (!chosen.includes('scenarios') && ids.length === 0) return;
   const world = await KubeconfigWorld.start();

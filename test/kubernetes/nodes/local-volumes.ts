@@ -1,4 +1,4 @@
-// Owns volumes on the disks of the nodes, as a provisioner of a StorageClass: a directory for each
+// Volumes on the disks of the nodes, as a provisioner of a StorageClass: a directory for each
 // claim, on the node that the scheduler chose for its first Pod; gone with the claim.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ export class LocalVolumes {
 
   /** Makes the StorageClass, the default one, and serves it. */
   async start(): Promise<void> {
-    await addStorageClass(this.#kube, CLASS);
+    await addStorageClass(this.#kube);
     this.#loop = this.#run();
   }
 
@@ -97,13 +97,13 @@ export function onNode(node: string): Json {
 }
 
 /** A class that these volumes serve. */
-export async function addStorageClass(kube: Kube, name: string): Promise<void> {
+async function addStorageClass(kube: Kube): Promise<void> {
   await kube.createOnce('/apis/storage.k8s.io/v1/storageclasses', {
     apiVersion: 'storage.k8s.io/v1',
     kind: 'StorageClass',
     metadata: {
-      name,
-      annotations: { 'storageclass.kubernetes.io/is-default-class': String(name === CLASS) },
+      name: CLASS,
+      annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
     },
     provisioner: PROVISIONER,
     reclaimPolicy: 'Delete',

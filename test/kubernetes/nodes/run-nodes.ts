@@ -1,5 +1,6 @@
-// Owns the part of the suite that has nodes: the story of the operator as it is installed, the
+// The part of the suite that has nodes: the story of the operator as it is installed, the
 // examples and life cycles of ../shipped, then scenarios.
+
 import type { Tally } from '../../support/tally.ts';
 import { seconds } from '../../support/until.ts';
 import { kubernetesAssets } from '../assets.ts';
@@ -10,6 +11,7 @@ import { Kubectl } from './kubectl.ts';
 import { NodesCluster } from './nodes-cluster.ts';
 import { runStory } from './nodes-story.ts';
 import { NodesWorld } from './nodes-world.ts';
+import { HOST_ADDRESS } from './plan.ts';
 
 /** Clusters side by side on the nodes, which have more to do than processes on loopback. */
 const WIDTH = 3;
@@ -52,7 +54,7 @@ export async function runNodes(tally: Tally, options: NodesOptions): Promise<voi
     if (!isNamed || shipped.length > 0) {
       const { kube, plane } = cluster;
       const place = { kube, kubectl, kubeconfig: plane.kubeconfig, assets, folder };
-      await runShipped(tally, place, shipped);
+      await runShipped(tally, { ...place, hostAddress: HOST_ADDRESS, isOurs: true }, shipped);
     }
     if (isNamed && ids.length === 0) return;
     await kubectl.stopOperator();

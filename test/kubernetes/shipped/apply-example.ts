@@ -6,10 +6,10 @@
 // no registry), and a request for more processors than the nodes share.
 import { isJson, type Json, recordAt, textAt } from '../../../operator/kube/decode.ts';
 import { until } from '../../support/until.ts';
+import type { Kube } from '../kube.ts';
 import { DEBIAN_ETCD } from '../nodes/images.ts';
-import { addStorageClass } from '../nodes/local-volumes.ts';
 import type { Example } from './examples.ts';
-import { S3_ENDPOINT } from './object-store.ts';
+import { S3_ENDPOINT, SHIPPED_LABELS } from './object-store.ts';
 import { API_VERSION, nameOf, ours, STEP_MS, type Workspace } from './workspace.ts';
 
 const KEY = 'greeting';
@@ -39,7 +39,10 @@ async function prepare(space: Workspace, object: Json, all: readonly Json[]): Pr
   const own = new Set(all.map((each) => `${each['kind']} ${nameOf(each)}`));
   const spec = await provide({ space, own, kind: String(kind) }, recordAt(object, 'spec'));
   if (kind !== 'EtcdCluster') return { ...object, spec };
-  return { ...object, spec: await provideData(space, nameOf(object), fitted(spec)) };
+  return {
+    ...object,
+    spec: await provideData(space, nameOf(object), fitted(spec, space.rig.isOurs)),
+  };
 }
 
 interface Context {
@@ -72,13 +75,24 @@ async function bucketOf(space: Workspace, s3: Json): Promise<Json> {
   return await space.s3(s3);
 }
 
+async function copyDefaultClass(kube: Kube, name: string): Promise<void> {
+  const path = '/apis/storage.k8s.io/v1/storageclasses';
+  const isDefault = (each: Json) =>
+    recordAt(recordAt(each, 'metadata'), 'annotations')[
+      'storageclass.kubernetes.io/is-default-class'
+    ] === 'true';
+  const found = (await kube.list(path)).find(isDefault);
+  if (found === undefined) throw new Error('the cluster has no default StorageClass');
+  await kube.createOnce(path, { ...found, metadata: { name, labels: SHIPPED_LABELS } });
+}
+
 async function provideNamed(
   { space, own, kind }: Context,
   key: string,
   name: string,
 ): Promise<void> {
   const { kube } = space.rig;
-  if (key === 'storageClassName') await addStorageClass(kube, name);
+  if (key === 'storageClassName') await copyDefaultClass(kube, name);
   if (key === 'serviceAccountName') {
     await kube.createOnce(`${space.core}/serviceaccounts`, { metadata: { name } });
   }
@@ -98,14 +112,14 @@ async function provideNamed(
   await space.apply([ours('EtcdCluster', name, { replicas: 1, ...spec })]);
 }
 
-function fitted(spec: Json): Json {
+function fitted(spec: Json, lacksRegistry: boolean): Json {
   const resources = recordAt(spec, 'resources');
   const requests = recordAt(resources, 'requests');
   const isEtcd = textAt(recordAt(spec, 'image'), 'repository')?.endsWith('/etcd') === true;
   const { version, repository } = DEBIAN_ETCD;
   return {
     ...spec,
-    ...(isEtcd ? { version, image: { repository } } : {}),
+    ...(isEtcd && lacksRegistry ? { version, image: { repository } } : {}),
     ...('cpu' in requests
       ? { resources: { ...resources, requests: { ...requests, cpu: '100m' } } }
       : {}),

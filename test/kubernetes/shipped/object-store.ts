@@ -13,7 +13,6 @@ import { createServer, type Server } from 'node:tls';
 import { type Azurite, startAzurite } from '../../support/azurite.ts';
 import { S3Server } from '../../support/s3-server.ts';
 import type { Kube } from '../kube.ts';
-import { HOST_ADDRESS } from '../nodes/plan.ts';
 import { Authority } from './authority.ts';
 
 const HOST = 'minio.storage.svc';
@@ -21,6 +20,9 @@ const PORT = 9000;
 export const S3_ENDPOINT: string = `https://${HOST}:${PORT}`;
 const AZURE_HOST = 'azurite.storage.svc';
 export const AZURE_ORIGIN: string = `https://${AZURE_HOST}:${PORT}`;
+
+/** On what the suite creates outside a namespace, so that it can be removed again. */
+export const SHIPPED_LABELS = { 'etcd-ts.test/shipped': 'true' };
 
 export class ObjectStore {
   /** The data of a Secret for `credentialsSecretRef`, and of one for `caSecretRef`. */
@@ -38,7 +40,7 @@ export class ObjectStore {
     this.#front = front;
   }
 
-  static async start(kube: Kube): Promise<ObjectStore> {
+  static async start(kube: Kube, address: string): Promise<ObjectStore> {
     const server = await S3Server.start('127.0.0.1', ['etcd-backups', 'etcd-archive']);
     const files = await (await Authority.create('storage')).issue('minio', [HOST]);
     const front = createServer({ cert: files['tls.crt'], key: files['tls.key'] }, (socket) => {
@@ -46,8 +48,10 @@ export class ObjectStore {
       // Pods end in the middle of requests.
       pipeline(socket, inner, socket, () => {});
     });
-    await kube.create('/api/v1/namespaces', { metadata: { name: 'storage' } });
-    await publish(kube, 'minio', front);
+    await kube.create('/api/v1/namespaces', {
+      metadata: { name: 'storage', labels: SHIPPED_LABELS },
+    });
+    await publish(kube, 'minio', front, address);
     return new ObjectStore(server, front, files['ca.crt']);
   }
 
@@ -56,7 +60,7 @@ export class ObjectStore {
       this.#relay = createRelay((socket) =>
         pipeline(socket, connect(azurite.port, '127.0.0.1'), socket, () => {}),
       );
-      await publish(kube, 'azurite', this.#relay);
+      await publish(kube, 'azurite', this.#relay, (this.#front.address() as AddressInfo).address);
       return azurite;
     });
     return this.#azurite;
@@ -70,8 +74,8 @@ export class ObjectStore {
   }
 }
 
-async function publish(kube: Kube, name: string, server: Relay): Promise<void> {
-  await once(server.listen(0, HOST_ADDRESS), 'listening');
+async function publish(kube: Kube, name: string, server: Relay, ip: string): Promise<void> {
+  await once(server.listen(0, ip), 'listening');
   const { port } = server.address() as AddressInfo;
   const metadata = { name };
   await kube.create('/api/v1/namespaces/storage/services', {
@@ -80,6 +84,6 @@ async function publish(kube: Kube, name: string, server: Relay): Promise<void> {
   });
   await kube.create('/api/v1/namespaces/storage/endpoints', {
     metadata,
-    subsets: [{ addresses: [{ ip: HOST_ADDRESS }], ports: [{ port }] }],
+    subsets: [{ addresses: [{ ip }], ports: [{ port }] }],
   });
 }

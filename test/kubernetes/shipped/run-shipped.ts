@@ -3,6 +3,7 @@
 
 import { printLine } from '../../../lib/process/output.ts';
 import { chooseToday } from '../../support/rotation.ts';
+import { inLanes } from '../../support/suite.ts';
 import type { Tally } from '../../support/tally.ts';
 import { applyExample } from './apply-example.ts';
 import { COMBINATIONS, titleOf } from './combinations.ts';
@@ -32,17 +33,16 @@ export async function runShipped(
 ): Promise<void> {
   const chosen = await chooseJobs(await servable(place, findExamples()), words);
   const jobs = chosen.filter(({ isAlone }) => !isAlone);
-  await labelZones(place);
-  const store = await ObjectStore.start(place.kube);
+  if (place.isOurs) await labelZones(place);
+  else if (chosen.some((job) => PROCEDURES.includes(job))) {
+    throw new Error('procedures change the nodes and the operator: run them with "nodes"');
+  }
+  const store = await ObjectStore.start(place.kube, place.hostAddress);
   try {
     const rig = { ...place, store };
-    const work = async (): Promise<void> => {
-      for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) {
-        const { name, title, run } = job;
-        await tally.runBeside(`${name} ${title}`, () => Workspace.with(rig, run));
-      }
-    };
-    await Promise.all(Array.from({ length: WIDTH }, work));
+    await inLanes(jobs, WIDTH, ({ name, title, run }) =>
+      tally.runBeside(`${name} ${title}`, () => Workspace.with(rig, run)),
+    );
     await tally.runAgain();
     for (const { name, title, run } of chosen.filter(({ isAlone }) => isAlone)) {
       await tally.run(`${name} ${title}`, async () => {

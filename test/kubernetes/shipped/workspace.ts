@@ -13,7 +13,7 @@ import { TIED_TREE } from '../../support/tied.ts';
 import { until } from '../../support/until.ts';
 import type { Kube } from '../kube.ts';
 import type { Kubectl } from '../nodes/kubectl.ts';
-import { AZURE_ORIGIN, type ObjectStore, S3_ENDPOINT } from './object-store.ts';
+import { AZURE_ORIGIN, type ObjectStore, S3_ENDPOINT, SHIPPED_LABELS } from './object-store.ts';
 
 export const API_VERSION = 'etcd-ts.io/v1alpha1';
 /** Several clusters start side by side on two processors. */
@@ -31,6 +31,10 @@ export interface Rig {
   readonly assets: string;
   /** For files and logs. */
   readonly folder: string;
+  /** Where Pods reach this machine. */
+  readonly hostAddress: string;
+  /** The nodes are those of ../nodes: we control their disks, and they have no registry. */
+  readonly isOurs: boolean;
 }
 
 let opened = 0;
@@ -48,7 +52,9 @@ export class Workspace {
   static async with(rig: Rig, use: (space: Workspace) => Promise<string>): Promise<string> {
     opened += 1;
     const space = new Workspace(rig, `shipped-${opened}`);
-    await rig.kube.create('/api/v1/namespaces', { metadata: { name: space.namespace } });
+    await rig.kube.create('/api/v1/namespaces', {
+      metadata: { name: space.namespace, labels: SHIPPED_LABELS },
+    });
     try {
       copyFileSync(rig.kubeconfig, space.#kubeconfig);
       await space.shell(`kubectl config set-context --current --namespace=${space.namespace}`);
