@@ -31,6 +31,8 @@ export interface CLibrary {
   exit(code: number): void;
   /** Throws without glibc. */
   mallopt(parameter: number, value: number): number;
+  /** `malloc_trim`: returns freed memory to the system. Throws without glibc. */
+  trim(): number;
   errno(): number;
 }
 
@@ -67,6 +69,7 @@ function loadLibrary(): CLibrary {
     execv: own.func('int execv(const char *, const char **)'),
     exit: own.func('void _exit(int)'),
     mallopt: (parameter, value) => own.func('int mallopt(int, int)')(parameter, value),
+    trim: () => own.func('int malloc_trim(size_t)')(0),
     errno: () => koffi.errno(),
   };
 }

@@ -4,6 +4,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { cLibrary } from './c-library.ts';
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
@@ -59,6 +60,18 @@ export function collectIfDue(): void {
   collect();
   liveBytes = usedBytes();
   leftBytes = liveBytes;
+}
+
+/** For a moment at which memory matters more than a pause. Needs `limitGarbage`. */
+export function collectNow(): void {
+  if (allowanceBytes === Infinity) return;
+  collect ??= runInNewContext('gc') as Collect;
+  collect();
+  try {
+    cLibrary().trim();
+  } catch {
+    // Another allocator, or koffi is not installed.
+  }
 }
 
 function residentBytes(): number {

@@ -8,6 +8,7 @@ import { constants } from 'node:os';
 import { extname, join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { makeDirectories } from '../../lib/process/files.ts';
+import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import { EXPORT_FREE_BYTES_MIN, EXPORT_LOOK_MS } from '../storage/limits.ts';
@@ -122,8 +123,13 @@ export class ProcessVerifier implements BaseVerifier {
   /** Kubernetes ends all processes of a container that exceeds its limit. */
   async #checkMemory(): Promise<void> {
     const { memoryLimitBytes, indexBytes } = this.#deps;
-    const neededBytes = (await this.#reservedBytes()) + VERIFY_MEMORY_BYTES_MIN + indexBytes();
-    if (memoryLimitBytes === 0 || memoryLimitBytes >= neededBytes) return;
+    const measure = async (): Promise<number> =>
+      (await this.#reservedBytes()) + VERIFY_MEMORY_BYTES_MIN + indexBytes();
+    if (memoryLimitBytes === 0) return;
+    // The base has just been written, and its buffers are garbage.
+    if ((await measure()) + VERIFY_SPARE_BYTES > memoryLimitBytes) collectNow();
+    const neededBytes = await measure();
+    if (memoryLimitBytes >= neededBytes) return;
     throw new Error(`the memory limit is ${memoryLimitBytes} bytes, and ${neededBytes} are needed`);
   }
 
