@@ -16,6 +16,7 @@ import { freePorts } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
 import { startTestS3 } from '../../support/test-s3.ts';
 import { LimitedMember } from './limited-member.ts';
+import { runTools } from './tools.ts';
 import { Workload } from './workload.ts';
 
 const MIB = 2 ** 20;
@@ -24,7 +25,7 @@ const { values } = parseArgs({
     members: { type: 'string', default: '1' },
     minutes: { type: 'string', default: '10' },
     'limit-mib': { type: 'string', default: '256' },
-    /** A pattern for the names of the steps to run. */
+    /** A pattern for the names of the steps to run. `eight` and `tools` run only if it has them. */
     only: { type: 'string', default: '' },
     azure: { type: 'boolean' },
     'store-mib': { type: 'string' },
@@ -64,7 +65,10 @@ try {
   for (let n = 0; n <= Number(values.members); n++) {
     members.push(new LimitedMember(site, `m${n}`, await freePorts(2)));
   }
-  await runRounds(members.slice(0, -1), at(members, members.length - 1));
+  if (values.only.includes('tools'))
+    await tally.run('tools', () => runTools(site, storeBytes));
+  if (values.only !== 'tools')
+    await runRounds(members.slice(0, -1), at(members, members.length - 1));
 } finally {
   await Promise.all(members.map((member) => member.kill()));
   for (const { cgroup, dataDir } of members) {
@@ -91,11 +95,14 @@ async function runRounds(voters: readonly LimitedMember[], learner: LimitedMembe
       'watchers, a backup, a scrub and writes': () =>
         Promise.all([load.replay(member), load.backUp(member), load.scrub(member), load.write(64)]),
       'reads while a learner joins': () => Promise.all([load.read(member), load.join(learner)]),
+      'eight lists of everything, and a deletion of half': () => load.listAndDelete(member),
       'kill -9': () => load.restart(member),
       'compaction and defragmentation': () => load.shrink(member),
     };
     for (const [name, work] of Object.entries(steps)) {
       if (!new RegExp(values.only).test(name)) continue;
+      // It moves eight times the store, which is more than the other steps leave time for.
+      if (name.startsWith('eight') && values.only === '') continue;
       if (round > 0 && Date.now() > endMs) break;
       if (!(await step(`${member.name}: ${name}`, work))) return;
     }

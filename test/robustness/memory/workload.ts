@@ -5,6 +5,7 @@ import { createCipheriv } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareRange, compareValue, type EtcdClient, GrpcStatus } from '../../../client/index.ts';
+import { listBesideDeletion } from './large-responses.ts';
 import { connect, type LimitedMember } from './limited-member.ts';
 
 const SIZES = [100, 1_400_000, 3_000, 1_000_000, 100, 40_000, 1_400_000, 300_000];
@@ -97,6 +98,14 @@ export class Workload {
     });
   }
 
+  /** Writes the deleted keys again afterwards. */
+  async listAndDelete(member: LimitedMember): Promise<void> {
+    await this.#revision();
+    await listBesideDeletion(member, { count: this.#keyCount, keyOf, checked });
+    await this.write(Math.floor(this.#keyCount / 2));
+    this.#firstRevision = await this.#revision();
+  }
+
   async backUp({ url }: LimitedMember): Promise<void> {
     await patiently(async () => {
       let sizeBytes = 0;
@@ -156,7 +165,7 @@ export class Workload {
 }
 
 function checked(kv: { readonly key: Uint8Array; readonly value: Uint8Array } | undefined): string {
-  const key = String(kv?.key);
+  const key = Buffer.from(kv?.key ?? []).toString();
   ok(kv && bytesOf(Number(key.slice('/data/'.length))).equals(kv.value), `the value of ${key}`);
   return key;
 }
