@@ -148,6 +148,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     steps: [
       { parts: [9], minutes: 20 },
       { name: 'memory-three', parts: [5], minutes: 20, args: '--members 3' },
+      {
+        name: 'memory-lists',
+        parts: [9],
+        minutes: 10,
+        args: "--only 'eight|tools' --minutes 0 --store-mib 128",
+      },
     ],
   },
   cluster: {

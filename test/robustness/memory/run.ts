@@ -65,8 +65,7 @@ try {
   for (let n = 0; n <= Number(values.members); n++) {
     members.push(new LimitedMember(site, `m${n}`, await freePorts(2)));
   }
-  if (values.only.includes('tools'))
-    await tally.run('tools', () => runTools(site, storeBytes));
+  if (values.only.includes('tools')) await tally.run('tools', () => runTools(site, storeBytes));
   if (values.only !== 'tools')
     await runRounds(members.slice(0, -1), at(members, members.length - 1));
 } finally {
