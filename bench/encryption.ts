@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { at } from '../lib/base/assert.ts';
 import { printLine } from '../lib/process/output.ts';
-import { figureIn } from '../operator/member/metrics-text.ts';
+import { metricValue } from '../operator/member/metrics-text.ts';
 import { usageOf } from './load/process-usage.ts';
 import { fill, runLoad } from './runner/load-process.ts';
 import { type Cluster, withCluster } from './runner/server-processes.ts';
@@ -98,7 +98,7 @@ async function withArchive(
 async function load(cluster: Cluster): Promise<Figures> {
   const { operationsPerSecond, serverCpuUs } = await runLoad(cluster, PUTS);
   const metrics = await (await fetch(`http://${cluster.endpoints[0]}/metrics`)).text();
-  const figure = (name: string): number => figureIn(metrics, `etcd_archive_${name}_total`) ?? 0;
+  const figure = (name: string): number => metricValue(metrics, `etcd_archive_${name}_total`) ?? 0;
   if (figure('failures') > 0 || figure('written_bytes') === 0)
     throw new Error('the archive did not keep up');
   return { 'puts a second': operationsPerSecond, 'processor us per put': serverCpuUs };

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { figureIn } from '../../operator/member/metrics-text.ts';
+import { metricValue } from '../../operator/member/metrics-text.ts';
 import type { LoadReport } from '../load/load.ts';
 import { fill, runLoad } from './load-process.ts';
 import type { Emit } from './samples.ts';
@@ -112,7 +112,7 @@ function archiveOf(cluster: Cluster): string {
 async function largest(cluster: Cluster, name: string): Promise<number> {
   const figures = cluster.endpoints.map(async (endpoint) => {
     const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
-    return figureIn(metrics, `etcd_archive_${name}`) ?? 0;
+    return metricValue(metrics, `etcd_archive_${name}`) ?? 0;
   });
   return Math.max(...(await Promise.all(figures)));
 }

@@ -2,7 +2,7 @@
 // their meaning.
 import { ARCHIVE_RANGES_MAX } from '../api/limits.ts';
 import type { ArchiveFigures } from '../model/observed.ts';
-import { figureIn, readMetrics } from './metrics-text.ts';
+import { metricValue, readMetrics } from './metrics-text.ts';
 
 /** Undefined if the member writes no archive. */
 export async function readArchiveFigures(
@@ -13,7 +13,7 @@ export async function readArchiveFigures(
 }
 
 export function parseArchiveFigures(metrics: string): ArchiveFigures | undefined {
-  const figure = (name: string): number | undefined => figureIn(metrics, `etcd_archive_${name}`);
+  const figure = (name: string): number | undefined => metricValue(metrics, `etcd_archive_${name}`);
   const lagSeconds = figure('lag_seconds');
   if (lagSeconds === undefined) return undefined;
   const checkedMs = (figure('verified_log_timestamp_seconds') ?? 0) * 1000;

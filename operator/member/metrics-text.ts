@@ -27,7 +27,7 @@ export function readMetrics(clientUrl: string, signal: AbortSignal): Promise<str
 }
 
 /** The value of a metric without labels; undefined if it is missing or not a number. */
-export function figureIn(metrics: string, name: string): number | undefined {
+export function metricValue(metrics: string, name: string): number | undefined {
   const value = Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]);
   return Number.isFinite(value) ? value : undefined;
 }

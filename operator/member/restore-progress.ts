@@ -1,6 +1,6 @@
 // Reads the progress of a restore from the metrics of ctl/backup/progress-page.ts.
 import type { RestoreProgress } from '../model/observed.ts';
-import { figureIn, readMetrics } from './metrics-text.ts';
+import { metricValue, readMetrics } from './metrics-text.ts';
 
 /** Undefined between two phases. `clientUrl` is the member's future client URL. */
 export async function readRestoreProgress(
@@ -13,7 +13,7 @@ export async function readRestoreProgress(
 export function parseRestoreProgress(metrics: string): RestoreProgress | undefined {
   const phase = /^etcd_restore_phase\{phase="([a-z ]{1,64})"\} 1$/m.exec(metrics)?.[1];
   if (phase === undefined) return undefined;
-  const figure = (name: string): number => figureIn(metrics, `etcd_restore_phase_${name}`) ?? 0;
+  const figure = (name: string): number => metricValue(metrics, `etcd_restore_phase_${name}`) ?? 0;
   const [bytes, seconds] = [figure('done_bytes'), figure('elapsed_seconds')];
   const bytesPerSecond = seconds > 0 ? Math.round(bytes / seconds) : 0;
   return { phase, bytes, totalBytes: figure('size_bytes'), bytesPerSecond };

@@ -125,7 +125,7 @@ export class Applier {
   }
 
   /** Whether a command would block other writes for too long to be proposed. */
-  isTooMuch(command: Command): boolean {
+  isTooExpensive(command: Command): boolean {
     if (command.kind !== 'txn' || isPlainTxn(command.request)) return false;
     return comparisonCost(this.#deps.store, command.request) > COMPARISON_COST_MAX;
   }
@@ -168,8 +168,8 @@ export class Applier {
   }
 
   /**
-   * Applies a command synchronously. Unless `needsResponse`, skips work that only the response needs.
-   * `identity` is the caller, and matters only while authentication is enabled.
+   * Applies a command synchronously. Unless `needsResponse`, skips work that only the response
+   * needs. `identity` is the caller, and matters only while authentication is enabled.
    */
   apply(command: Command, needsResponse: boolean = true, identity?: Identity): ApplyOutcome {
     try {

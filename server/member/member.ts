@@ -183,14 +183,14 @@ function restoreIndex(
   logger: Logger,
 ): RestoreJob {
   const startMs = performance.now();
-  const image = storage.takeImage?.();
-  const restored = store.restore((key, lease) => lessor.attach(key, lease), undefined, image);
+  const checkpoint = storage.takeCheckpoint?.();
+  const restored = store.restore((key, lease) => lessor.attach(key, lease), undefined, checkpoint);
   restored.run();
-  if (restored.imageRevision === 0) storage.backend.dropImage();
+  if (restored.checkpointRevision === 0) storage.backend.dropCheckpoint();
   logger.info('restored the key index', {
     keys: store.index.liveCount,
     revision: store.revision,
-    'image-revision': restored.imageRevision,
+    'checkpoint-revision': restored.checkpointRevision,
     'records-read': restored.recordCount,
     took: `${(performance.now() - startMs).toFixed(0)}ms`,
   });

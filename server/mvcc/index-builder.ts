@@ -1,7 +1,7 @@
 // Builds the index from records in ascending order: from the store, or as a snapshot arrives.
 
 import type { RevisionRecord } from '../../lib/base/backend.ts';
-import type { IndexImage } from './image-reader.ts';
+import type { IndexCheckpoint } from './checkpoint-reader.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyValueReader } from './key-value.ts';
 
@@ -10,7 +10,7 @@ export class IndexBuilder {
   /** Lease of every live key that has one, by index row. */
   readonly leases: Map<number, bigint>;
   /** The index checkpoint's start revision, or 0. */
-  readonly imageRevision: number;
+  readonly checkpointRevision: number;
   /** The lowest possible position of the next record. */
   nextMain: number;
   nextSub = 0;
@@ -18,16 +18,16 @@ export class IndexBuilder {
   recordCount = 0;
   readonly #reader: KeyValueReader = new KeyValueReader();
   /** The checkpoint may include records up to this revision. */
-  readonly #imageEnd: number;
+  readonly #checkpointEnd: number;
 
   /** With a checkpoint, only records after its start revision are needed. */
-  constructor(image?: IndexImage) {
-    this.index = image?.index ?? new KeyIndex();
-    this.leases = image?.leases ?? new Map();
-    this.#imageEnd = image?.ended ?? 0;
-    this.imageRevision = image?.begun ?? 0;
-    this.revision = image?.begun ?? 1;
-    this.nextMain = this.imageRevision + 1;
+  constructor(checkpoint?: IndexCheckpoint) {
+    this.index = checkpoint?.index ?? new KeyIndex();
+    this.leases = checkpoint?.leases ?? new Map();
+    this.#checkpointEnd = checkpoint?.ended ?? 0;
+    this.checkpointRevision = checkpoint?.begun ?? 0;
+    this.revision = checkpoint?.begun ?? 1;
+    this.nextMain = this.checkpointRevision + 1;
   }
 
   /** Keeps no reference to the record. Throws CorruptRecordError. */
@@ -38,7 +38,7 @@ export class IndexBuilder {
     this.recordCount++;
     const reader = this.#reader;
     reader.read(record.value);
-    if (record.main <= this.#imageEnd && this.#isInImage(record)) return;
+    if (record.main <= this.#checkpointEnd && this.#isInCheckpoint(record)) return;
     if (record.tombstone) {
       this.index.restoreTombstone(reader.key(), record.main, record.sub);
       if (this.leases.size > 0) this.leases.delete(this.index.find(reader.key()));
@@ -60,7 +60,7 @@ export class IndexBuilder {
   }
 
   /** True if the checkpoint's scan reached the key after this record was written. */
-  #isInImage({ main, sub }: RevisionRecord): boolean {
+  #isInCheckpoint({ main, sub }: RevisionRecord): boolean {
     const row = this.index.find(this.#reader.key());
     return row !== 0 && this.index.isKnown(row, main, sub);
   }

@@ -31,16 +31,16 @@ export const INDEX_ENTRIES_MAX = 0x7fff_ffff;
  * Format version of an index checkpoint. Increase it whenever the format changes; a test pins a
  * checkpoint's digest to enforce this.
  */
-export const INDEX_IMAGE_VERSION = 3;
+export const INDEX_CHECKPOINT_VERSION = 3;
 
 /**
  * Records per checkpoint slice: 0.3 ms, or 0.9 ms with keys scattered in memory, or 4 ms with a
  * lease lookup for each.
  */
-export const IMAGE_SLICE_RECORDS = 1500;
+export const CHECKPOINT_SLICE_RECORDS = 1500;
 
 /** Size at which a checkpoint piece ends. A slice of short keys fills a third of it. */
-export const IMAGE_PIECE_BYTES: number = 128 << 10;
+export const CHECKPOINT_PIECE_BYTES: number = 128 << 10;
 
 /** Records read from the backend at once while the index is rebuilt; about 5 ms of work. */
 export const RESTORE_BATCH_RECORDS = 2000;

@@ -5,7 +5,7 @@ import { assert } from '../../lib/base/assert.ts';
 import type { Backend, RevisionRecord } from '../../lib/base/backend.ts';
 import { isFullScan } from '../../lib/base/backend.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
-import type { CompactMarks } from './image-reader.ts';
+import type { CompactMarks } from './checkpoint-reader.ts';
 import type { IndexBuilder } from './index-builder.ts';
 import type { KeyIndex } from './key-index.ts';
 import { RESTORE_BATCH_RECORDS } from './limits.ts';
@@ -72,8 +72,8 @@ export class RestoreJob {
   }
 
   /** The start revision of the index checkpoint used, or 0. */
-  get imageRevision(): number {
-    return this.#builder.imageRevision;
+  get checkpointRevision(): number {
+    return this.#builder.checkpointRevision;
   }
 
   /** Records read so far. */

@@ -9,13 +9,13 @@ import { EtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { CompactionJob, HashKvJob, type JobHost, type WalkEngines } from './background-jobs.ts';
+import { fitCheckpoint, type IndexCheckpoint } from './checkpoint-reader.ts';
 import type { WatchSource } from './event-batch.ts';
-import { fitImage, type IndexImage } from './image-reader.ts';
 import { IndexBuilder } from './index-builder.ts';
-import { type ImageHost, ImageJob, type LeaseOf } from './index-image.ts';
+import { type CheckpointHost, CheckpointJob, type LeaseOf } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
 import { CompactionHashes, type KeyValueHash } from './kv-hasher.ts';
-import { COMPACTION_BATCH_LIMIT, IMAGE_SLICE_RECORDS, VALUE_CACHE_BYTES } from './limits.ts';
+import { CHECKPOINT_SLICE_RECORDS, COMPACTION_BATCH_LIMIT, VALUE_CACHE_BYTES } from './limits.ts';
 import { MvccStats } from './mvcc-stats.ts';
 import {
   FINISHED_COMPACT_KEY,
@@ -47,7 +47,7 @@ export interface MvccOptions extends WatchOptions {
   readonly engines?: WalkEngines;
 }
 
-export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSource, ImageHost {
+export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSource, CheckpointHost {
   readonly stats: MvccStats = new MvccStats();
   readonly cache: ValueCache;
   /** Records a compaction slice should be given. */
@@ -140,7 +140,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
    * called for every live key with a lease. A usable index checkpoint, or a builder already fed
    * this backend's records, avoids rereading them. Watchers are kept and catch up afterwards.
    */
-  restore(onLease?: LeaseFound, backend?: Backend, known?: IndexImage | IndexBuilder): RestoreJob {
+  restore(
+    onLease?: LeaseFound,
+    backend?: Backend,
+    known?: IndexCheckpoint | IndexBuilder,
+  ): RestoreJob {
     assert(!this.#txn.isOpen, 'no restore inside a transaction');
     this.#ready = false;
     this.#epoch++;
@@ -159,7 +163,7 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
       this.#backend,
       known instanceof IndexBuilder
         ? known
-        : new IndexBuilder(known && fitImage(known, this.#backend, marks)),
+        : new IndexBuilder(known && fitCheckpoint(known, this.#backend, marks)),
       (restored) => {
         assert(epoch === this.#epoch, 'one restore at a time');
         this.#finishRestore(restored);
@@ -174,8 +178,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
    * Starts an index checkpoint; returns undefined during a restore. All writes up to its end must
    * be durable before it is used. `leaseOf` is called only between transactions.
    */
-  beginImage(leaseOf: LeaseOf, sliceRecords: number = IMAGE_SLICE_RECORDS): ImageJob | undefined {
-    return this.#ready ? new ImageJob(this, leaseOf, sliceRecords) : undefined;
+  beginCheckpoint(
+    leaseOf: LeaseOf,
+    sliceRecords: number = CHECKPOINT_SLICE_RECORDS,
+  ): CheckpointJob | undefined {
+    return this.#ready ? new CheckpointJob(this, leaseOf, sliceRecords) : undefined;
   }
 
   /** Opens the one write transaction. */

@@ -7,7 +7,7 @@ import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { RawNode } from '../raft/raw-node.ts';
 import { COMMIT_NOTICE_HOLD_MS } from './limits.ts';
 
-type Raft = Pick<RawNode, 'lastIndex' | 'committed' | 'holdsNotice' | 'noticeCommit'>;
+type Raft = Pick<RawNode, 'lastIndex' | 'committed' | 'hasUnsentCommit' | 'sendCommit'>;
 
 export class CommitNotices {
   readonly #raft: Raft;
@@ -35,10 +35,10 @@ export class CommitNotices {
 
   /** Called after each turn. Returns true if the held commit index must be sent now. */
   afterTurn(): boolean {
-    const { lastIndex, committed, holdsNotice } = this.#raft;
-    if (!holdsNotice) this.#heldSinceMs = undefined;
+    const { lastIndex, committed, hasUnsentCommit } = this.#raft;
+    if (!hasUnsentCommit) this.#heldSinceMs = undefined;
     const hasMoved = lastIndex !== this.#lastIndex || committed !== this.#committed;
-    if (!hasMoved && !holdsNotice) return false;
+    if (!hasMoved && !hasUnsentCommit) return false;
     const nowMs = this.#clock.monotonicMs();
     if (lastIndex !== this.#lastIndex) {
       this.#isBusy = nowMs - this.#committedMs <= COMMIT_NOTICE_HOLD_MS;
@@ -48,7 +48,7 @@ export class CommitNotices {
       this.#committedMs = nowMs;
       this.#committed = committed;
     }
-    return holdsNotice && this.#isDue(nowMs);
+    return hasUnsentCommit && this.#isDue(nowMs);
   }
 
   #isDue(nowMs: number): boolean {
@@ -63,7 +63,7 @@ export class CommitNotices {
     this.#isPlanned = true;
     this.#scheduler.after(COMMIT_NOTICE_HOLD_MS, () => {
       this.#isPlanned = false;
-      if (!this.#raft.holdsNotice || this.#heldSinceMs === undefined) return;
+      if (!this.#raft.hasUnsentCommit || this.#heldSinceMs === undefined) return;
       // Usually, entries have already carried the index that this timer was set for.
       if (this.#clock.monotonicMs() - this.#heldSinceMs < COMMIT_NOTICE_HOLD_MS) this.#plan();
       else this.#wake();

@@ -353,7 +353,7 @@ export class Node implements Proposer {
     if (proposal.data.length > this.#options.maxRequestBytes) {
       return new EtcdError('requestTooLarge');
     }
-    if (this.applier.isTooMuch(proposal.command)) return new EtcdError('txnTooExpensive');
+    if (this.applier.isTooExpensive(proposal.command)) return new EtcdError('txnTooExpensive');
     const { kind } = proposal.command;
     const isUrgent =
       kind === 'authenticate' || (this.#options.priorityRequests && kind === 'leaseRevoke');

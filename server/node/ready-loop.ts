@@ -137,7 +137,7 @@ export class ReadyLoop {
     this.#reads.serve();
     this.#effects.flush();
     if (this.#notices.afterTurn()) {
-      this.#raft.noticeCommit();
+      this.#raft.sendCommit();
       this.#carryOutAll();
     }
     this.#running = false;

@@ -31,7 +31,7 @@ export interface RaftConfig {
   readonly maxUncommittedBytes: number;
   /**
    * Sends fewer messages: a new commit index is piggybacked on later entries or held until
-   * `noticeCommit` (replication.ts), and is not acknowledged (follower.ts).
+   * `sendCommit` (replication.ts), and is not acknowledged (follower.ts).
    */
   readonly savesMessages: boolean;
   /** A whole number in [0, limit); the only randomness raft has. */

@@ -72,7 +72,7 @@ export class RaftCore {
   /** Entries or a new commit index must be sent to the members with the next Ready. */
   owesAppends: boolean;
   /** The commit index is being withheld from some member: see flushAppends. */
-  holdsNotice: boolean;
+  hasUnsentCommit: boolean;
   /** The next Ready must send the withheld commit index. */
   isNoticeDue: boolean;
   /** Commits up to this index are broadcast immediately. */
@@ -108,7 +108,7 @@ export class RaftCore {
     this.pendingConfIndex = 0;
     this.uncommittedBytes = 0;
     this.owesAppends = false;
-    this.holdsNotice = false;
+    this.hasUnsentCommit = false;
     this.isNoticeDue = false;
     this.urgentTo = 0;
     this.acknowledgedTo = 0;
@@ -216,7 +216,7 @@ export class RaftCore {
     this.pendingConfIndex = 0;
     this.uncommittedBytes = 0;
     this.owesAppends = false;
-    this.holdsNotice = false;
+    this.hasUnsentCommit = false;
     this.isNoticeDue = false;
     this.urgentTo = 0;
     this.acknowledgedTo = 0;

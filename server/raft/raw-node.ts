@@ -152,7 +152,7 @@ export class RawNode {
    * Replaces the state of member `id`, which is corrupt despite a correct log, with the leader's.
    * Returns false if that cannot be attempted now.
    */
-  renew(id: MemberId): boolean {
+  resendSnapshot(id: MemberId): boolean {
     return renewMember(this.#core, id);
   }
 
@@ -167,14 +167,14 @@ export class RawNode {
     return core.members.confState();
   }
 
-  /** True while a commit index is held to be piggybacked on entries. `noticeCommit` sends it. */
-  get holdsNotice(): boolean {
-    return this.#core.holdsNotice;
+  /** True while a commit index is held to be piggybacked on entries. `sendCommit` sends it. */
+  get hasUnsentCommit(): boolean {
+    return this.#core.hasUnsentCommit;
   }
 
   /** Sends the held commit index without entries. Called when proposals pause. */
-  noticeCommit(): void {
-    if (!this.#core.holdsNotice) return;
+  sendCommit(): void {
+    if (!this.#core.hasUnsentCommit) return;
     this.#core.isNoticeDue = true;
     this.#core.owesAppends = true;
   }

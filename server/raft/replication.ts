@@ -10,7 +10,7 @@
 //   at once:  put 7 -> append 7, commit 6 -> ack 7 -> append nothing, commit 7 -> ack 7 | put 8 -> ...
 //
 // The commit index is not delayed if a request is waiting for it or if it affects membership or
-// leadership. The node calls `noticeCommit` when proposals pause. Heartbeats always carry it.
+// leadership. The node calls `sendCommit` when proposals pause. Heartbeats always carry it.
 
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import type { RaftCore } from './core.ts';
@@ -108,13 +108,13 @@ export function flushAppends(core: RaftCore): void {
   const mayHold = core.config.savesMessages && !core.isNoticeDue && core.transferee === NO_MEMBER;
   core.owesAppends = false;
   core.isNoticeDue = false;
-  core.holdsNotice = false;
+  core.hasUnsentCommit = false;
   for (const member of core.members.all) {
     if (member.id === core.id) continue;
     const commitIsNews = member.canBumpCommit(core.log.committed);
     const isHeld = commitIsNews && mayHold && member.mayWaitForCommit(core.urgentTo);
     if (!maybeSendAppend(core, member, commitIsNews && !isHeld)) {
-      if (isHeld) core.holdsNotice = true;
+      if (isHeld) core.hasUnsentCommit = true;
       continue;
     }
     // The remaining entries are sent as the member responds.

@@ -8,18 +8,21 @@ import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { ArchiveError } from '../../server/archive/archive-error.ts';
 import { readSegment, SegmentWriter } from '../../server/archive/segment.ts';
-import { readImage } from '../../server/mvcc/image-reader.ts';
+import { readCheckpoint } from '../../server/mvcc/checkpoint-reader.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { writeBboltFile } from '../../server/storage/bbolt/bbolt-writer.ts';
 import { BboltError } from '../../server/storage/bbolt/page.ts';
 import { appendHash, checkSnapshotFile } from '../../server/storage/bbolt/snapshot-file.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
-import { ImageFile, KeptImage } from '../../server/storage/rocks/generations/index-checkpoint.ts';
+import {
+  CheckpointFile,
+  KeptCheckpoint,
+} from '../../server/storage/rocks/generations/index-checkpoint.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { temporaryDirectory } from '../server/storage/rocks/temporary-store.ts';
 import { MemoryFileSystem } from '../server/storage/wal/memory-file-system.ts';
 import { MemoryBackend } from '../support/memory-backend.ts';
-import { MemoryImage } from '../support/memory-image.ts';
+import { MemoryCheckpoint } from '../support/memory-checkpoint.ts';
 import { openStore, put } from '../support/mvcc-harness.ts';
 
 /** A length that a reader believes would be a gigabyte or more, far beyond this. */
@@ -41,7 +44,9 @@ const MUTATIONS: Record<string, (bytes: Buffer, at: number, size: number, n: num
 /** Half of the places are in the first bytes of a page, where the headers are. */
 function mutationsOf(valid: Uint8Array): fc.Arbitrary<Buffer> {
   const anywhere = fc.nat(valid.length - 1);
-  const header = fc.tuple(fc.nat(valid.length >> 12), fc.nat(63)).map(([page, at]) => page * 4096 + at);
+  const header = fc
+    .tuple(fc.nat(valid.length >> 12), fc.nat(63))
+    .map(([page, at]) => page * 4096 + at);
   const one = fc.record({
     name: fc.constantFrom(...Object.keys(MUTATIONS)),
     at: fc.oneof(fc.noBias(anywhere), header),
@@ -83,9 +88,15 @@ describe('a bbolt database', async () => {
   const files = new MemoryFileSystem();
   files.autoSync = true;
   const pairs = (count: number, size: number) =>
-    Array.from({ length: count }, (_, i) => [utf8Bytes(`key ${1000 + i}`), new Uint8Array(size).fill(i)]);
+    Array.from({ length: count }, (_, i) => [
+      utf8Bytes(`key ${1000 + i}`),
+      new Uint8Array(size).fill(i),
+    ]);
   const buckets = { key: pairs(300, 100), large: pairs(2, 9000), small: pairs(3, 8) };
-  const sources = Object.entries(buckets).map(([name, all]) => ({ name: utf8Bytes(name), batches: [all] }));
+  const sources = Object.entries(buckets).map(([name, all]) => ({
+    name: utf8Bytes(name),
+    batches: [all],
+  }));
   await writeBboltFile('/db', sources, { fileSystem: files });
   appendHash(files.open('/db', 'write'));
   const valid = files.contents('/db');
@@ -111,7 +122,10 @@ describe('a bbolt database', async () => {
 });
 
 it('a segment of the archive is right or refused', () => {
-  const writer = new SegmentWriter({ index: 4, term: 3 }, { minTtlSeconds: 2, keepsCheckpoints: true });
+  const writer = new SegmentWriter(
+    { index: 4, term: 3 },
+    { minTtlSeconds: 2, keepsCheckpoints: true },
+  );
   const entries = Array.from({ length: 100 }, (_, i) => ({
     ...{ type: 0, index: 5 + i, term: 3 },
     data: utf8Bytes(`command ${i}`.repeat(i % 9)),
@@ -119,7 +133,11 @@ it('a segment of the archive is right or refused', () => {
   for (const entry of entries) writer.add(entry, 1000 + (entry.index >> 3));
   const { bytes, last } = writer.finish(entries.at(-1));
   const read = (mutated) => {
-    const { sizeBytes: _, ...contents } = readSegment(Uint8Array.from(mutated), { name: 'x.log', firstIndex: 5, last });
+    const { sizeBytes: _, ...contents } = readSegment(Uint8Array.from(mutated), {
+      name: 'x.log',
+      firstIndex: 5,
+      last,
+    });
     return JSON.stringify(contents);
   };
   return expectRightOrRefused(bytes, read, ArchiveError, 3000);
@@ -129,20 +147,21 @@ it('an index checkpoint is right or not used', async () => {
   const store = openStore(new MemoryBackend());
   for (let i = 0; i < 1000; i++) put(store, `key ${i % 700}`, 'value');
   const directory = await temporaryDirectory();
-  const file = await ImageFile.begin(directory);
-  for (const piece of MemoryImage.of(store.beginImage(() => 0n, 50)).pieces) await file.write(piece);
+  const file = await CheckpointFile.begin(directory);
+  for (const piece of MemoryCheckpoint.of(store.beginCheckpoint(() => 0n, 50)).pieces)
+    await file.write(piece);
   await file.publish();
   const read = (bytes) => {
     fs.writeFileSync(`${directory}/index.image`, bytes);
     let found: unknown;
-    KeptImage.read(directory, (source) => {
+    KeptCheckpoint.read(directory, (source) => {
       const pieces = [];
       const next = () => {
         const piece = source.next();
         pieces.push(Buffer.from(piece ?? []).toString('hex'));
         return piece;
       };
-      if (readImage({ next }) !== undefined) found = pieces.join();
+      if (readCheckpoint({ next }) !== undefined) found = pieces.join();
     });
     return found;
   };
@@ -166,7 +185,12 @@ it("a store with RocksDB's manifest mutated is right or refused", async () => {
     fs.cpSync(whole, directory, { recursive: true });
     fs.writeFileSync(`${directory}/${manifest}`, bytes);
     const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER });
-    const found = [store.scanRevisions(0, 0, 99, 99).map(({ value }) => value), ...store.entries('meta')].flat().map((part) => String(Buffer.from(part)));
+    const found = [
+      store.scanRevisions(0, 0, 99, 99).map(({ value }) => value),
+      ...store.entries('meta'),
+    ]
+      .flat()
+      .map((part) => String(Buffer.from(part)));
     await store.close();
     return found;
   };

@@ -11,11 +11,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes, EMPTY_BYTES, utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
-import type { ImageJob } from '../../server/mvcc/index-image.ts';
+import type { CheckpointJob } from '../../server/mvcc/index-checkpoint.ts';
 import { RevisionColumns } from '../../server/mvcc/revision-columns.ts';
 import { MvccStore } from '../../server/mvcc/store.ts';
 import { MemoryBackend } from '../support/memory-backend.ts';
-import { MemoryImage } from '../support/memory-image.ts';
+import { MemoryCheckpoint } from '../support/memory-checkpoint.ts';
 import { openStore, type PlainKeyValue, plain } from '../support/mvcc-harness.ts';
 
 type Keys = ReadonlyMap<string, PlainKeyValue>;
@@ -37,8 +37,8 @@ class World {
   store: MvccStore = openStore(this.backend, { valueCacheBytes: 200 });
   state: ModelState = EMPTY_STATE;
   committed: ModelState = EMPTY_STATE;
-  making: { readonly job: ImageJob; readonly image: MemoryImage } | undefined = undefined;
-  kept: { readonly image: MemoryImage; readonly revision: number } | undefined = undefined;
+  making: { readonly job: CheckpointJob; readonly image: MemoryCheckpoint } | undefined = undefined;
+  kept: { readonly image: MemoryCheckpoint; readonly revision: number } | undefined = undefined;
 
   write(ops: readonly Op[]): void {
     const txn = this.store.beginWrite();
@@ -106,7 +106,7 @@ class World {
     const job = this.store.restore(attach, undefined, kept?.image.read());
     job.run();
     const isUsable = kept !== undefined && this.state.compacted <= kept.revision;
-    expect(job.imageRevision).toBe(isUsable ? kept.revision : 0);
+    expect(job.checkpointRevision).toBe(isUsable ? kept.revision : 0);
     if (isUsable) {
       expect(kept.image.isSpent()).toBe(true);
       used++;
@@ -127,8 +127,8 @@ class World {
     const keys = (): Keys | undefined => this.state.at[this.state.revision];
     const leaseOf = (key: Uint8Array): bigint => keys()?.get(utf8Text(key))?.lease ?? 0n;
     if (this.making === undefined) {
-      const job = this.store.beginImage(leaseOf, sliceRecords);
-      if (job !== undefined) this.making = { job, image: new MemoryImage() };
+      const job = this.store.beginCheckpoint(leaseOf, sliceRecords);
+      if (job !== undefined) this.making = { job, image: new MemoryCheckpoint() };
       return;
     }
     const { job, image } = this.making;

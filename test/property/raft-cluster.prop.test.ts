@@ -289,7 +289,7 @@ class Walk {
     const member = this.#pick();
     if (!member.isUp) return;
     member.node.tick();
-    member.node.noticeCommit();
+    member.node.sendCommit();
   }
 
   #propose(): void {

@@ -4,9 +4,9 @@
 import { printLine } from '../../lib/process/output.ts';
 import { seedOr } from '../support/seeds.ts';
 import { Tally } from '../support/tally.ts';
+import { runCheckpoints } from './checkpoints.ts';
 import { CrashLoop, type CrashLoopOptions } from './crash-loop.ts';
 import { runDamage } from './damage.ts';
-import { runImages } from './images.ts';
 import { runLostFiles } from './lost-files.ts';
 
 const ROUNDS = Number(process.env['CRASH_ROUNDS'] ?? 50);
@@ -16,8 +16,8 @@ const tally = new Tally('crashes');
 printLine(`CRASH_ROUNDS=${ROUNDS} SEED=${SEED}`);
 
 if (ROUNDS > 0) await crashLoops();
-// Images mostly wait for the next one to be written.
-if (process.argv[2] !== 'kills') await Promise.all([damages(), runImages(tally, SEED)]);
+// Checkpoints mostly wait for the next one to be written.
+if (process.argv[2] !== 'kills') await Promise.all([damages(), runCheckpoints(tally, SEED)]);
 await tally.finish();
 
 async function damages(): Promise<void> {

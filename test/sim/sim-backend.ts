@@ -103,7 +103,7 @@ type Owner = Pick<SimProcess, 'crashPoint'> & Partial<Pick<SimProcess, 'sync' | 
 export class SimBackend implements Backend {
   readonly #disk: StoreDisk;
   readonly #process: Owner;
-  readonly hasImage = false;
+  readonly hasCheckpoint = false;
   onDamage: ((damage: string) => void) | undefined = undefined;
   #image: StoreImage;
   #staged: StoreChange[] = [];
@@ -171,7 +171,7 @@ export class SimBackend implements Backend {
     return this.sync();
   }
 
-  dropImage(): void {}
+  dropCheckpoint(): void {}
 
   put(bucket: MetaBucket, key: Uint8Array, value: Uint8Array): void {
     this.#stage({ kind: 'put', bucket, pair: [key.slice(), value.slice()] });

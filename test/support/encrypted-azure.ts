@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
-import { figureIn } from '../../operator/member/metrics-text.ts';
+import { metricValue } from '../../operator/member/metrics-text.ts';
 import { newKeyPair } from './age-keys.ts';
 import { type Azurite, CONTAINER, FEDERATED_TOKEN, startAzurite } from './azurite.ts';
 import { freePorts } from './free-ports.ts';
@@ -136,7 +136,9 @@ async function write({ endpoint }: MemberProcess, value: string): Promise<Moment
       async () => {
         const askedMs = Date.now();
         const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
-        return askedMs - 1000 * Number(figureIn(metrics, 'etcd_archive_lag_seconds')) > writtenMs;
+        return (
+          askedMs - 1000 * Number(metricValue(metrics, 'etcd_archive_lag_seconds')) > writtenMs
+        );
       },
       WITHIN_MS,
     );

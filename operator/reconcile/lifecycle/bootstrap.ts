@@ -42,7 +42,7 @@ function latchClusterId(view: ClusterView): Step | undefined {
   if (!view.members.some((member) => member.listed !== undefined && member.isBooted))
     return undefined;
   // Unknown members in the list mean that a different cluster responded.
-  if (view.strangers.length > 0) return undefined;
+  if (view.unknownMembers.length > 0) return undefined;
   const unproven = awaitRestored(view);
   if (unproven !== undefined) return unproven;
   const { actions, latches } = noteRestored(view);

@@ -13,12 +13,12 @@ type Leadership = NonNullable<Latches['leadership']>;
 export function placeLeader(view: ClusterView): Step | undefined {
   const { leader, nowMs, spec } = view;
   const { successor, since, lastMove, recentMoves = 0 } = keptLeadership(view).leadership ?? {};
-  const heir = view.members.find(({ name }) => name === successor);
-  if (leader === undefined || heir === undefined) return undefined;
+  const transferee = view.members.find(({ name }) => name === successor);
+  if (leader === undefined || transferee === undefined) return undefined;
   const waitMs = parseDuration(spec.leadership?.moveAfter ?? DEFAULTS.leaderMoveAfter);
   if (waitMs === undefined || ageMs(view, since) < waitMs) return undefined;
   if (ageMs(view, lastMove) < backoffMs(recentMoves)) return undefined;
-  const step = moveLeader(view, leader, 'Converged', heir);
+  const step = moveLeader(view, leader, 'Converged', transferee);
   const leadership = { recentMoves: recentMoves + 1, lastMove: formatTime(nowMs) };
   // The cluster stays ready: where its leader runs is only a preference.
   return step && { ...step, isMoving: false, latches: { leadership } };

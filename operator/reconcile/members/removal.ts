@@ -163,27 +163,30 @@ export function moveLeader(
   view: ClusterView,
   leader: MemberView,
   reason: Step['reason'],
-  heir: MemberView | undefined = successorsOf(view, leader)[0],
+  transferee: MemberView | undefined = successorsOf(view, leader)[0],
 ): Step | undefined {
-  if (heir?.listed === undefined || leader.listed === undefined) return undefined;
+  if (transferee?.listed === undefined || leader.listed === undefined) return undefined;
   // Only the leader can serve this request.
   if (leader.answer === undefined) return undefined;
   const event = normal(
     'LeaderMoved',
-    `transferring leadership from ${leader.name} to ${heir.name}`,
+    `transferring leadership from ${leader.name} to ${transferee.name}`,
   );
-  const ids = { leaderId: leader.listed.id, targetId: heir.listed.id };
+  const ids = { leaderId: leader.listed.id, targetId: transferee.listed.id };
   return {
     actions: [{ kind: 'moveLeader', ...ids, event }],
     reason,
-    message: `transferring leadership to ${heir.name}`,
+    message: `transferring leadership to ${transferee.name}`,
   };
 }
 
 /** The voters that could lead now: by preferred zone, then the most up-to-date first. */
 export function successorsOf(view: ClusterView, leader: MemberView): readonly MemberView[] {
   return stayingVoters(view)
-    .filter((heir) => heir.name !== leader.name && heir.isHealthy && heir.isCaughtUp)
+    .filter(
+      (transferee) =>
+        transferee.name !== leader.name && transferee.isHealthy && transferee.isCaughtUp,
+    )
     .sort((a, b) => zoneRank(view, a) - zoneRank(view, b) || a.raftIndexLag - b.raftIndexLag);
 }
 

@@ -40,7 +40,7 @@ function scaleOut(view: ClusterView): Step | undefined {
       `a member is added when all voters are healthy (${counts.healthy} of ${counts.voters})`,
     );
   }
-  if (view.strangers.some((entry) => entry.isLearner)) {
+  if (view.unknownMembers.some((entry) => entry.isLearner)) {
     return hold(
       'the member list has a learner that does not belong to this cluster, and etcd allows one',
     );

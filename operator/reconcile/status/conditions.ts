@@ -188,8 +188,8 @@ function degradedCondition(view: ClusterView): ConditionDraft {
   if (joins !== undefined) {
     return { type: 'Degraded', status: 'True', reason: 'JoinFailing', message: joins };
   }
-  if (view.strangers.length > 0) {
-    const urls = view.strangers.flatMap((entry) => entry.peerUrls).join(', ');
+  if (view.unknownMembers.length > 0) {
+    const urls = view.unknownMembers.flatMap((entry) => entry.peerUrls).join(', ');
     return { type: 'Degraded', status: 'True', reason: 'UnknownMember', message: urls };
   }
   return { type: 'Degraded', status: 'False', reason: 'AllHealthy', message: '' };

@@ -16,8 +16,8 @@ import { awaitUser, blocked, namesOfAll, pluginCommand, transfer, working } from
 export function handOver(view: ClusterView, takeover: Takeover): Step {
   const ours = stayingVoters(view);
   const away = ours.filter((member) => !isServing(member));
-  const [heir] = [...ours].sort((a, b) => a.raftIndexLag - b.raftIndexLag);
-  if (away.length > 0 || heir === undefined || ours.length < view.spec.replicas) {
+  const [transferee] = [...ours].sort((a, b) => a.raftIndexLag - b.raftIndexLag);
+  if (away.length > 0 || transferee === undefined || ours.length < view.spec.replicas) {
     return working(`waiting for ${namesOfAll(away) || 'the new members'} to serve`);
   }
   const unsafe = whyUnsafe(view);
@@ -35,7 +35,7 @@ export function handOver(view: ClusterView, takeover: Takeover): Step {
   const leader = view.source.find(({ isLeader, isHealthy }) => isLeader && isHealthy);
   return leader === undefined
     ? working('waiting for a leader that answers')
-    : transfer(leader, heir);
+    : transfer(leader, transferee);
 }
 
 function isServing({ isHealthy, isPodReady, isCaughtUp, pod }: MemberView): boolean {

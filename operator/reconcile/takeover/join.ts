@@ -113,7 +113,7 @@ function restartLearner(view: ClusterView): Step | undefined {
 }
 
 /** What stops both the join and the handover. */
-export function whyUnsafe({ strangers: [stranger], observed }: ClusterView): Step | undefined {
+export function whyUnsafe({ unknownMembers: [stranger], observed }: ClusterView): Step | undefined {
   if (stranger !== undefined) {
     return blocked(
       `the member at ${stranger.peerUrls.join(',')} came after the check: run etcdctl member remove ${stranger.id}, or add its endpoint, abort and start again`,

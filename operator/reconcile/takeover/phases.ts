@@ -70,7 +70,7 @@ function afterCheck(view: ClusterView): Takeover {
   // The status was lost, as in a restore of Kubernetes objects, and the members were adopted.
   if (members.length > 0 && list !== undefined) {
     return start(
-      view.strangers,
+      view.unknownMembers,
       pinnedIn(observed.pods) ?? clusterVersionOf(observed.statuses.values()),
     );
   }
@@ -155,8 +155,8 @@ export function hasLeft(view: ClusterView): boolean {
  * How many more of our members may vote before the handover; negative if too many do.
  *
  * The source has to form a quorum alone, so that it works on if all our members fail or are taken
- * away. With `n` more voters that is `source > (voters + n) / 2`, or `n <= 2 * source - voters - 1`.
- * Before any of ours votes, `voters` equals `source`:
+ * away. With `n` more voters that is `source > (voters + n) / 2`, or `n <= 2 * source - voters -
+ * 1`. Before any of ours votes, `voters` equals `source`:
  *
  *    source   ours that may vote   quorum
  *    1        0                    1 of 1

@@ -29,11 +29,11 @@ export function restoreMajority(view: ClusterView): Step | undefined {
     : undefined;
 }
 
-/** Our last voter has no heir among our members, so leadership goes back to the source. */
+/** Our last voter has no transferee among our members, so leadership goes back to the source. */
 export function finishLeaving(view: ClusterView): Step | undefined {
-  const heir = votersOf(view.source).find(({ isHealthy }) => isHealthy);
-  if (view.leader?.isHealthy && isLeaving(view.leader) && heir !== undefined)
-    return transfer(view.leader, heir);
+  const transferee = votersOf(view.source).find(({ isHealthy }) => isHealthy);
+  if (view.leader?.isHealthy && isLeaving(view.leader) && transferee !== undefined)
+    return transfer(view.leader, transferee);
   return continueRemoval(view);
 }
 
@@ -49,7 +49,7 @@ function dismissOne(
   // Removing a failed member may be what makes the other removal safe.
   if (stuck.length > 0 && member?.isHealthy !== false) {
     // Without an endpoint, a stranger counts as down.
-    if (view.strangers.length > 0) return whyUnsafe(view);
+    if (view.unknownMembers.length > 0) return whyUnsafe(view);
     return blocked(
       `removing ${namesOfAll(stuck)} would risk the quorum: start the members that are down`,
     );

@@ -12,7 +12,7 @@ import type { ClusterContext } from '../../specs/context.ts';
 /** List entries by member name, and the entries that match no member of this cluster. */
 export interface Identified {
   readonly entries: ReadonlyMap<string, ListedMember>;
-  readonly strangers: readonly ListedMember[];
+  readonly unknownMembers: readonly ListedMember[];
 }
 
 export function identify(
@@ -41,7 +41,7 @@ export function identify(
     }
     rest = unknown;
   }
-  return { entries, strangers: rest };
+  return { entries, unknownMembers: rest };
 }
 
 /** Names of members that have an EtcdMember, a Pod or a volume. */

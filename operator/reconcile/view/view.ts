@@ -56,8 +56,10 @@ export interface ClusterView {
   /** Listed members of this cluster that have no EtcdMember. */
   readonly orphans: readonly (ListedMember & { readonly member: string })[];
   /** Listed members that do not belong to this cluster. */
-  readonly strangers: readonly ListedMember[];
-  /** During a takeover: all listed members but ours. Recorded ones are not among `strangers`. */
+  readonly unknownMembers: readonly ListedMember[];
+  /**
+   * During a takeover: all listed members but ours. Recorded ones are not among `unknownMembers`.
+   */
   readonly source: readonly SourceMember[];
   readonly clusterId?: string;
   readonly leader?: MemberView;
@@ -81,13 +83,13 @@ export function buildView(observed: Observed, context: ClusterContext, nowMs: nu
       : memberList.clusterId === clusterId);
   const list = isOurs ? memberList.entries : undefined;
   const leaderId = findLeader(observed, clusterId);
-  const { entries, strangers } = identify(list ?? [], observed, context);
+  const { entries, unknownMembers } = identify(list ?? [], observed, context);
   const join = memberJoiner({ observed, context, clusterId, entries, leaderId, nowMs });
   const members = [...observed.members]
     .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
     .map(join);
   const known = new Set(members.map((member) => member.name));
-  const source = sourceMembers(observed, strangers, leaderId);
+  const source = sourceMembers(observed, unknownMembers, leaderId);
   const counts = countVoters([...members, ...source], list);
   const [wantedConfig, wantedImage] = [configHash(context), imageOf(context)];
   return {
@@ -104,7 +106,9 @@ export function buildView(observed: Observed, context: ClusterContext, nowMs: nu
     orphans: [...entries]
       .filter(([member]) => !known.has(member))
       .map(([member, entry]) => ({ ...entry, member })),
-    strangers: strangers.filter((entry) => !source.some((it) => it.listed === entry && it.record)),
+    unknownMembers: unknownMembers.filter(
+      (entry) => !source.some((it) => it.listed === entry && it.record),
+    ),
     source,
     ...(clusterId === undefined ? {} : { clusterId }),
     ...leaderOf(members),
@@ -223,7 +227,9 @@ function leaderOf(members: readonly MemberView[]): { readonly leader?: MemberVie
   return leader === undefined ? {} : { leader };
 }
 
-/** Counts all listed voters, including strangers and orphans, because etcd counts them too. */
+/**
+ * Counts all listed voters, including unknown members and orphans, because etcd counts them too.
+ */
 function countVoters(
   members: readonly (MemberView | SourceMember)[],
   list: readonly ListedMember[] | undefined,

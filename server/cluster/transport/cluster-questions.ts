@@ -130,7 +130,7 @@ export interface PeerTarget {
  * response.
  */
 export async function promoteViaPeer(
-  asker: Asker,
+  peerClient: Asker,
   { urls, timeoutMs }: PeerTarget,
   promotion: { readonly id: bigint; readonly authorization: string | undefined },
 ): Promise<readonly Member[]> {
@@ -140,7 +140,7 @@ export async function promoteViaPeer(
   const path = `${PROMOTE_PREFIX}${id}`;
   return await firstOf(urls, async (url) => {
     const question = { url, path, method: 'POST', headers, body: NO_BODY, timeoutMs } as const;
-    const answer = await ask(asker.connector, question);
+    const answer = await ask(peerClient.connector, question);
     const text = answerText(answer);
     if (answer.status === 200) return parseMembers(text);
     if (answer.status === 404) throw new EtcdError('memberNotFound');
@@ -155,13 +155,18 @@ export async function promoteViaPeer(
 
 /** Rejects with EtcdError (leaseNotFound, timeout) or ClusterQuestionError. */
 export async function leaseTimeToLiveViaPeer(
-  asker: Asker,
+  peerClient: Asker,
   { urls, timeoutMs }: PeerTarget,
   lease: { readonly id: bigint; readonly keys: boolean },
 ): Promise<LeaseTimes> {
   const body = encodeLeaseInternalRequest({ leaseTimeToLiveRequest: lease });
   return await firstOf(urls, async (url) => {
-    const answer = await askAboutLease(asker, { url, path: '/leases/internal', body, timeoutMs });
+    const answer = await askAboutLease(peerClient, {
+      url,
+      path: '/leases/internal',
+      body,
+      timeoutMs,
+    });
     const times = await decodeLeaseTimes(answer.body);
     if (times?.id !== lease.id) throw new ClusterQuestionError('lease: TTL id mismatch');
     return times;
@@ -182,7 +187,7 @@ async function askAboutLease(
 
 /** Rejects with EtcdError (compacted, futureRev, clusterIdMismatch) or ClusterQuestionError. */
 export async function fetchHashKv(
-  asker: Asker,
+  peerClient: Asker,
   { urls, timeoutMs }: PeerTarget,
   { clusterId, revision }: { readonly clusterId: bigint; readonly revision: number },
 ): Promise<PeerHashKv> {
@@ -193,7 +198,7 @@ export async function fetchHashKv(
   const body = utf8Bytes(`{"revision":${revision}}`);
   return await firstOf(urls, async (url) => {
     const question = { url, path: '/members/hashkv', headers, body, timeoutMs };
-    const answer = await ask(asker.connector, question);
+    const answer = await ask(peerClient.connector, question);
     const text = answerText(answer);
     if (answer.status === 200) return readHashKv(text);
     for (const [part, code] of HASH_ERRORS) if (text.includes(part)) throw new EtcdError(code);

@@ -19,7 +19,7 @@ import {
 import type { V2Outcome, V2Store } from '../../v2/store.ts';
 import { changedUser, readUser, userJson, type V2User, withRootRole } from '../../v2/users.ts';
 import type { V2Ports } from './ports.ts';
-import { readAfterAll, writeThroughLog } from './requests.ts';
+import { quorumRead, writeThroughLog } from './requests.ts';
 
 const PREFIX = '/2';
 
@@ -179,7 +179,7 @@ export class Accounts {
   async #readOfAll(kind: Kind, name: string): Promise<V2Event> {
     const path = pathOf(kind, name);
     const outcome = await new Promise<V2Outcome>((resolve) =>
-      readAfterAll(this.#ports, { path, recursive: false }, resolve),
+      quorumRead(this.#ports, { path, recursive: false }, resolve),
     );
     return found(outcome, kind, name);
   }

@@ -15,7 +15,7 @@ import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { V2Access } from './access.ts';
 import { KEYS_PATH, type KeyRequest, readKeyRequest } from './key-request.ts';
 import type { V2Ports } from './ports.ts';
-import { raftRefusal, readAfterAll, writeThroughLog } from './requests.ts';
+import { quorumRead, raftRefusal, writeThroughLog } from './requests.ts';
 import { notAllowed, refusalResponse } from './responses.ts';
 import { textBody } from './sliced-body.ts';
 import { WatchBody } from './watch-body.ts';
@@ -68,8 +68,7 @@ export class KeysRoute {
     const answer = (outcome: V2Outcome): void => respond(this.#answer(outcome, asked));
     if (request.method === 'GET' || request.method === 'HEAD') {
       if (request.wait) respond(this.#watch(request, owner));
-      else if (request.quorum && request.method === 'GET')
-        readAfterAll(this.#ports, request, answer);
+      else if (request.quorum && request.method === 'GET') quorumRead(this.#ports, request, answer);
       else answer(this.#read(request));
     } else if (owner === undefined) {
       writeThroughLog(this.#ports, request, answer, caller);

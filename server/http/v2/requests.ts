@@ -25,7 +25,7 @@ export function writeThroughLog(
 }
 
 /** etcd sends a quorum read through the log. A read index gives the same result. */
-export function readAfterAll(
+export function quorumRead(
   { proposer, store }: Pick<V2Ports, 'proposer' | 'store'>,
   { path, recursive }: Pick<Request, 'path' | 'recursive'>,
   done: (outcome: V2Outcome) => void,

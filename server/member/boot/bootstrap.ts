@@ -89,10 +89,10 @@ async function refuseSecondStart(
   others: readonly Member[],
   logger: Logger,
 ): Promise<void> {
-  const asker = createAsker(config, logger);
+  const peerClient = createAsker(config, logger);
   try {
     const urls = others.flatMap((member) => member.peerUrls).sort();
-    const remote = await fetchMembers(asker, urls, FOUNDING_QUESTION_MS);
+    const remote = await fetchMembers(peerClient, urls, FOUNDING_QUESTION_MS);
     const known = remote.members.find(({ id }) => id === memberId);
     if (known !== undefined && known.clientUrls.length > 0) {
       throw new StartError(`member ${memberId.toString(16)} has already been bootstrapped`);
@@ -101,7 +101,7 @@ async function refuseSecondStart(
     // No response is expected if the peers have not started yet.
     if (!(error instanceof ClusterQuestionError)) throw error;
   } finally {
-    asker.connector.close();
+    peerClient.connector.close();
   }
 }
 
@@ -113,16 +113,16 @@ async function existingCluster(config: ServerConfig, logger: Logger): Promise<Fo
     .filter((member) => member !== self)
     .flatMap((member) => member.peerUrls)
     .sort();
-  const asker = createAsker(config, logger);
+  const peerClient = createAsker(config, logger);
   try {
-    const remote = await fetchMembers(asker, remoteUrls);
+    const remote = await fetchMembers(peerClient, remoteUrls);
     const members = await validateAgainst(configured, remote.members);
     const memberId = ownMember(config, members).id;
     const others = members.filter(({ id }) => id !== memberId);
-    await checkVersions(asker, others, logger);
+    await checkVersions(peerClient, others, logger);
     return { memberId, clusterId: remote.clusterId, log: undefined, others };
   } finally {
-    asker.connector.close();
+    peerClient.connector.close();
   }
 }
 
@@ -132,9 +132,9 @@ async function replacedMember(
   record: ReplacementRecord,
   logger: Logger,
 ): Promise<FoundCluster> {
-  const asker = createAsker(config, logger);
-  const { clusterId, members } = await fetchMembers(asker, record.otherPeerUrls).finally(() =>
-    asker.connector.close(),
+  const peerClient = createAsker(config, logger);
+  const { clusterId, members } = await fetchMembers(peerClient, record.otherPeerUrls).finally(() =>
+    peerClient.connector.close(),
   );
   const self = members.find(({ id }) => formatId(id) === record.newId);
   // A member that has already started may have acknowledged entries that were lost with its log.
@@ -152,16 +152,16 @@ async function replacedMember(
 }
 
 async function checkVersions(
-  asker: Asker,
+  peerClient: Asker,
   others: readonly Member[],
   logger: Logger,
 ): Promise<void> {
   const answers = await Promise.all(
-    others.map(async (member) => [member.id, await fetchVersions(asker, member)] as const),
+    others.map(async (member) => [member.id, await fetchVersions(peerClient, member)] as const),
   );
   checkCompatibility({
     versions: new Map(answers),
-    downgradeEnabled: await fetchDowngradeEnabled(asker, others),
+    downgradeEnabled: await fetchDowngradeEnabled(peerClient, others),
     serverVersion: SERVER_VERSION,
     minClusterVersion: MIN_CLUSTER_VERSION,
     logger,

@@ -8,7 +8,7 @@ import { must } from '../../../lib/base/assert.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { StartError } from '../../host/start-error.ts';
-import { type IndexImage, readImage } from '../../mvcc/image-reader.ts';
+import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
@@ -111,11 +111,11 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
     ...(options.snapMetrics === undefined ? {} : { metrics: options.snapMetrics }),
   });
   let backend: RocksBackend | undefined;
-  let image: IndexImage | undefined;
-  const takeImage = (): IndexImage | undefined => {
+  let checkpoint: IndexCheckpoint | undefined;
+  const takeCheckpoint = (): IndexCheckpoint | undefined => {
     // The index checkpoint is invalid if the database was replaced after opening.
-    const taken = backend?.hasImage === true ? image : undefined;
-    image = undefined;
+    const taken = backend?.hasCheckpoint === true ? checkpoint : undefined;
+    checkpoint = undefined;
     return taken;
   };
   try {
@@ -128,11 +128,11 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
       logger: options.logger,
       flushBytes: options.flushBytes,
       check: checkOf(found, snapshots, options),
-      onImage: (kept) => {
-        image = readImage(kept);
+      onCheckpoint: (kept) => {
+        checkpoint = readCheckpoint(kept);
       },
     });
-    return { ...(await resume(found, { paths, snapshots, backend, options })), takeImage };
+    return { ...(await resume(found, { paths, snapshots, backend, options })), takeCheckpoint };
   } catch (cause) {
     await backend?.close();
     if (cause instanceof StartError) throw cause;

@@ -10,8 +10,8 @@ import { sleep } from '../../../lib/process/real-timers.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { readScrubRecord, writeScrubRecord } from '../../storage/disk-records.ts';
-import { verifyImage } from '../../storage/rocks/generations/index-checkpoint.ts';
-import { IMAGE_FILE } from '../../storage/rocks/limits.ts';
+import { verifyCheckpoint } from '../../storage/rocks/generations/index-checkpoint.ts';
+import { CHECKPOINT_FILE } from '../../storage/rocks/limits.ts';
 import { makeAsideFolder } from '../../storage/rocks/opening/set-aside.ts';
 import { recordFormat } from '../../storage/rocks/opening/store-format.ts';
 import type { FileCheck, ScrubbedStore } from '../../storage/scrub/scrubbed-store.ts';
@@ -64,14 +64,15 @@ async function storeChecks(
       path,
       verify: async (pause) => {
         if (name === 'CURRENT') return await verifyPointer(path);
-        if (name === IMAGE_FILE) return await verifyInSlices(path, verifyImage(path), pause);
+        if (name === CHECKPOINT_FILE)
+          return await verifyInSlices(path, verifyCheckpoint(path), pause);
         if (!/^(?:\d+\.log|MANIFEST-\d+)$/.test(name)) return await tails.verify(path);
         return await verifyInSlices(path, verifyRecordLog(path), pause);
       },
       isInUse: () => backend.liveGeneration === live && existsSync(path),
       rewrite: async () => {
         await link(path, `${await makeAsideFolder(paths.rocks)}/${name}`);
-        if (name === IMAGE_FILE) backend.dropImage();
+        if (name === CHECKPOINT_FILE) backend.dropCheckpoint();
         else await backend.defragment();
       },
     };

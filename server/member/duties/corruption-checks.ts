@@ -259,7 +259,7 @@ export class CorruptionChecks {
     const nowMs = this.#deps.clock.monotonicMs();
     if (!this.#recovery.isAllowed(id, nowMs)) return false;
     // `renew` returns false while a snapshot is in flight or the member is not following.
-    if (!raft.renew(id)) return true;
+    if (!raft.resendSnapshot(id)) return true;
     node.wake();
     this.#recovery.begun(id, nowMs);
     this.#logger.warn('member has diverged from the quorum; sending it the data of the leader', {

@@ -211,8 +211,8 @@ export class ClusterChanges implements ClusterPort {
 
 /** Throws memberBadUrls. */
 function boundedUrls(peerUrls: readonly string[]): ReturnType<typeof parsePeerUrls> {
-  const isTooMuch =
+  const isTooExpensive =
     peerUrls.length > PEER_URLS_MAX || peerUrls.some(({ length }) => length > PEER_URL_LENGTH_MAX);
-  if (isTooMuch) throw new EtcdError('memberBadUrls');
+  if (isTooExpensive) throw new EtcdError('memberBadUrls');
   return parsePeerUrls(peerUrls);
 }

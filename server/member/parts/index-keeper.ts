@@ -8,27 +8,27 @@
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Cancel, Scheduler } from '../../../lib/process/scheduler.ts';
-import type { LeaseOf } from '../../mvcc/index-image.ts';
+import type { LeaseOf } from '../../mvcc/index-checkpoint.ts';
 import type { RestoreJob } from '../../mvcc/restore-job.ts';
 import type { MvccStore } from '../../mvcc/store.ts';
 import { StoreFatalError } from '../../storage/rocks/errors.ts';
-import type { PendingImage, RocksBackend } from '../../storage/rocks/rocks-backend.ts';
+import type { PendingCheckpoint, RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import {
+  CHECKPOINT_AT_STOP_MS_MAX,
+  CHECKPOINT_AT_STOP_WITHIN_MS,
+  CHECKPOINT_BUSY_PARTS,
+  CHECKPOINT_LOOK_MS,
+  CHECKPOINT_RECORDS_MIN,
+  CHECKPOINT_REST_MS_MIN,
+  CHECKPOINT_REST_PARTS,
+  CHECKPOINT_TAIL_PARTS,
   HASHED_KEYS_PER_TURN,
   IDLE_REQUESTS_MAX,
-  IMAGE_AT_STOP_MS_MAX,
-  IMAGE_AT_STOP_WITHIN_MS,
-  IMAGE_BUSY_PARTS,
-  IMAGE_LOOK_MS,
-  IMAGE_RECORDS_MIN,
-  IMAGE_REST_MS_MIN,
-  IMAGE_REST_PARTS,
-  IMAGE_TAIL_PARTS,
 } from './limits.ts';
 
 export interface IndexKeeperDeps {
-  readonly store: Pick<MvccStore, 'beginImage' | 'stats' | 'index' | 'compactRevision'>;
-  readonly backend: Pick<RocksBackend, 'beginImage' | 'hasImage'> &
+  readonly store: Pick<MvccStore, 'beginCheckpoint' | 'stats' | 'index' | 'compactRevision'>;
+  readonly backend: Pick<RocksBackend, 'beginCheckpoint' | 'hasCheckpoint'> &
     Partial<Pick<RocksBackend, 'openReadCount'>>;
   /** The lease of a key, 0n for none. */
   readonly leaseOf: LeaseOf;
@@ -61,14 +61,17 @@ export class IndexKeeper {
   #isIdle = false;
 
   /** `restored` describes the startup restore, whose checkpoint remains valid. */
-  constructor(deps: IndexKeeperDeps, restored: Pick<RestoreJob, 'imageRevision' | 'recordCount'>) {
+  constructor(
+    deps: IndexKeeperDeps,
+    restored: Pick<RestoreJob, 'checkpointRevision' | 'recordCount'>,
+  ) {
     this.#deps = deps;
-    const { imageRevision: revision, recordCount } = restored;
+    const { checkpointRevision: revision, recordCount } = restored;
     this.#kept = revision === 0 ? undefined : { revision, changes: -recordCount };
   }
 
   start(): void {
-    this.#cancel = this.#deps.scheduler.every(IMAGE_LOOK_MS, () => this.#look());
+    this.#cancel = this.#deps.scheduler.every(CHECKPOINT_LOOK_MS, () => this.#look());
     this.#hashKeys();
   }
 
@@ -80,11 +83,11 @@ export class IndexKeeper {
     this.#cancel();
     this.#isStopping = true;
     const nowMs = this.#deps.clock.monotonicMs();
-    const isQuick = nowMs - stoppingSinceMs <= IMAGE_AT_STOP_WITHIN_MS;
-    this.#giveUpAtMs = isQuick ? nowMs + IMAGE_AT_STOP_MS_MAX : nowMs;
+    const isQuick = nowMs - stoppingSinceMs <= CHECKPOINT_AT_STOP_WITHIN_MS;
+    this.#giveUpAtMs = isQuick ? nowMs + CHECKPOINT_AT_STOP_MS_MAX : nowMs;
     await this.#making;
     if (!this.#isDue()) return;
-    if (this.#isLate) this.#deps.logger.info('skipped saving the key-index image');
+    if (this.#isLate) this.#deps.logger.info('skipped saving the index checkpoint');
     else await this.#make();
   }
 
@@ -106,8 +109,8 @@ export class IndexKeeper {
     this.#isIdle = requests - this.#requests <= IDLE_REQUESTS_MAX;
     this.#requests = requests;
     const restMs = Math.max(
-      IMAGE_REST_MS_MIN,
-      this.#isIdle ? 0 : this.#last.busyMs * IMAGE_REST_PARTS,
+      CHECKPOINT_REST_MS_MIN,
+      this.#isIdle ? 0 : this.#last.busyMs * CHECKPOINT_REST_PARTS,
     );
     const isResting = this.#deps.clock.monotonicMs() < this.#last.startMs + restMs;
     if (this.#making !== undefined || isResting || !this.#isDue()) return;
@@ -117,15 +120,15 @@ export class IndexKeeper {
   }
 
   #isDue(): boolean {
-    if (this.#records() < IMAGE_RECORDS_MIN) return false;
-    const kept = this.#deps.backend.hasImage ? this.#kept : undefined;
+    if (this.#records() < CHECKPOINT_RECORDS_MIN) return false;
+    const kept = this.#deps.backend.hasCheckpoint ? this.#kept : undefined;
     if (kept === undefined || this.#deps.store.compactRevision > kept.revision) return true;
     return this.#isMuchSince(kept.changes);
   }
 
   /** Whether too many records follow a checkpoint that started at this change count. */
   #isMuchSince(changes: number): boolean {
-    return (this.#changes() - changes) * IMAGE_TAIL_PARTS > this.#records();
+    return (this.#changes() - changes) * CHECKPOINT_TAIL_PARTS > this.#records();
   }
 
   /**
@@ -155,7 +158,7 @@ export class IndexKeeper {
       busyMs = await this.#write();
     } catch (error) {
       // A missing checkpoint only slows down the next start.
-      logger.warn('failed to save the key-index image', { error });
+      logger.warn('failed to save the index checkpoint', { error });
       if (error instanceof StoreFatalError) onFatal(error);
     }
     this.#last = { startMs, busyMs };
@@ -166,8 +169,8 @@ export class IndexKeeper {
     const { store, backend, leaseOf, clock, logger } = this.#deps;
     const startMs = clock.monotonicMs();
     const changes = this.#changes();
-    const job = store.beginImage(leaseOf);
-    const file = job && (await backend.beginImage());
+    const job = store.beginCheckpoint(leaseOf);
+    const file = job && (await backend.beginCheckpoint());
     if (job === undefined || file === undefined) return 0;
     let busyMs = 0;
     try {
@@ -180,7 +183,7 @@ export class IndexKeeper {
         await file.write(piece);
         // Snapshots and compactions take priority, because callers wait for them.
         const isBusy = !this.#isIdle || (backend.openReadCount?.() ?? 0) > 0;
-        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (IMAGE_BUSY_PARTS - 1));
+        if (!this.#isStopping && isBusy) await this.#pause(tookMs * (CHECKPOINT_BUSY_PARTS - 1));
       }
     } catch (error) {
       await file.abandon().catch(() => undefined);
@@ -188,7 +191,7 @@ export class IndexKeeper {
     }
     const isKept = await this.#settle(job.isComplete && !this.#isGivenUp(changes), file);
     if (isKept) this.#kept = { revision: job.revision, changes };
-    logger.info(isKept ? 'saved the key-index image' : 'canceled the key-index image', {
+    logger.info(isKept ? 'saved the index checkpoint' : 'canceled the index checkpoint', {
       revision: job.revision,
       'size-bytes': file.sizeBytes,
       took: `${(clock.monotonicMs() - startMs).toFixed(0)}ms`,
@@ -197,7 +200,7 @@ export class IndexKeeper {
     return busyMs;
   }
 
-  async #settle(isComplete: boolean, file: PendingImage): Promise<boolean> {
+  async #settle(isComplete: boolean, file: PendingCheckpoint): Promise<boolean> {
     if (isComplete) return file.publish();
     await file.abandon();
     return false;

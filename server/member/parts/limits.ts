@@ -37,27 +37,27 @@ export const RECOVERY_LOOK_MS = 1000;
 export const HASH_QUESTION_MS = 10_000;
 
 /** Minimum records for an index checkpoint. A start reads fewer in a third of a second. */
-export const IMAGE_RECORDS_MIN = 100_000;
+export const CHECKPOINT_RECORDS_MIN = 100_000;
 
 /**
  * A new index checkpoint is due when more than 1/N of all records follow the last one. Reading a
  * record at start takes about eight times as long as checkpointing it, so this is the break-even
  * point.
  */
-export const IMAGE_TAIL_PARTS = 8;
+export const CHECKPOINT_TAIL_PARTS = 8;
 
 /** Keys from an index checkpoint that are hashed per turn: about a millisecond. */
 export const HASHED_KEYS_PER_TURN = 2000;
 
 /** How often to check whether an index checkpoint is due. */
-export const IMAGE_LOOK_MS = 1000;
+export const CHECKPOINT_LOOK_MS = 1000;
 
 /**
- * Index checkpoints use 1/IMAGE_BUSY_PARTS of a core while running, by pausing after each slice,
- * and 1/IMAGE_REST_PARTS overall, by delaying the next one.
+ * Index checkpoints use 1/CHECKPOINT_BUSY_PARTS of a core while running, by pausing after each
+ * slice, and 1/CHECKPOINT_REST_PARTS overall, by delaying the next one.
  */
-export const IMAGE_BUSY_PARTS = 25;
-export const IMAGE_REST_PARTS = 50;
+export const CHECKPOINT_BUSY_PARTS = 25;
+export const CHECKPOINT_REST_PARTS = 50;
 
 /** With at most this many requests between checks, an index checkpoint runs without pauses. */
 export const IDLE_REQUESTS_MAX = 100;
@@ -66,15 +66,15 @@ export const IDLE_REQUESTS_MAX = 100;
  * A shutdown that has already taken this long skips the index checkpoint. Millions of keys take
  * seconds, and many supervisors kill a process after ten. Skipping only slows the next start.
  */
-export const IMAGE_AT_STOP_WITHIN_MS = 3000;
+export const CHECKPOINT_AT_STOP_WITHIN_MS = 3000;
 
 /**
  * Shutdown abandons an index checkpoint after this long, to finish within two seconds at any size.
  */
-export const IMAGE_AT_STOP_MS_MAX = 1200;
+export const CHECKPOINT_AT_STOP_MS_MAX = 1200;
 
 /** Minimum interval between index checkpoints, because each one syncs the store. */
-export const IMAGE_REST_MS_MIN = 10_000;
+export const CHECKPOINT_REST_MS_MIN = 10_000;
 
 /**
  * How long the log is retained for a member that was sent a snapshot, and how often to check

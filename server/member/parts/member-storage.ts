@@ -4,7 +4,7 @@
 import type { Backend } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { Member } from '../../cluster/member.ts';
-import type { IndexImage } from '../../mvcc/image-reader.ts';
+import type { IndexCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
@@ -17,7 +17,13 @@ import type { SnapshotExports } from '../../storage/snapshot-export.ts';
 import type { Wal } from '../../storage/wal/wal.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
 
-type Upkeep = 'sync' | 'close' | 'defragment' | 'hasImage' | 'dropImage' | 'beginImage';
+type Upkeep =
+  | 'sync'
+  | 'close'
+  | 'defragment'
+  | 'hasCheckpoint'
+  | 'dropCheckpoint'
+  | 'beginCheckpoint';
 
 /** A member's open storage and the state read from it. */
 export interface MemberStorage {
@@ -33,7 +39,7 @@ export interface MemberStorage {
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
   /** Returns the index checkpoint that was read with the store, on the first call only. */
-  takeImage?(): IndexImage | undefined;
+  takeCheckpoint?(): IndexCheckpoint | undefined;
   /** The store came from a bbolt database; finishTakeover is still to be called. */
   readonly isTakenOver: boolean;
   finishTakeover(logger: Logger): void;

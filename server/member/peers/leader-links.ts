@@ -14,7 +14,7 @@ import type { PeerNetwork } from './peer-network.ts';
 
 export function leaderLinks(
   { node, book, host }: Parts<'node' | 'book' | 'host'>,
-  { asker, transport }: PeerNetwork,
+  { peerClient, transport }: PeerNetwork,
 ): Pick<MemberLinks, 'leader' | 'promoteAtLeader' | 'othersVersions'> {
   /** Undefined when there is no leader, or when it is this member. */
   const findLeader = (): PeerTarget | undefined => {
@@ -33,18 +33,18 @@ export function leaderLinks(
       timeToLive: (id, withKeys, done) =>
         answer(findLeader(), done, async (target) => {
           const lease = { id, keys: withKeys };
-          const { ttl, grantedTtl, keys } = await leaseTimeToLiveViaPeer(asker, target, lease);
+          const { ttl, grantedTtl, keys } = await leaseTimeToLiveViaPeer(peerClient, target, lease);
           return { ttlSeconds: ttl, grantedTtlSeconds: grantedTtl, keys };
         }),
     },
     // The leader alone knows the learner's progress.
     promoteAtLeader: (id, authorization, done) =>
       answer(findLeader(), done, (target) =>
-        promoteViaPeer(asker, target, { id, authorization: authorization || undefined }),
+        promoteViaPeer(peerClient, target, { id, authorization: authorization || undefined }),
       ),
     othersVersions: (done) => {
       const others = book.members().filter(({ id }) => id !== book.localId);
-      Promise.all(others.map((other) => fetchVersions(asker, other, LEADER_QUESTION_MS))).then(
+      Promise.all(others.map((other) => fetchVersions(peerClient, other, LEADER_QUESTION_MS))).then(
         (answers) => {
           const versions = answers.map((answered) => minorOf(answered?.etcdserver));
           const known = versions.filter((version) => version !== undefined);

@@ -19,7 +19,7 @@ import { peerClientTls } from '../sockets/peer-client-tls.ts';
 export interface PeerNetwork {
   readonly transport: PeerTransport;
   /** Sends requests to other members. */
-  readonly asker: Asker;
+  readonly peerClient: Asker;
   /** Serves the peer port. */
   readonly server: Server;
   /** Inspects each connection first, and takes over those that carry lease renewals. */
@@ -64,7 +64,7 @@ export function createPeerNetwork(
   for (const { id, peerUrls } of storage.others) transport.addPeer(id, peerUrls);
   return {
     transport,
-    asker: {
+    peerClient: {
       connector: transport.connector,
       logger: logging.logger('cluster/transport/cluster-questions.ts'),
     },

@@ -104,7 +104,7 @@ function processUsage(): string {
 
 async function describeCluster(
   { book, node, raft, alarms, storage, config }: Shown,
-  { asker }: PeerNetwork,
+  { peerClient }: PeerNetwork,
 ): Promise<Cluster> {
   const own = {
     version: SERVER_VERSION,
@@ -118,7 +118,9 @@ async function describeCluster(
     role: isLearner ? 'learner' : id === node.leader ? 'leader' : 'follower',
     clientUrls: urls.clientUrls,
     alarms: alarms.list().flatMap((one) => (one.memberId === id ? alarmName(one.alarm) : [])),
-    ...(id === book.localId ? { status: own } : await askStatus(asker.connector, urls.peerUrls)),
+    ...(id === book.localId
+      ? { status: own }
+      : await askStatus(peerClient.connector, urls.peerUrls)),
   });
   return {
     id: formatId(book.clusterId),

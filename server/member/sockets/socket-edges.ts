@@ -89,7 +89,7 @@ function connect(
   const unsupportedMembers = (): string[] => support.unsupportedMembers();
   const services = createServices(member, ports.leases, logging, { ...extras, unsupportedMembers });
   const network = createPeerNetwork(member, ports, logging);
-  const { transport, asker } = network;
+  const { transport, peerClient } = network;
   network.server.prependListener('request', ({ headers }) => {
     support.onRequest(headers);
     notePriority(member, headers);
@@ -113,7 +113,11 @@ function connect(
     activeSinceMs: (id) => transport.activeSince(id),
     activePeers: () => transport.activePeers(),
     askHash: ({ peerUrls }, revision) =>
-      fetchHashKv(asker, { urls: peerUrls, timeoutMs: HASH_QUESTION_MS }, { clusterId, revision }),
+      fetchHashKv(
+        peerClient,
+        { urls: peerUrls, timeoutMs: HASH_QUESTION_MS },
+        { clusterId, revision },
+      ),
     openPeers: () => sockets.openPeers(),
     openClients: (isRemoved) => sockets.openClients(isRemoved),
     serve: () => sockets.serve(),

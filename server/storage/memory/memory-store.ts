@@ -28,7 +28,7 @@ export class MemoryStore implements Backend, ViewedStore {
   /** A commit costs nothing, so every turn may end with one. */
   readonly isCommitAwaited = true;
   /** The index is rebuilt from the records at every start. */
-  readonly hasImage = false;
+  readonly hasCheckpoint = false;
   #revisions: RevisionList = new RevisionList();
   #meta: MetaBuckets = new MetaBuckets();
   #accounting: Accounting = new Accounting(0, 0);
@@ -144,9 +144,9 @@ export class MemoryStore implements Backend, ViewedStore {
     this.#accounting = new Accounting(inUseBytes, inUseBytes);
   }
 
-  dropImage(): void {}
+  dropCheckpoint(): void {}
 
-  async beginImage(): Promise<undefined> {}
+  async beginCheckpoint(): Promise<undefined> {}
 
   async sync(): Promise<void> {}
 

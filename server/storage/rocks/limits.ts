@@ -95,19 +95,19 @@ export const VIEW_GATE_TRIES = 20;
 export const THREAD_PRIORITY = 5;
 
 /** A generation's index checkpoint; see index-checkpoint.ts. */
-export const IMAGE_FILE = 'index.image';
+export const CHECKPOINT_FILE = 'index.image';
 
 /**
  * Free space required to start a checkpoint. Ten million keys may use half of it, and a full disk
  * is fatal for the log.
  */
-export const IMAGE_FREE_BYTES_MIN: number = 512 * 1024 * 1024;
+export const CHECKPOINT_FREE_BYTES_MIN: number = 512 * 1024 * 1024;
 
 /**
  * How long a checkpoint waits for staged writes to commit, and its polling interval. A member
  * commits ten times a second, or sooner on demand.
  */
-export const IMAGE_COMMIT_WAIT_MS = 1000;
+export const CHECKPOINT_COMMIT_WAIT_MS = 1000;
 export const COMMIT_POLL_MS = 1;
 
 /**

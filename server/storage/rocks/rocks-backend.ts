@@ -27,14 +27,18 @@ import { BackendView } from './bulk/view.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
 import type { Generation } from './generations/generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
-import { ImageFile, KeptImage, removeImage } from './generations/index-checkpoint.ts';
+import {
+  CheckpointFile,
+  KeptCheckpoint,
+  removeCheckpoint,
+} from './generations/index-checkpoint.ts';
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
 import {
+  CHECKPOINT_COMMIT_WAIT_MS,
   COMMIT_POLL_MS,
   COMPACTION_TURN_WAIT_MS,
-  IMAGE_COMMIT_WAIT_MS,
   SWEEP_THREAD_FLUSH_BYTES_MIN,
 } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
@@ -46,7 +50,7 @@ import { StagedRevisions } from './records/staged-revisions.ts';
 import { loadState, type StoredState } from './records/stored-state.ts';
 
 /** An index checkpoint being written, one call at a time. All methods propagate I/O errors. */
-export interface PendingImage {
+export interface PendingCheckpoint {
   readonly sizeBytes: number;
   /** The bytes must not change before the promise resolves. */
   write(piece: Uint8Array): Promise<void>;
@@ -68,7 +72,7 @@ export interface RocksBackendOptions {
   /** Runs before anything is modified. */
   readonly check?: StoreCheck;
   /** Receives the index checkpoint, if any, while RocksDB opens in a thread. */
-  readonly onImage?: (image: KeptImage) => void;
+  readonly onCheckpoint?: (checkpoint: KeptCheckpoint) => void;
 }
 
 export class RocksBackend implements Backend {
@@ -79,7 +83,7 @@ export class RocksBackend implements Backend {
   readonly #staged: StagedRevisions;
   readonly #reader: RevisionReader;
   /** Whether the live generation has an index checkpoint. */
-  #hasImage: boolean;
+  #hasCheckpoint: boolean;
   readonly #logger: Logger;
   readonly #sweepsInThread: boolean;
   /** One of each runs at a time. */
@@ -101,7 +105,7 @@ export class RocksBackend implements Backend {
     state: StoredState,
     { logger, flushBytes = defaultFlushBytes() }: RocksBackendOptions,
   ) {
-    this.#hasImage = false;
+    this.#hasCheckpoint = false;
     this.#logger = logger;
     this.#sweepsInThread = flushBytes >= SWEEP_THREAD_FLUSH_BYTES_MIN;
     this.#generations = generations;
@@ -133,17 +137,17 @@ export class RocksBackend implements Backend {
    * has changed.
    */
   static async open(options: RocksBackendOptions): Promise<RocksBackend> {
-    const { directory, logger, check, onImage } = options;
+    const { directory, logger, check, onCheckpoint } = options;
     loadNativeCrc();
     detachFirstBuffer();
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
       flushBytes: flushBytesOn(directory, options.flushBytes ?? defaultFlushBytes()),
       check,
-      meanwhile: onImage && ((path) => KeptImage.read(path, onImage)),
+      meanwhile: onCheckpoint && ((path) => KeptCheckpoint.read(path, onCheckpoint)),
     });
     try {
       const store = new RocksBackend(generations, live, await loadState(live), options);
-      store.#hasImage = KeptImage.isKept(live.path);
+      store.#hasCheckpoint = KeptCheckpoint.isKept(live.path);
       return store;
     } catch (error) {
       await live.close();
@@ -369,31 +373,31 @@ export class RocksBackend implements Backend {
   }
 
   /** Whether the next startup will find an index checkpoint. */
-  get hasImage(): boolean {
-    return this.#hasImage;
+  get hasCheckpoint(): boolean {
+    return this.#hasCheckpoint;
   }
 
   /** Deletes an unusable checkpoint and any partial one left by a crash. */
-  dropImage(): void {
-    this.#hasImage = false;
-    removeImage(this.#live.path);
+  dropCheckpoint(): void {
+    this.#hasCheckpoint = false;
+    removeCheckpoint(this.#live.path);
   }
 
   /**
    * Starts an index checkpoint, one at a time. The previous one remains until this is published.
    * Returns undefined during a replacement or on a nearly full disk. Propagates I/O errors.
    */
-  async beginImage(): Promise<PendingImage | undefined> {
+  async beginCheckpoint(): Promise<PendingCheckpoint | undefined> {
     const generation = this.#live;
     if (this.replacer.isChanging) return undefined;
-    const file = await ImageFile.begin(generation.path);
+    const file = await CheckpointFile.begin(generation.path);
     if (file === undefined) return undefined;
     return {
       get sizeBytes() {
         return file.sizeBytes;
       },
       write: (piece) => file.write(piece),
-      publish: () => this.#publishImage(file, generation),
+      publish: () => this.#publishCheckpoint(file, generation),
       abandon: () => file.abandon(),
     };
   }
@@ -408,7 +412,7 @@ export class RocksBackend implements Backend {
    * Syncs the store before the rename, so a checkpoint never refers to records that a crash could
    * lose.
    */
-  async #publishImage(file: ImageFile, generation: Generation): Promise<boolean> {
+  async #publishCheckpoint(file: CheckpointFile, generation: Generation): Promise<boolean> {
     await this.#awaitCommit();
     const isKept = (): boolean => generation === this.#live && !this.replacer.isChanging;
     const isCommitted = !this.#isStaged && isKept();
@@ -418,8 +422,8 @@ export class RocksBackend implements Backend {
       return false;
     }
     await file.publish();
-    this.#hasImage = generation === this.#live;
-    return this.#hasImage;
+    this.#hasCheckpoint = generation === this.#live;
+    return this.#hasCheckpoint;
   }
 
   /**
@@ -427,13 +431,13 @@ export class RocksBackend implements Backend {
    */
   async #awaitCommit(): Promise<void> {
     this.#awaiting++;
-    const endMs = performance.now() + IMAGE_COMMIT_WAIT_MS;
+    const endMs = performance.now() + CHECKPOINT_COMMIT_WAIT_MS;
     while (this.#isStaged && performance.now() < endMs) await sleep(COMMIT_POLL_MS);
     this.#awaiting--;
   }
 
   #switchTo(generation: Generation): void {
-    this.#hasImage = KeptImage.isKept(generation.path);
+    this.#hasCheckpoint = KeptCheckpoint.isKept(generation.path);
     generation.onDamage = this.#live.onDamage;
     this.#live.onDamage = undefined;
     this.#live = generation;

@@ -33,9 +33,9 @@ const promoted: Scenario = {
     const times: string[] = [];
     for (const replicas of [3, 4]) {
       // The first member is asked first, and has led so far.
-      const heir = stage.list().find(({ name }) => name === stage.follower());
-      await stage.client(stage.leader()).maintenance.moveLeader(BigInt(`0x${heir?.id}`));
-      await stage.within(20_000, 'another one leads', () => stage.leader() === heir?.name);
+      const transferee = stage.list().find(({ name }) => name === stage.follower());
+      await stage.client(stage.leader()).maintenance.moveLeader(BigInt(`0x${transferee?.id}`));
+      await stage.within(20_000, 'another one leads', () => stage.leader() === transferee?.name);
       await stage.scale(replicas);
       times.push(`${replicas} after ${(await stage.ready(replicas)).toFixed(1)} s`);
     }

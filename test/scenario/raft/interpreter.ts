@@ -91,7 +91,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   transfer: (i, [id, to = '']) => void i.node(id).transferLeadership(BigInt(to)),
   unreachable: (i, [id, other = '']) => i.node(id).reportUnreachable(BigInt(other)),
   gone: (i, [id, other = '']) => i.node(id).reportGone(BigInt(other)),
-  notice: (i, [id]) => i.node(id).noticeCommit(),
+  notice: (i, [id]) => i.node(id).sendCommit(),
   compact: (i, [id]) => i.member(id).compact(),
   ready: (i, [id]) => i.ready(i.member(id)),
   persist: (i, [id]) => i.persist(i.member(id)),

@@ -1,39 +1,39 @@
-// Goal: an image of the index is made when it is worth it and not more often, in pieces with
+// Goal: a checkpoint of the index is made when it is worth it and not more often, in pieces with
 // pauses, and given up when it cannot be used. Method: a store in memory, a disk that is a list,
-// and time that is stepped. A failure means slow restarts, or a member busy with images.
+// and time that is stepped. A failure means slow restarts, or a member busy with checkpoints.
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { IndexKeeper } from '../../../server/member/parts/index-keeper.ts';
 import {
+  CHECKPOINT_AT_STOP_MS_MAX,
+  CHECKPOINT_AT_STOP_WITHIN_MS,
+  CHECKPOINT_RECORDS_MIN,
   HASHED_KEYS_PER_TURN,
-  IMAGE_AT_STOP_MS_MAX,
-  IMAGE_AT_STOP_WITHIN_MS,
-  IMAGE_RECORDS_MIN,
 } from '../../../server/member/parts/limits.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { StoreFatalError } from '../../../server/storage/rocks/errors.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
-import { MemoryImage } from '../../support/memory-image.ts';
+import { MemoryCheckpoint } from '../../support/memory-checkpoint.ts';
 import { compact, put, remove } from '../../support/mvcc-harness.ts';
 import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 /** What a test sees of the disk. */
 interface Disk {
-  hasImage: boolean;
-  /** Pieces of the images begun. */
-  readonly images: Uint8Array[][];
+  hasCheckpoint: boolean;
+  /** Pieces of the checkpoints begun. */
+  readonly checkpoints: Uint8Array[][];
   readonly ends: ('published' | 'abandoned')[];
   failure: Error | undefined;
 }
 
 function diskOf(disk: Disk): ConstructorParameters<typeof IndexKeeper>[0]['backend'] {
   return {
-    get hasImage() {
-      return disk.hasImage;
+    get hasCheckpoint() {
+      return disk.hasCheckpoint;
     },
-    beginImage: () => {
+    beginCheckpoint: () => {
       const pieces: Uint8Array[] = [];
-      disk.images.push(pieces);
+      disk.checkpoints.push(pieces);
       return Promise.resolve({
         sizeBytes: 0,
         write: (piece: Uint8Array) => {
@@ -42,7 +42,7 @@ function diskOf(disk: Disk): ConstructorParameters<typeof IndexKeeper>[0]['backe
         },
         publish: () => {
           disk.ends.push('published');
-          disk.hasImage = true;
+          disk.hasCheckpoint = true;
           return Promise.resolve(true);
         },
         abandon: () => {
@@ -55,19 +55,20 @@ function diskOf(disk: Disk): ConstructorParameters<typeof IndexKeeper>[0]['backe
 }
 
 function setUp(
-  keyCount: number = IMAGE_RECORDS_MIN,
-  restored = { imageRevision: 0, recordCount: 0 },
-  isFromImage = false,
+  keyCount: number = CHECKPOINT_RECORDS_MIN,
+  restored = { checkpointRevision: 0, recordCount: 0 },
+  isFromCheckpoint = false,
 ) {
   const store = new MvccStore(new MemoryBackend());
   store.restore().run();
   const txn = store.beginWrite();
   for (let i = 0; i < keyCount; i++) txn.put(Buffer.from(`k${i}`), new Uint8Array(1), 0n);
   txn.end();
-  const job = isFromImage ? store.beginImage(() => 0n) : undefined;
-  if (job !== undefined) store.restore(undefined, undefined, MemoryImage.of(job)?.read()).run();
+  const job = isFromCheckpoint ? store.beginCheckpoint(() => 0n) : undefined;
+  if (job !== undefined)
+    store.restore(undefined, undefined, MemoryCheckpoint.of(job)?.read()).run();
   const time = new SteppedTime();
-  const disk: Disk = { hasImage: false, images: [], ends: [], failure: undefined };
+  const disk: Disk = { hasCheckpoint: false, checkpoints: [], ends: [], failure: undefined };
   const fatal: unknown[] = [];
   const keeper = new IndexKeeper(
     {
@@ -106,7 +107,7 @@ function change(store: MvccStore, count: number): void {
 }
 
 describe('index keeper', () => {
-  it('keeps an image of a large store, and the next one when much has changed since', async () => {
+  it('keeps a checkpoint of a large store, and the next one when much has changed since', async () => {
     const world = setUp();
     await run(world, 30);
     expect(world.disk.ends).toEqual(['published']);
@@ -120,7 +121,7 @@ describe('index keeper', () => {
     expect(world.disk.ends).toHaveLength(2);
   });
 
-  it('hashes the keys of an image over several turns, and no more once it stops', async () => {
+  it('hashes the keys of a checkpoint over several turns, and no more once it stops', async () => {
     for (const isStopped of [false, true]) {
       const { store, time, keeper } = setUp(4 * HASHED_KEYS_PER_TURN, undefined, true);
       time.turn();
@@ -133,50 +134,53 @@ describe('index keeper', () => {
   });
 
   it('leaves small stores alone', async () => {
-    const world = setUp(IMAGE_RECORDS_MIN - 1);
+    const world = setUp(CHECKPOINT_RECORDS_MIN - 1);
     await run(world, 30);
     await world.keeper.stop(world.time.monotonicMs());
-    expect(world.disk.images).toEqual([]);
+    expect(world.disk.checkpoints).toEqual([]);
     expect(world.time.timerCount).toBe(0);
   });
 
-  it('goes on with the image of the start', async () => {
-    const world = setUp(IMAGE_RECORDS_MIN, { imageRevision: 2, recordCount: 0 });
-    world.disk.hasImage = true;
-    // What is counted is what was read behind the image, and what was written since.
+  it('goes on with the checkpoint of the start', async () => {
+    const world = setUp(CHECKPOINT_RECORDS_MIN, { checkpointRevision: 2, recordCount: 0 });
+    world.disk.hasCheckpoint = true;
+    // What is counted is what was read behind the checkpoint, and what was written since.
     await run(world, 2);
-    expect(world.disk.images).toHaveLength(1);
-    const other = setUp(IMAGE_RECORDS_MIN, { imageRevision: 2, recordCount: -IMAGE_RECORDS_MIN });
-    other.disk.hasImage = true;
+    expect(world.disk.checkpoints).toHaveLength(1);
+    const other = setUp(CHECKPOINT_RECORDS_MIN, {
+      checkpointRevision: 2,
+      recordCount: -CHECKPOINT_RECORDS_MIN,
+    });
+    other.disk.hasCheckpoint = true;
     await run(other, 30);
-    expect(other.disk.images).toEqual([]);
+    expect(other.disk.checkpoints).toEqual([]);
   });
 
-  it('makes an image in pieces, one after a pause', async () => {
+  it('makes a checkpoint in pieces, one after a pause', async () => {
     const { time, disk } = setUp();
     time.lookMs = 0.5;
     time.advance(1000);
     await turns();
-    expect(disk.images.map((pieces) => pieces.length)).toEqual([1]);
+    expect(disk.checkpoints.map((pieces) => pieces.length)).toEqual([1]);
     time.advance(2);
     await turns();
-    expect(disk.images[0]).toHaveLength(1);
+    expect(disk.checkpoints[0]).toHaveLength(1);
     time.advance(20);
     await turns();
-    expect(disk.images[0]).toHaveLength(2);
+    expect(disk.checkpoints[0]).toHaveLength(2);
   });
 
-  it('rests after an image, the longer the more it was', async () => {
+  it('rests after a checkpoint, the longer the more it was', async () => {
     const world = setUp();
     world.time.lookMs = 6;
     await run(world, 17);
     expect(world.disk.ends).toEqual(['published']);
-    change(world.store, IMAGE_RECORDS_MIN);
+    change(world.store, CHECKPOINT_RECORDS_MIN);
     // Some 67 pieces of 6 ms each: 50 times that from its beginning on.
     await run(world, 1);
-    expect(world.disk.images).toHaveLength(1);
+    expect(world.disk.checkpoints).toHaveLength(1);
     await run(world, 15);
-    expect(world.disk.images).toHaveLength(2);
+    expect(world.disk.checkpoints).toHaveLength(2);
   });
 
   it('makes another when compaction went past it, and gives up one that it passes', async () => {
@@ -186,7 +190,7 @@ describe('index keeper', () => {
     compact(world.store, world.store.revision, 1_000_000);
     world.time.advance(1000);
     await turns();
-    expect(world.disk.images).toHaveLength(2);
+    expect(world.disk.checkpoints).toHaveLength(2);
     remove(world.store, 'k1');
     compact(world.store, world.store.revision, 1_000_000);
     await run(world, 5);
@@ -198,19 +202,19 @@ describe('index keeper', () => {
   it('makes another when the database was replaced', async () => {
     const world = setUp();
     await run(world, 30);
-    world.disk.hasImage = false;
+    world.disk.hasCheckpoint = false;
     await run(world, 30);
     expect(world.disk.ends).toEqual(['published', 'published']);
   });
 
-  it('ends with an image, without pauses, also of one begun before', async () => {
+  it('ends with a checkpoint, without pauses, also of one begun before', async () => {
     const idle = setUp();
     await idle.keeper.stop(idle.time.monotonicMs());
     expect(idle.disk.ends).toEqual(['published']);
     const busy = setUp();
     busy.time.advance(1000);
     await turns();
-    expect(busy.disk.images[0]?.length).toBeLessThan(3);
+    expect(busy.disk.checkpoints[0]?.length).toBeLessThan(3);
     const stopped = busy.keeper.stop(busy.time.monotonicMs());
     busy.time.advance(1000);
     await stopped;
@@ -218,38 +222,44 @@ describe('index keeper', () => {
   });
 
   it.each([
-    [IMAGE_AT_STOP_MS_MAX - 1, ['abandoned', 'published']],
-    [IMAGE_AT_STOP_MS_MAX, ['abandoned']],
-  ])('replaces an outdated image at a stop while there is time: %i ms', async (elapsedMs, ends) => {
-    const { store, time, disk, keeper } = setUp();
-    time.advance(1000);
-    await turns();
-    change(store, IMAGE_RECORDS_MIN);
-    const stopped = keeper.stop(time.monotonicMs());
-    time.advance(elapsedMs);
-    await stopped;
-    expect(disk.ends).toEqual(ends);
-  });
+    [CHECKPOINT_AT_STOP_MS_MAX - 1, ['abandoned', 'published']],
+    [CHECKPOINT_AT_STOP_MS_MAX, ['abandoned']],
+  ])(
+    'replaces an outdated checkpoint at a stop while there is time: %i ms',
+    async (elapsedMs, ends) => {
+      const { store, time, disk, keeper } = setUp();
+      time.advance(1000);
+      await turns();
+      change(store, CHECKPOINT_RECORDS_MIN);
+      const stopped = keeper.stop(time.monotonicMs());
+      time.advance(elapsedMs);
+      await stopped;
+      expect(disk.ends).toEqual(ends);
+    },
+  );
 
-  it('ends without an image when the stop has taken long, also without one begun before', async () => {
+  it('ends without a checkpoint when the stop has taken long, also without one begun before', async () => {
     const busy = setUp();
     const sinceMs = busy.time.monotonicMs();
-    busy.time.advance(IMAGE_AT_STOP_WITHIN_MS + 1);
+    busy.time.advance(CHECKPOINT_AT_STOP_WITHIN_MS + 1);
     const stopped = busy.keeper.stop(sinceMs);
     busy.time.advance(1000);
     await stopped;
     // The one that the first look began.
     expect(busy.disk.ends).toEqual(['abandoned']);
-    const quiet = setUp(IMAGE_RECORDS_MIN, { imageRevision: 2, recordCount: -IMAGE_RECORDS_MIN });
-    quiet.disk.hasImage = true;
+    const quiet = setUp(CHECKPOINT_RECORDS_MIN, {
+      checkpointRevision: 2,
+      recordCount: -CHECKPOINT_RECORDS_MIN,
+    });
+    quiet.disk.hasCheckpoint = true;
     const quietSinceMs = quiet.time.monotonicMs();
-    quiet.time.advance(IMAGE_AT_STOP_WITHIN_MS + 1);
-    change(quiet.store, IMAGE_RECORDS_MIN);
+    quiet.time.advance(CHECKPOINT_AT_STOP_WITHIN_MS + 1);
+    change(quiet.store, CHECKPOINT_RECORDS_MIN);
     await quiet.keeper.stop(quietSinceMs);
-    expect(quiet.disk.images).toEqual([]);
+    expect(quiet.disk.checkpoints).toEqual([]);
   });
 
-  it('goes on without an image when the disk has no room for it, and ends the member when the store cannot be synced', async () => {
+  it('goes on without a checkpoint when the disk has no room for it, and ends the member when the store cannot be synced', async () => {
     const world = setUp();
     world.disk.failure = new Error('no space left');
     await run(world, 5);

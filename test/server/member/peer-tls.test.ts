@@ -106,16 +106,16 @@ async function talk(calling: ServerConfig, called: ServerConfig): Promise<readon
   const snapshot = { data: new Uint8Array(0), metadata };
   caller.transport.send([message({ type: MessageType.snap, from: 1n, to: 2n, snapshot })]);
   const target = { urls: [url], timeoutMs: 120_000 };
-  const asker = { connector, logger: SILENT_LOGGER };
+  const peerClient = { connector, logger: SILENT_LOGGER };
   caller.transport.renewals.renew(target, 7n, () => renewalsEnded++);
   const member = newMember(2n, [url], false);
   await Promise.allSettled([
-    fetchMembers(asker, [url]),
-    fetchVersions(asker, member),
-    fetchDowngradeEnabled(asker, [member]),
-    fetchHashKv(asker, target, { clusterId: 1n, revision: 0 }),
-    leaseTimeToLiveViaPeer(asker, target, { id: 7n, keys: false }),
-    promoteViaPeer(asker, target, { id: 7n, authorization: undefined }),
+    fetchMembers(peerClient, [url]),
+    fetchVersions(peerClient, member),
+    fetchDowngradeEnabled(peerClient, [member]),
+    fetchHashKv(peerClient, target, { clusterId: 1n, revision: 0 }),
+    leaseTimeToLiveViaPeer(peerClient, target, { id: 7n, keys: false }),
+    promoteViaPeer(peerClient, target, { id: 7n, authorization: undefined }),
   ]);
   // Renewals have a connection of their own kind.
   await until(() => renewalsEnded === 1 && endedPaths.size === KINDS.length - 1);

@@ -9,7 +9,12 @@ import { SteppedTime } from '../../support/stepped-scheduler.ts';
 
 class World {
   readonly time = new SteppedTime();
-  readonly raft = { lastIndex: 5, committed: 5, holdsNotice: false, noticeCommit: () => undefined };
+  readonly raft = {
+    lastIndex: 5,
+    committed: 5,
+    hasUnsentCommit: false,
+    sendCommit: () => undefined,
+  };
   wakes = 0;
   readonly notices = new CommitNotices(
     this.raft,
@@ -22,13 +27,13 @@ class World {
   /** Entries leave, and carry what was held. */
   append(): boolean {
     this.raft.lastIndex++;
-    this.raft.holdsNotice = false;
+    this.raft.hasUnsentCommit = false;
     return this.notices.afterTurn();
   }
 
   commit(): boolean {
     this.raft.committed = this.raft.lastIndex;
-    this.raft.holdsNotice = true;
+    this.raft.hasUnsentCommit = true;
     return this.notices.afterTurn();
   }
 
@@ -64,7 +69,7 @@ describe('CommitNotices', () => {
     world.time.advance(2 * COMMIT_NOTICE_HOLD_MS);
     expect(world.wakes).toBe(1);
     expect(world.notices.afterTurn()).toBe(true);
-    world.raft.holdsNotice = false;
+    world.raft.hasUnsentCommit = false;
     expect(world.notices.afterTurn()).toBe(false);
     world.time.advance(100);
     expect(world.wakes).toBe(1);
@@ -78,7 +83,7 @@ describe('CommitNotices', () => {
     const answers: boolean[] = [];
     for (let i = 0; i < 5; i++) {
       world.raft.committed++;
-      world.raft.holdsNotice = true;
+      world.raft.hasUnsentCommit = true;
       answers.push(world.notices.afterTurn());
       world.time.advance(COMMIT_NOTICE_HOLD_MS / 2);
     }

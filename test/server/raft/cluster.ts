@@ -292,8 +292,10 @@ export class TestCluster {
 
   /** True when there was news that nobody had been told of. */
   #noticeCommits(): boolean {
-    const holders = [...this.members.values()].filter(({ isUp, node }) => isUp && node.holdsNotice);
-    for (const { node } of holders) node.noticeCommit();
+    const holders = [...this.members.values()].filter(
+      ({ isUp, node }) => isUp && node.hasUnsentCommit,
+    );
+    for (const { node } of holders) node.sendCommit();
     return holders.length > 0;
   }
 

@@ -27,7 +27,7 @@ function heartbeats(count: number): void {
 it('takes the place of the wrong state, also while others write', () => {
   expect(cluster.commandsOf(3)).toEqual(['a', 'wrong']);
   cluster.propose(1, 'c');
-  expect(cluster.get(1).node.renew(3n)).toBe(true);
+  expect(cluster.get(1).node.resendSnapshot(3n)).toBe(true);
   cluster.propose(1, 'd');
   cluster.settle();
   expect(cluster.commandsOf(2)).toEqual(['a', 'b', 'c', 'd']);
@@ -44,7 +44,7 @@ it('survives acknowledgements that come late', () => {
   cluster.ready(1);
   while (cluster.network.length > 0) cluster.deliver(0);
   // Member 3 has `c`, and its disk is slow.
-  expect(cluster.get(1).node.renew(3n)).toBe(true);
+  expect(cluster.get(1).node.resendSnapshot(3n)).toBe(true);
   cluster.ready(3);
   cluster.get(2).takeReady();
   cluster.settle();
@@ -55,7 +55,7 @@ it('survives acknowledgements that come late', () => {
 
 it('is given up where the cluster cannot commit without the member', () => {
   cluster.get(2).crash(0);
-  expect(cluster.get(1).node.renew(3n)).toBe(true);
+  expect(cluster.get(1).node.resendSnapshot(3n)).toBe(true);
   cluster.propose(1, 'c');
   heartbeats(25);
   expect(cluster.installedCount).toBe(0);
@@ -64,11 +64,11 @@ it('is given up where the cluster cannot commit without the member', () => {
 });
 
 it('is for members that follow, and begun by the leader alone', () => {
-  expect(cluster.get(2).node.renew(3n)).toBe(false);
-  expect(cluster.get(1).node.renew(1n)).toBe(false);
-  expect(cluster.get(1).node.renew(7n)).toBe(false);
-  expect(cluster.get(1).node.renew(3n)).toBe(true);
-  expect(cluster.get(1).node.renew(3n)).toBe(false);
+  expect(cluster.get(2).node.resendSnapshot(3n)).toBe(false);
+  expect(cluster.get(1).node.resendSnapshot(1n)).toBe(false);
+  expect(cluster.get(1).node.resendSnapshot(7n)).toBe(false);
+  expect(cluster.get(1).node.resendSnapshot(3n)).toBe(true);
+  expect(cluster.get(1).node.resendSnapshot(3n)).toBe(false);
   cluster.get(1).node.transferLeadership(2n);
-  expect(cluster.get(1).node.renew(2n)).toBe(false);
+  expect(cluster.get(1).node.resendSnapshot(2n)).toBe(false);
 });

@@ -1,5 +1,6 @@
-// Stores the index checkpoint (see mvcc/index-image.ts) next to the database, so that startup need
-// not read every record. Its pieces are opaque here; mvcc decides whether they match the database.
+// Stores the index checkpoint (see mvcc/index-checkpoint.ts) next to the database, so that startup
+// need not read every record. Its pieces are opaque here; mvcc decides whether they match the
+// database.
 //
 //   magic, 16 bytes
 //   pieces: length (4 bytes) | crc-32 (4 bytes) | bytes                 little endian
@@ -15,13 +16,13 @@ import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { freeBytesOf } from '../../../../lib/process/disk-space.ts';
 import { syncDirectory } from '../../../../lib/process/files.ts';
-import { IMAGE_FILE, IMAGE_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limits.ts';
+import { CHECKPOINT_FILE, CHECKPOINT_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const MAGIC = utf8Bytes('etcd-ts index 2\n');
 const PIECE_HEAD_BYTES = 8;
 
 /** Writes a checkpoint piece by piece, one call at a time. All methods propagate I/O errors. */
-export class ImageFile {
+export class CheckpointFile {
   readonly #file: string;
   readonly #handle: FileHandle;
   readonly #head: Buffer = Buffer.alloc(PIECE_HEAD_BYTES);
@@ -34,15 +35,15 @@ export class ImageFile {
   }
 
   /** Returns undefined on a nearly full disk, to leave the space for data. */
-  static async begin(directory: string): Promise<ImageFile | undefined> {
-    if ((await freeBytesOf(directory)) < IMAGE_FREE_BYTES_MIN) return undefined;
-    const file = path.join(directory, IMAGE_FILE);
-    const image = new ImageFile(file, await open(temporaryOf(file), 'w', 0o600));
+  static async begin(directory: string): Promise<CheckpointFile | undefined> {
+    if ((await freeBytesOf(directory)) < CHECKPOINT_FREE_BYTES_MIN) return undefined;
+    const file = path.join(directory, CHECKPOINT_FILE);
+    const checkpoint = new CheckpointFile(file, await open(temporaryOf(file), 'w', 0o600));
     try {
-      await image.#append([MAGIC]);
-      return image;
+      await checkpoint.#append([MAGIC]);
+      return checkpoint;
     } catch (error) {
-      await image.abandon();
+      await checkpoint.abandon();
       throw error;
     }
   }
@@ -83,14 +84,14 @@ export class ImageFile {
     for (const part of parts) sizeBytes += part.length;
     const { bytesWritten } = await this.#handle.writev(parts);
     if (bytesWritten !== sizeBytes) {
-      throw new Error(`wrote ${bytesWritten} of ${sizeBytes} bytes of an image`);
+      throw new Error(`wrote ${bytesWritten} of ${sizeBytes} bytes of a checkpoint`);
     }
     this.#sizeBytes += sizeBytes;
   }
 }
 
 /** Reads an index checkpoint. */
-export class KeptImage {
+export class KeptCheckpoint {
   readonly #descriptor: number;
   readonly #head: Buffer = Buffer.alloc(PIECE_HEAD_BYTES);
   #piece: Buffer = Buffer.alloc(0);
@@ -103,28 +104,28 @@ export class KeptImage {
 
   /** Whether a directory has a checkpoint, which may be corrupt. */
   static isKept(directory: string): boolean {
-    return existsSync(path.join(directory, IMAGE_FILE));
+    return existsSync(path.join(directory, CHECKPOINT_FILE));
   }
 
   /** Returns undefined if the file is not a checkpoint. */
-  static from(descriptor: number): KeptImage | undefined {
-    const image = new KeptImage(descriptor);
+  static from(descriptor: number): KeptCheckpoint | undefined {
+    const checkpoint = new KeptCheckpoint(descriptor);
     const magic = Buffer.alloc(MAGIC.length);
-    return image.#fill(magic) && magic.equals(MAGIC) ? image : undefined;
+    return checkpoint.#fill(magic) && magic.equals(MAGIC) ? checkpoint : undefined;
   }
 
   /** Passes the directory's checkpoint, if any, to `use`. It is valid only during the call. */
-  static read(directory: string, use: (image: KeptImage) => void): void {
+  static read(directory: string, use: (checkpoint: KeptCheckpoint) => void): void {
     let descriptor: number;
     try {
-      descriptor = openSync(path.join(directory, IMAGE_FILE), 'r');
+      descriptor = openSync(path.join(directory, CHECKPOINT_FILE), 'r');
     } catch {
       // Missing or unreadable, so the database is read instead.
       return;
     }
     try {
-      const image = KeptImage.from(descriptor);
-      if (image !== undefined) use(image);
+      const checkpoint = KeptCheckpoint.from(descriptor);
+      if (checkpoint !== undefined) use(checkpoint);
     } finally {
       closeSync(descriptor);
     }
@@ -155,20 +156,20 @@ export class KeptImage {
 }
 
 /** Deletes a directory's checkpoint and any partial one left by a crash. */
-export function removeImage(directory: string): void {
-  const file = path.join(directory, IMAGE_FILE);
+export function removeCheckpoint(directory: string): void {
+  const file = path.join(directory, CHECKPOINT_FILE);
   rmSync(file, { force: true });
   rmSync(temporaryOf(file), { force: true });
 }
 
 /** Verifies a checkpoint's checksums, yielding the offset after each piece. */
-export function* verifyImage(file: string): Generator<number, string | undefined> {
+export function* verifyCheckpoint(file: string): Generator<number, string | undefined> {
   const descriptor = openSync(file, 'r');
   try {
-    const image = KeptImage.from(descriptor);
+    const checkpoint = KeptCheckpoint.from(descriptor);
     const { size } = fstatSync(descriptor);
     for (let offset = MAGIC.length; offset !== size; yield offset) {
-      const piece = image?.next();
+      const piece = checkpoint?.next();
       if (piece === undefined) return `checksum mismatch at offset ${offset}`;
       offset += PIECE_HEAD_BYTES + piece.length;
     }
@@ -179,9 +180,11 @@ export function* verifyImage(file: string): Generator<number, string | undefined
 }
 
 /** Hard-links the checkpoint, if any, into a durable copy of the same records. */
-export async function linkImage(from: string, to: string): Promise<void> {
+export async function linkCheckpoint(from: string, to: string): Promise<void> {
   // A missing checkpoint only slows startup.
-  await link(path.join(from, IMAGE_FILE), path.join(to, IMAGE_FILE)).catch(() => undefined);
+  await link(path.join(from, CHECKPOINT_FILE), path.join(to, CHECKPOINT_FILE)).catch(
+    () => undefined,
+  );
 }
 
 function temporaryOf(file: string): string {

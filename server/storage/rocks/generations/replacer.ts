@@ -12,7 +12,7 @@ import { loadState, type StoredState } from '../records/stored-state.ts';
 import type { Generation } from './generation.ts';
 import type { GenerationDirectory } from './generation-directory.ts';
 import { namedGeneration } from './generation-directory.ts';
-import { linkImage } from './index-checkpoint.ts';
+import { linkCheckpoint } from './index-checkpoint.ts';
 import { generationNumber } from './pointer.ts';
 import { Successor } from './successor.ts';
 
@@ -142,7 +142,7 @@ export class Replacer {
       this.#host.writeAlsoTo(successor);
       layout = await copyLiveRecords({ live: this.#host.live(), state, successor, whenCommitted });
       await successor.sync();
-      await linkImage(this.#host.live().path, successor.generation.path);
+      await linkCheckpoint(this.#host.live().path, successor.generation.path);
       this.#checkSuccessor(successor);
       await this.#commitTo(successor);
     } catch (cause) {

@@ -6,11 +6,11 @@ import path from 'node:path';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { codeOf } from '../errors.ts';
 import { GENERATION_NAME } from '../generations/pointer.ts';
-import { IMAGE_FILE } from '../limits.ts';
+import { CHECKPOINT_FILE } from '../limits.ts';
 import { ASIDE_DIRECTORY, setAside } from './set-aside.ts';
 import { SYNCED_FILE } from './synced-logs.ts';
 
-const FILES = ['CURRENT', SYNCED_FILE, IMAGE_FILE].flatMap((name) => [name, `${name}.tmp`]);
+const FILES = ['CURRENT', SYNCED_FILE, CHECKPOINT_FILE].flatMap((name) => [name, `${name}.tmp`]);
 
 /** Moves each into a new folder of the store; not into `aside`, whose old folders are deleted. */
 export async function moveStrangers(store: string, live: string, logger: Logger): Promise<void> {

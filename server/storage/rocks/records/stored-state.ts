@@ -16,7 +16,7 @@ import {
   STAT_KEY,
   UNFINISHED_KEY,
 } from './meta-buckets.ts';
-import { takeBackUnfinished } from './partial-transactions.ts';
+import { rollBackPartial } from './partial-transactions.ts';
 import { RowLayout } from './row-layout.ts';
 
 export class StoredState {
@@ -62,7 +62,7 @@ export async function loadState(generation: Generation): Promise<StoredState> {
   const lastKey = pages.length === 0 ? generation.lastRevisionKey() : undefined;
   const hasRows = lastKey !== undefined && isRevisionKey(lastKey);
   const layout = hasRows ? new RowLayout(generation) : await BlockLayout.load(generation, pages);
-  if (unfinished !== undefined) takeBackUnfinished(generation, layout, unfinished);
+  if (unfinished !== undefined) rollBackPartial(generation, layout, unfinished);
   if (accounting === undefined && !(isEmpty && layout.last() === undefined)) {
     throw new StoreOpenError(
       'unreadable',

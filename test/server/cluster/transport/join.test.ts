@@ -22,7 +22,7 @@ import type { PeerNodePort, ServerVersions } from '../../../../server/cluster/tr
 import { CLUSTER_ID, notingLogger, stopAll, TestMember, textOf } from './harness.ts';
 
 const connector = new PeerConnector();
-const asker = { connector, logger: SILENT_LOGGER };
+const peerClient = { connector, logger: SILENT_LOGGER };
 const NOWHERE = 'http://127.0.0.1:1';
 
 afterEach(stopAll);
@@ -37,14 +37,14 @@ describe('questions to a cluster', () => {
   it('members: the first that answers', async () => {
     const empty = await startWith({ members: () => [] });
     const member = await startWith({ members: () => [alice] });
-    expect(await fetchMembers(asker, [NOWHERE, member.url, empty.url], 2_000)).toEqual({
+    expect(await fetchMembers(peerClient, [NOWHERE, member.url, empty.url], 2_000)).toEqual({
       clusterId: CLUSTER_ID,
       members: [alice],
     });
-    await expect(fetchMembers(asker, [empty.url, member.url], 2_000)).rejects.toThrow(
+    await expect(fetchMembers(peerClient, [empty.url, member.url], 2_000)).rejects.toThrow(
       'failed to get raft cluster member(s) from the given URLs',
     );
-    await expect(fetchMembers(asker, [NOWHERE], 2_000)).rejects.toThrow(
+    await expect(fetchMembers(peerClient, [NOWHERE], 2_000)).rejects.toThrow(
       'could not retrieve cluster information from the given URLs',
     );
   });
@@ -61,13 +61,15 @@ describe('questions to a cluster', () => {
     const there = await startWith({ downgradeEnabled: (done) => done(true) });
     const failing = await startWith({ downgradeEnabled: (done) => done(new EtcdError('timeout')) });
     const members = [failing, there].map(({ url }) => newMember(1n, [NOWHERE, url], false));
-    expect(await fetchDowngradeEnabled(asker, members, 2_000)).toBe(true);
-    expect(await fetchVersions(asker, newMember(1n, [NOWHERE, there.url], false), 2_000)).toEqual({
+    expect(await fetchDowngradeEnabled(peerClient, members, 2_000)).toBe(true);
+    expect(
+      await fetchVersions(peerClient, newMember(1n, [NOWHERE, there.url], false), 2_000),
+    ).toEqual({
       etcdserver: '3.7.1',
       etcdcluster: '3.7.0',
       storage: '3.7.0',
     });
-    expect(await fetchVersions(asker, newMember(1n, [NOWHERE], false), 2_000)).toBeUndefined();
+    expect(await fetchVersions(peerClient, newMember(1n, [NOWHERE], false), 2_000)).toBeUndefined();
   });
 
   it('promotions', async () => {
@@ -86,7 +88,11 @@ describe('questions to a cluster', () => {
       },
     });
     const promote = (id: bigint, authorization?: string): Promise<readonly Member[]> =>
-      promoteViaPeer(asker, { urls: [NOWHERE, url], timeoutMs: 120_000 }, { id, authorization });
+      promoteViaPeer(
+        peerClient,
+        { urls: [NOWHERE, url], timeoutMs: 120_000 },
+        { id, authorization },
+      );
     expect(await promote(1n, 'token')).toEqual([alice]);
     expect(tokens).toEqual(['token']);
     await expect(promote(2n)).rejects.toMatchObject({ code: 'memberNotFound' });
@@ -105,18 +111,18 @@ describe('questions to a cluster', () => {
       },
     });
     const target = { urls: [url], timeoutMs: 120_000 };
-    const found = await leaseTimeToLiveViaPeer(asker, target, { id: -5n, keys: true });
+    const found = await leaseTimeToLiveViaPeer(peerClient, target, { id: -5n, keys: true });
     expect(found).toMatchObject({ id: -5n, ttl: -1, grantedTtl: 60 });
     expect(found.keys.map(textOf)).toEqual(['a']);
     await expect(
-      leaseTimeToLiveViaPeer(asker, target, { id: 2n, keys: false }),
+      leaseTimeToLiveViaPeer(peerClient, target, { id: 2n, keys: false }),
     ).rejects.toMatchObject({ code: 'timeout' });
     await expect(
-      leaseTimeToLiveViaPeer(asker, target, { id: 4n, keys: false }),
+      leaseTimeToLiveViaPeer(peerClient, target, { id: 4n, keys: false }),
     ).rejects.toMatchObject({ code: 'leaseNotFound' });
-    await expect(leaseTimeToLiveViaPeer(asker, target, { id: 3n, keys: false })).rejects.toThrow(
-      'lease: unknown error(not a primary lessor)',
-    );
+    await expect(
+      leaseTimeToLiveViaPeer(peerClient, target, { id: 3n, keys: false }),
+    ).rejects.toThrow('lease: unknown error(not a primary lessor)');
   });
 
   it('hashes', async () => {
@@ -129,7 +135,7 @@ describe('questions to a cluster', () => {
     });
     const target = { urls: [url], timeoutMs: 120_000 };
     const hash = (clusterId: bigint, revision: number): Promise<unknown> =>
-      fetchHashKv(asker, target, { clusterId, revision });
+      fetchHashKv(peerClient, target, { clusterId, revision });
     expect(await hash(CLUSTER_ID, 3)).toEqual({
       revision: 5,
       hash: 7,

@@ -1,9 +1,9 @@
-// Goal: a store restored from an image is the store that was kept, as it became since, and an image
-// that does not fit is not used. Method: images in memory, made in slices with writes in between;
-// whole, cut short at every piece, of another version, of a store that was compacted or that lost
-// its end; the digest of one image. What random stores do with their images is in
-// test/property/mvcc-store.prop.test.ts. A failure means: a restart would lose keys, or show old
-// ones.
+// Goal: a store restored from a checkpoint is the store that was kept, as it became since, and a
+// checkpoint that does not fit is not used. Method: checkpoints in memory, made in slices with
+// writes in between; whole, cut short at every piece, of another version, of a store that was
+// compacted or that lost its end; the digest of one checkpoint. What random stores do with their
+// checkpoints is in test/property/mvcc-store.prop.test.ts. A failure means: a restart would lose
+// keys, or show old ones.
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
@@ -13,10 +13,10 @@ import type { RestoreJob } from '../../../server/mvcc/restore-job.ts';
 import { MvccStore } from '../../../server/mvcc/store.ts';
 import { allRevisions } from '../../support/all-revisions.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
-import { MemoryImage } from '../../support/memory-image.ts';
+import { MemoryCheckpoint } from '../../support/memory-checkpoint.ts';
 import { compact, hashKv, openStore, put, range, remove } from '../../support/mvcc-harness.ts';
 
-/** Of the image of `filled()`. */
+/** Of the checkpoint of `filled()`. */
 const DIGEST = 'b848cada6979ead48001f56e70c1b18ae516a9e33fca398dbc538f2da71ca1f1';
 
 const LEASE = 0x7000_0000_0000_0001n;
@@ -32,36 +32,42 @@ function filled(): MvccStore {
   return store;
 }
 
-/** An image made of slices of 50 records, with `between` after every one. */
-function imageOf(store: MvccStore, between: () => void = () => undefined): MemoryImage | undefined {
-  const job = must(store.beginImage(leaseOf, 50), 'the store is ready');
-  const image = new MemoryImage();
+/** A checkpoint made of slices of 50 records, with `between` after every one. */
+function checkpointOf(
+  store: MvccStore,
+  between: () => void = () => undefined,
+): MemoryCheckpoint | undefined {
+  const job = must(store.beginCheckpoint(leaseOf, 50), 'the store is ready');
+  const checkpoint = new MemoryCheckpoint();
   for (let piece = job.next(); piece !== undefined; piece = job.next()) {
-    image.pieces.push(piece.slice());
+    checkpoint.pieces.push(piece.slice());
     between();
   }
-  return job.isComplete ? image : undefined;
+  return job.isComplete ? checkpoint : undefined;
 }
 
 function restored(
   store: MvccStore,
-  image: MemoryImage | undefined,
+  checkpoint: MemoryCheckpoint | undefined,
 ): { again: MvccStore; job: RestoreJob; leases: string[] } {
   const again = new MvccStore(store.backend);
   const leases: string[] = [];
   const attach = (key: Uint8Array, lease: bigint): unknown =>
     leases.push(`${utf8Text(key)} ${lease}`);
-  const job = again.restore(attach, undefined, image?.read());
+  const job = again.restore(attach, undefined, checkpoint?.read());
   job.run();
   again.index.verify();
   return { again, job, leases: leases.sort() };
 }
 
-/** What an image gave is what the records give. */
-function expectSame(store: MvccStore, image: MemoryImage | undefined): void {
-  const [{ again, job, leases }, scanned] = [restored(store, image), restored(store, undefined)];
-  expect(job.imageRevision).toBeGreaterThan(0);
-  expect(scanned.job.imageRevision).toBe(0);
+/** What a checkpoint gave is what the records give. */
+function expectSame(store: MvccStore, checkpoint: MemoryCheckpoint | undefined): void {
+  const [{ again, job, leases }, scanned] = [
+    restored(store, checkpoint),
+    restored(store, undefined),
+  ];
+  expect(job.checkpointRevision).toBeGreaterThan(0);
+  expect(scanned.job.checkpointRevision).toBe(0);
   expect(leases).toEqual(scanned.leases);
   const { index, revision, compactRevision } = scanned.again;
   expect([again.revision, again.compactRevision]).toEqual([revision, compactRevision]);
@@ -76,21 +82,21 @@ function expectSame(store: MvccStore, image: MemoryImage | undefined): void {
   expect(hashKv(again, 0)).toEqual(hashKv(scanned.again, 0));
 }
 
-describe('index image', () => {
+describe('index checkpoint', () => {
   it('holds revision, keys, history and leases', () => {
     const store = filled();
-    const image = imageOf(store);
-    const { job, leases } = restored(store, image);
-    expect([job.imageRevision, job.recordCount]).toEqual([store.revision, 0]);
+    const checkpoint = checkpointOf(store);
+    const { job, leases } = restored(store, checkpoint);
+    expect([job.checkpointRevision, job.recordCount]).toEqual([store.revision, 0]);
     expect(leases).toEqual([`leased ${LEASE}`]);
-    expectSame(store, image);
-    expect(put(restored(store, image).again, 'k1', 'new')).toBe(store.revision + 1);
+    expectSame(store, checkpoint);
+    expect(put(restored(store, checkpoint).again, 'k1', 'new')).toBe(store.revision + 1);
   });
 
   it('knows nothing of what was written while it was made and later, and does not matter for it', () => {
     const store = filled();
     let turn = 0;
-    const image = imageOf(store, () => {
+    const checkpoint = checkpointOf(store, () => {
       turn++;
       // Before and behind the walk, known and new keys, keys with a lease and without.
       put(store, `k${(turn * 331) % 700}`, 'again');
@@ -103,56 +109,56 @@ describe('index image', () => {
     remove(store, 'leased');
     remove(store, 'k2', 'k3');
     put(store, 'k2', 'back');
-    expectSame(store, image);
+    expectSame(store, checkpoint);
   });
 
   it('is followed by the compactions up to its beginning, under way, finished and cut short', () => {
     const store = filled();
     const begun = store.revision;
     let turn = 0;
-    const image = imageOf(store, () => {
+    const checkpoint = checkpointOf(store, () => {
       turn++;
       if (turn === 3) store.scheduleCompaction(begun - 300);
       store.pendingCompaction?.step(200);
       remove(store, `k${turn}`);
     });
     expect(store.pendingCompaction).toBeUndefined();
-    expectSame(store, image);
+    expectSame(store, checkpoint);
     compact(store, begun - 100);
-    expectSame(store, image);
+    expectSame(store, checkpoint);
     const cut = store.scheduleCompaction(begun);
     for (let i = 0; i < 12; i++) cut.step(40);
     expect(cut.done).toBe(false);
-    const { again, job } = restored(store, image);
-    expect(job.imageRevision).toBe(begun);
+    const { again, job } = restored(store, checkpoint);
+    expect(job.checkpointRevision).toBe(begun);
     while (again.pendingCompaction !== undefined) again.pendingCompaction.step(1000);
-    expectSame(again, image);
+    expectSame(again, checkpoint);
     expect(again.index.historyCount + again.index.size).toBe(recordsOf(again).length);
   });
 
   it('is not used once compaction went past its beginning', () => {
     const store = filled();
-    const image = imageOf(store);
+    const checkpoint = checkpointOf(store);
     remove(store, 'k300');
     put(store, 'k300', 'back');
     compact(store, store.revision);
-    expect(restored(store, image).job.imageRevision).toBe(0);
+    expect(restored(store, checkpoint).job.checkpointRevision).toBe(0);
     const pending = filled();
-    const other = imageOf(pending);
+    const other = checkpointOf(pending);
     put(pending, 'k300', 'more');
     pending.scheduleCompaction(pending.revision);
-    expect(restored(pending, other).job.imageRevision).toBe(0);
+    expect(restored(pending, other).job.checkpointRevision).toBe(0);
   });
 
   it('comes to nothing when compaction goes past its beginning, or another store comes', () => {
     const store = filled();
     let turn = 0;
-    const past = imageOf(store, () => {
+    const past = checkpointOf(store, () => {
       put(store, 'k5', 'v');
       if (++turn === 5) store.scheduleCompaction(store.revision);
     });
     expect([past, turn]).toEqual([undefined, 5]);
-    const job = must(store.beginImage(leaseOf), 'the store is ready');
+    const job = must(store.beginCheckpoint(leaseOf), 'the store is ready');
     store.restore().run();
     expect([job.next(), job.isComplete]).toEqual([undefined, false]);
   });
@@ -163,14 +169,14 @@ describe('index image', () => {
     put(store, 'other', 'v');
     expectSame(
       store,
-      imageOf(store, () => put(store, 'hot', 'more')),
+      checkpointOf(store, () => put(store, 'hot', 'more')),
     );
     let turn = 0;
-    const torn = imageOf(store, () => {
+    const torn = checkpointOf(store, () => {
       if (++turn === 10) compact(store, 900);
     });
     expect(torn).toBeUndefined();
-    expectSame(store, imageOf(store));
+    expectSame(store, checkpointOf(store));
     // The whole key goes, and none is behind it.
     remove(store, 'hot', '\0');
     put(store, 'a', 'v');
@@ -179,37 +185,37 @@ describe('index image', () => {
     const { revision } = store;
     put(store, 'a', 'v');
     turn = 0;
-    const gone = imageOf(store, () => {
+    const gone = checkpointOf(store, () => {
       if (++turn === 4) compact(store, revision + 1);
     });
     expect([gone, turn]).toEqual([undefined, 4]);
   });
 
   it('is not made before a restore, nor of a store that never wrote', () => {
-    expect(new MvccStore(new MemoryBackend()).beginImage(leaseOf)).toBeUndefined();
-    expect(imageOf(openStore(new MemoryBackend()))).toBeUndefined();
+    expect(new MvccStore(new MemoryBackend()).beginCheckpoint(leaseOf)).toBeUndefined();
+    expect(checkpointOf(openStore(new MemoryBackend()))).toBeUndefined();
   });
 
   it('is used whole or not at all', () => {
     const store = filled();
-    const image = must(imageOf(store), 'an image');
-    const { length } = image.pieces;
+    const checkpoint = must(checkpointOf(store), 'a checkpoint');
+    const { length } = checkpoint.pieces;
     expect(length).toBeGreaterThan(20);
     for (let cut = 0; cut < length; cut++) {
-      const short = new MemoryImage();
-      short.pieces.push(...image.pieces.slice(0, cut));
+      const short = new MemoryCheckpoint();
+      short.pieces.push(...checkpoint.pieces.slice(0, cut));
       const { job, again } = restored(store, short);
-      expect([job.imageRevision, again.index.size]).toEqual([0, store.index.size]);
+      expect([job.checkpointRevision, again.index.size]).toEqual([0, store.index.size]);
     }
   });
 
   it('is not used by another version, nor by a store that has not come so far or has another end', () => {
     const store = filled();
-    const image = must(imageOf(store), 'an image');
-    const other = new MemoryImage();
-    other.pieces.push(...image.pieces);
-    other.pieces[0] = must(image.pieces[0], 'a head').with(1, 2);
-    expect(restored(store, other).job.imageRevision).toBe(0);
+    const checkpoint = must(checkpointOf(store), 'a checkpoint');
+    const other = new MemoryCheckpoint();
+    other.pieces.push(...checkpoint.pieces);
+    other.pieces[0] = must(checkpoint.pieces[0], 'a head').with(1, 2);
+    expect(restored(store, other).job.checkpointRevision).toBe(0);
     const backend = new MemoryBackend();
     for (const [key, value] of store.backend.entries('meta')) backend.put('meta', key, value);
     for (const { main, sub, tombstone, value } of recordsOf(store)) {
@@ -217,17 +223,17 @@ describe('index image', () => {
     }
     const behind = openStore(backend);
     expect(behind.revision).toBe(store.revision - 1);
-    expect(restored(behind, image).job.imageRevision).toBe(0);
+    expect(restored(behind, checkpoint).job.checkpointRevision).toBe(0);
     expect(put(behind, 'another', 'v')).toBe(store.revision);
-    expect(restored(behind, image).job.imageRevision).toBe(0);
-    expectSame(store, image);
+    expect(restored(behind, checkpoint).job.checkpointRevision).toBe(0);
+    expectSame(store, checkpoint);
   });
 
   it('changes its form only with its version', () => {
-    // When the form changes, older images would be misread: raise INDEX_IMAGE_VERSION with the
-    // digest.
+    // When the form changes, older checkpoints would be misread: raise INDEX_CHECKPOINT_VERSION
+    // with the digest.
     const digest = createHash('sha256');
-    for (const piece of imageOf(filled())?.pieces ?? []) digest.update(piece);
+    for (const piece of checkpointOf(filled())?.pieces ?? []) digest.update(piece);
     expect(digest.digest('hex')).toBe(DIGEST);
   });
 });

@@ -1,20 +1,20 @@
-// Reads an index checkpoint (format: index-image.ts) and checks that it is complete, belongs to
-// this store and is not older than the compact revision.
+// Reads an index checkpoint (format: index-checkpoint.ts) and checks that it is complete, belongs
+// to this store and is not older than the compact revision.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { Backend } from '../../lib/base/backend.ts';
 import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
-import { END_PIECE, HEAD_PIECE, ROWS_PIECE, recordChecksum } from './index-image.ts';
+import { END_PIECE, HEAD_PIECE, ROWS_PIECE, recordChecksum } from './index-checkpoint.ts';
 import { KeyIndex } from './key-index.ts';
-import { INDEX_IMAGE_VERSION } from './limits.ts';
+import { INDEX_CHECKPOINT_VERSION } from './limits.ts';
 
 /** Returns the pieces in order. The source is responsible for verifying their integrity. */
-export interface ImageSource {
+export interface CheckpointSource {
   /** The next piece, valid until the next call; undefined at the end or on corruption. */
   next(): Uint8Array | undefined;
 }
 
-export interface IndexImage {
+export interface IndexCheckpoint {
   readonly index: KeyIndex;
   /** The checkpoint includes all records up to this revision... */
   readonly begun: number;
@@ -36,9 +36,9 @@ export interface CompactMarks {
  * Reads a checkpoint without accessing the store. Returns undefined if it is incomplete or has
  * another format.
  */
-export function readImage(source: ImageSource): IndexImage | undefined {
+export function readCheckpoint(source: CheckpointSource): IndexCheckpoint | undefined {
   const head = new PieceReader(source.next());
-  if (head.kind !== HEAD_PIECE || head.number() !== INDEX_IMAGE_VERSION) return undefined;
+  if (head.kind !== HEAD_PIECE || head.number() !== INDEX_CHECKPOINT_VERSION) return undefined;
   const begun = head.number();
   const loader = new RowLoader();
   let piece = new PieceReader(source.next());
@@ -50,16 +50,16 @@ export function readImage(source: ImageSource): IndexImage | undefined {
 }
 
 /** Compacts a checkpoint to match the store. Returns undefined if it is unusable for this store. */
-export function fitImage(
-  image: IndexImage,
+export function fitCheckpoint(
+  checkpoint: IndexCheckpoint,
   backend: Backend,
   marks: CompactMarks,
-): IndexImage | undefined {
+): IndexCheckpoint | undefined {
   // A later compaction may have deleted records that the checkpoint never saw.
-  if (Math.max(marks.finished, marks.scheduled) > image.begun) return undefined;
-  if (recordChecksum(backend, image.ended) !== image.checksum) return undefined;
-  compactRows(image.index, marks.finished);
-  return image;
+  if (Math.max(marks.finished, marks.scheduled) > checkpoint.begun) return undefined;
+  if (recordChecksum(backend, checkpoint.ended) !== checkpoint.checksum) return undefined;
+  compactRows(checkpoint.index, marks.finished);
+  return checkpoint;
 }
 
 /** Drops the records that were compacted during or after the checkpoint. */

@@ -1,5 +1,5 @@
-// Goal: an image is found by the next starts of its database, whole, and by no other; what is half
-// written or damaged is none. Method: real stores; the file is damaged, left half written,
+// Goal: a checkpoint is found by the next starts of its database, whole, and by no other; what is
+// half written or damaged is none. Method: real stores; the file is damaged, left half written,
 // replaced, and the database is replaced in between. A failure means: a member starts with an index
 // of something else, or reads everything again for nothing.
 
@@ -8,55 +8,58 @@ import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
-import { KeptImage } from '../../../../server/storage/rocks/generations/index-checkpoint.ts';
-import { type PendingImage, RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { KeptCheckpoint } from '../../../../server/storage/rocks/generations/index-checkpoint.ts';
+import {
+  type PendingCheckpoint,
+  RocksBackend,
+} from '../../../../server/storage/rocks/rocks-backend.ts';
 import { openStore, replaceContents, temporaryDirectory } from './temporary-store.ts';
 
 const PIECES = [new Uint8Array(100_000).fill(7), Uint8Array.of(1, 2, 3), new Uint8Array(0)];
 const GENERATION = '0000000000000001';
 const FILE = path.join(GENERATION, 'index.image');
 
-/** Starts an image and writes all of it. */
-async function write(store: RocksBackend, pieces = PIECES): Promise<PendingImage> {
-  const image = await store.beginImage();
-  if (image === undefined) throw new Error('no image can be made');
-  for (const piece of pieces) await image.write(piece);
-  return image;
+/** Starts a checkpoint and writes all of it. */
+async function write(store: RocksBackend, pieces = PIECES): Promise<PendingCheckpoint> {
+  const checkpoint = await store.beginCheckpoint();
+  if (checkpoint === undefined) throw new Error('no checkpoint can be made');
+  for (const piece of pieces) await checkpoint.write(piece);
+  return checkpoint;
 }
 
 /** What the store gives back. */
 function found(store: RocksBackend, isGood = true): Uint8Array[] | 'none' {
   let result: Uint8Array[] | 'none' = 'none';
-  KeptImage.read(store.liveGeneration.path, (image) => {
+  KeptCheckpoint.read(store.liveGeneration.path, (checkpoint) => {
     result = [];
-    for (let piece = image.next(); piece !== undefined; piece = image.next()) {
+    for (let piece = checkpoint.next(); piece !== undefined; piece = checkpoint.next()) {
       result.push(new Uint8Array(piece));
     }
   });
-  if (result === 'none' || !isGood) store.dropImage();
+  if (result === 'none' || !isGood) store.dropCheckpoint();
   return result;
 }
 
-/** A store of some records that was closed with an image; its directory. */
+/** A store of some records that was closed with a checkpoint; its directory. */
 async function keptStore(): Promise<string> {
   const directory = await temporaryDirectory();
   const store = await openStore(directory);
   for (let main = 2; main < 50; main++) store.putRevision(main, 0, false, new Uint8Array(20));
   store.commit();
-  expect(store.hasImage).toBe(false);
+  expect(store.hasCheckpoint).toBe(false);
   expect(await (await write(store)).publish()).toBe(true);
-  expect(store.hasImage).toBe(true);
+  expect(store.hasCheckpoint).toBe(true);
   await store.close();
   return directory;
 }
 
-describe('kept image', () => {
+describe('kept checkpoint', () => {
   it('is found by every start, also after writes', async () => {
     const directory = await keptStore();
     for (let main = 50; main < 53; main++) {
       const store = await openStore(directory);
       expect(found(store)).toEqual(PIECES);
-      expect(store.hasImage).toBe(true);
+      expect(store.hasCheckpoint).toBe(true);
       store.putRevision(main, 0, false, new Uint8Array(20));
       store.commit();
       await store.close();
@@ -66,8 +69,9 @@ describe('kept image', () => {
   it('is handed out while the database opens, unless that is refused before', async () => {
     const directory = await keptStore();
     const firstBytes: (number | undefined)[] = [];
-    const onImage = (image: KeptImage): number => firstBytes.push(image.next()?.[0]);
-    const options = { directory, logger: SILENT_LOGGER, onImage };
+    const onCheckpoint = (checkpoint: KeptCheckpoint): number =>
+      firstBytes.push(checkpoint.next()?.[0]);
+    const options = { directory, logger: SILENT_LOGGER, onCheckpoint };
     await expect(RocksBackend.open({ ...options, check: () => 'no' })).rejects.toThrow('no');
     expect(firstBytes).toEqual([]);
     await (await RocksBackend.open(options)).close();
@@ -78,7 +82,7 @@ describe('kept image', () => {
     const directory = await keptStore();
     const store = await openStore(directory);
     expect(found(store, false)).toEqual(PIECES);
-    expect([store.hasImage, existsSync(path.join(directory, FILE))]).toEqual([false, false]);
+    expect([store.hasCheckpoint, existsSync(path.join(directory, FILE))]).toEqual([false, false]);
     expect(found(store)).toBe('none');
   });
 
@@ -139,13 +143,13 @@ describe('kept image', () => {
     const store = await openStore(directory);
     const late = await write(store);
     await store.defragment();
-    expect(store.hasImage).toBe(true);
+    expect(store.hasCheckpoint).toBe(true);
     expect(await late.publish()).toBe(false);
     expect(found(store)).toEqual(PIECES);
     const replaced = replaceContents(store, []);
-    expect(await store.beginImage()).toBeUndefined();
+    expect(await store.beginCheckpoint()).toBeUndefined();
     await replaced;
-    expect([store.hasImage, found(store)]).toEqual([false, 'none']);
+    expect([store.hasCheckpoint, found(store)]).toEqual([false, 'none']);
     expect(await (await write(store)).publish()).toBe(true);
     await store.close();
     expect((await readdir(directory, { recursive: true })).join()).toContain('index.image');
@@ -155,13 +159,13 @@ describe('kept image', () => {
   it('waits until what it knows is written', async () => {
     const store = await openStore(await temporaryDirectory());
     store.putRevision(2, 0, false, new Uint8Array(20));
-    const image = await write(store);
-    const published = image.publish();
+    const checkpoint = await write(store);
+    const published = checkpoint.publish();
     store.putRevision(3, 0, false, new Uint8Array(20));
-    expect(store.hasImage).toBe(false);
+    expect(store.hasCheckpoint).toBe(false);
     store.commit();
     expect(await published).toBe(true);
-    // What is written while the store is synced is newer than the image.
+    // What is written while the store is synced is newer than the checkpoint.
     const syncing = (await write(store)).publish();
     for (let i = 0; i < 10; i++) await Promise.resolve();
     store.putRevision(4, 0, false, new Uint8Array(20));

@@ -21,17 +21,17 @@ import { EMPTY_BYTES, equalBytes } from '../../lib/base/bytes.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { KeyIndex } from './key-index.ts';
 import { writeVarint } from './key-value.ts';
-import { IMAGE_PIECE_BYTES, INDEX_IMAGE_VERSION } from './limits.ts';
+import { CHECKPOINT_PIECE_BYTES, INDEX_CHECKPOINT_VERSION } from './limits.ts';
 
 export const HEAD_PIECE = 0x48;
 export const ROWS_PIECE = 0x52;
 export const END_PIECE = 0x45;
 
 /** Two lengths and a count before a row's records, and a lease after them. */
-const IMAGE_ROW_HEAD_BYTES = 5 + 5 + 5 + 8;
+const CHECKPOINT_ROW_HEAD_BYTES = 5 + 5 + 5 + 8;
 
 /** Four numbers of eight bytes at most. */
-const IMAGE_RECORD_BYTES = 32;
+const CHECKPOINT_RECORD_BYTES = 32;
 
 /** Main, sub, create and version. */
 const RECORD_NUMBERS = 4;
@@ -40,7 +40,7 @@ const RECORD_NUMBERS = 4;
 export type LeaseOf = (key: Uint8Array) => bigint;
 
 /** The store interface that a checkpoint reads from. */
-export interface ImageHost {
+export interface CheckpointHost {
   readonly backend: Backend;
   readonly index: KeyIndex;
   readonly revision: number;
@@ -54,16 +54,16 @@ export interface ImageHost {
 type Phase = 'head' | 'rows' | 'end' | 'done' | 'void';
 
 /** Creates an index checkpoint, one piece per slice. The store may be written between pieces. */
-export class ImageJob {
+export class CheckpointJob {
   /** The checkpoint's start revision. Newer changes must be read from the records. */
   readonly revision: number;
-  readonly #host: ImageHost;
+  readonly #host: CheckpointHost;
   readonly #epoch: number;
   readonly #leaseOf: LeaseOf;
   readonly #sliceRecords: number;
   readonly #records: number[] = [];
   #phase: Phase = 'head';
-  #bytes: Uint8Array = new Uint8Array(2 * IMAGE_PIECE_BYTES);
+  #bytes: Uint8Array = new Uint8Array(2 * CHECKPOINT_PIECE_BYTES);
   #at = 0;
   /** The previous key in the piece. */
   #key: Uint8Array = EMPTY_BYTES;
@@ -75,7 +75,7 @@ export class ImageJob {
    */
   #nextAfter = 0;
 
-  constructor(host: ImageHost, leaseOf: LeaseOf, sliceRecords: number) {
+  constructor(host: CheckpointHost, leaseOf: LeaseOf, sliceRecords: number) {
     this.revision = host.revision;
     this.#host = host;
     this.#epoch = host.epoch;
@@ -109,7 +109,7 @@ export class ImageJob {
 
   #writeHead(): void {
     this.#begin(HEAD_PIECE);
-    this.#number(INDEX_IMAGE_VERSION);
+    this.#number(INDEX_CHECKPOINT_VERSION);
     this.#number(this.revision);
     this.#phase = 'rows';
   }
@@ -119,7 +119,7 @@ export class ImageJob {
     this.#begin(ROWS_PIECE);
     let budget = this.#sliceRecords;
     let more = index.walk(this.#next, undefined);
-    while (more && budget > 0 && this.#at < IMAGE_PIECE_BYTES) {
+    while (more && budget > 0 && this.#at < CHECKPOINT_PIECE_BYTES) {
       const count = this.#writeRow(index, index.walkId());
       if (this.#nextAfter > 0 || this.#phase === 'void') return;
       budget -= count;
@@ -141,7 +141,7 @@ export class ImageJob {
     const lease = isAll && index.isLive(id) ? this.#leaseOf(key) : 0n;
     const first = after > 0 ? RECORD_NUMBERS : 0;
     const count = (records.length - first) / RECORD_NUMBERS;
-    this.#reserve(key.length + IMAGE_ROW_HEAD_BYTES + count * IMAGE_RECORD_BYTES);
+    this.#reserve(key.length + CHECKPOINT_ROW_HEAD_BYTES + count * CHECKPOINT_RECORD_BYTES);
     this.#writeKey(key);
     this.#number(2 * count + (lease === 0n ? 0 : 1));
     for (let i = first; i < records.length; i += RECORD_NUMBERS) this.#writeRecord(records, i);
