@@ -119,7 +119,8 @@ async function exportStore(dataDir: string, file: string, isSalvage = false): Pr
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
         : messageOf(cause);
-    const mayHelp = !isSalvage && damageOf(cause) !== undefined;
+    // A salvage skips damaged blocks. It cannot make up for a file that is missing.
+    const mayHelp = !isSalvage && damageOf(cause)?.includes('Corruption') === true;
     const advice = mayHelp ? '; etcdutl snapshot salvage saves what is readable' : '';
     throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}${advice}`, {
       cause,
