@@ -113,7 +113,14 @@ export const FAULTS: readonly Fault[] = [
   })),
 ];
 
-export const TRADE_OFFS: readonly TradeOff[] = [];
+export const TRADE_OFFS: readonly TradeOff[] = [
+  {
+    rows: ['sync-1200/leader', 'read-errors/leader'],
+    figure: 'lateSeconds',
+    atMost: 6,
+    reason: 'The leader hands over, and the new one gives every lease its whole time again.',
+  },
+];
 
 async function failBriefly({ disk }: TestMember, call: 'read' | 'write'): Promise<void> {
   disk.fail(call);
