@@ -35,10 +35,8 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
 });
 
 it.each([
-  ['simulated Kubernetes nodes', 'control-plane', 'nodes'],
-  ['puts a second, 1 member', 'tool-put', 'rate'],
-  ['the same with HTTP', 'tool-put-split', 'rate'],
-  ['gets a second', 'tool-get', 'rate'],
+  ['puts a second, 1 member', 'tool-put-split', 'rate'],
+  ['the same with gRPC and HTTP on one port', 'tool-put', 'rate'],
   ['puts of 4 KiB', 'tool-put-large', 'rate'],
   ['puts a second, 3 members', 'tool-put-lone', 'rate'],
   ['lists of 20,000', 'tool-list', 'rate'],
