@@ -15,8 +15,8 @@ import { runPriority } from './priority.ts';
 import { runQueues } from './queues.ts';
 import { runQuotas } from './quotas.ts';
 import { runReads } from './reads.ts';
-import { runRepairs } from './repairs.ts';
 import { runRecovery } from './recovery.ts';
+import { runRepairs } from './repairs.ts';
 import { runUsers } from './users.ts';
 import { runV2 } from './v2.ts';
 

@@ -77,7 +77,8 @@ describe.each([1, 2])('seed %i', (seed) => {
     const { world, run, leader } = await start(seed);
     leader.extraSyncUs = syncMs * 1000;
     world.leaderListeners.add(({ machine: next }) => {
-      for (const machine of world.machines) machine.extraSyncUs = machine === next ? syncMs * 1000 : 0;
+      for (const machine of world.machines)
+        machine.extraSyncUs = machine === next ? syncMs * 1000 : 0;
     });
     // Each member hands over once for a stall and once for a slow disk, at most.
     expect((await run(100)).length).toBeLessThanOrEqual(6);

@@ -84,7 +84,11 @@ function configFor(scenario: Scenario, { name, number }: Identity): ServerConfig
     backendBatchIntervalMs: scenario.commitIntervalMs,
     backendBatchLimit: scenario.commitEntriesMax,
     leaderPriority: scenario.priorities[number - 1] ?? 0,
-    disk: { ...DEFAULTS.disk, scrubIntervalMs: scenario.scrubIntervalMs, stallTimeoutMs: scenario.stallTimeoutMs },
+    disk: {
+      ...DEFAULTS.disk,
+      scrubIntervalMs: scenario.scrubIntervalMs,
+      stallTimeoutMs: scenario.stallTimeoutMs,
+    },
   };
 }
 
