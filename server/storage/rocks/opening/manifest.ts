@@ -107,7 +107,10 @@ export class Manifest {
   }
 
   #apply(edit: Edit): void {
-    this.tablesSequence = Math.max(this.tablesSequence, edit.lastSequence ?? 0);
+    const sequence = edit.lastSequence ?? this.tablesSequence;
+    // RocksDB asserts this, and would abort the process on a repeated or misplaced piece.
+    if (sequence < this.tablesSequence) throw new FormatError('its edits are out of order');
+    this.tablesSequence = sequence;
     if (edit.isDropped) this.columns.delete(edit.columnId);
     if (edit.addedName !== undefined) {
       this.columns.set(edit.columnId, { name: edit.addedName, logNumber: 0, hasTables: false });

@@ -16,6 +16,8 @@ const FULL = 1;
 const FIRST = 2;
 const MIDDLE = 3;
 const LAST = 4;
+/** Types of recycled logs, which we never write. RocksDB reads such a header again for ever. */
+const RECYCLED_TYPES: ReadonlySet<number> = new Set([5, 6, 7, 8, 11]);
 const CRC_DELTA = 0xa282ead8;
 
 /**
@@ -105,6 +107,7 @@ export class RecordLog {
     const type = buffer[at + 6] ?? 0;
     const from = at + HEADER_BYTES;
     if (type === 0) return this.#fail(this.#isZeroFrom(this.#position) ? 'torn' : 'damaged');
+    if (RECYCLED_TYPES.has(type)) return this.#fail('damaged');
     if (HEADER_BYTES + length > left) {
       return this.#fail(blockEnd >= this.sizeBytes ? 'torn' : 'damaged');
     }
