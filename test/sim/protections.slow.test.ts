@@ -7,8 +7,10 @@ import { Clients } from './client.ts';
 import { KvWorkload } from './kv-workload.ts';
 import { checkLeasesEnd, OthersGoOn } from './liveness-checker.ts';
 import { startPriorities } from './priorities.ts';
+import { report } from './report.ts';
 import { drawScenario } from './scenario.ts';
 import { SimWorld } from './sim-world.ts';
+import { simulate } from './simulate.ts';
 
 function create(seed: number, changes = {}) {
   const world = new SimWorld({
@@ -54,6 +56,11 @@ async function start(seed: number, changes = {}) {
   };
   return { world, run, count, leader, followers, writesWithin };
 }
+
+it('a leader that needs more than two seconds for a renewal still answers its followers', async () => {
+  const options = { seed: 1004815, ticks: 150 };
+  expect(report(options, await simulate(options), undefined)).toBeUndefined();
+});
 
 describe.each([1, 2])('seed %i', (seed) => {
   it('a leader that is slow for long hands over, and not before', async () => {

@@ -3,7 +3,9 @@
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { createMessage, MessageType } from '../../lib/proto/gen/raft.ts';
+import { SLOW_LEADER_TIMEOUT_FACTOR } from '../../server/cluster/transport/limits.ts';
 import type { RepairPeers } from '../../server/member/disk/disk-ports.ts';
+import { LEADER_QUESTION_MS } from '../../server/member/parts/limits.ts';
 import type {
   EdgeContext,
   MemberEdges,
@@ -43,6 +45,7 @@ function connect(
   disk.onOutage((problem) => problem !== undefined && process.loseStreams());
   const askLeader = <T>(done: (answer: T | EtcdError) => void, ask: Ask<T>): void =>
     host.ask(process, node.leader === machine.id ? 0n : node.leader, ask, done);
+  const renewals = new SimRenewals(process);
   const activeSinceMs = (id: bigint) => host.activeSinceMs(process, id);
   const listen = (name: 'peers' | 'clients') =>
     life.start({
@@ -55,7 +58,10 @@ function connect(
     urls: { client: [], peer: [] },
     send: (messages) => process.send(messages),
     flush: () => process.flush(),
-    onLeaderChanged: (state) => host.onLeaderChanged(process, state),
+    onLeaderChanged: (state) => {
+      host.onLeaderChanged(process, state);
+      if (node.leader !== 0n) renewals.abandon();
+    },
     onChanged: nothing,
     onRestored: nothing,
     activeSinceMs,
@@ -63,10 +69,7 @@ function connect(
       book.members().filter(({ id }) => id !== machine.id && activeSinceMs(id) !== undefined)
         .length,
     leader: {
-      renew: (id, done) =>
-        askLeader(done, ({ ports }, answer) =>
-          ports.node.renewLease(id, (result) => answer(isEtcdError(result) ? result : result.ttl)),
-        ),
+      renew: (id, done) => renewals.renew(node.leader === machine.id ? 0n : node.leader, id, done),
       timeToLive: (_id, _withKeys, done) => done(new EtcdError('notLeader')),
     },
     promoteAtLeader: (id, _authorization, done) =>
@@ -78,6 +81,41 @@ function connect(
     openClients: () => listen('clients'),
     serve: () => life.start({ name: 'service', phase: 'clients', start: nothing }),
   };
+}
+
+/** Like LeaseRenewals: a leader that has timed out gets longer, until another is elected. */
+class SimRenewals {
+  readonly #process: SimProcess;
+  readonly #patient = new Set<(result: EtcdError) => void>();
+  #slowLeader = 0n;
+
+  constructor(process: SimProcess) {
+    this.#process = process;
+  }
+
+  renew(leader: bigint, id: bigint, done: (result: number | EtcdError) => void): void {
+    const { host } = this.#process;
+    const isPatient = leader !== 0n && leader === this.#slowLeader;
+    const startUs = host.queue.nowUs;
+    const answered = (result: number | EtcdError): void => {
+      if (isPatient && !this.#patient.delete(answered)) return;
+      if (host.queue.nowUs - startUs >= LEADER_QUESTION_MS * 1000) this.#slowLeader = leader;
+      done(result);
+    };
+    if (isPatient) this.#patient.add(answered);
+    const ask: Ask<number> = ({ ports }, answer) =>
+      ports.node.renewLease(id, (result) => answer(isEtcdError(result) ? result : result.ttl));
+    const timeoutMs = LEADER_QUESTION_MS * (isPatient ? SLOW_LEADER_TIMEOUT_FACTOR : 1);
+    host.ask(this.#process, leader, ask, answered, timeoutMs);
+  }
+
+  abandon(): void {
+    for (const answered of [...this.#patient])
+      this.#process.host.queue.after(0, () =>
+        this.#process.run(() => answered(new EtcdError('notLeader'))),
+      );
+    this.#slowLeader = 0n;
+  }
 }
 
 function repairPeers(process: SimProcess): RepairPeers {

@@ -48,6 +48,7 @@ export interface SimHost {
     to: bigint,
     ask: (parts: ProcessParts, answer: (value: T | EtcdError) => void) => void,
     done: (answer: T | EtcdError) => void,
+    timeoutMs?: number,
   ): void;
   /** The member with that peer URL, or 0n. */
   idOf(url: string): bigint;

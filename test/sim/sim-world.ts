@@ -315,6 +315,7 @@ export class SimWorld implements SimHost {
     to: bigint,
     ask: (parts: ProcessParts, answer: (value: T | EtcdError) => void) => void,
     done: (answer: T | EtcdError) => void,
+    timeoutMs: number = LEADER_QUESTION_MS,
   ): void {
     const { network, queue } = this;
     const delayUs = (): number => network.delayUs() + network.extraUs(from.machine.id, to);
@@ -325,7 +326,7 @@ export class SimWorld implements SimHost {
       timeout.isCancelled = true;
       queue.after(delayUs(), () => from.run(() => done(answer)));
     };
-    const timeout = queue.after(LEADER_QUESTION_MS * 1000, () => back());
+    const timeout = queue.after(timeoutMs * 1000, () => back());
     const peer = this.#byId.get(to);
     if (!peer || network.isBlocked(from.machine.id, to) || network.isBlocked(to, from.machine.id)) {
       back();

@@ -4,9 +4,13 @@
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
-import { RENEWAL_CONNECTIONS_MAX, RENEWALS_WAITING_MAX } from './limits.ts';
+import {
+  RENEWAL_CONNECTIONS_MAX,
+  RENEWALS_WAITING_MAX,
+  SLOW_LEADER_TIMEOUT_FACTOR,
+} from './limits.ts';
 import { hostOf, type PeerConnector } from './peer-connector.ts';
-import { type Renewal, RenewalConnection } from './renewal-connection.ts';
+import { type Renewal, RenewalConnection, SilenceError } from './renewal-connection.ts';
 import type { Done } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
 
@@ -66,6 +70,8 @@ class LeaderLink {
   /** Renewals waiting for a connection with capacity, oldest first. */
   #waiting: Renewal[] = [];
   #isClosed = false;
+  /** The last connection that ended had timed out. */
+  #isSlow = false;
 
   constructor(connector: PeerConnector, clock: Clock, target: RenewalTarget) {
     this.target = target;
@@ -105,7 +111,7 @@ class LeaderLink {
         clock: this.#clock,
         dial: (onReady) => this.#connector.dial(url, onReady),
         host: hostOf(url),
-        silenceMs: this.target.timeoutMs,
+        silenceMs: this.target.timeoutMs * (this.#isSlow ? SLOW_LEADER_TIMEOUT_FACTOR : 1),
         onRoom: () => this.#seat(),
         onEnd: (ended, failure) => this.#ended(ended, url, failure),
       });
@@ -131,6 +137,7 @@ class LeaderLink {
   #ended(ended: RenewalConnection, url: string, failure: Error | undefined): void {
     const position = this.#connections.indexOf(ended);
     if (position >= 0) this.#connections.splice(position, 1);
+    this.#isSlow = failure instanceof SilenceError;
     if (failure !== undefined) this.#picker.reportUnreachable(url);
     if (this.#isClosed) return;
     if (this.#connections.length > 0) this.#seat();

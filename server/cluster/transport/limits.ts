@@ -133,6 +133,12 @@ export const RENEWALS_ANSWERING_MAX = 4096;
 export const RENEWALS_PER_CONNECTION = 256;
 export const RENEWAL_CONNECTIONS_MAX = 4;
 
+/**
+ * A leader that has let a connection time out gets this many times as long on the next. If it is
+ * only slow, each retry would otherwise be dropped before its answer too.
+ */
+export const SLOW_LEADER_TIMEOUT_FACTOR = 3;
+
 /** Renewals queued for a connection. Clients retry rejected ones. */
 export const RENEWALS_WAITING_MAX = 65_536;
 

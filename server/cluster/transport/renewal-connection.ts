@@ -49,6 +49,10 @@ export interface RenewalConnectionDeps {
   readonly onEnd: (connection: RenewalConnection, failure: Error | undefined) => void;
 }
 
+export class SilenceError extends Error {
+  override readonly message: string = 'request timed out';
+}
+
 export class RenewalConnection {
   readonly #deps: RenewalConnectionDeps;
   readonly #heads: RenewalRequestHeads;
@@ -174,7 +178,7 @@ export class RenewalConnection {
     const quietMs = this.#deps.clock.monotonicMs() - this.#quietSinceMs;
     if (this.#isResting) {
       if (quietMs >= IDLE_CONNECTION_MS) this.#end(undefined);
-    } else if (quietMs >= this.#deps.silenceMs) this.#end(new Error('request timed out'));
+    } else if (quietMs >= this.#deps.silenceMs) this.#end(new SilenceError());
   }
 
   #end(failure: Error | undefined): void {

@@ -12,6 +12,7 @@ import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { encodeLeaseKeepAliveRequest } from '../../../../lib/proto/gen/rpc.ts';
 import { maybeServeRenewals } from '../../../../server/cluster/transport/lease-port.ts';
 import { LeaseRenewals } from '../../../../server/cluster/transport/lease-renewals.ts';
+import { RENEWAL_CHECK_MS } from '../../../../server/cluster/transport/limits.ts';
 import { PeerConnector } from '../../../../server/cluster/transport/peer-connector.ts';
 import type { PeerNodePort } from '../../../../server/cluster/transport/types.ts';
 import { listen } from '../../../../server/listen/listen.ts';
@@ -163,6 +164,25 @@ describe('renewals', () => {
   it('are told when the leader is silent', async () => {
     const target = { urls: [await startBare(() => undefined)], timeoutMs: 50 };
     expect(await renew(createRenewals(), target, 30n)).toBe('notLeader');
+  });
+
+  it('wait longer for a leader that has timed out, but not for ever', async () => {
+    let nowMs = 0;
+    let asked = 0;
+    const url = await startBare((socket) => socket.on('data', () => asked++));
+    const renewals = new LeaseRenewals(new PeerConnector(), { ...clock, monotonicMs: () => nowMs });
+    cleanups.push(() => renewals.stop());
+    const target = { urls: [url], timeoutMs: 2000 };
+    const waitedMs = async () => {
+      const [startMs, before] = [nowMs, asked];
+      const result = renew(renewals, target, 30n);
+      await expect.poll(() => asked).toBeGreaterThan(before);
+      // The connection looks at the clock before each of these timers fires.
+      const timer = setInterval(() => (nowMs += 2000), 2 * RENEWAL_CHECK_MS);
+      expect(await result.finally(() => clearInterval(timer))).toBe('notLeader');
+      return nowMs - startMs;
+    };
+    expect([await waitedMs(), await waitedMs(), await waitedMs()]).toEqual([2000, 6000, 6000]);
   });
 
   const nonsense: readonly (readonly [string, string])[] = [
