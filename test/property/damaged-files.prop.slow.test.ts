@@ -196,7 +196,7 @@ it("a store with RocksDB's manifest mutated is right or refused", async () => {
   };
   const valid = fs.readFileSync(`${whole}/${manifest}`);
   // The last edit adds a table, and a cut one looks like a write that a crash has torn.
-  await expect(read(valid.subarray(0, -1))).rejects.toThrow(/a log before .* is missing/);
+  await expect(read(valid.subarray(0, -1))).rejects.toThrow(/\d\.log is missing/);
   await expect(read(Buffer.concat([valid, valid]))).rejects.toThrow(/out of order/);
   const withTail = (type) =>
     Buffer.concat([valid, Buffer.from([0, 0, 0, 0, 9, 9, type, 1, 2, 3, 4])]);
