@@ -24,7 +24,6 @@ import {
   type Entry,
   type Message,
   MessageType,
-  type Snapshot,
   type SoftState,
 } from '../raft/types.ts';
 import type { Proposer, RaftView } from './api.ts';
@@ -47,6 +46,7 @@ import { type LogWriter, ReadyLoop } from './ready-loop.ts';
 import { RequestIdGenerator } from './request-id.ts';
 import { SlicedReads } from './sliced-reads.ts';
 import { SlowRequests } from './slow-requests.ts';
+import { SnapshotInstalls } from './snapshot-installs.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { StallGuard } from './stall-guard.ts';
 import { type StoreCommitOptions, StoreCommits } from './store-commits.ts';
@@ -441,24 +441,6 @@ export class Node implements Proposer {
     this.#deps.metrics.requests.answered(proposal.command.kind, true, startMs);
   }
 
-  /** Replaces the store while Raft keeps running. Entries committed meanwhile are queued. */
-  #install(snapshot: Snapshot): void {
-    const { index, term } = snapshot.metadata;
-    const { snapshotsInApply } = this.#deps.metrics;
-    snapshotsInApply.set(1);
-    this.#deps.installer.install(snapshot, () => {
-      snapshotsInApply.set(0);
-      if (this.#isStopped) return;
-      this.#entries.reset(index, term);
-      this.applier.restore();
-      this.#snapshots.restarted(index);
-      this.#deps.raft.applied(index);
-      this.#queue.release();
-      this.background.compact();
-      this.#loop.wake();
-    });
-  }
-
   /** Sends responses before committing the store, since the log is already durable. */
   #flush(): void {
     const { flush, clock, metrics } = this.#deps;
@@ -541,21 +523,42 @@ export class Node implements Proposer {
     };
   }
 
+  /** The store is replaced while Raft keeps running. Entries committed meanwhile are queued. */
+  #createInstalls(): SnapshotInstalls {
+    return new SnapshotInstalls({
+      installer: this.#deps.installer,
+      pause: (done) =>
+        this.#queue.hold(() => {
+          // Nothing staged may outlive the store that is about to be replaced.
+          this.#commits.commit();
+          done();
+        }),
+      onInstalled: ({ metadata: { index, term } }) => {
+        this.#entries.reset(index, term);
+        this.applier.restore();
+        this.#snapshots.restarted(index);
+        this.#deps.raft.applied(index);
+        this.#loop.wake();
+      },
+      resume: () => {
+        this.#queue.release();
+        this.background.compact();
+      },
+      onBusy: (isBusy) => this.#deps.metrics.snapshotsInApply.set(isBusy ? 1 : 0),
+      isStopped: () => this.#isStopped,
+    });
+  }
+
   #createLoop(): ReadyLoop {
+    const installs = this.#createInstalls();
     return new ReadyLoop({
       ...this.#deps,
       proposals: this.#proposals,
       reads: this.#reads,
       effects: {
         onSoftState: (state) => this.#onSoftState(state),
-        saveSnapshot: (snapshot, saved) => {
-          this.#queue.hold(() => {
-            // Nothing staged may outlive the store that is about to be replaced.
-            this.#commits.commit();
-            this.#deps.installer.save(snapshot, saved);
-          });
-        },
-        onSnapshotPersisted: (snapshot) => this.#install(snapshot),
+        saveSnapshot: (snapshot, saved) => installs.save(snapshot, saved),
+        onSnapshotPersisted: (snapshot) => installs.install(snapshot),
         send: (messages) => this.#deps.send(messages),
         apply: this.#applyEffect(),
         appliedIndex: () => this.#entries.appliedIndex,

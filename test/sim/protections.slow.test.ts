@@ -62,6 +62,11 @@ it('a leader that needs more than two seconds for a renewal still answers its fo
   expect(report(options, await simulate(options), undefined)).toBeUndefined();
 });
 
+it('a second snapshot waits while a slow sync holds up the installation of the first', async () => {
+  const options = { seed: 2000155, ticks: 150 };
+  expect(report(options, await simulate(options), undefined)).toBeUndefined();
+});
+
 describe.each([1, 2])('seed %i', (seed) => {
   it('a leader that is slow for long hands over, and not before', async () => {
     const { world, run, leader } = await start(seed);
