@@ -14,7 +14,7 @@ import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
-import { damageOf, StoreOpenError } from '../../server/storage/rocks/errors.ts';
+import { isSalvageable, StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { openStoppedStore } from '../../server/storage/rocks/opening/stopped-store.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
@@ -119,8 +119,7 @@ async function exportStore(dataDir: string, file: string, isSalvage = false): Pr
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
         : messageOf(cause);
-    // A salvage skips damaged blocks. It cannot make up for a file that is missing.
-    const mayHelp = !isSalvage && damageOf(cause)?.includes('Corruption') === true;
+    const mayHelp = !isSalvage && isSalvageable(cause);
     const advice = mayHelp ? '; etcdutl snapshot salvage saves what is readable' : '';
     throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}${advice}`, {
       cause,

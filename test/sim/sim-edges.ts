@@ -3,7 +3,7 @@
 
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { createMessage, MessageType } from '../../lib/proto/gen/raft.ts';
-import { SLOW_LEADER_TIMEOUT_FACTOR } from '../../server/cluster/transport/limits.ts';
+import { RenewalTimeout } from '../../server/cluster/transport/renewal-timeout.ts';
 import type { RepairPeers } from '../../server/member/disk/disk-ports.ts';
 import { LEADER_QUESTION_MS } from '../../server/member/parts/limits.ts';
 import type {
@@ -83,11 +83,11 @@ function connect(
   };
 }
 
-/** Like LeaseRenewals: a leader that has timed out gets longer, until another is elected. */
+/** Forwards renewals with the product's timeout, and abandons them when the leader changes. */
 class SimRenewals {
   readonly #process: SimProcess;
-  readonly #patient = new Set<(result: EtcdError) => void>();
-  #slowLeader = 0n;
+  readonly #pending = new Set<(result: EtcdError) => void>();
+  #timeout = new RenewalTimeout(LEADER_QUESTION_MS);
 
   constructor(process: SimProcess) {
     this.#process = process;
@@ -95,26 +95,27 @@ class SimRenewals {
 
   renew(leader: bigint, id: bigint, done: (result: number | EtcdError) => void): void {
     const { host } = this.#process;
-    const isPatient = leader !== 0n && leader === this.#slowLeader;
-    const startUs = host.queue.nowUs;
+    const timeout = this.#timeout;
+    const [startUs, timeoutMs] = [host.queue.nowUs, timeout.ms];
     const answered = (result: number | EtcdError): void => {
-      if (isPatient && !this.#patient.delete(answered)) return;
-      if (host.queue.nowUs - startUs >= LEADER_QUESTION_MS * 1000) this.#slowLeader = leader;
+      if (!this.#pending.delete(answered)) return;
+      const tookMs = (host.queue.nowUs - startUs) / 1000;
+      if (tookMs >= timeoutMs) timeout.onExpired();
+      else if (!isEtcdError(result)) timeout.onAnswered(tookMs);
       done(result);
     };
-    if (isPatient) this.#patient.add(answered);
+    this.#pending.add(answered);
     const ask: Ask<number> = ({ ports }, answer) =>
       ports.node.renewLease(id, (result) => answer(isEtcdError(result) ? result : result.ttl));
-    const timeoutMs = LEADER_QUESTION_MS * (isPatient ? SLOW_LEADER_TIMEOUT_FACTOR : 1);
     host.ask(this.#process, leader, ask, answered, timeoutMs);
   }
 
   abandon(): void {
-    for (const answered of [...this.#patient])
+    for (const answered of [...this.#pending])
       this.#process.host.queue.after(0, () =>
         this.#process.run(() => answered(new EtcdError('notLeader'))),
       );
-    this.#slowLeader = 0n;
+    this.#timeout = new RenewalTimeout(LEADER_QUESTION_MS);
   }
 }
 

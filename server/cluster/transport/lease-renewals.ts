@@ -4,13 +4,10 @@
 
 import type { Clock } from '../../../lib/base/clock.ts';
 import { EtcdError } from '../../../lib/base/errors.ts';
-import {
-  RENEWAL_CONNECTIONS_MAX,
-  RENEWALS_WAITING_MAX,
-  SLOW_LEADER_TIMEOUT_FACTOR,
-} from './limits.ts';
+import { RENEWAL_CONNECTIONS_MAX, RENEWALS_WAITING_MAX } from './limits.ts';
 import { hostOf, type PeerConnector } from './peer-connector.ts';
-import { type Renewal, RenewalConnection, SilenceError } from './renewal-connection.ts';
+import { type Renewal, RenewalConnection } from './renewal-connection.ts';
+import { RenewalTimeout } from './renewal-timeout.ts';
 import type { Done } from './types.ts';
 import { UrlPicker } from './url-picker.ts';
 
@@ -66,18 +63,18 @@ class LeaderLink {
   readonly #connector: PeerConnector;
   readonly #clock: Clock;
   readonly #picker: UrlPicker;
+  readonly #timeout: RenewalTimeout;
   readonly #connections: RenewalConnection[] = [];
   /** Renewals waiting for a connection with capacity, oldest first. */
   #waiting: Renewal[] = [];
   #isClosed = false;
-  /** The last connection that ended had timed out. */
-  #isSlow = false;
 
   constructor(connector: PeerConnector, clock: Clock, target: RenewalTarget) {
     this.target = target;
     this.#connector = connector;
     this.#clock = clock;
     this.#picker = new UrlPicker(target.urls);
+    this.#timeout = new RenewalTimeout(target.timeoutMs);
   }
 
   add(renewal: Renewal): void {
@@ -111,7 +108,7 @@ class LeaderLink {
         clock: this.#clock,
         dial: (onReady) => this.#connector.dial(url, onReady),
         host: hostOf(url),
-        silenceMs: this.target.timeoutMs * (this.#isSlow ? SLOW_LEADER_TIMEOUT_FACTOR : 1),
+        timeout: this.#timeout,
         onRoom: () => this.#seat(),
         onEnd: (ended, failure) => this.#ended(ended, url, failure),
       });
@@ -137,7 +134,6 @@ class LeaderLink {
   #ended(ended: RenewalConnection, url: string, failure: Error | undefined): void {
     const position = this.#connections.indexOf(ended);
     if (position >= 0) this.#connections.splice(position, 1);
-    this.#isSlow = failure instanceof SilenceError;
     if (failure !== undefined) this.#picker.reportUnreachable(url);
     if (this.#isClosed) return;
     if (this.#connections.length > 0) this.#seat();

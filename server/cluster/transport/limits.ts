@@ -139,6 +139,9 @@ export const RENEWAL_CONNECTIONS_MAX = 4;
  */
 export const SLOW_LEADER_TIMEOUT_FACTOR = 3;
 
+/** An answer within this share of the usual timeout shows that the leader is no longer slow. */
+export const QUICK_RENEWAL_SHARE = 0.25;
+
 /** Renewals queued for a connection. Clients retry rejected ones. */
 export const RENEWALS_WAITING_MAX = 65_536;
 

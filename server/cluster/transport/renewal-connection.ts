@@ -24,6 +24,7 @@ import {
 } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { type AnswerHead, parseAnswerHead, RenewalRequestHeads } from './renewal-heads.ts';
+import type { RenewalTimeout } from './renewal-timeout.ts';
 import type { Done } from './types.ts';
 
 /** A pending renewal. */
@@ -42,15 +43,11 @@ export interface RenewalConnectionDeps {
   /** The Host header. */
   readonly host: string;
   /** The leader is considered down if pending requests get no response for this long. */
-  readonly silenceMs: number;
+  readonly timeout: RenewalTimeout;
   /** Called when responses have freed capacity. */
   readonly onRoom: () => void;
   /** Called once. `failure` is undefined if the connection was no longer needed. */
   readonly onEnd: (connection: RenewalConnection, failure: Error | undefined) => void;
-}
-
-export class SilenceError extends Error {
-  override readonly message: string = 'request timed out';
 }
 
 export class RenewalConnection {
@@ -65,6 +62,8 @@ export class RenewalConnection {
   #sentCount = 0;
   /** The time of the last response, or of the first request after being idle. */
   #quietSinceMs: number;
+  /** The time of the first request after being idle. */
+  #busySinceMs = 0;
   #isReady = false;
   #isFlushPlanned = false;
   #isEnded = false;
@@ -101,7 +100,10 @@ export class RenewalConnection {
 
   /** Queues a renewal for the end of the turn. The caller has checked `hasRoom`. */
   add(renewal: Renewal): void {
-    if (this.#isResting) this.#quietSinceMs = this.#deps.clock.monotonicMs();
+    if (this.#isResting) {
+      this.#quietSinceMs = this.#deps.clock.monotonicMs();
+      this.#busySinceMs = this.#quietSinceMs;
+    }
     this.#renewals.push(renewal);
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
@@ -139,6 +141,7 @@ export class RenewalConnection {
     }
     this.#quietSinceMs = this.#deps.clock.monotonicMs();
     if (this.#isResting) {
+      this.#deps.timeout.onAnswered(this.#quietSinceMs - this.#busySinceMs);
       this.#renewals = [];
       this.#head = 0;
     } else if (this.#head >= RENEWALS_PER_CONNECTION) {
@@ -178,7 +181,10 @@ export class RenewalConnection {
     const quietMs = this.#deps.clock.monotonicMs() - this.#quietSinceMs;
     if (this.#isResting) {
       if (quietMs >= IDLE_CONNECTION_MS) this.#end(undefined);
-    } else if (quietMs >= this.#deps.silenceMs) this.#end(new SilenceError());
+    } else if (quietMs >= this.#deps.timeout.ms) {
+      this.#deps.timeout.onExpired();
+      this.#end(new Error('request timed out'));
+    }
   }
 
   #end(failure: Error | undefined): void {

@@ -72,3 +72,8 @@ export function damageOf(error: unknown): string | undefined {
   const isInvalid = root instanceof StoreOpenError && root.failure === 'unreadable';
   return (isInvalid || DAMAGE.test(message)) && !NOT_DAMAGE.test(message) ? message : undefined;
 }
+
+/** A salvage skips corrupt blocks. It cannot make up for a file that is missing or unreadable. */
+export function isSalvageable(error: unknown): boolean {
+  return damageOf(error)?.includes('Corruption') === true;
+}

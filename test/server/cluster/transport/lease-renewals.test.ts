@@ -166,10 +166,16 @@ describe('renewals', () => {
     expect(await renew(createRenewals(), target, 30n)).toBe('notLeader');
   });
 
-  it('wait longer for a leader that has timed out, but not for ever', async () => {
+  it('wait longer for a leader that has timed out, until it is quick again', async () => {
     let nowMs = 0;
     let asked = 0;
-    const url = await startBare((socket) => socket.on('data', () => asked++));
+    let isAnswering = false;
+    const url = await startBare((socket) =>
+      socket.on('data', () => {
+        asked++;
+        if (isAnswering) socket.write('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n');
+      }),
+    );
     const renewals = new LeaseRenewals(new PeerConnector(), { ...clock, monotonicMs: () => nowMs });
     cleanups.push(() => renewals.stop());
     const target = { urls: [url], timeoutMs: 2000 };
@@ -183,6 +189,10 @@ describe('renewals', () => {
       return nowMs - startMs;
     };
     expect([await waitedMs(), await waitedMs(), await waitedMs()]).toEqual([2000, 6000, 6000]);
+    isAnswering = true;
+    expect(await renew(renewals, target, 30n)).toBe('leaseNotFound');
+    isAnswering = false;
+    expect(await waitedMs()).toBe(2000);
   });
 
   const nonsense: readonly (readonly [string, string])[] = [
