@@ -10,7 +10,7 @@ import { Applier, type MembershipPort } from '../apply/applier.ts';
 import { decodeCommand } from '../apply/command.ts';
 import { AuthStore } from '../auth/auth-store.ts';
 import type { TokenKeeper } from '../auth/types.ts';
-import { MembershipBook } from '../cluster/membership-book.ts';
+import { MembershipStore } from '../cluster/membership-store.ts';
 import { parseV2Put } from '../cluster/v2-store.ts';
 import { keepsLeaseCheckpoints, Lessor } from '../lease/lessor.ts';
 import { MvccStore } from '../mvcc/store.ts';
@@ -46,7 +46,7 @@ export class Replay {
     // A replay reads few values, and the member's cache would take memory that a small Pod lacks.
     this.#store = new MvccStore(backend, { valueCacheBytes: REPLAY_CACHE_BYTES });
     this.#store.restore((key, lease) => lessor.attach(key, lease)).run();
-    const book = new MembershipBook(backend, {
+    const membership = new MembershipStore(backend, {
       clusterId: 0n,
       localId: 0n,
       logger: SILENT_LOGGER,
@@ -56,11 +56,11 @@ export class Replay {
       lessor,
       alarms: new AlarmStore(backend),
       auth: new AuthStore(backend, NO_LOGINS),
-      membership: versionsOnly(book),
+      membership: versionsOnly(membership),
       // A write over the quota is still applied; only its response differs.
       quotaBytes: -1,
       persistCheckpoints: () =>
-        this.#keepsCheckpoints || keepsLeaseCheckpoints(book.clusterVersion),
+        this.#keepsCheckpoints || keepsLeaseCheckpoints(membership.clusterVersion),
       onCompaction: nothing,
       onNoSpace: nothing,
       appliedIndex: () => this.#entries.appliedIndex,
@@ -183,16 +183,16 @@ export class Replay {
 }
 
 /** Applies only the cluster version and downgrade state. */
-function versionsOnly(book: MembershipBook): MembershipPort {
+function versionsOnly(membership: MembershipStore): MembershipPort {
   return {
-    setClusterVersion: ({ ver }) => book.setClusterVersion(ver),
+    setClusterVersion: ({ ver }) => membership.setClusterVersion(ver),
     setMemberAttributes: nothing,
     setDowngradeInfo: ({ enabled, ver }) =>
-      book.setDowngrade({ enabled, targetVersion: enabled ? ver : '' }),
+      membership.setDowngrade({ enabled, targetVersion: enabled ? ver : '' }),
     // The content of the v2 API is in no snapshot.
     applyV2: ({ method, path, val }) => {
       const put = method === 'PUT' ? parseV2Put(path, val) : undefined;
-      if (put?.kind === 'clusterVersion') book.setClusterVersion(put.version);
+      if (put?.kind === 'clusterVersion') membership.setClusterVersion(put.version);
       return undefined;
     },
   };

@@ -19,7 +19,7 @@ import { isPermissionRange, type KeyRange, KeyRanges } from './key-ranges.ts';
 import { type GivenPassword, hashOf } from './password.ts';
 import { withoutPermission, withPermission } from './permissions.ts';
 import {
-  type PasswordBook,
+  type PasswordSource,
   type Permission,
   PermissionType,
   type StoredPassword,
@@ -46,7 +46,7 @@ export interface Rights {
   readonly write: KeyRanges;
 }
 
-export class AuthStore implements PasswordBook {
+export class AuthStore implements PasswordSource {
   readonly #backend: Backend;
   readonly #tokens: TokenKeeper;
   #isEnabled = false;

@@ -31,7 +31,7 @@ export interface AccessRules {
 }
 
 /** Provides hashes for password verification, which is too slow to run here. */
-export interface PasswordBook {
+export interface PasswordSource {
   /** Throws authNotEnabled, authFailed or noPasswordUser. */
   passwordOf(name: string): StoredPassword;
 }

@@ -55,11 +55,11 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
     openEdges: openSocketEdges,
     scheduler: PROCESS_SCHEDULER,
     expiryClock: SYSTEM_CLOCK,
-    onBuilt: ({ book }) => {
+    onBuilt: ({ membership }) => {
       stopOnSignal(logger, () => running.stop());
       lowerHelperThreads();
       // etcd's tests block the event loop with failpoints, and expect clients to stay.
-      startWatchdog(config, () => failpoints === '' && book.members().length > 1, logger);
+      startWatchdog(config, () => failpoints === '' && membership.members().length > 1, logger);
     },
     onStopping: () => manager.stopping(),
     onRemoved: () => process.exit(0),

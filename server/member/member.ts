@@ -6,8 +6,8 @@ import type { Logger } from '../../lib/base/logger.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
 import { AlarmStore } from '../alarm/alarm-store.ts';
 import { AuthStore } from '../auth/auth-store.ts';
-import { MembershipBook } from '../cluster/membership-book.ts';
 import { MembershipMetrics } from '../cluster/membership-metrics.ts';
+import { MembershipStore } from '../cluster/membership-store.ts';
 import type { AutoCompaction, ServerConfig } from '../config/config.ts';
 import {
   COMPACTION_BATCH_LIMIT_DEFAULT,
@@ -98,28 +98,28 @@ export async function createMember(
   const store = createStore(given);
   const restored = restoreIndex(storage, store, lessor, logging.logger('member/member.ts'));
   const alarms = new AlarmStore(backend);
-  const book = new MembershipBook(backend, {
+  const membership = new MembershipStore(backend, {
     clusterId: metadata.clusterId,
     localId: metadata.nodeId,
-    logger: logging.logger('cluster/membership-book.ts'),
+    logger: logging.logger('cluster/membership-store.ts'),
     maxLearners: config.maxLearners,
     metrics: new MembershipMetrics(registry, metadata.nodeId),
   });
   const v2 = openV2Store(storage, config);
-  await adoptMembership(book, storage, logging.logger('member/boot/adopt-membership.ts'));
+  await adoptMembership(membership, storage, logging.logger('member/boot/adopt-membership.ts'));
   if (storage.isTakenOver) {
     const logger = logging.logger('member/boot/missing-members.ts');
-    warnOfMissingMembers(config.initialCluster, book.members(), logger);
+    warnOfMissingMembers(config.initialCluster, membership.members(), logger);
   }
-  refuseNewerCluster(book.clusterVersion);
+  refuseNewerCluster(membership.clusterVersion);
   const auth = new AuthStore(backend, tokens);
   const v2Traffic = config.enableV2 ? new V2Traffic(wallNs()) : undefined;
-  const replicated = { store, lessor, alarms, auth, book, v2, v2Traffic };
+  const replicated = { store, lessor, alarms, auth, membership, v2, v2Traffic };
   const opened = { ...given, ...replicated };
   const raft = createRaft(opened, logging.logger('raft/raw-node.ts'));
   const snapshots = createSnapshotKeeper({ ...opened, raft }, logging, hooks);
   // The process may have died between lowering the version and discarding the earlier history.
-  if (book.downgrade.enabled) snapshots.forgetHistory();
+  if (membership.downgrade.enabled) snapshots.forgetHistory();
   const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
   const recentLog = await hooks.openRecentLog(storage);
   const base = { ...opened, raft, snapshots, exports, recentLog };
@@ -136,7 +136,7 @@ export async function createMember(
       ...hooks.network,
       node,
       raft,
-      book,
+      membership,
       clock: host.clock,
       logger: logging.logger('member/parts/cluster-changes.ts'),
       strictReconfigCheck: config.strictReconfigCheck,
@@ -260,7 +260,7 @@ export function openMemberStorage(
 }
 
 function createRaft(
-  { config, host, storage, book }: Opened & Parts<'book'>,
+  { config, host, storage, membership }: Opened & Parts<'membership'>,
   logger: Logger,
 ): RawNode {
   const raft = new RawNode(
@@ -284,7 +284,7 @@ function createRaft(
       hardState: storage.hardState,
       // Use the members bucket, which tracks the applied index. The last snapshot's record does
       // not.
-      confState: book.confStateOfMembers(),
+      confState: membership.confStateOfMembers(),
       applied: storage.position.index,
     },
   );
@@ -308,7 +308,7 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       log: storage.wal,
       backend: storage.backend,
       membership: createRaftMembership(
-        base.book,
+        base.membership,
         base.v2,
         logging.logger('member/parts/raft-membership.ts'),
         {
@@ -343,7 +343,8 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
       ),
       quotaBytes: config.quotaBackendBytes,
       persistLeaseCheckpoints: () =>
-        config.features.leaseCheckpointPersist || keepsLeaseCheckpoints(base.book.clusterVersion),
+        config.features.leaseCheckpointPersist ||
+        keepsLeaseCheckpoints(base.membership.clusterVersion),
       priorityRequests: config.features.priorityRequest,
       warningApplyMs: config.warningApplyDurationMs,
       compactionBatchLimit: config.compactionBatchLimit,
@@ -364,7 +365,7 @@ function createDuties(
   logging: Logging,
   hooks: MemberHooks,
 ): ClusterDuties {
-  const { config, storage, book, store } = base;
+  const { config, storage, membership, store } = base;
   return new ClusterDuties({
     ...timeOf(base.host),
     node,
@@ -372,8 +373,9 @@ function createDuties(
     name: config.name,
     clientUrls: config.advertiseClientUrls.map((url) => url.text),
     serverMinorVersion: minorVersion(config.clusterVersionMax || SERVER_VERSION),
-    clusterVersion: () => book.clusterVersion,
-    downgradeTarget: () => (book.downgrade.enabled ? book.downgrade.targetVersion : undefined),
+    clusterVersion: () => membership.clusterVersion,
+    downgradeTarget: () =>
+      membership.downgrade.enabled ? membership.downgrade.targetVersion : undefined,
     downgradeCheckMs: config.downgradeCheckTimeMs,
     othersVersions: hooks.network.othersVersions,
     revision: () => store.revision,
@@ -392,7 +394,7 @@ function createCompactor(
 }
 
 function createSnapshotKeeper(
-  { config, host, storage, book, v2, raft }: Opened & Parts<'book' | 'v2' | 'raft'>,
+  { config, host, storage, membership, v2, raft }: Opened & Parts<'membership' | 'v2' | 'raft'>,
   logging: Logging,
   hooks: MemberHooks,
 ): SnapshotKeeper {
@@ -403,7 +405,7 @@ function createSnapshotKeeper(
       logger: logging.logger('node/snapshot-keeper.ts'),
       capture: () => ({
         confState: raft.confState(),
-        data: v2SnapshotData(v2, book.v2View(), host),
+        data: v2SnapshotData(v2, membership.v2View(), host),
       }),
       store: {
         syncStore: () => backend.sync(),

@@ -245,9 +245,9 @@ export class RunningServer {
     return this.#life.start({ name, phase, start, stop: (cancel) => cancel() });
   }
 
-  #startElectionAdvance({ config, book, node }: MemberParts, links: MemberLinks): Cancel {
+  #startElectionAdvance({ config, membership, node }: MemberParts, links: MemberLinks): Cancel {
     // A single member becomes leader immediately.
-    if (book.members().length === 1) return nothing;
+    if (membership.members().length === 1) return nothing;
     return startElectionAdvance({
       isEnabled: config.initialElectionTickAdvance,
       electionTicks: electionTicks(config),
@@ -277,14 +277,15 @@ export class RunningServer {
       onChanged: (outcome) => {
         const { member, links } = built();
         links.onChanged(outcome);
-        if (outcome.kind === 'removed' && outcome.id === member.book.localId)
+        if (outcome.kind === 'removed' && outcome.id === member.membership.localId)
           this.#onRemoved('applied');
       },
       onRestored: () => {
         const { member, links } = built();
         links.onRestored();
-        const { book, duties } = member;
-        if (book.member(book.localId)?.name === this.#config.name) duties.confirmPublished();
+        const { membership, duties } = member;
+        if (membership.member(membership.localId)?.name === this.#config.name)
+          duties.confirmPublished();
       },
     };
   }

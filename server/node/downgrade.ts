@@ -8,7 +8,7 @@ import { minorBelow } from '../../lib/base/version.ts';
 import { encodeDowngradeInfoSetRequest } from '../../lib/proto/gen/membership.ts';
 import { DowngradeAction, type DowngradeRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
-import type { MembershipBook } from '../cluster/membership-book.ts';
+import type { MembershipStore } from '../cluster/membership-store.ts';
 import type { Node } from './node.ts';
 
 /** The cluster's version as major.minor, or why the request is refused. */
@@ -16,7 +16,7 @@ export type DowngradeDone = (result: string | EtcdError) => void;
 
 interface Parts {
   readonly node: Node;
-  readonly book: MembershipBook;
+  readonly membership: MembershipStore;
 }
 
 export function requestDowngrade(
@@ -27,7 +27,7 @@ export function requestDowngrade(
 ): void {
   const answer = (error: EtcdError | undefined): void => {
     if (error !== undefined) done(error);
-    else done((member.book.clusterVersion ?? '').split('.', 2).join('.'));
+    else done((member.membership.clusterVersion ?? '').split('.', 2).join('.'));
   };
   switch (action) {
     case DowngradeAction.validate:
@@ -49,22 +49,22 @@ export function requestDowngrade(
 }
 
 /** Passes the target to `done` as major.minor.0. */
-function validate({ node, book }: Parts, version: string, done: DowngradeDone): void {
+function validate({ node, membership }: Parts, version: string, done: DowngradeDone): void {
   const target = parseTarget(version);
   if (target === undefined) {
     done(new EtcdError('wrongDowngradeVersionFormat'));
     return;
   }
-  if (book.clusterVersion === undefined) {
+  if (membership.clusterVersion === undefined) {
     done(new EtcdError('clusterVersionUnavailable'));
     return;
   }
   node.readIndex({
     onReadable: (error) => {
       if (error !== undefined) done(error);
-      else if (target !== minorBelow(book.clusterVersion ?? ''))
+      else if (target !== minorBelow(membership.clusterVersion ?? ''))
         done(new EtcdError('invalidDowngradeTargetVersion'));
-      else if (book.downgrade.enabled) done(new EtcdError('downgradeInProcess'));
+      else if (membership.downgrade.enabled) done(new EtcdError('downgradeInProcess'));
       else done(target);
     },
   });
@@ -88,7 +88,7 @@ function cancel(member: Parts, done: (error: EtcdError | undefined) => void): vo
   member.node.readIndex({
     onReadable: (error) => {
       if (error !== undefined) done(error);
-      else if (!member.book.downgrade.enabled) done(new EtcdError('noInflightDowngrade'));
+      else if (!member.membership.downgrade.enabled) done(new EtcdError('noInflightDowngrade'));
       else propose(member, { enabled: false, ver: '' }, done);
     },
   });

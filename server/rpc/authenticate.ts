@@ -9,7 +9,7 @@ import { encodeInternalAuthenticateRequest } from '../../lib/proto/gen/raft-inte
 import { decodeAuthenticateRequest, encodeAuthenticateResponse } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../lib/proto/payload-field.ts';
 import type { AuthResult } from '../apply/result.ts';
-import type { PasswordBook, StoredPassword } from '../auth/types.ts';
+import type { PasswordSource, StoredPassword } from '../auth/types.ts';
 import type { Proposer } from '../node/api.ts';
 import type { CallAccess } from './access.ts';
 import type { UnaryCall } from './grpc/types.ts';
@@ -50,7 +50,7 @@ export interface AuthenticateDeps {
   readonly access: CallAccess;
   readonly header: ResponseHeaderWriter;
   readonly passwords: PasswordWork;
-  readonly book: PasswordBook;
+  readonly users: PasswordSource;
   readonly tokens: TokenIssuer;
   readonly logger: Logger;
 }
@@ -87,7 +87,7 @@ class LoginCall {
   check(): void {
     this.#tryCount++;
     try {
-      const stored = this.#deps.book.passwordOf(this.#name);
+      const stored = this.#deps.users.passwordOf(this.#name);
       const question = { password: this.#password, hash: stored.hash };
       this.#deps.passwords.verify(passwordClient(this.#call, this.#name), question, (result) => {
         if (result === true) this.#propose(stored);

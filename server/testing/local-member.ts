@@ -77,11 +77,11 @@ export class LocalMember {
   async view(): Promise<MemberView | undefined> {
     const parts = this.#life?.parts;
     if (parts === undefined) return undefined;
-    const { book, node, lessor } = parts;
+    const { membership, node, lessor } = parts;
     return {
-      id: String(book.localId),
+      id: String(membership.localId),
       leader: String(node.leader),
-      voters: book.voters().map(({ id }) => String(id)),
+      voters: membership.voters().map(({ id }) => String(id)),
       isLeading: lessor.isPrimary,
       appliedIndex: node.appliedIndex,
     };

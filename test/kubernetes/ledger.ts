@@ -1,4 +1,4 @@
-// The book of writes: which were acknowledged, how long none was, and which of them a member
+// The record of writes: which were acknowledged, how long none was, and which of them a member
 // does not have.
 
 export class Ledger {

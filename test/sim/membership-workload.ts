@@ -29,7 +29,7 @@ export class MembershipWorkload {
   adoptAll(): void {
     const { world } = this.#clients;
     for (const { process } of world.presentMachines) {
-      for (const { id } of process?.parts?.book.members() ?? []) {
+      for (const { id } of process?.parts?.membership.members() ?? []) {
         if (world.machineOf(id) === undefined) world.addJoiner(id).boot();
       }
     }
@@ -39,13 +39,15 @@ export class MembershipWorkload {
   check(process: SimProcess): void {
     const { parts, machine } = process;
     if (parts === undefined || !parts.store.isReady) return;
-    const { book, raft, node } = parts;
+    const { membership, raft, node } = parts;
     // Raft takes over a snapshot's configuration before the store is replaced.
     if (raft.firstIndex - 1 > node.appliedIndex) return;
     const state = raft.confState();
     const text = [
-      book.members().map(({ id, isLearner, name }) => `${id.toString(16)}${isLearner} ${name}`),
-      book.removedIds().map((id) => id.toString(16)),
+      membership
+        .members()
+        .map(({ id, isLearner, name }) => `${id.toString(16)}${isLearner} ${name}`),
+      membership.removedIds().map((id) => id.toString(16)),
       state.voters.map((id) => id.toString(16)),
       state.learners.map((id) => id.toString(16)),
     ].join('|');
@@ -71,10 +73,10 @@ export class MembershipWorkload {
 
   #change(): void {
     const { world, prng } = this.#clients;
-    const book = world.leader?.parts?.book;
-    if (book === undefined) return;
-    const learner = book.members().find((member) => member.isLearner);
-    const voters = book.voters();
+    const membership = world.leader?.parts?.membership;
+    if (membership === undefined) return;
+    const learner = membership.members().find((member) => member.isLearner);
+    const voters = membership.voters();
     const dice = prng.unit();
     if (learner !== undefined) {
       if (dice < 0.75) this.#promote(learner.id);

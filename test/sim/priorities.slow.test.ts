@@ -106,7 +106,7 @@ it('goes on with one of two members, which lost the commit of the removal', asyn
   });
   atLeader(({ changes }) => changes.remove(removed.id, () => undefined));
   await run(0.5);
-  expect(machines.map(({ process }) => process.parts.book.isRemoved(removed.id))).toEqual([
+  expect(machines.map(({ process }) => process.parts.membership.isRemoved(removed.id))).toEqual([
     true,
     false,
   ]);

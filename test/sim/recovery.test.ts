@@ -152,7 +152,7 @@ describe('a store that was changed', () => {
     cluster.corrupt(victim);
     await cluster.run(3);
     const { raft, node } = must(cluster.world.leader?.parts, 'a leader');
-    raft.transferLeadership(must(victim.process?.parts, 'a member').book.localId);
+    raft.transferLeadership(must(victim.process?.parts, 'a member').membership.localId);
     node.wake();
     await cluster.run(1);
     expect(cluster.followers()).not.toContain(victim);

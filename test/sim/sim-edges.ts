@@ -37,7 +37,7 @@ function connect(
   ports: PeerPorts,
 ): MemberLinks {
   const { host, machine } = process;
-  const { store, metrics, node, book, disk } = member;
+  const { store, metrics, node, membership, disk } = member;
   const slow = new SlowRequests(100, logging.logger('reader'), metrics.slowApplies);
   const reader = new KvReader(store, timeOf(member.host), metrics.requests, slow);
   const { backend } = member.storage;
@@ -66,7 +66,7 @@ function connect(
     onRestored: nothing,
     activeSinceMs,
     activePeers: () =>
-      book.members().filter(({ id }) => id !== machine.id && activeSinceMs(id) !== undefined)
+      membership.members().filter(({ id }) => id !== machine.id && activeSinceMs(id) !== undefined)
         .length,
     leader: {
       renew: (id, done) => renewals.renew(node.leader === machine.id ? 0n : node.leader, id, done),
@@ -125,8 +125,8 @@ function repairPeers(process: SimProcess): RepairPeers {
     members: (url) => at(url, ({ ports }, answer) => answer(ports.node.members())),
     status: (url) => at(url, ({ ports }, answer) => answer(ports.node.status())),
     copy: (url, { nodeId: to }) =>
-      at(url, ({ ports, book }, answer) => {
-        const message = createMessage({ type: MessageType.snap, to, from: book.localId });
+      at(url, ({ ports, membership }, answer) => {
+        const message = createMessage({ type: MessageType.snap, to, from: membership.localId });
         ports.snapshots.openForSend(message, new AbortController().signal).then(
           (copy) => {
             answer({ snapshot: copy.message.snapshot, database: copy.chunks });

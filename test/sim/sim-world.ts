@@ -133,7 +133,7 @@ export class SimWorld implements SimHost {
     for (const { id } of present) {
       const isKnownRemoved = present.some(
         (other) =>
-          other.process?.parts?.book.isRemoved(id) === true &&
+          other.process?.parts?.membership.isRemoved(id) === true &&
           !this.network.isBlocked(id, other.id),
       );
       if (isKnownRemoved) this.#tellRemoved(id);
@@ -351,7 +351,7 @@ export class SimWorld implements SimHost {
   idOf(url: string): bigint {
     if (!this.#idsByUrl.has(url)) {
       for (const { process } of this.machines) {
-        for (const { id, peerUrls } of process?.parts?.book.members() ?? []) {
+        for (const { id, peerUrls } of process?.parts?.membership.members() ?? []) {
           this.#idsByUrl.set(peerUrls[0], id);
         }
       }
@@ -433,8 +433,12 @@ export class SimWorld implements SimHost {
 
   /** Remembers that a removal leaves one voter: all who know may be down when the member goes. */
   #noteIfLast(id: bigint): void {
-    const books = this.machines.map(({ process }) => process?.parts?.book);
-    if (books.some((book) => book?.isRemoved(id) === true && book.voters().length === 1)) {
+    const books = this.machines.map(({ process }) => process?.parts?.membership);
+    if (
+      books.some(
+        (membership) => membership?.isRemoved(id) === true && membership.voters().length === 1,
+      )
+    ) {
       this.#lastRemoved.add(id);
     }
   }
@@ -449,7 +453,7 @@ export class SimWorld implements SimHost {
       this.#unreachable(message.from, to);
       return;
     }
-    if (process.parts?.book.isRemoved(message.from) === true) {
+    if (process.parts?.membership.isRemoved(message.from) === true) {
       this.#tellRemoved(message.from);
       return;
     }

@@ -13,7 +13,7 @@ import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-f
 import { AlarmStore } from '../../server/alarm/alarm-store.ts';
 import type { ApplyOutcome } from '../../server/apply/result.ts';
 import { AuthStore } from '../../server/auth/auth-store.ts';
-import { confChangeProblem } from '../../server/cluster/membership-book.ts';
+import { confChangeProblem } from '../../server/cluster/membership-store.ts';
 import { SimpleTokens } from '../../server/identity/simple-tokens.ts';
 import { Lessor } from '../../server/lease/lessor.ts';
 import type { MvccStore } from '../../server/mvcc/store.ts';

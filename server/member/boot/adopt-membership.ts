@@ -6,7 +6,7 @@
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { decodeConfChange, EntryType } from '../../../lib/proto/gen/raft.ts';
 import { decodeCommand } from '../../apply/command.ts';
-import type { MembershipBook } from '../../cluster/membership-book.ts';
+import type { MembershipStore } from '../../cluster/membership-store.ts';
 import { parseV2Store } from '../../cluster/v2-store-reader.ts';
 import type { Membership } from '../../node/ports.ts';
 import type { Entry } from '../../raft/types.ts';
@@ -16,7 +16,7 @@ import { createRaftMembership } from '../parts/raft-membership.ts';
 
 /** Does nothing for a store that this member wrote itself. */
 export async function adoptMembership(
-  book: MembershipBook,
+  membership: MembershipStore,
   storage: MemberStorage,
   logger: Logger,
 ): Promise<void> {
@@ -25,15 +25,15 @@ export async function adoptMembership(
   const isInstalled = snapshotIndex > 0 && position.index === snapshotIndex;
   if (!isInstalled && !isTakenOver) return;
   const view = parseV2Store(storage.snapshotData);
-  if (view !== undefined && isInstalled) book.adopt(view);
-  else if (view !== undefined) book.amend(view);
+  if (view !== undefined && isInstalled) membership.adopt(view);
+  else if (view !== undefined) membership.amend(view);
   // The database has most of these changes already, so refusals are normal here.
-  const membership = createRaftMembership(book, new V2Store(() => 0n), SILENT_LOGGER, {
+  const port = createRaftMembership(membership, new V2Store(() => 0n), SILENT_LOGGER, {
     onChanged: nothing,
     onLowered: nothing,
   });
   for (const entry of storage.log.slice(snapshotIndex + 1, position.index + 1)) {
-    replay(entry, membership);
+    replay(entry, port);
   }
   backend.commit();
   if (!isTakenOver) return;

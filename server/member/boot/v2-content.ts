@@ -9,7 +9,7 @@ import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { createRequest, encodeRequest } from '../../../lib/proto/gen/etcdserver.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
 import { changesOnlyKeys } from '../../apply/command.ts';
-import { type BookBackend, MembershipBook } from '../../cluster/membership-book.ts';
+import { type MembershipBackend, MembershipStore } from '../../cluster/membership-store.ts';
 import { membershipNodeJson, type V2View } from '../../cluster/v2-store.ts';
 import { parseV2Store } from '../../cluster/v2-store-reader.ts';
 import type { ServerConfig } from '../../config/config.ts';
@@ -59,20 +59,20 @@ export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Sto
   store.restore(parseImage(snapshotData));
   const hadKeys = store.hasKeys;
   // Only accepted membership changes advance the v2 store, so they are validated again.
-  const book = new MembershipBook(NOTHING_STORED, {
+  const membership = new MembershipStore(NOTHING_STORED, {
     clusterId: metadata.clusterId,
     localId: metadata.nodeId,
     logger: SILENT_LOGGER,
     maxLearners: config.maxLearners,
   });
   const view = parseV2Store(snapshotData);
-  if (view !== undefined) book.adopt(view);
-  const membership = createRaftMembership(book, store, SILENT_LOGGER, {
+  if (view !== undefined) membership.adopt(view);
+  const port = createRaftMembership(membership, store, SILENT_LOGGER, {
     onChanged: nothing,
     onLowered: nothing,
   });
   for (const entry of storage.log.slice(snapshotIndex + 1, position.index + 1)) {
-    if (!changesOnlyKeys(entry.data)) replay(entry, membership);
+    if (!changesOnlyKeys(entry.data)) replay(entry, port);
   }
   // etcd: only keys in the snapshot count. Keys deleted since then do not prevent a start.
   if (hadKeys && store.hasKeys && !config.enableV2) {
@@ -87,7 +87,7 @@ export function openV2Store(storage: MemberStorage, config: ServerConfig): V2Sto
 
 const nothing = (): void => undefined;
 
-const NOTHING_STORED: BookBackend = {
+const NOTHING_STORED: MembershipBackend = {
   put: nothing,
   delete: nothing,
   get: () => undefined,

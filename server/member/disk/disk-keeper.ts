@@ -28,7 +28,7 @@ export interface DiskKeeperDeps {
   readonly onFatal: (error: unknown) => void;
 }
 
-type Member = Parts<'storage' | 'node' | 'snapshots' | 'raft' | 'book' | 'disk'>;
+type Member = Parts<'storage' | 'node' | 'snapshots' | 'raft' | 'membership' | 'disk'>;
 
 /** This member, and the peer URLs of the others. */
 interface Identity {
@@ -195,8 +195,8 @@ export class DiskKeeper {
 
   #identity(): Identity {
     if (this.#running === undefined) return this.#fromLog();
-    const { book, storage } = this.#running.member;
-    const others = book.members().filter(({ id }) => id !== book.localId);
+    const { membership, storage } = this.#running.member;
+    const others = membership.members().filter(({ id }) => id !== membership.localId);
     return { self: storage.metadata, urls: others.flatMap(({ peerUrls }) => peerUrls) };
   }
 

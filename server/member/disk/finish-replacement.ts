@@ -9,14 +9,14 @@ import { PROMOTION_RETRY_MS } from './limits.ts';
 
 /** To be called once the member has applied its own first proposal, and so has caught up. */
 export function finishReplacement(
-  member: Parts<'host' | 'config' | 'book' | 'node'>,
+  member: Parts<'host' | 'config' | 'membership' | 'node'>,
   logger: Logger,
 ): void {
-  const { config, book, node, host } = member;
+  const { config, membership, node, host } = member;
   const record = readReplacement(config.dataDir);
-  const nodeId = book.localId;
+  const nodeId = membership.localId;
   if (record?.newId !== formatId(nodeId)) return;
-  if (!record.wasVoter || !book.isLocalLearner()) {
+  if (!record.wasVoter || !membership.isLocalLearner()) {
     writeReplacement(config.dataDir, undefined);
     logger.info('this member has replaced its predecessor', { 'replaced-member-id': record.oldId });
     return;

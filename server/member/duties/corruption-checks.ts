@@ -26,7 +26,7 @@ import { StartError } from '../../host/start-error.ts';
 import { RECOVERY_LOOK_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type CheckedMember = Parts<'book' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
+type CheckedMember = Parts<'membership' | 'node' | 'store' | 'raft' | 'registry' | 'disk'>;
 
 export interface CorruptionCheckDeps {
   readonly member: CheckedMember;
@@ -69,11 +69,11 @@ export class CorruptionChecks {
    * differ.
    */
   async checkBeforeServing(): Promise<void> {
-    const { book } = this.#member;
+    const { membership } = this.#member;
     if (!this.#deps.settings.features.initialCorruptCheck) return;
     // A damaged member does not serve, and has no hash to compare.
     if (this.#member.disk.damage !== '') return;
-    const localId = book.localId.toString(16);
+    const localId = membership.localId.toString(16);
     this.#logger.info('starting initial corruption check', { 'local-member-id': localId });
     const own = await this.#ownHash(0);
     const peers = await this.#peerHashes(own.revision);
@@ -130,14 +130,14 @@ export class CorruptionChecks {
   }
 
   #handOver(peers: readonly PeerHash[]): void {
-    const { raft, node, book } = this.#member;
-    const isVoter = (id: bigint): boolean => book.member(id)?.isLearner === false;
+    const { raft, node, membership } = this.#member;
+    const isVoter = (id: bigint): boolean => membership.member(id)?.isLearner === false;
     const next = peers.find(({ id, answer }) => answer !== undefined && isVoter(id));
     if (next !== undefined && raft.transferLeadership(next.id)) node.wake();
   }
 
   #isOfQuorum(own: OwnHash, peers: readonly PeerHash[]): boolean {
-    const voters = this.#member.book.voters().map(({ id }) => id);
+    const voters = this.#member.membership.voters().map(({ id }) => id);
     return isOwnOfQuorum(own, peers, voters);
   }
 
@@ -169,7 +169,7 @@ export class CorruptionChecks {
   }
 
   async #checkNow(): Promise<void> {
-    const { node, store, book } = this.#member;
+    const { node, store, membership } = this.#member;
     // HashKV combines stored checksums, so it would not notice damage.
     await this.#member.disk.checks?.checkRecords();
     const before = await this.#ownHash(0);
@@ -181,7 +181,7 @@ export class CorruptionChecks {
     });
     const after = await this.#ownHash(0);
     const revisionAfter = store.revision;
-    const corrupt = corruptMember(book.localId, { before, after, revisionAfter }, peers);
+    const corrupt = corruptMember(membership.localId, { before, after, revisionAfter }, peers);
     if (corrupt !== undefined) this.#found([corrupt], before, peers);
     this.#noticeRecovered(before, peers);
     this.#logger.info('finished peer corruption check', {
@@ -190,7 +190,7 @@ export class CorruptionChecks {
   }
 
   async #checkCompactions(): Promise<void> {
-    const { store, book } = this.#member;
+    const { store, membership } = this.#member;
     const unchecked = store
       .compactionHashes()
       .filter(({ revision }) => revision > this.#checkedRevision)
@@ -200,7 +200,7 @@ export class CorruptionChecks {
       checkedCount++;
       const peers = await this.#peerHashes(own.revision);
       if (peers.length === 0) continue;
-      const verdict = judgeCompaction(book.localId, own, peers);
+      const verdict = judgeCompaction(membership.localId, own, peers);
       if (verdict.kind === 'incomplete') continue;
       if (verdict.kind === 'equal') this.#checkedRevision = own.revision;
       else this.#found(verdict.ids, own, peers);
@@ -223,8 +223,8 @@ export class CorruptionChecks {
 
   /** Collects every peer's hash. Peers that fail are listed without one. */
   #peerHashes(revision: number): Promise<PeerHash[]> {
-    const { book } = this.#member;
-    const others = book.members().filter(({ id }) => id !== book.localId);
+    const { membership } = this.#member;
+    const others = membership.members().filter(({ id }) => id !== membership.localId);
     return Promise.all(
       others.map(async (peer): Promise<PeerHash> => {
         const { id } = peer;
@@ -246,10 +246,11 @@ export class CorruptionChecks {
 
   /** Handles diverged members. ID 0 means that the culprit is unknown. */
   #found(ids: readonly bigint[], own: OwnHash, peers: readonly PeerHash[]): void {
-    const { book } = this.#member;
+    const { membership } = this.#member;
     const mayRecover = this.#deps.settings.corruptAutoRecover && this.#isOfQuorum(own, peers);
     for (const id of ids) {
-      if (!mayRecover || id === book.localId || id === 0n || !this.#recover(id)) this.#raise(id);
+      if (!mayRecover || id === membership.localId || id === 0n || !this.#recover(id))
+        this.#raise(id);
     }
   }
 

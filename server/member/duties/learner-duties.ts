@@ -8,7 +8,7 @@ import { type LearnerDecision, LearnerKeeper } from '../../node/learner-keeper.t
 import { LEARNER_LOOK_INTERVAL_MS } from '../parts/limits.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type Member = Parts<'host' | 'config' | 'book' | 'raft' | 'node' | 'changes'>;
+type Member = Parts<'host' | 'config' | 'membership' | 'raft' | 'node' | 'changes'>;
 
 /** Starts the periodic check. Returns a function that stops it. */
 export function startLearnerDuties(
@@ -36,7 +36,7 @@ export function startLearnerDuties(
 
 function look(
   keeper: LearnerKeeper,
-  { raft, book, host }: Member,
+  { raft, membership, host }: Member,
   activeSinceMs: (id: bigint) => number | undefined,
 ): LearnerDecision | undefined {
   const { members, lastIndex } = raft.status();
@@ -44,7 +44,7 @@ function look(
     id,
     isLearner,
     match,
-    isActive: id === book.localId || activeSinceMs(id) !== undefined,
+    isActive: id === membership.localId || activeSinceMs(id) !== undefined,
   }));
   return keeper.decide(host.clock.monotonicMs(), lastIndex, views);
 }

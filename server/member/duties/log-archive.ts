@@ -29,7 +29,9 @@ import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
-type Member = Parts<'config' | 'storage' | 'store' | 'book' | 'node' | 'exports' | 'registry'>;
+type Member = Parts<
+  'config' | 'storage' | 'store' | 'membership' | 'node' | 'exports' | 'registry'
+>;
 
 /**
  * Creates the archive's buffer and fills it with the entries applied before this start. It includes
@@ -66,7 +68,7 @@ export async function startArchive(
   recent: RecentLog,
   logger: Logger,
 ): Promise<Archiver> {
-  const { registry, book } = parts;
+  const { registry, membership } = parts;
   const { surveyBytes, uploadBytes } = findMemoryBudget(parts.config);
   const keys = await readKeys(archive.keys);
   const recipients = keys.recipients.map(({ name }) => name);
@@ -83,7 +85,11 @@ export async function startArchive(
   const archiver = new Archiver(
     {
       bucket: withEncryption(store, keys, new SealThread()),
-      writer: { clusterId: book.clusterId, memberId: book.localId, keySet: keySetFor(recipients) },
+      writer: {
+        clusterId: membership.clusterId,
+        memberId: membership.localId,
+        keySet: keySetFor(recipients),
+      },
       member: archivedMember(parts),
       verifier: archive.isVerified && canVerify ? openVerifier(parts, archive) : undefined,
       recent,

@@ -6,20 +6,23 @@ import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { announcedPriority, senderOf } from '../../cluster/transport/peer-headers.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type Member = Parts<'host' | 'config' | 'alarms' | 'book' | 'raft' | 'node' | 'disk'>;
+type Member = Parts<'host' | 'config' | 'alarms' | 'membership' | 'raft' | 'node' | 'disk'>;
 
-export function notePriority({ book, raft }: Member, headers: IncomingHttpHeaders): void {
-  const id = senderOf(headers, book.clusterId);
-  if (id !== undefined && id !== book.localId) raft.priorities.set(id, announcedPriority(headers));
+export function notePriority({ membership, raft }: Member, headers: IncomingHttpHeaders): void {
+  const id = senderOf(headers, membership.clusterId);
+  if (id !== undefined && id !== membership.localId)
+    raft.priorities.set(id, announcedPriority(headers));
 }
 
 /** To be called once the member serves. Returns a function that stops it. */
 export function startPriorityDuties(member: Member): Cancel {
-  const { host, config, node, disk, alarms, book } = member;
+  const { host, config, node, disk, alarms, membership } = member;
   return host.scheduler.every(config.electionTimeoutMs, () => {
     const isCorrupt = alarms
       .list()
-      .some(({ alarm, memberId }) => alarm === AlarmType.corrupt && memberId === book.localId);
+      .some(
+        ({ alarm, memberId }) => alarm === AlarmType.corrupt && memberId === membership.localId,
+      );
     node.priority.look(disk.problem === undefined && !node.stalls.isSlow && !isCorrupt);
     node.wake();
   });

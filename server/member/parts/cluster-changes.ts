@@ -9,8 +9,8 @@ import { EtcdError, isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { type Member, memberContext, newMember, promoteContext } from '../../cluster/member.ts';
 import { memberIdOf } from '../../cluster/member-id.ts';
-import type { MembershipBook } from '../../cluster/membership-book.ts';
 import { problemError } from '../../cluster/membership-problem.ts';
+import type { MembershipStore } from '../../cluster/membership-store.ts';
 import { parsePeerUrls } from '../../cluster/peer-urls.ts';
 import {
   isReadyToAddVoter,
@@ -33,7 +33,7 @@ const READY_SHARE = 0.9;
 export interface ClusterPortDeps {
   readonly node: Node;
   readonly raft: RawNode;
-  readonly book: MembershipBook;
+  readonly membership: MembershipStore;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly strictReconfigCheck: boolean;
@@ -60,7 +60,7 @@ export class ClusterChanges implements ClusterPort {
   }
 
   members(): readonly Member[] {
-    return this.#deps.book.members();
+    return this.#deps.membership.members();
   }
 
   checkUrls(peerUrls: readonly string[]): void {
@@ -154,12 +154,12 @@ export class ClusterChanges implements ClusterPort {
   }
 
   #addRefusal(isLearner: boolean): EtcdError | undefined {
-    const { book, strictReconfigCheck } = this.#deps;
+    const { membership, strictReconfigCheck } = this.#deps;
     if (!strictReconfigCheck) return undefined;
-    if (!isLearner && !isReadyToAddVoter(book.members())) {
+    if (!isLearner && !isReadyToAddVoter(membership.members())) {
       return new EtcdError('memberNotEnoughStarted');
     }
-    const voters = book.voters().length;
+    const voters = membership.voters().length;
     const quorumAfter = Math.floor((voters + 1) / 2) + 1;
     // A cluster of one must be able to grow.
     if (voters > 1 && this.#connectedVoters() < quorumAfter) return new EtcdError('unhealthy');
@@ -167,20 +167,21 @@ export class ClusterChanges implements ClusterPort {
   }
 
   #removeRefusal(id: bigint): EtcdError | undefined {
-    const { book, strictReconfigCheck } = this.#deps;
-    if (!strictReconfigCheck || book.member(id)?.isLearner === true) return undefined;
-    if (!isReadyToRemoveVoter(book.members(), id)) return new EtcdError('memberNotEnoughStarted');
+    const { membership, strictReconfigCheck } = this.#deps;
+    if (!strictReconfigCheck || membership.member(id)?.isLearner === true) return undefined;
+    if (!isReadyToRemoveVoter(membership.members(), id))
+      return new EtcdError('memberNotEnoughStarted');
     // A member that is down is not in the active quorum, so removing it is safe.
-    if (id !== book.localId && this.#deps.activeSinceMs(id) === undefined) return undefined;
-    const quorumAfter = 1 + Math.floor((book.voters().length - 1) / 2);
+    if (id !== membership.localId && this.#deps.activeSinceMs(id) === undefined) return undefined;
+    const quorumAfter = 1 + Math.floor((membership.voters().length - 1) / 2);
     return this.#connectedVoters() - 1 < quorumAfter ? new EtcdError('unhealthy') : undefined;
   }
 
   #promoteRefusal(id: bigint): EtcdError | undefined {
-    const { raft, book, strictReconfigCheck, logger } = this.#deps;
+    const { raft, membership, strictReconfigCheck, logger } = this.#deps;
     const { members } = raft.status();
     const learner = members.find((member) => member.id === id);
-    const leader = members.find((member) => member.id === book.localId);
+    const leader = members.find((member) => member.id === membership.localId);
     if (members.length === 0 || leader === undefined) return new EtcdError('notLeader');
     if (learner === undefined) return new EtcdError('memberNotFound');
     if (learner.match < READY_SHARE * leader.match) {
@@ -190,7 +191,7 @@ export class ClusterChanges implements ClusterPort {
       });
       return new EtcdError('learnerNotReady');
     }
-    if (strictReconfigCheck && !isReadyToPromote(book.members())) {
+    if (strictReconfigCheck && !isReadyToPromote(membership.members())) {
       return new EtcdError('memberNotEnoughStarted');
     }
     return undefined;
@@ -198,11 +199,11 @@ export class ClusterChanges implements ClusterPort {
 
   /** Voters this member has been connected to for long enough, itself included. */
   #connectedVoters(): number {
-    const { book, clock, activeSinceMs } = this.#deps;
+    const { membership, clock, activeSinceMs } = this.#deps;
     const sinceMs = clock.monotonicMs() - HEALTH_INTERVAL_MS;
     let count = 0;
-    for (const { id } of book.voters()) {
-      const activeMs = id === book.localId ? 0 : activeSinceMs(id);
+    for (const { id } of membership.voters()) {
+      const activeMs = id === membership.localId ? 0 : activeSinceMs(id);
       if (activeMs !== undefined && activeMs <= sinceMs) count++;
     }
     return count;

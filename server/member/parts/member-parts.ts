@@ -4,7 +4,7 @@ import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { AlarmStore } from '../../alarm/alarm-store.ts';
 import type { RecentLog } from '../../archive/recent-log.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
-import type { MembershipBook } from '../../cluster/membership-book.ts';
+import type { MembershipStore } from '../../cluster/membership-store.ts';
 import type { ServerConfig } from '../../config/config.ts';
 import type { Tokens } from '../../identity/tokens.ts';
 import type { Lessor } from '../../lease/lessor.ts';
@@ -34,7 +34,7 @@ export interface MemberParts {
   readonly alarms: AlarmStore;
   readonly auth: AuthStore;
   readonly tokens: Tokens;
-  readonly book: MembershipBook;
+  readonly membership: MembershipStore;
   readonly v2: V2Store;
   /** Counted only for the v2 API. */
   readonly v2Traffic: V2Traffic | undefined;

@@ -1,4 +1,4 @@
-// Connects the node's membership port to the membership book and to the v2 store, which counts
+// Connects the node's membership port to the membership store and to the v2 store, which counts
 // every change, and notifies the transport.
 
 import { assert } from '../../../lib/base/assert.ts';
@@ -8,19 +8,19 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { compareMinorVersions } from '../../../lib/base/version.ts';
 import type { Command } from '../../apply/command.ts';
 import type { MemberAttributes } from '../../cluster/member.ts';
+import { problemError, problemText } from '../../cluster/membership-problem.ts';
 import {
   type ConfChangeOutcome,
   confChangeProblem,
   isClusterVersion,
-  type MembershipBook,
-} from '../../cluster/membership-book.ts';
-import { problemError, problemText } from '../../cluster/membership-problem.ts';
+  type MembershipStore,
+} from '../../cluster/membership-store.ts';
 import { parseV2Put } from '../../cluster/v2-store.ts';
 import type { Membership } from '../../node/ports.ts';
 import { applyV2Request } from '../../v2/commands.ts';
 import type { V2Store } from '../../v2/store.ts';
 
-/** Called for every applied change, after the book is updated. */
+/** Called for every applied change, after the membership is updated. */
 export type MembershipListener = (outcome: ConfChangeOutcome) => void;
 
 export interface MembershipHooks {
@@ -30,23 +30,23 @@ export interface MembershipHooks {
 }
 
 export function createRaftMembership(
-  book: MembershipBook,
+  membership: MembershipStore,
   v2: V2Store,
   logger: Logger,
   { onChanged, onLowered }: MembershipHooks,
 ): Membership {
   const setAttributes = (id: bigint, attributes: MemberAttributes): void => {
-    if (book.setAttributes(id, attributes)) v2.passMembership(1);
+    if (membership.setAttributes(id, attributes)) v2.passMembership(1);
   };
   const setClusterVersion = (version: string): void => {
-    const before = book.clusterVersion;
-    book.setClusterVersion(version);
+    const before = membership.clusterVersion;
+    membership.setClusterVersion(version);
     v2.passMembership(1);
     if (before !== undefined && compareMinorVersions(version, before) < 0) onLowered();
   };
   return {
     applyConfChange: (change): EtcdError | undefined => {
-      const outcome = book.applyConfChange(change);
+      const outcome = membership.applyConfChange(change);
       if (outcome.kind !== 'refused') {
         // etcd: a removal also records the ID as removed, which is a second change.
         v2.passMembership(outcome.kind === 'removed' ? 2 : 1);
@@ -61,7 +61,7 @@ export function createRaftMembership(
     },
     confChangeProblem,
     commandProblem,
-    recordConfState: (confState) => book.saveConfState(confState),
+    recordConfState: (confState) => membership.saveConfState(confState),
     setClusterVersion: ({ ver }) => setClusterVersion(ver),
     setMemberAttributes: ({ memberId, memberAttributes }) => {
       assert(memberAttributes !== undefined, 'attributes of a member are missing');
@@ -78,7 +78,7 @@ export function createRaftMembership(
       return undefined;
     },
     setDowngradeInfo: ({ enabled, ver }) =>
-      book.setDowngrade({ enabled, targetVersion: enabled ? ver : '' }),
+      membership.setDowngrade({ enabled, targetVersion: enabled ? ver : '' }),
   };
 }
 

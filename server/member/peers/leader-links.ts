@@ -13,13 +13,13 @@ import type { Parts } from '../parts/member-parts.ts';
 import type { PeerNetwork } from './peer-network.ts';
 
 export function leaderLinks(
-  { node, book, host }: Parts<'node' | 'book' | 'host'>,
+  { node, membership, host }: Parts<'node' | 'membership' | 'host'>,
   { peerClient, transport }: PeerNetwork,
 ): Pick<MemberLinks, 'leader' | 'promoteAtLeader' | 'othersVersions'> {
   /** Undefined when there is no leader, or when it is this member. */
   const findLeader = (): PeerTarget | undefined => {
-    const leader = book.member(node.leader);
-    if (leader === undefined || leader.id === book.localId) return undefined;
+    const leader = membership.member(node.leader);
+    if (leader === undefined || leader.id === membership.localId) return undefined;
     if (host.reaches?.(leader.id) === false) return undefined;
     return { urls: leader.peerUrls, timeoutMs: LEADER_QUESTION_MS };
   };
@@ -43,7 +43,7 @@ export function leaderLinks(
         promoteViaPeer(peerClient, target, { id, authorization: authorization || undefined }),
       ),
     othersVersions: (done) => {
-      const others = book.members().filter(({ id }) => id !== book.localId);
+      const others = membership.members().filter(({ id }) => id !== membership.localId);
       Promise.all(others.map((other) => fetchVersions(peerClient, other, LEADER_QUESTION_MS))).then(
         (answers) => {
           const versions = answers.map((answered) => minorOf(answered?.etcdserver));

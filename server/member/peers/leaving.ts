@@ -18,7 +18,7 @@ import type { Parts } from '../parts/member-parts.ts';
  * there is no candidate, or after HAND_OVER_MS.
  */
 export async function handOver(
-  { node, raft, book, host }: Parts<'node' | 'raft' | 'book' | 'host'>,
+  { node, raft, membership, host }: Parts<'node' | 'raft' | 'membership' | 'host'>,
   activeSinceMs: (id: bigint) => number | undefined,
   logger: Logger,
 ): Promise<void> {
@@ -27,15 +27,15 @@ export async function handOver(
   // A voter whose disk is stalled is connected, but cannot take over.
   const isBehind = (id: bigint): number =>
     Number(members.some((member) => member.id === id && member.match < committed));
-  const target = book
+  const target = membership
     .voters()
-    .filter(({ id }) => id !== book.localId && activeSinceMs(id) !== undefined)
+    .filter(({ id }) => id !== membership.localId && activeSinceMs(id) !== undefined)
     .sort((a, b) => (activeSinceMs(a.id) ?? 0) - (activeSinceMs(b.id) ?? 0))
     .sort((a, b) => raft.priorities.compare(a.id, b.id))
     .sort((a, b) => isBehind(a.id) - isBehind(b.id))[0];
   if (target === undefined) return;
   logger.info('leadership transfer starting', {
-    'current-leader-member-id': book.localId.toString(16),
+    'current-leader-member-id': membership.localId.toString(16),
     'transferee-member-id': target.id.toString(16),
   });
   raft.transferLeadership(target.id);

@@ -4,7 +4,7 @@
 import type { Server } from 'node:http';
 import { MIN_CLUSTER_VERSION, SERVER_VERSION } from '../../../lib/base/version.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
-import type { ConfChangeOutcome } from '../../cluster/membership-book.ts';
+import type { ConfChangeOutcome } from '../../cluster/membership-store.ts';
 import type { Asker } from '../../cluster/transport/cluster-questions.ts';
 import { maybeServeRenewals } from '../../cluster/transport/lease-port.ts';
 import { createPeerServer } from '../../cluster/transport/peer-handler.ts';
@@ -31,7 +31,12 @@ export interface PeerNetwork {
 }
 
 export function createPeerNetwork(
-  { config, storage, book, registry }: Parts<'config' | 'storage' | 'book' | 'registry'>,
+  {
+    config,
+    storage,
+    membership,
+    registry,
+  }: Parts<'config' | 'storage' | 'membership' | 'registry'>,
   { raft, snapshots, node, onRemoved }: PeerPorts,
   logging: Logging,
 ): PeerNetwork {
@@ -58,7 +63,7 @@ export function createPeerNetwork(
     timing: { streamSilenceMs, linkHeartbeatMs: streamSilenceMs / 3 },
   });
   const addAll = (): void => {
-    for (const { id, peerUrls } of book.members()) transport.addPeer(id, peerUrls);
+    for (const { id, peerUrls } of membership.members()) transport.addPeer(id, peerUrls);
   };
   addAll();
   for (const { id, peerUrls } of storage.others) transport.addPeer(id, peerUrls);
@@ -72,8 +77,8 @@ export function createPeerNetwork(
     serveRenewals: (socket, first, giveBack) => maybeServeRenewals(node, socket, first, giveBack),
     onChanged: (outcome) => changePeers(transport, outcome, nodeId),
     onRestored: () => {
-      for (const id of book.removedIds()) if (transport.hasPeer(id)) transport.removePeer(id);
-      for (const { id, peerUrls } of book.members()) transport.updatePeer(id, peerUrls);
+      for (const id of membership.removedIds()) if (transport.hasPeer(id)) transport.removePeer(id);
+      for (const { id, peerUrls } of membership.members()) transport.updatePeer(id, peerUrls);
       addAll();
     },
   };

@@ -7,7 +7,7 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
 import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
 import { formatId } from '../../cluster/member.ts';
-import type { MembershipBook } from '../../cluster/membership-book.ts';
+import type { MembershipStore } from '../../cluster/membership-store.ts';
 import type {
   OutgoingSnapshot,
   PeerNodePort,
@@ -40,7 +40,7 @@ export function createPeerPorts(
   };
 }
 
-function createRaftPort({ node, raft, book, v2Traffic }: MemberParts): RaftPort {
+function createRaftPort({ node, raft, membership, v2Traffic }: MemberParts): RaftPort {
   return {
     step: (message): StepOutcome => {
       if (message.type === MessageType.app) v2Traffic?.onReceived();
@@ -59,17 +59,17 @@ function createRaftPort({ node, raft, book, v2Traffic }: MemberParts): RaftPort 
       raft.reportSnapshot(id, ok);
       node.wake();
     },
-    isRemoved: (id) => book.isRemoved(id),
-    isDispensable: () => isDispensable(book),
+    isRemoved: (id) => membership.isRemoved(id),
+    isDispensable: () => isDispensable(membership),
   };
 }
 
 /**
  * A member not yet in its own member list may be a voter, so the others need a quorum without it.
  */
-function isDispensable(book: MembershipBook): boolean {
-  const self = book.member(book.localId);
-  return self === undefined ? book.voters().length >= 2 : self.isLearner;
+function isDispensable(membership: MembershipStore): boolean {
+  const self = membership.member(membership.localId);
+  return self === undefined ? membership.voters().length >= 2 : self.isLearner;
 }
 
 function createSnapshotPort(member: MemberParts, logger: Logger): SnapshotPort {
@@ -83,7 +83,7 @@ function createSnapshotPort(member: MemberParts, logger: Logger): SnapshotPort {
       const sizeBytes = await member.storage.databases.receive(
         body,
         index,
-        () => isDispensable(member.book),
+        () => isDispensable(member.membership),
         (seconds) => snapDbFsyncSeconds.observe(seconds),
         size + historyCount <= SMALL_INDEX_RECORDS_MAX ? new IndexBuilder() : undefined,
       );
@@ -105,7 +105,7 @@ async function openForSend(
   message: Message,
   cancel: AbortSignal,
 ): Promise<OutgoingSnapshot> {
-  const { node, raft, book, v2, snapshots } = member;
+  const { node, raft, membership, v2, snapshots } = member;
   snapshots.hold();
   let isHeld = true;
   const release = (): void => {
@@ -117,7 +117,7 @@ async function openForSend(
     const opening = member.exports.stream('peer', () => {
       const { appliedIndex: index, appliedTerm: term } = node;
       const metadata = { index, term, confState: raft.confState() };
-      state = { metadata, data: v2SnapshotData(v2, book.v2View(), member.host) };
+      state = { metadata, data: v2SnapshotData(v2, membership.v2View(), member.host) };
     });
     cancel.addEventListener('abort', opening.abandon);
     if (cancel.aborted) opening.abandon();
@@ -156,13 +156,13 @@ function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint)
 }
 
 function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort {
-  const { node, book, changes, store } = member;
+  const { node, membership, changes, store } = member;
   const { clusterVersionMax } = member.config;
   // Both Go and etcd-ts leaders use this version. They do not raise the cluster version above it,
   // and consider a downgrade to it complete.
   const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
   return {
-    members: () => book.members(),
+    members: () => membership.members(),
     status: () => ({
       appliedIndex: member.node.appliedIndex,
       sizeBytes: member.storage.backend.sizeBytes(),
@@ -175,8 +175,8 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
     }),
     versions: () => ({
       etcdserver,
-      etcdcluster: book.clusterVersion ?? 'not_decided',
-      storage: book.clusterVersion ?? 'unknown',
+      etcdcluster: membership.clusterVersion ?? 'not_decided',
+      storage: membership.clusterVersion ?? 'unknown',
     }),
     promote: (id, authorization, done) => {
       try {
@@ -215,6 +215,6 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
         }
       }),
     downgradeEnabled: (done) =>
-      node.readIndex({ onReadable: (error) => done(error ?? book.downgrade.enabled) }),
+      node.readIndex({ onReadable: (error) => done(error ?? membership.downgrade.enabled) }),
   };
 }

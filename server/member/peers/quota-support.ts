@@ -8,7 +8,7 @@ import { headerText, senderOf } from '../../cluster/transport/peer-headers.ts';
 import { type Message, MessageType } from '../../raft/types.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-type Member = Parts<'host' | 'book' | 'raft' | 'node'>;
+type Member = Parts<'host' | 'membership' | 'raft' | 'node'>;
 
 export class QuotaSupport {
   readonly #member: Member;
@@ -25,16 +25,16 @@ export class QuotaSupport {
 
   /** A member opens its streams to all others when it starts. */
   onRequest(headers: IncomingHttpHeaders): void {
-    const id = senderOf(headers, this.#member.book.clusterId);
+    const id = senderOf(headers, this.#member.membership.clusterId);
     if (id === undefined) return;
     this.#supports.set(id, headerText(headers, 'x-etcd-ts-features').split(',').includes('quotas'));
   }
 
   unsupportedMembers(): string[] {
-    const { book } = this.#member;
-    return book
+    const { membership } = this.#member;
+    return membership
       .members()
-      .filter(({ id }) => id !== book.localId && this.#supports.get(id) !== true)
+      .filter(({ id }) => id !== membership.localId && this.#supports.get(id) !== true)
       .map(({ id, name }) => {
         const reason = this.#supports.has(id)
           ? 'runs Go etcd or an older etcd-ts'

@@ -24,7 +24,7 @@ export interface InstallerHooks {
 
 type InstallerParts = Pick<
   MemberParts,
-  'host' | 'storage' | 'store' | 'lessor' | 'alarms' | 'auth' | 'book' | 'v2' | 'snapshots'
+  'host' | 'storage' | 'store' | 'lessor' | 'alarms' | 'auth' | 'membership' | 'v2' | 'snapshots'
 >;
 
 export function createSnapshotInstaller(
@@ -69,7 +69,7 @@ async function install(
   snapshot: Snapshot,
   { logger, onRestored }: InstallerHooks,
 ): Promise<void> {
-  const { storage, lessor, alarms, auth, book } = parts;
+  const { storage, lessor, alarms, auth, membership } = parts;
   const { index } = snapshot.metadata;
   logger.info('applying snapshot', { 'incoming-leader-snapshot-index': index });
   await FAILPOINTS.raftBeforeApplySnap.passed();
@@ -85,10 +85,10 @@ async function install(
   await restoreStore(parts, builder);
   alarms.restore();
   auth.restore();
-  book.restore();
+  membership.restore();
   // The membership in a 3.5 member's database may be outdated; see v2-store-reader.ts.
-  const membership = parseV2Store(snapshot.data);
-  if (membership !== undefined) book.adopt(membership);
+  const recorded = parseV2Store(snapshot.data);
+  if (recorded !== undefined) membership.adopt(recorded);
   parts.v2.restore(parseImage(snapshot.data));
   storage.backend.commit();
   await FAILPOINTS.raftAfterApplySnap.passed();

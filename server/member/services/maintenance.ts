@@ -21,7 +21,7 @@ type Member = Parts<
   | 'storage'
   | 'store'
   | 'alarms'
-  | 'book'
+  | 'membership'
   | 'raft'
   | 'node'
   | 'disk'
@@ -44,7 +44,7 @@ export function createMaintenancePort(
   return {
     status: () => statusOf(member),
     revision: () => store.revision,
-    storageVersion: () => member.book.clusterVersion ?? '',
+    storageVersion: () => member.membership.clusterVersion ?? '',
     defragment: (done) => {
       // etcd: report NOT_SERVING before starting, so that health-checking clients move elsewhere.
       const stopsService = member.config.features.stopGrpcServiceOnDefrag;
@@ -111,11 +111,11 @@ function defragment(
 
 /** etcd: server.go MoveLeader. Polls at every heartbeat, for up to two election timeouts. */
 function moveLeader(
-  { node, raft, book, config }: Member,
+  { node, raft, membership, config }: Member,
   targetId: bigint,
   done: (error?: EtcdError) => void,
 ): void {
-  const target = book.member(targetId);
+  const target = membership.member(targetId);
   if (target === undefined || target.isLearner) {
     done(new EtcdError('badLeaderTransferee'));
     return;
@@ -136,7 +136,7 @@ function moveLeader(
 }
 
 function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
-  const { storage, book, alarms, config } = member;
+  const { storage, membership, alarms, config } = member;
   const view = member.node.raftView();
   const errors = alarms
     .list()
@@ -153,11 +153,11 @@ function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
     errors,
     dbSizeInUse: storage.backend.sizeInUseBytes(),
     isLearner: view.isLearner,
-    storageVersion: book.clusterVersion ?? '',
+    storageVersion: membership.clusterVersion ?? '',
     dbSizeQuota: config.quotaBackendBytes,
     downgradeInfo: {
-      enabled: book.downgrade.enabled,
-      targetVersion: book.downgrade.targetVersion,
+      enabled: membership.downgrade.enabled,
+      targetVersion: membership.downgrade.targetVersion,
     },
   };
 }

@@ -23,7 +23,7 @@ import { alarmName } from './maintenance.ts';
 import { auditConsole } from './open-audit.ts';
 import { createGateway, type Services } from './services.ts';
 
-type Shown = Parts<'config' | 'storage' | 'alarms' | 'book' | 'raft' | 'node'>;
+type Shown = Parts<'config' | 'storage' | 'alarms' | 'membership' | 'raft' | 'node'>;
 
 export interface ConsoleParts {
   readonly member: Shown & Parts<'lessor' | 'auth' | 'access' | 'registry'>;
@@ -103,7 +103,7 @@ function processUsage(): string {
 }
 
 async function describeCluster(
-  { book, node, raft, alarms, storage, config }: Shown,
+  { membership, node, raft, alarms, storage, config }: Shown,
   { peerClient }: PeerNetwork,
 ): Promise<Cluster> {
   const own = {
@@ -118,14 +118,14 @@ async function describeCluster(
     role: isLearner ? 'learner' : id === node.leader ? 'leader' : 'follower',
     clientUrls: urls.clientUrls,
     alarms: alarms.list().flatMap((one) => (one.memberId === id ? alarmName(one.alarm) : [])),
-    ...(id === book.localId
+    ...(id === membership.localId
       ? { status: own }
       : await askStatus(peerClient.connector, urls.peerUrls)),
   });
   return {
-    id: formatId(book.clusterId),
+    id: formatId(membership.clusterId),
     term: node.term,
     commitIndex: raft.committed,
-    members: await Promise.all(book.members().map(describe)),
+    members: await Promise.all(membership.members().map(describe)),
   };
 }

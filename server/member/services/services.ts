@@ -178,7 +178,13 @@ function adminServices(
     createMaintenanceService({ ...shared, port, scheduler: member.host.scheduler }),
     createDiskService(member.access, member.disk),
     createClusterService({ ...shared, cluster: member.changes }),
-    createAuthService({ ...shared, book: member.auth, tokens: member.tokens, passwords, logger }),
+    createAuthService({
+      ...shared,
+      users: member.auth,
+      tokens: member.tokens,
+      passwords,
+      logger,
+    }),
   ];
 }
 
@@ -278,10 +284,10 @@ function createGrpcServer(
   logging: Logging,
   { tracing, recent, tenancy }: CallObservers,
 ): GrpcServer {
-  const { config, node, book, registry, host, disk } = member;
+  const { config, node, membership, registry, host, disk } = member;
   const gate = createGate({
     hasLeader: () => node.leader !== 0n,
-    isLearner: () => book.isLocalLearner(),
+    isLearner: () => membership.isLocalLearner(),
     outage: () => disk.outage,
     learnerServesReads: config.learners.serveReads,
     registry,
@@ -354,14 +360,14 @@ function createHttpPorts(
   logging: Logging,
   { isServing, gateway, v2, recent, processMetrics }: HttpParts,
 ): HttpPorts {
-  const { book, alarms, node, registry, disk } = member;
+  const { membership, alarms, node, registry, disk } = member;
   return {
     status: () => ({
       hasLeader: node.leader !== 0n,
-      isLearner: book.isLocalLearner(),
+      isLearner: membership.isLocalLearner(),
       alarms: alarms.list().map(({ alarm }) => alarmName(alarm)),
-      clusterVersion: book.clusterVersion,
-      storageVersion: book.clusterVersion,
+      clusterVersion: membership.clusterVersion,
+      storageVersion: membership.clusterVersion,
     }),
     rangeCheck: (serializable, done) => {
       const problem = disk.probeProblem(serializable);

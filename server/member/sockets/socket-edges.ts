@@ -96,7 +96,7 @@ function connect(
   });
   const sockets = new MemberSockets(context, { member, services, network, leases: ports.leases });
   const { reaches } = member.host;
-  const { clusterId } = member.book;
+  const { clusterId } = member.membership;
   return {
     ...leaderLinks(member, network),
     urls: sockets.urls,

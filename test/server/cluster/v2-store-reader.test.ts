@@ -6,7 +6,7 @@ import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { JsonFormatError } from '../../../lib/base/json.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { memberContext, newMember } from '../../../server/cluster/member.ts';
-import { MembershipBook } from '../../../server/cluster/membership-book.ts';
+import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { type V2View, v2StoreJson } from '../../../server/cluster/v2-store.ts';
 import { parseV2Store } from '../../../server/cluster/v2-store-reader.ts';
 import { ConfChangeType } from '../../../server/raft/types.ts';
@@ -102,12 +102,12 @@ describe('the v2 store', () => {
   });
 });
 
-describe('a book that adopts it', () => {
+describe('a membership store that adopts it', () => {
   const options = { clusterId: 7n, localId: ID, logger: SILENT_LOGGER };
 
   it('learns what the database of 3.5 did not keep', () => {
     const backend = new MemoryBackend();
-    const book = new MembershipBook(backend, options);
+    const membership = new MembershipStore(backend, options);
     const stale = [
       newMember(ID, ['http://old:1'], true),
       newMember(GONE, ['http://gone:1'], false),
@@ -115,29 +115,34 @@ describe('a book that adopts it', () => {
     ];
     for (const member of stale) {
       const type = member.isLearner ? ConfChangeType.addLearnerNode : ConfChangeType.addNode;
-      book.applyConfChange({ id: 1n, type, nodeId: member.id, context: memberContext(member) });
+      membership.applyConfChange({
+        id: 1n,
+        type,
+        nodeId: member.id,
+        context: memberContext(member),
+      });
     }
-    expect(book.isLocalLearner()).toBe(true);
-    book.adopt(EXPECTED);
-    expect(book.members()).toEqual(EXPECTED.members);
-    expect(book.isLocalLearner()).toBe(false);
-    expect(book.isRemoved(GONE)).toBe(true);
-    expect(book.clusterVersion).toBe('3.5.0');
-    expect(new MembershipBook(backend, options).v2View()).toEqual(book.v2View());
+    expect(membership.isLocalLearner()).toBe(true);
+    membership.adopt(EXPECTED);
+    expect(membership.members()).toEqual(EXPECTED.members);
+    expect(membership.isLocalLearner()).toBe(false);
+    expect(membership.isRemoved(GONE)).toBe(true);
+    expect(membership.clusterVersion).toBe('3.5.0');
+    expect(new MembershipStore(backend, options).v2View()).toEqual(membership.v2View());
   });
 
   it('keeps a name that v2 does not know yet, and changes nothing that is equal', () => {
     const backend = new MemoryBackend();
-    const book = new MembershipBook(backend, options);
+    const membership = new MembershipStore(backend, options);
     const named = { ...newMember(ID, ['http://a:1'], false), name: 'first' };
     const context = memberContext(named);
-    book.applyConfChange({ id: 1n, type: ConfChangeType.addNode, nodeId: ID, context });
-    const before = book.v2View();
-    book.adopt({
+    membership.applyConfChange({ id: 1n, type: ConfChangeType.addNode, nodeId: ID, context });
+    const before = membership.v2View();
+    membership.adopt({
       members: [newMember(ID, ['http://a:1'], false)],
       removedIds: [],
       clusterVersion: undefined,
     });
-    expect(book.v2View()).toEqual(before);
+    expect(membership.v2View()).toEqual(before);
   });
 });

@@ -1,21 +1,21 @@
 // Goal: a downgrade is checked, begun and cancelled with etcd's answers, in etcd's order. Method: a
-// whole node in memory with a membership book. A failure means a cluster that goes to a version its
-// members cannot run, or refuses one that they can.
+// whole node in memory with a membership store. A failure means a cluster that goes to a version
+// its members cannot run, or refuses one that they can.
 import { beforeEach, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { DowngradeAction } from '../../../lib/proto/gen/rpc.ts';
-import { MembershipBook } from '../../../server/cluster/membership-book.ts';
+import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { requestDowngrade } from '../../../server/node/downgrade.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { NodeWorld } from '../../support/node-harness.ts';
 
 let world: NodeWorld;
-let book: MembershipBook;
+let membership: MembershipStore;
 
 beforeEach(() => {
   world = new NodeWorld().start();
   const ids = { clusterId: 1n, localId: 1n };
-  book = new MembershipBook(new MemoryBackend(), { ...ids, logger: SILENT_LOGGER });
+  membership = new MembershipStore(new MemoryBackend(), { ...ids, logger: SILENT_LOGGER });
 });
 
 function ask(action: keyof typeof DowngradeAction | number, version = ''): string {
@@ -24,7 +24,7 @@ function ask(action: keyof typeof DowngradeAction | number, version = ''): strin
     action: typeof action === 'number' ? action : DowngradeAction[action],
     version,
   };
-  requestDowngrade({ node: world.node, book }, SILENT_LOGGER, request, (result) => {
+  requestDowngrade({ node: world.node, membership }, SILENT_LOGGER, request, (result) => {
     answer = typeof result === 'string' ? result : result.code;
   });
   world.time.settle();
@@ -32,7 +32,7 @@ function ask(action: keyof typeof DowngradeAction | number, version = ''): strin
 }
 
 it.each(['3.6', 'v3.6', '3.6.0', '3.6.9', '3.6.0-rc.1'])('takes %s for 3.6', (version) => {
-  book.setClusterVersion('3.7.0');
+  membership.setClusterVersion('3.7.0');
   expect(ask('validate', version)).toBe('3.7');
 });
 
@@ -44,7 +44,7 @@ it.each([
   ['3.7', 'invalidDowngradeTargetVersion'],
   ['4', 'invalidDowngradeTargetVersion'],
 ])('refuses "%s"', (version, code) => {
-  book.setClusterVersion('3.7.0');
+  membership.setClusterVersion('3.7.0');
   expect(ask('validate', version)).toBe(code);
   expect(ask('enable', version)).toBe(code);
   expect(world.told).not.toContain('downgrade on');
@@ -52,19 +52,19 @@ it.each([
 
 it('refuses a second one, and looks at its target first', () => {
   expect(ask('enable', '3.6')).toBe('clusterVersionUnavailable');
-  book.setClusterVersion('3.7.0');
+  membership.setClusterVersion('3.7.0');
   expect(ask('enable', '3.6')).toBe('3.7');
   expect(world.told).toContain('downgrade on');
-  book.setDowngrade({ enabled: true, targetVersion: '3.6.0' });
+  membership.setDowngrade({ enabled: true, targetVersion: '3.6.0' });
   expect(ask('enable', '3.6')).toBe('downgradeInProcess');
   expect(ask('enable', '3.5')).toBe('invalidDowngradeTargetVersion');
 });
 
 it('always says that it was cancelled', () => {
-  book.setClusterVersion('3.7.0');
+  membership.setClusterVersion('3.7.0');
   expect(ask('cancel')).toBe('3.7');
   expect(world.told).not.toContain('downgrade off');
-  book.setDowngrade({ enabled: true, targetVersion: '3.6.0' });
+  membership.setDowngrade({ enabled: true, targetVersion: '3.6.0' });
   expect(ask('cancel')).toBe('3.7');
   expect(world.told).toContain('downgrade off');
   expect(ask(7)).toBe('unknownMethod');

@@ -11,7 +11,7 @@ import {
   type InternalRaftRequest,
 } from '../../../lib/proto/gen/raft-internal.ts';
 import { memberContext, newMember } from '../../../server/cluster/member.ts';
-import { MembershipBook } from '../../../server/cluster/membership-book.ts';
+import { MembershipStore } from '../../../server/cluster/membership-store.ts';
 import { createRaftMembership } from '../../../server/member/parts/raft-membership.ts';
 import { ForeignProposals } from '../../../server/node/foreign-proposals.ts';
 import { FOREIGN_COMMANDS_MAX } from '../../../server/node/limits.ts';
@@ -51,18 +51,18 @@ it.each([
   ],
 ])('of type %i with %s are refused', (type, _what, data) => {
   const world = new NodeWorld();
-  const book = new MembershipBook(new MemoryBackend(), {
+  const membership = new MembershipStore(new MemoryBackend(), {
     clusterId: 1n,
     localId: 1n,
     logger: SILENT_LOGGER,
   });
-  const membership = createRaftMembership(book, new V2Store(() => 0n), SILENT_LOGGER, {
+  const port = createRaftMembership(membership, new V2Store(() => 0n), SILENT_LOGGER, {
     onChanged: () => undefined,
     onLowered: () => undefined,
   });
   const entry = { type, term: 0, index: 0, data };
   const { applier } = world.node;
-  const foreign = new ForeignProposals({ membership, applier, logger: SILENT_LOGGER });
+  const foreign = new ForeignProposals({ membership: port, applier, logger: SILENT_LOGGER });
   expect(foreign.problemOf(entry)).toEqual(expect.any(String));
 });
 

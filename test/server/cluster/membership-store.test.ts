@@ -1,6 +1,6 @@
 // Goal: membership changes as in etcd, is refused as in etcd, and survives restarts. Method: conf
-// changes into a book over a backend in memory; every state is compared with a book read anew. A
-// failure means members that disagree about who is one.
+// changes into a membership store over a backend in memory; every state is compared with a
+// membership store read anew. A failure means members that disagree about who is one.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { JsonFormatError } from '../../../lib/base/json.ts';
@@ -12,30 +12,30 @@ import {
   newMember,
   promoteContext,
 } from '../../../server/cluster/member.ts';
-import {
-  MembershipBook,
-  type MembershipBookOptions,
-} from '../../../server/cluster/membership-book.ts';
 import { MembershipMetrics } from '../../../server/cluster/membership-metrics.ts';
 import { problemError, problemText } from '../../../server/cluster/membership-problem.ts';
+import {
+  MembershipStore,
+  type MembershipStoreOptions,
+} from '../../../server/cluster/membership-store.ts';
 import { type ConfChange, ConfChangeType } from '../../../server/raft/types.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 
 const LOCAL = 0x8e9e05c52164694dn;
-const OPTIONS: MembershipBookOptions = { clusterId: 7n, localId: LOCAL, logger: SILENT_LOGGER };
+const OPTIONS: MembershipStoreOptions = { clusterId: 7n, localId: LOCAL, logger: SILENT_LOGGER };
 
 let backend: MemoryBackend;
-let book: MembershipBook;
+let membership: MembershipStore;
 
 beforeEach(() => {
   backend = new MemoryBackend();
-  book = new MembershipBook(backend, OPTIONS);
+  membership = new MembershipStore(backend, OPTIONS);
 });
 
 afterEach(() => {
-  const restarted = new MembershipBook(backend, OPTIONS);
-  expect(restarted.v2View()).toEqual(book.v2View());
-  expect(restarted.downgrade).toEqual(book.downgrade);
+  const restarted = new MembershipStore(backend, OPTIONS);
+  expect(restarted.v2View()).toEqual(membership.v2View());
+  expect(restarted.downgrade).toEqual(membership.downgrade);
 });
 
 function change(type: number, nodeId: bigint, context: Uint8Array): ConfChange {
@@ -64,27 +64,36 @@ const learner = (id: bigint): Member => newMember(id, [`http://m${id}:2380`], tr
 
 describe('conf changes', () => {
   it('add, promote, update and remove', () => {
-    expect(book.applyConfChange(add(voter(2n)))).toEqual({ kind: 'added', member: voter(2n) });
-    expect(book.applyConfChange(add(learner(1n)))).toEqual({ kind: 'added', member: learner(1n) });
-    expect(book.members().map((member) => member.id)).toEqual([1n, 2n]);
-    expect(book.confStateOfMembers()).toMatchObject({ voters: [2n], learners: [1n] });
-    expect(book.applyConfChange(promote(1n))).toEqual({ kind: 'promoted', member: voter(1n) });
-    expect(book.voters().map((member) => member.id)).toEqual([1n, 2n]);
+    expect(membership.applyConfChange(add(voter(2n)))).toEqual({
+      kind: 'added',
+      member: voter(2n),
+    });
+    expect(membership.applyConfChange(add(learner(1n)))).toEqual({
+      kind: 'added',
+      member: learner(1n),
+    });
+    expect(membership.members().map((member) => member.id)).toEqual([1n, 2n]);
+    expect(membership.confStateOfMembers()).toMatchObject({ voters: [2n], learners: [1n] });
+    expect(membership.applyConfChange(promote(1n))).toEqual({
+      kind: 'promoted',
+      member: voter(1n),
+    });
+    expect(membership.voters().map((member) => member.id)).toEqual([1n, 2n]);
     const updated = newMember(1n, ['http://x:1'], false);
-    expect(book.applyConfChange(update(1n, ['http://x:1']))).toEqual({
+    expect(membership.applyConfChange(update(1n, ['http://x:1']))).toEqual({
       kind: 'updated',
       member: updated,
     });
-    expect(book.peerUrls()).toEqual(['http://m2:2380', 'http://x:1']);
-    expect(book.applyConfChange(remove(2n))).toEqual({ kind: 'removed', id: 2n });
-    expect(book.member(2n)).toBeUndefined();
-    expect(book.isRemoved(2n)).toBe(true);
+    expect(membership.peerUrls()).toEqual(['http://m2:2380', 'http://x:1']);
+    expect(membership.applyConfChange(remove(2n))).toEqual({ kind: 'removed', id: 2n });
+    expect(membership.member(2n)).toBeUndefined();
+    expect(membership.isRemoved(2n)).toBe(true);
   });
 
   it('keep the records of etcd', () => {
-    book.applyConfChange(add({ ...voter(LOCAL), name: 'default' }));
-    book.applyConfChange(add(voter(255n)));
-    book.applyConfChange(remove(255n));
+    membership.applyConfChange(add({ ...voter(LOCAL), name: 'default' }));
+    membership.applyConfChange(add(voter(255n)));
+    membership.applyConfChange(remove(255n));
     const text = ([key, value]: [Uint8Array, Uint8Array]): string[] => [
       utf8Text(key),
       utf8Text(value),
@@ -97,9 +106,9 @@ describe('conf changes', () => {
 
   it('are refused with the problems of etcd', () => {
     for (const member of [voter(1n), voter(2n), learner(3n), voter(9n)])
-      book.applyConfChange(add(member));
-    book.applyConfChange(remove(9n));
-    const before = book.v2View();
+      membership.applyConfChange(add(member));
+    membership.applyConfChange(remove(9n));
+    const before = membership.v2View();
     const refusals: [ConfChange, string][] = [
       [add(voter(9n)), 'idRemoved'],
       [remove(9n), 'idRemoved'],
@@ -113,15 +122,15 @@ describe('conf changes', () => {
       [remove(8n), 'idNotFound'],
     ];
     for (const [refused, problem] of refusals) {
-      expect(book.validate(refused)).toBe(problem);
-      expect(book.applyConfChange(refused)).toEqual({ kind: 'refused', problem });
+      expect(membership.validate(refused)).toBe(problem);
+      expect(membership.applyConfChange(refused)).toEqual({ kind: 'refused', problem });
     }
-    expect(book.v2View()).toEqual(before);
-    expect(book.validate(update(1n, ['http://m1:2380']))).toBeUndefined();
+    expect(membership.v2View()).toEqual(before);
+    expect(membership.validate(update(1n, ['http://m1:2380']))).toBeUndefined();
   });
 
   it('allow as many learners as the flag says', () => {
-    const roomy = new MembershipBook(new MemoryBackend(), { ...OPTIONS, maxLearners: 2 });
+    const roomy = new MembershipStore(new MemoryBackend(), { ...OPTIONS, maxLearners: 2 });
     for (const id of [1n, 2n]) expect(roomy.applyConfChange(add(learner(id))).kind).toBe('added');
     expect(roomy.validate(add(learner(3n)))).toBe('tooManyLearners');
   });
@@ -131,7 +140,7 @@ describe('conf changes', () => {
     ['about another node', change(ConfChangeType.addNode, 1n, memberContext(voter(2n)))],
     ['of an unknown type', change(7, 1n, memberContext(voter(1n)))],
   ])('%s are damaged', (_name, damaged) => {
-    expect(() => book.applyConfChange(damaged)).toThrow(JsonFormatError);
+    expect(() => membership.applyConfChange(damaged)).toThrow(JsonFormatError);
   });
 });
 
@@ -146,37 +155,39 @@ describe('problems', () => {
 
 describe('other facts', () => {
   it('attributes of members, not of removed ones', () => {
-    book.applyConfChange(add(voter(1n)));
-    book.applyConfChange(add(voter(2n)));
-    book.applyConfChange(remove(2n));
+    membership.applyConfChange(add(voter(1n)));
+    membership.applyConfChange(add(voter(2n)));
+    membership.applyConfChange(remove(2n));
     const attributes = { name: 'a', clientUrls: ['http://c:2379'] };
-    expect(book.setAttributes(1n, attributes)).toBe(true);
-    expect(book.setAttributes(2n, attributes)).toBe(false);
-    expect(book.member(1n)).toEqual({ ...voter(1n), ...attributes });
-    expect(book.clientUrls()).toEqual(['http://c:2379']);
-    expect(book.applyConfChange(update(1n, ['http://x:1']))).toMatchObject({ member: attributes });
+    expect(membership.setAttributes(1n, attributes)).toBe(true);
+    expect(membership.setAttributes(2n, attributes)).toBe(false);
+    expect(membership.member(1n)).toEqual({ ...voter(1n), ...attributes });
+    expect(membership.clientUrls()).toEqual(['http://c:2379']);
+    expect(membership.applyConfChange(update(1n, ['http://x:1']))).toMatchObject({
+      member: attributes,
+    });
   });
 
   it('the cluster version and a downgrade', () => {
-    expect(book.clusterVersion).toBeUndefined();
+    expect(membership.clusterVersion).toBeUndefined();
     const storageKey = utf8Bytes('storageVersion');
-    book.setClusterVersion('3.0.0');
+    membership.setClusterVersion('3.0.0');
     expect(backend.get('meta', storageKey)).toBeUndefined();
-    book.setClusterVersion('3.6.0');
+    membership.setClusterVersion('3.6.0');
     expect(backend.get('meta', storageKey)).toEqual(utf8Bytes('3.6.0'));
-    book.setDowngrade({ enabled: true, targetVersion: '3.5.0' });
+    membership.setDowngrade({ enabled: true, targetVersion: '3.5.0' });
     expect(utf8Text(backend.get('cluster', utf8Bytes('clusterVersion')) ?? utf8Bytes(''))).toBe(
       '3.6.0',
     );
     expect(utf8Text(backend.get('cluster', utf8Bytes('downgrade')) ?? utf8Bytes(''))).toBe(
       '{"target-version":"3.5.0","enabled":true}',
     );
-    expect(() => book.setClusterVersion('3.6')).toThrow(JsonFormatError);
+    expect(() => membership.setClusterVersion('3.6')).toThrow(JsonFormatError);
   });
 
   it('the conf state', () => {
-    book.applyConfChange(add(voter(LOCAL)));
-    book.saveConfState(book.confStateOfMembers());
+    membership.applyConfChange(add(voter(LOCAL)));
+    membership.saveConfState(membership.confStateOfMembers());
     expect(utf8Text(backend.get('meta', utf8Bytes('confState')) ?? utf8Bytes(''))).toBe(
       `{"voters":[${LOCAL}],"auto_leave":false}`,
     );
@@ -190,7 +201,7 @@ describe('what is told', () => {
       messages.push(`${message} ${JSON.stringify(fields)}`);
     };
     const logger: Logger = { ...SILENT_LOGGER, info };
-    const talking = new MembershipBook(new MemoryBackend(), { ...OPTIONS, logger });
+    const talking = new MembershipStore(new MemoryBackend(), { ...OPTIONS, logger });
     talking.applyConfChange(add(learner(10n)));
     talking.applyConfChange(promote(10n));
     talking.applyConfChange(remove(10n));
@@ -209,7 +220,7 @@ describe('what is told', () => {
   it('in metrics', () => {
     const registry = new MetricRegistry();
     const metrics = new MembershipMetrics(registry, LOCAL);
-    const counted = new MembershipBook(new MemoryBackend(), { ...OPTIONS, metrics });
+    const counted = new MembershipStore(new MemoryBackend(), { ...OPTIONS, metrics });
     counted.applyConfChange(add(learner(LOCAL)));
     expect(registry.print()).toContain('etcd_server_is_learner 1\n');
     counted.applyConfChange(promote(LOCAL));
@@ -233,6 +244,6 @@ describe('damaged records', () => {
   ] as const)('in %s under %j', (bucket, key, value) => {
     const damaged = new MemoryBackend();
     damaged.put(bucket, utf8Bytes(key), utf8Bytes(value));
-    expect(() => new MembershipBook(damaged, OPTIONS)).toThrow(JsonFormatError);
+    expect(() => new MembershipStore(damaged, OPTIONS)).toThrow(JsonFormatError);
   });
 });

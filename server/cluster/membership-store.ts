@@ -50,9 +50,9 @@ export interface Downgrade {
 }
 
 /** The backend methods used to store the membership. */
-export type BookBackend = Pick<Backend, 'put' | 'delete' | 'get' | 'entries'>;
+export type MembershipBackend = Pick<Backend, 'put' | 'delete' | 'get' | 'entries'>;
 
-export interface MembershipBookOptions {
+export interface MembershipStoreOptions {
   readonly clusterId: bigint;
   readonly localId: bigint;
   readonly logger: Logger;
@@ -67,10 +67,10 @@ const CONF_STATE_KEY = utf8Bytes('confState');
 const REMOVED_VALUE = utf8Bytes('removed');
 const VERSION = /^\d+\.\d+\.\d+$/;
 
-export class MembershipBook {
+export class MembershipStore {
   readonly clusterId: bigint;
   readonly localId: bigint;
-  readonly #backend: BookBackend;
+  readonly #backend: MembershipBackend;
   readonly #logger: Logger;
   readonly #maxLearners: number;
   readonly #metrics: MembershipMetrics | undefined;
@@ -79,8 +79,8 @@ export class MembershipBook {
   #clusterVersion: string | undefined = undefined;
   #downgrade: Downgrade = NOT_DOWNGRADING;
 
-  /** Reads the book from the backend. Throws JsonFormatError when a record is damaged. */
-  constructor(backend: BookBackend, options: MembershipBookOptions) {
+  /** Reads the membership from the backend. Throws JsonFormatError when a record is damaged. */
+  constructor(backend: MembershipBackend, options: MembershipStoreOptions) {
     this.clusterId = options.clusterId;
     this.localId = options.localId;
     this.#backend = backend;
