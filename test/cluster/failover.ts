@@ -4,14 +4,13 @@
 import { EtcdClient } from '../../client/client.ts';
 import { TestCluster } from '../support/cluster.ts';
 import type { Kind } from '../support/cluster-member.ts';
-import { expect, inTime, invariant } from '../support/failure.ts';
+import { expect, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, retried } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
 
 const KILLS = 20;
 const STOPS = 10;
-const STOP_PAUSE_MS_MAX = 500;
 const PROBE_EVERY_MS = 10;
 const PROBE_TIMEOUT_MS = 10_000;
 const SETTLE_MS = 600;
@@ -22,7 +21,7 @@ export async function runFailover(tally: Tally): Promise<void> {
       TestCluster.run({}, (cluster) => killLeaders(cluster, kind)),
     );
   }
-  await tally.run(`${STOPS} stopped leaders of three: writes pause for a moment`, () =>
+  await tally.run(`${STOPS} stopped leaders of three: each hands over before it exits`, () =>
     TestCluster.run({}, stopLeaders),
   );
   await tally.run('five: one, two and all of them restarted', () =>
@@ -88,8 +87,13 @@ async function stopLeaders(cluster: TestCluster): Promise<string> {
       const leader = await cluster.leader();
       // A transfer goes to a member that has been connected for a while.
       await delay(SETTLE_MS);
+      const { raftTerm } = await leader.client.maintenance.status();
       load.takeLongestPauseMs();
+      const { process } = leader;
       const exit = await leader.stop();
+      expect(process.log.includes('leadership transfer finished'), `${leader.name} kept leading`);
+      const next = await (await cluster.leader()).client.maintenance.status();
+      expect(next.raftTerm === raftTerm + 1, `term ${next.raftTerm} follows ${raftTerm}`);
       await delay(SETTLE_MS);
       pauses.push(load.takeLongestPauseMs());
       expect(exit.code === 0 || exit.signal === 'SIGTERM', `${leader.name} did not end well`);
@@ -97,8 +101,6 @@ async function stopLeaders(cluster: TestCluster): Promise<string> {
     }
     const note = await endLoad(cluster, load);
     const most = percentile(pauses, 1);
-    const all = pauses.map((pause) => pause.toFixed(0)).join(', ');
-    inTime(most <= STOP_PAUSE_MS_MAX, `writes paused for ${all} ms`);
     return `pauses of ${percentile(pauses, 0.5)} ms (median), ${most} ms (most); ${note}`;
   } finally {
     load.close();

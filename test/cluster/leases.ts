@@ -2,7 +2,7 @@
 // end, not before their time, by whoever leads then.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
-import { TestCluster } from '../support/cluster.ts';
+import { HEALTH_WAIT_MS, TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { expect, Inconclusive, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
@@ -12,8 +12,6 @@ const TTL_SECONDS = 4;
 const EXPIRY_TIMEOUT_MS = 20_000;
 /** Members measure with their own clocks, from when they heard of the lease. */
 const CLOCK_MS = 100;
-/** etcd: HealthInterval. A change of the membership is refused while a connection is younger. */
-const HEALTH_WAIT_MS = 5200;
 
 /** More than one connection between two members carries at a time. */
 const LEASE_COUNT = 600;

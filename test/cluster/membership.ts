@@ -6,15 +6,13 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { PEER_URLS_MAX } from '../../server/member/parts/limits.ts';
 import { lastLines } from '../support/attempt.ts';
-import { TestCluster } from '../support/cluster.ts';
+import { HEALTH_INTERVAL_MS, HEALTH_WAIT_MS, TestCluster } from '../support/cluster.ts';
 import type { Kind, TestMember } from '../support/cluster-member.ts';
 import { expect, inTime, invariant } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
 import { delay, retried, withTimeout } from '../support/until.ts';
 import { SteadyLoad } from './steady-load.ts';
 
-/** etcd: HealthInterval. */
-const HEALTH_WAIT_MS = 5200;
 const END_TIMEOUT_MS = 20_000;
 const UNKNOWN_ID = 0x1234n;
 const UNUSED_URL = 'http://127.0.0.1:1';
@@ -129,19 +127,33 @@ async function refusalsOfThree(cluster: TestCluster, kind: Kind): Promise<void> 
   await refused('unhealthy cluster', () => leader.client.cluster.memberRemove(upId));
 }
 
-/** A member is connected, but not for long enough. It may take longer than that to be ready. */
+/**
+ * A member is connected, but not for long enough. A request that comes too late for that proves
+ * nothing, so it is undone and the member restarted again.
+ */
 async function refusalOfNewConnection(cluster: TestCluster): Promise<void> {
-  const [leader, follower] = await cluster.leaderFirst();
-  if (follower === undefined) throw new Error('no followers');
-  const id = await idOf(follower);
-  await follower.kill();
-  await retried('the loss is noticed', () => expectActive(leader, id, false));
-  await Promise.all([
-    cluster.restart(follower),
-    retried('the return is noticed', () => expectActive(leader, id, true)).then(() =>
-      refused('unhealthy cluster', () => leader.client.cluster.memberAdd([UNUSED_URL])),
-    ),
-  ]);
+  for (let isLate = true; isLate; ) {
+    const [leader, follower] = await cluster.leaderFirst();
+    const members = leader.client.cluster;
+    const id = await idOf(follower);
+    await follower.kill();
+    await retried('the loss is noticed', () => expectActive(leader, id, false));
+    let awayMs = performance.now();
+    const restarted = cluster.restart(follower);
+    await retried('the return is noticed', async () => {
+      const askedMs = performance.now();
+      await expectActive(leader, id, true).catch((error: unknown) => {
+        awayMs = askedMs;
+        throw error;
+      });
+    });
+    const adding = members.memberAdd([UNUSED_URL]);
+    const added = await adding.catch(() => undefined);
+    isLate = added !== undefined && performance.now() - awayMs >= HEALTH_INTERVAL_MS;
+    await restarted;
+    if (isLate) await removeThrough(leader, added.member.id);
+    else await refused('unhealthy cluster', () => adding);
+  }
 }
 
 /** Throws unless `member` has connections to the peer, or none, as `isActive` says. */

@@ -2,7 +2,7 @@
 // of the other member by member, in both directions, while puts and watches go on. Snapshots travel
 // in both directions too.
 
-import { TestCluster } from '../support/cluster.ts';
+import { HEALTH_WAIT_MS, TestCluster } from '../support/cluster.ts';
 import type { Kind, TestMember } from '../support/cluster-member.ts';
 import { expect, invariant, NotConverged } from '../support/failure.ts';
 import type { Tally } from '../support/tally.ts';
@@ -14,8 +14,6 @@ import { SteadyLoad } from './steady-load.ts';
  * snapshot.
  */
 const SNAPSHOT_FILL = 7000;
-/** etcd: HealthInterval. A change of the membership is refused while a connection is younger. */
-const HEALTH_WAIT_MS = 5200;
 
 const ARGS = [
   '--snapshot-count=100',

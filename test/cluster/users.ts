@@ -17,7 +17,7 @@ import {
 } from '../../lib/proto/gen/rpc.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { TestCluster } from '../support/cluster.ts';
+import { HEALTH_WAIT_MS, TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { expect, NotConverged } from '../support/failure.ts';
 import { compatFile } from '../support/paths.ts';
@@ -26,8 +26,6 @@ import type { Tally } from '../support/tally.ts';
 import { delay, retried } from '../support/until.ts';
 
 const ROOT = { user: 'root', password: 'secret' };
-/** etcd: HealthInterval. A change of the membership is refused while a connection is younger. */
-const HEALTH_WAIT_MS = 5200;
 /**
  * More entries than members keep for those that lag: a new one needs a snapshot. With etcd 3.5 that
  * is 5000, whatever the flags say.

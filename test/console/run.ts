@@ -27,7 +27,7 @@ const browser = await chromium.launch({
 });
 await runSuite({
   title: 'console',
-  end: () => browser.close(),
+  around: (_tally, runParts) => runParts().finally(() => browser.close()),
   parts: STORIES.map(([name, setting, steps]) => ({
     name,
     run: (tally) =>

@@ -29,10 +29,11 @@ await runSuite({
   shares: 4,
   parts: ROWS.map(({ name, fault, role }) => ({
     name,
-    group: fault.name,
+    groups: [fault.name],
     run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
   })),
-  end() {
+  async around(_tally, runParts) {
+    await runParts();
     const rows = ROWS.flatMap(({ name }) => results.get(name) ?? []);
     printLine(`\n${markdownOf(rows, TRADE_OFFS)}`);
   },

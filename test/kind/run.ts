@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
-import { printErrorLine } from '../../lib/process/output.ts';
 import { ROOT } from '../support/paths.ts';
-import { type Story, Tally } from '../support/tally.ts';
+import { chosenParts, runSuite } from '../support/suite.ts';
+import type { Story, Tally } from '../support/tally.ts';
 import { TIED } from '../support/tied.ts';
 import { check } from './check.ts';
 import { runDocker } from './docker.ts';
@@ -18,9 +18,7 @@ import { runSystemd } from './systemd.ts';
 
 const BASE_IMAGE = process.env['KIND_NODE_IMAGE'] || 'kindest/node:v1.34.0';
 
-const words = process.argv.slice(2);
-const ids = words.filter((word) => /^s\d+[a-z]?$/i.test(word));
-const chosen = words.map((word) => (ids.includes(word) ? 'scenarios' : word));
+const ids = process.argv.slice(2).filter((word) => /^s\d+[a-z]?$/i.test(word));
 
 const STEPS: Readonly<Record<string, Story>> = {
   docker: runDocker,
@@ -35,13 +33,17 @@ const STEPS: Readonly<Record<string, Story>> = {
   down: runDown,
 };
 
-const unknown = chosen.find((word) => !Object.hasOwn(STEPS, word));
-if (unknown !== undefined) {
-  printErrorLine(`unknown step "${unknown}"; the steps are ${Object.keys(STEPS).join(', ')}`);
-  process.exitCode = 2;
-} else if (process.env['KIND_LAB'] || spawnSync('docker', ['version']).status === 0) {
-  await runSteps();
+const parts = Object.entries(STEPS).map(([name, story]) => ({
+  name,
+  groups: name === 'scenarios' ? ids : [],
+  run: (tally: Tally) => tally.tell(name, story),
+}));
+
+if (process.env['KIND_LAB'] || spawnSync('docker', ['version']).status === 0) {
+  await runSuite({ title: 'kind', parts, around });
 } else {
+  // A wrong name must not wait for the lab to be built.
+  await chosenParts({ title: 'kind', parts });
   await runInLab();
 }
 
@@ -53,23 +55,18 @@ async function runInLab(): Promise<void> {
   process.exitCode = (await once(lab, 'exit'))[0] ?? 1;
 }
 
-async function runSteps(): Promise<void> {
+async function around(tally: Tally, runParts: () => Promise<void>): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
   process.on('exit', cleanUp);
   cleanUp();
   mkdirSync(FOLDER, { recursive: true, mode: 0o700 });
   await sh('docker version; kind version; kubectl version --client; helm version');
-  const tally = new Tally('kind');
   const before = await kernelSettings();
   await guardNodeImage();
-  for (const [name, story] of Object.entries(STEPS)) {
-    if (chosen.length === 0 || chosen.includes(name)) await tally.tell(name, story);
-  }
+  await runParts();
   await check(tally, "the machine's kernel settings are unchanged", async () => {
     assert.equal(await kernelSettings(), before);
   });
-  await tally.finish();
-  process.exit();
 }
 
 function cleanUp(): void {

@@ -11,7 +11,7 @@ import { recipeExamples } from '../package/recipe-examples.ts';
 import { ROOT } from '../support/paths.ts';
 import { builtRelease, EARLIER_RELEASES, type Release } from '../support/releases.ts';
 import { mustRun, run } from '../support/run.ts';
-import { Tally } from '../support/tally.ts';
+import { runSuite } from '../support/suite.ts';
 import { EXCEPTIONS, NEEDS_SOURCES } from './exceptions.ts';
 import { copyAgainstPackage } from './old-checkout.ts';
 
@@ -35,22 +35,30 @@ const VITEST = {
   maxWorkers: 4,
 };
 
-const asked = process.argv.slice(2);
-const tally = new Tally('releases', 0);
-await mustRun(process.execPath, ['dist/scripts/build-package.js'], { timeoutMs: TIMEOUT_MS });
-rmSync(FOLDER, { recursive: true, force: true });
-cpSync(join(ROOT, 'dist/package'), INSTALLED, { recursive: true });
-symlinkSync(join(TOOLS, 'node_modules/@jest'), join(FOLDER, 'node_modules/@jest'));
-for (const release of EARLIER_RELEASES) {
-  const group = release === EARLIER_RELEASES.at(-1) ? 'newest' : 'older';
-  if (asked.length > 0 && !asked.includes(release) && !asked.includes(group)) continue;
-  const copy = join(FOLDER, release);
-  copyAgainstPackage(await builtRelease(release), copy, INSTALLED);
-  await tally.run(`the examples of ${release} compile`, () => compileExamples(copy));
-  await tally.run(`the tests of ${release} pass`, async () => judge(release, await runTests(copy)));
-}
-if (tally.failed === 0) rmSync(FOLDER, { recursive: true });
-await tally.finish();
+await runSuite({
+  title: 'releases',
+  secondTriesMax: 0,
+  parts: EARLIER_RELEASES.map((release) => ({
+    name: release,
+    groups: [release === EARLIER_RELEASES.at(-1) ? 'newest' : 'older'],
+    run: async (tally) => {
+      const copy = join(FOLDER, release);
+      copyAgainstPackage(await builtRelease(release), copy, INSTALLED);
+      await tally.run(`the examples of ${release} compile`, () => compileExamples(copy));
+      await tally.run(`the tests of ${release} pass`, async () =>
+        judge(release, await runTests(copy)),
+      );
+    },
+  })),
+  around: async (tally, runParts) => {
+    await mustRun(process.execPath, ['dist/scripts/build-package.js'], { timeoutMs: TIMEOUT_MS });
+    rmSync(FOLDER, { recursive: true, force: true });
+    cpSync(join(ROOT, 'dist/package'), INSTALLED, { recursive: true });
+    symlinkSync(join(TOOLS, 'node_modules/@jest'), join(FOLDER, 'node_modules/@jest'));
+    await runParts();
+    if (tally.failed === 0) rmSync(FOLDER, { recursive: true });
+  },
+});
 
 async function compileExamples(copy: string): Promise<string> {
   const cwd = join(copy, 'test/package/project');

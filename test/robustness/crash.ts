@@ -1,9 +1,9 @@
-// The suite of crashes and damage. CRASH_ROUNDS sets the number of kills, and the argument `kills`
-// runs nothing else.
+// The suite of crashes and damage. CRASH_ROUNDS sets the number of kills.
 
 import { printLine } from '../../lib/process/output.ts';
 import { seedOr } from '../support/seeds.ts';
-import { Tally } from '../support/tally.ts';
+import { runSuite } from '../support/suite.ts';
+import type { Tally } from '../support/tally.ts';
 import { runCheckpoints } from './checkpoints.ts';
 import { CrashLoop, type CrashLoopOptions } from './crash-loop.ts';
 import { runDamage } from './damage.ts';
@@ -12,20 +12,28 @@ import { runLostFiles } from './lost-files.ts';
 const ROUNDS = Number(process.env['CRASH_ROUNDS'] ?? 50);
 const SEED = seedOr(Date.now() % 1_000_000);
 
-const tally = new Tally('crashes');
 printLine(`CRASH_ROUNDS=${ROUNDS} SEED=${SEED}`);
 
-if (ROUNDS > 0) await crashLoops();
-// Checkpoints mostly wait for the next one to be written.
-if (process.argv[2] !== 'kills') await Promise.all([damages(), runCheckpoints(tally, SEED)]);
-await tally.finish();
+await runSuite({
+  title: 'crashes',
+  // Checkpoints mostly wait for the next one to be written.
+  lanes: 2,
+  parts: [
+    { name: 'kills', run: crashLoops, isAlone: true },
+    { name: 'damage', run: damages },
+    { name: 'checkpoints', run: (tally) => runCheckpoints(tally, SEED) },
+  ],
+});
 
-async function damages(): Promise<void> {
+async function damages(tally: Tally): Promise<void> {
   await runDamage(tally, SEED);
   await runLostFiles(tally, SEED);
 }
 
-async function crashLoops(): Promise<void> {
+async function crashLoops(tally: Tally): Promise<void> {
+  if (ROUNDS === 0) return;
+  const loop = (options: CrashLoopOptions) =>
+    tally.tell(options.name, (steps) => CrashLoop.run(options, steps));
   await loop({
     name: 'kill, whole log kept',
     rounds: ROUNDS,
@@ -44,8 +52,4 @@ async function crashLoops(): Promise<void> {
     compactEvery: 3,
     replay: false,
   });
-}
-
-async function loop(options: CrashLoopOptions): Promise<void> {
-  await tally.tell(options.name, (steps) => CrashLoop.run(options, steps));
 }

@@ -13,6 +13,10 @@ import { retried } from './until.ts';
 
 const ANSWER_TIMEOUT_MS = 3000;
 
+/** etcd: HealthInterval. A change of the membership is refused while a connection is younger. */
+export const HEALTH_INTERVAL_MS = 5000;
+export const HEALTH_WAIT_MS: number = HEALTH_INTERVAL_MS + 200;
+
 /** The settings apply to every member; `create` can override them. */
 export interface ClusterOptions extends MemberSettings {
   /** Starts this many members, named a, b, c and so on. Without it, use `found` or `create`. */

@@ -11,8 +11,8 @@ import { Tally } from './tally.ts';
 export interface Part {
   readonly name: string;
   readonly run: (tally: Tally) => Promise<unknown>;
-  /** A name that it shares with other parts. */
-  readonly group?: string;
+  /** Further names that choose it, which other parts may share. */
+  readonly groups?: readonly string[];
   /** It measures time, so it runs first and by itself. */
   readonly isAlone?: boolean;
   /** It is in every share while this file has recent changes. */
@@ -26,19 +26,23 @@ export interface Suite {
   readonly lanes?: number;
   /** Into how many shares the commits divide the parts. */
   readonly shares?: number;
-  /** Runs after the last check. */
-  readonly end?: () => unknown;
+  /** 0 if no check may be tried again. */
+  readonly secondTriesMax?: number;
+  /** Prepares what the parts need, runs them, and cleans up. */
+  readonly around?: (tally: Tally, runParts: () => Promise<void>) => Promise<unknown>;
 }
 
 /** Ends the process, since clients may keep it alive with their reconnects. */
 export async function runSuite(suite: Suite): Promise<never> {
-  const parts = await chosenParts(suite, process.argv.slice(2));
-  const tally = new Tally(suite.title);
-  for (const part of parts) if (part.isAlone === true) await part.run(tally);
-  const others = parts.filter(({ isAlone }) => isAlone !== true);
-  await inLanes(others, suite.lanes ?? 1, (part) => part.run(tally));
-  await tally.runAgain();
-  await suite.end?.();
+  const parts = await chosenParts(suite);
+  const tally = new Tally(suite.title, suite.secondTriesMax);
+  const runParts = async (): Promise<void> => {
+    for (const part of parts) if (part.isAlone === true) await part.run(tally);
+    const others = parts.filter(({ isAlone }) => isAlone !== true);
+    await inLanes(others, suite.lanes ?? 1, (part) => part.run(tally));
+    await tally.runAgain();
+  };
+  await (suite.around === undefined ? runParts() : suite.around(tally, runParts));
   await tally.finish();
   return process.exit();
 }
@@ -56,7 +60,9 @@ export async function inLanes<T>(
   await Promise.all(Array.from({ length: lanes }, lane));
 }
 
-async function chosenParts(suite: Suite, args: readonly string[]): Promise<readonly Part[]> {
+/** Exits after `--list`, or if the command line names an unknown part. */
+export async function chosenParts(suite: Suite): Promise<readonly Part[]> {
+  const args = process.argv.slice(2);
   const { title, parts, shares = 1 } = suite;
   const names = parts.map(({ name }) => name);
   if (args.includes('--list')) {
@@ -64,7 +70,8 @@ async function chosenParts(suite: Suite, args: readonly string[]): Promise<reado
     process.exit(0);
   }
   const words = args.filter((word) => !word.startsWith('--'));
-  const isNamed = ({ name, group }: Part, word: string) => ['all', name, group].includes(word);
+  const isNamed = ({ name, groups = [] }: Part, word: string) =>
+    ['all', name, ...groups].includes(word);
   const unknown = words.find((word) => !parts.some((part) => isNamed(part, word)));
   if (unknown !== undefined) {
     printErrorLine(`${title} has no part "${unknown}"; choose from: ${names.join(' ')}`);
