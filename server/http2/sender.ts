@@ -487,7 +487,7 @@ export class Sender implements StreamSender {
       const bytes = queue[stream.queueIndex] as Uint8Array;
       const from = stream.queueOffset;
       const count = Math.min(bytes.length - from, rest);
-      const part = bytes.subarray(from, from + count);
+      const part = count === bytes.length ? bytes : bytes.subarray(from, from + count);
       if (count >= ZERO_COPY_BYTES_MIN) {
         output.append(part);
       } else {

@@ -22,6 +22,9 @@ export const RESPONSE_PIECE_BYTES: number = 64 * 1024;
 /** A row of this size is a piece of its own, because copying it costs more than one more piece. */
 export const ROW_PIECE_BYTES_MIN = 2048;
 
+/** The tags and lengths of such rows that are remembered, at about 200 bytes each. */
+export const ROW_HEADS_MAX = 1024;
+
 /**
  * Responses with more rows (up to 0.5 us each) or bytes (up to 1 ms per newly allocated megabyte)
  * are encoded in pieces.

@@ -22,7 +22,8 @@ import type {
 } from './grpc/types.ts';
 import { checkRange } from './kv-checks.ts';
 import { createRangeEncoder, type HeaderEncoder } from './kv-responses.ts';
-import { CHUNK_KEYS_MAX } from './limits.ts';
+import { CHUNK_KEYS_MAX, RESPONSE_PIECE_BYTES } from './limits.ts';
+import { fieldHead, hasLargeRows, rangePieces } from './response-pieces.ts';
 import { failCall, failWith } from './status.ts';
 
 /** etcd: initialStreamChunkLimit. */
@@ -53,10 +54,11 @@ const NO_HEADER: HeaderEncoder = {
   write: (_revision, _out, offset) => offset,
 };
 
-const middleEncoder = wrapRange(createRangeEncoder(NO_HEADER));
+const middleEncoder = chunkEncoder(NO_HEADER);
 
 /** A RangeResponse as the one field of a RangeStreamResponse. */
-function wrapRange(inner: MessageEncoder<RangeResult>): MessageEncoder<RangeResult> {
+function chunkEncoder(header: HeaderEncoder): MessageEncoder<RangeResult> {
+  const inner = createRangeEncoder(header);
   return {
     sizeBytes: (result) => {
       const size = inner.sizeBytes(result);
@@ -65,6 +67,13 @@ function wrapRange(inner: MessageEncoder<RangeResult>): MessageEncoder<RangeResu
     write: (result, out, offset) => {
       out[offset] = 0x0a;
       return inner.write(result, out, writeUint32(inner.sizeBytes(result), out, offset + 1));
+    },
+    // Large rows go to the connection as they are, which saves a copy of the chunk.
+    stream: (result) => {
+      const heldBytes = inner.sizeBytes(result);
+      if (heldBytes < RESPONSE_PIECE_BYTES || !hasLargeRows(result, heldBytes)) return undefined;
+      const pieces = [fieldHead(0x0a, heldBytes), ...rangePieces(header, result)].values();
+      return { pieces, heldBytes, isLost: false, close: () => undefined };
     },
   };
 }
@@ -117,7 +126,7 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
   constructor(deps: RangeStreamDeps, call: ServerStreamCall, request: RangeRequest) {
     this.#deps = deps;
     this.#call = call;
-    this.#lastEncoder = wrapRange(createRangeEncoder(deps.header));
+    this.#lastEncoder = chunkEncoder(deps.header);
     this.#limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
     this.#request = request;
     call.listener = this;

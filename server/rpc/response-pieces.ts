@@ -46,6 +46,7 @@ import {
   RESPONSE_BYTES_AT_ONCE,
   RESPONSE_PIECE_BYTES,
   RESPONSE_ROWS_AT_ONCE,
+  ROW_HEADS_MAX,
   ROW_PIECE_BYTES_MIN,
 } from './limits.ts';
 
@@ -71,6 +72,10 @@ class Piece {
     this.at = 0;
     this.#start = 0;
     return filled.length === 0 ? undefined : filled;
+  }
+
+  get isEmpty(): boolean {
+    return this.at === this.#start;
   }
 
   /** The bytes that were written since the last call. */
@@ -263,16 +268,33 @@ function* rows(piece: Piece, tag: number, kvs: Rows): Pieces {
 function* loadedRows(piece: Piece, tag: number, kvs: readonly Uint8Array[]): Pieces {
   for (let i = 0; i < kvs.length; i++) {
     const kv = kvs[i] as Uint8Array;
-    const isOwnPiece = kv.length >= ROW_PIECE_BYTES_MIN;
-    const filled = piece.full(isOwnPiece ? HEAD_BYTES_MAX : sizeField(kv.length));
-    if (filled !== undefined) yield filled;
-    if (isOwnPiece) {
-      piece.out[piece.at] = tag;
-      piece.at = writeUint32(kv.length, piece.out, piece.at + 1);
-      yield piece.take();
-      yield kv;
-    } else piece.at = writeField(tag, kv, piece.out, piece.at);
+    if (kv.length < ROW_PIECE_BYTES_MIN) {
+      const filled = piece.full(sizeField(kv.length));
+      if (filled !== undefined) yield filled;
+      piece.at = writeField(tag, kv, piece.out, piece.at);
+      continue;
+    }
+    if (!piece.isEmpty) yield piece.take();
+    yield fieldHead(tag, kv.length);
+    yield kv;
   }
+}
+
+/** Rows of one list have few lengths, so their heads are shared. They never change. */
+const rowHeads = new Map<number, Uint8Array>();
+
+/** The tag and length of a field. */
+export function fieldHead(tag: number, length: number): Uint8Array {
+  const key = length * 0x80 + tag;
+  let head = rowHeads.get(key);
+  if (head === undefined) {
+    if (rowHeads.size === ROW_HEADS_MAX) rowHeads.clear();
+    head = new Uint8Array(sizeField(length) - length);
+    head[0] = tag;
+    writeUint32(length, head, 1);
+    rowHeads.set(key, head);
+  }
+  return head;
 }
 
 function* room(piece: Piece, sizeBytes: number): Pieces {

@@ -64,7 +64,7 @@ describe('an answer in pieces', () => {
       ...range(1, 1),
       kvs: [new Uint8Array(3 * RESPONSE_PIECE_BYTES), new Uint8Array(9)],
     };
-    expect(check(encoders.range, large, rangePieces)).toBe(3);
+    expect(check(encoders.range, large, rangePieces)).toBe(4);
   });
 
   it('has large rows as they are stored, and copies small ones', () => {
