@@ -6,6 +6,7 @@ import type { BodyBudget } from '../../lib/base/body-budget.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { GrpcPeer } from '../rpc/grpc/types.ts';
+import type { HttpUploads } from './http-uploads.ts';
 import { printAddress } from './listen-url.ts';
 import type { SocketPump } from './socket-pump.ts';
 import type { ListenHandlers } from './types.ts';
@@ -17,6 +18,7 @@ export interface ConnectionContext {
   readonly pump: SocketPump;
   readonly httpBodyBytesMax: number;
   readonly bodies: BodyBudget;
+  readonly uploads: HttpUploads;
 }
 
 /** The peer of one connection, as both the gRPC and the HTTP side see it. */

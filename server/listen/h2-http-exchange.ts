@@ -23,6 +23,7 @@ import {
   isStreamBody,
   TOO_LARGE,
 } from './http-message.ts';
+import type { HttpUpload } from './http-uploads.ts';
 
 /** Fields that HTTP/2 forbids in a response (RFC 9113 section 8.2.2) or that are ours to set. */
 const DROPPED_FIELDS: ReadonlySet<string> = new Set([
@@ -41,6 +42,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   readonly #head: RequestHead;
   readonly #body: ByteQueue = new ByteQueue();
   readonly #held: HeldBody;
+  #upload: HttpUpload | undefined = undefined;
   #asked = false;
   #answered = false;
   #gone = false;
@@ -64,14 +66,36 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   onData(bytes: Uint8Array, endStream: boolean): void {
     this.#stream.consumed(bytes.length);
     if (this.#asked) return;
-    if (!endStream) this.#stream.growWindow(STREAM_WINDOW_BYTES);
     if (this.#body.sizeBytes + bytes.length > this.#context.httpBodyBytesMax) {
       this.#refuse(TOO_LARGE);
       return;
     }
     this.#body.push(bytes);
     if (endStream) this.onEnd();
-    else this.#held.resize(this.#body.sizeBytes);
+    else {
+      this.#held.resize(this.#body.sizeBytes);
+      this.#pace();
+    }
+  }
+
+  /** A body that is announced as large gets the rest of its window when it has its turn. */
+  #pace(): void {
+    this.#upload?.onBytes();
+    if (this.#upload !== undefined || this.#asked) return;
+    const stream = this.#stream;
+    const { uploads } = this.#context;
+    const announced = this.#head.fields.find(([name]) => name === 'content-length')?.[1];
+    if (!uploads.isLarge(announced, 0)) {
+      stream.growWindow(STREAM_WINDOW_BYTES);
+      return;
+    }
+    stream.beginMessage(Number(announced));
+    this.#upload = uploads.open({
+      connection: this.#identity,
+      owner: this.#held.owner,
+      announced,
+      onAdmitted: () => stream.growWindow(this.#context.httpBodyBytesMax),
+    });
   }
 
   #refuse(response: HttpResponse): void {
@@ -85,6 +109,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     if (this.#asked) return;
     this.#asked = true;
     this.#held.resize(0);
+    if (this.#upload !== undefined) this.#stream.endMessage();
     const http = this.#context.handlers.http;
     if (http === undefined) return;
     const parts = {
@@ -99,6 +124,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   onAborted(): void {
+    this.#upload?.close();
     this.#held.resize(0);
     this.#gone = true;
     if (this.#answered) this.#streamBody?.onAborted();
@@ -126,6 +152,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   #respond(response: HttpResponse): void {
+    this.#upload?.close();
     if (this.#answered || this.#gone) return;
     this.#answered = true;
     const fields: HeaderField[] = [[':status', String(response.status)]];

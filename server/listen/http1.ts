@@ -23,6 +23,7 @@ import {
   nodeHeaders,
   TOO_LARGE,
 } from './http-message.ts';
+import type { HttpUpload } from './http-uploads.ts';
 import {
   HTTP1_HEADERS_TIMEOUT_MS,
   HTTP1_KEEP_ALIVE_TIMEOUT_MS,
@@ -68,6 +69,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   readonly #response: ServerResponse;
   readonly #body: ByteQueue = new ByteQueue();
   readonly #held: HeldBody;
+  #upload: HttpUpload | undefined = undefined;
   #answered = false;
   #streamBody: HttpStreamBody | undefined = undefined;
   onGone: (() => void) | undefined = undefined;
@@ -92,8 +94,12 @@ class Http1Exchange implements HttpSink, HttpExchange {
     this.#request.on('data', (chunk: Buffer) => this.#gather(chunk));
     this.#request.on('end', () => this.#askInTurn());
     // An aborted request needs no response.
-    this.#request.on('error', () => this.#response.destroy());
+    this.#request.on('error', () => {
+      this.#upload?.close();
+      this.#response.destroy();
+    });
     this.#response.on('close', () => this.#closed());
+    this.#pace();
   }
 
   write(part: Uint8Array | string): boolean {
@@ -113,9 +119,26 @@ class Http1Exchange implements HttpSink, HttpExchange {
     if (this.#body.sizeBytes + chunk.length <= this.#context.httpBodyBytesMax) {
       this.#body.push(chunk);
       this.#held.resize(this.#body.sizeBytes);
+      this.#pace();
     } else {
       this.#refuse(TOO_LARGE);
     }
+  }
+
+  /** Stops reading a large body until it has its turn. */
+  #pace(): void {
+    this.#upload?.onBytes();
+    if (this.#upload !== undefined || this.#answered) return;
+    const { uploads } = this.#context;
+    const announced = this.#request.headers['content-length'];
+    if (!uploads.isLarge(announced, this.#body.sizeBytes)) return;
+    this.#request.pause();
+    this.#upload = uploads.open({
+      connection: this.#request.socket,
+      owner: this.#held.owner,
+      announced,
+      onAdmitted: () => this.#request.resume(),
+    });
   }
 
   #refuse(response: HttpResponse): void {
@@ -150,6 +173,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   #respond(response: HttpResponse): void {
+    this.#upload?.close();
     if (this.#answered || this.#response.destroyed) return;
     this.#answered = true;
     for (const [name, value] of Object.entries(response.headers)) {
@@ -170,6 +194,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   #closed(): void {
+    this.#upload?.close();
     this.#held.resize(0);
     if (this.#response.writableFinished) return;
     if (this.#answered) this.#streamBody?.onAborted();

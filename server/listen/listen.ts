@@ -16,6 +16,7 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionMetrics } from './connection-metrics.ts';
 import { type SniffOptions, sniffConnection } from './connection-sniffer.ts';
+import { HttpUploads } from './http-uploads.ts';
 import { createHttp1Server, prepareFedServer } from './http1.ts';
 import {
   CONNECTION_TICK_MS,
@@ -88,18 +89,19 @@ class ListenerGroup implements Listeners {
 
   constructor(handlers: ListenHandlers, options: ListenOptions) {
     this.#options = options;
+    const httpBodyBytesMax = options.httpBodyBytesMax ?? HTTP_BODY_BYTES_MAX;
+    const bodiesBytesMax = Math.max(
+      Math.min(HTTP_BODIES_BYTES_MAX, options.httpBodiesBytesMax ?? Infinity),
+      options.httpBodyBytesMax ?? 0,
+    );
     this.#context = {
       handlers,
       logger: options.logger,
       clock: options.clock,
       pump: new SocketPump(),
-      bodies: new BodyBudget(
-        Math.max(
-          Math.min(HTTP_BODIES_BYTES_MAX, options.httpBodiesBytesMax ?? Infinity),
-          options.httpBodyBytesMax ?? 0,
-        ),
-      ),
-      httpBodyBytesMax: options.httpBodyBytesMax ?? HTTP_BODY_BYTES_MAX,
+      bodies: new BodyBudget(bodiesBytesMax),
+      uploads: new HttpUploads(bodiesBytesMax, httpBodyBytesMax),
+      httpBodyBytesMax,
     };
     this.#http1 = handlers.nodeHttp ?? this.#createHttp1();
     if (this.#http1 !== undefined) prepareFedServer(this.#http1);

@@ -62,6 +62,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   abstract onMessage(bytes: Uint8Array): boolean;
   abstract onPart(bytes: Uint8Array, sizeBytes: number): boolean;
   abstract onReadable(): void;
+  abstract onStalled(): void;
   protected abstract fail(status: GrpcStatusCode, message: string): void;
   protected abstract succeed(): void;
 

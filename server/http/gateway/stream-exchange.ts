@@ -54,6 +54,11 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
     this.#feed?.send();
   }
 
+  override onStalled(): void {
+    this.#sink?.abort();
+    this.onAborted();
+  }
+
   override onMessage(bytes: Uint8Array): boolean {
     return this.onPart(bytes, bytes.length);
   }
@@ -105,6 +110,7 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   }
 
   onDrain(): void {
+    this.call?.moved();
     this.#isWaiting = false;
     this.#send();
   }

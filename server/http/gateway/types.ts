@@ -32,6 +32,8 @@ export interface GatewayCaller {
   onEnd(status: GrpcStatusCode, message: string): void;
   /** The handler has caught up after `send` returned false. */
   onReadable(): void;
+  /** The client has stopped reading a message whose memory others need. End it, and `cancel`. */
+  onStalled(): void;
 }
 
 /** A call to the same services that gRPC clients use. */
@@ -41,6 +43,8 @@ export interface GatewayCall {
   end(): void;
   /** All messages given so far are on their way to the client. */
   taken(): void;
+  /** The client has read a part of them. */
+  moved(): void;
   cancel(): void;
 }
 

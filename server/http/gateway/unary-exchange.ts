@@ -15,6 +15,7 @@ const PLAIN = { escapesHtml: false } as const;
 export class UnaryExchange extends GatewayExchange {
   #hasResponded = false;
   #streamed: LongBody | undefined = undefined;
+  #whole: LongBody | undefined = undefined;
 
   protected override sendRequests(call: GatewayCall, message: Uint8Array): void {
     call.send(withPrefix(message));
@@ -24,9 +25,9 @@ export class UnaryExchange extends GatewayExchange {
   override onMessage(bytes: Uint8Array): boolean {
     const printer = new JsonPrinter(this.route.response, bytes, PLAIN);
     const text = printer.next();
-    const body = printer.isDone ? text : new LongBody(printer, text, this.#taken, this.#taken);
+    if (!printer.isDone) this.#whole = new LongBody(printer, text, this.#eventsOf(this.#taken));
     this.#hasResponded = true;
-    this.respond({ status: 200, headers: RESPONSE_HEADERS, body });
+    this.respond({ status: 200, headers: RESPONSE_HEADERS, body: this.#whole ?? text });
     return true;
   }
 
@@ -36,16 +37,29 @@ export class UnaryExchange extends GatewayExchange {
       return false;
     }
     const printer = new JsonPrinter(this.route.response, bytes, PLAIN, sizeBytes);
-    this.#streamed = new LongBody(printer, '', this.#taken, () => {
-      this.cancel();
-      this.#taken();
-    });
+    this.#streamed = new LongBody(
+      printer,
+      '',
+      this.#eventsOf(() => {
+        this.cancel();
+        this.#taken();
+      }),
+    );
     this.#hasResponded = true;
     this.respond({ status: 200, headers: RESPONSE_HEADERS, body: this.#streamed });
     return false;
   }
 
   readonly #taken = (): void => this.call?.taken();
+
+  #eventsOf(onGone: () => void): LongBodyEvents {
+    return { onTaken: this.#taken, onMoved: () => this.call?.moved(), onGone };
+  }
+
+  override onStalled(): void {
+    this.cancel();
+    (this.#streamed ?? this.#whole)?.abort();
+  }
 
   override onReadable(): void {
     // There is one request only.
@@ -62,23 +76,28 @@ export class UnaryExchange extends GatewayExchange {
   }
 }
 
+interface LongBodyEvents {
+  /** All bytes given so far are printed. It is never called from `append`. */
+  readonly onTaken: () => void;
+  /** The client has taken the last part that was written. */
+  readonly onMoved: () => void;
+  readonly onGone: () => void;
+}
+
 /** Streams a large response, one part per turn, and pauses while the client is not reading. */
 class LongBody implements HttpStreamBody {
   readonly #printer: JsonPrinter;
-  readonly #onTaken: () => void;
-  readonly #onGone: () => void;
+  readonly #events: LongBodyEvents;
   #text: string;
   #sink: HttpSink | undefined = undefined;
   #isAborted = false;
   /** The sink is full, or the next part is already scheduled. */
   #isWaiting = false;
 
-  /** `onTaken` is called when all bytes given so far are printed, and never from `append`. */
-  constructor(printer: JsonPrinter, text: string, onTaken: () => void, onGone: () => void) {
+  constructor(printer: JsonPrinter, text: string, events: LongBodyEvents) {
     this.#printer = printer;
     this.#text = text;
-    this.#onTaken = onTaken;
-    this.#onGone = onGone;
+    this.#events = events;
   }
 
   start(sink: HttpSink): void {
@@ -97,17 +116,18 @@ class LongBody implements HttpStreamBody {
     this.#isAborted = true;
     this.#sink?.abort();
     this.#sink = undefined;
-    this.#onTaken();
+    this.#events.onTaken();
   }
 
   onDrain(): void {
+    this.#events.onMoved();
     this.#isWaiting = false;
     this.#send();
   }
 
   onAborted(): void {
     this.#sink = undefined;
-    this.#onGone();
+    this.#events.onGone();
   }
 
   #sendSoon(): void {
@@ -120,7 +140,7 @@ class LongBody implements HttpStreamBody {
     const sink = this.#sink;
     if (sink === undefined) return;
     if (this.#text === '' && this.#printer.needsBytes) {
-      this.#onTaken();
+      this.#events.onTaken();
       return;
     }
     const wantsMore = sink.write(this.#text || this.#printer.next());
@@ -128,7 +148,7 @@ class LongBody implements HttpStreamBody {
     if (this.#printer.isDone) {
       this.#sink = undefined;
       sink.end();
-      this.#onTaken();
+      this.#events.onTaken();
     } else if (wantsMore) this.#sendSoon();
     else this.#isWaiting = true;
   }

@@ -193,6 +193,7 @@ export class GrpcServer implements SessionServer {
     if (nowMs - this.#keepaliveMs < KEEPALIVE_TICK_MS) return;
     this.#keepaliveMs = nowMs;
     for (const session of this.#sessions) session.tickKeepalive(nowMs);
+    this.local.tick();
   }
 
   /** Ends the streaming calls for shutdown, since they would otherwise run forever. */

@@ -11,7 +11,7 @@ import type { ConnectionBudget } from '../../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
-import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
+import { BORROWED_BODY_BYTES_MAX, STALLED_TICKS_WANTED_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
@@ -33,6 +33,8 @@ import type { WriteGate } from './write-gate.ts';
 /** Tracks open calls, for shutdown and counting. */
 export interface LocalCallKeeper {
   onLocalFinished(call: ServerCall): void;
+  /** The calls whose callers hold bytes of the response budget. */
+  readonly holders: Set<LocalCall>;
 }
 
 export class LocalCall implements ServerStream, CallHost {
@@ -48,6 +50,9 @@ export class LocalCall implements ServerStream, CallHost {
   #budget: ConnectionBudget | undefined = undefined;
   /** Bytes of large messages that the caller is still processing. */
   #heldBytes = 0;
+  /** Seconds for which the client has read none of them. */
+  #stalledTicks = 0;
+  #isUnary = false;
   #isBlocked = false;
   /** Bytes of requests that the handler has not read. */
   #unreadBytes = 0;
@@ -72,6 +77,7 @@ export class LocalCall implements ServerStream, CallHost {
   /** Attaches the server side of the call. For LocalCalls only. */
   start(call: ServerCall): void {
     this.#call = call;
+    this.#isUnary = call.kind === 'unary';
   }
 
   /**
@@ -105,11 +111,30 @@ export class LocalCall implements ServerStream, CallHost {
     if (this.#heldBytes > 0) {
       this.budget.release(this.#heldBytes);
       this.#heldBytes = 0;
+      this.#stalledTicks = 0;
+      this.#keeper.holders.delete(this);
       this.#server.budget.admit();
     }
     if (!this.#isBlocked) return;
     this.#isBlocked = false;
     this.#call?.onDrain();
+  }
+
+  moved(): void {
+    this.#stalledTicks = 0;
+  }
+
+  /** Once a second. As over HTTP/2, a stream between its messages is bounded by its handler. */
+  tick(): void {
+    if (++this.#stalledTicks < STALLED_TICKS_WANTED_MAX || !this.budget.isInTheWay) return;
+    if (!this.#isUnary && this.#messageBytes === 0) return;
+    this.logger.warn('dropped a response', {
+      'remote-addr': this.peer.remoteAddress,
+      reason: 'the client stopped reading',
+      'unsent-bytes': this.#heldBytes,
+    });
+    this.#caller.onStalled();
+    this.taken();
   }
 
   // ---- ServerStream
@@ -164,8 +189,7 @@ export class LocalCall implements ServerStream, CallHost {
     noteBuffers(bytes.length);
     const sizeBytes = this.#messageBytes;
     if (isLast) this.#messageBytes = 0;
-    this.budget.hold(bytes.length);
-    this.#heldBytes += bytes.length;
+    this.#hold(bytes.length);
     const isTaken = this.#caller.onPart(bytes, sizeBytes);
     if (!isTaken) this.#isBlocked = true;
     return isTaken;
@@ -268,11 +292,14 @@ export class LocalCall implements ServerStream, CallHost {
     if (call.kind === 'unary' && !isStreamed) this.#call = undefined;
   }
 
+  #hold(sizeBytes: number): void {
+    this.budget.hold(sizeBytes);
+    this.#heldBytes += sizeBytes;
+    this.#keeper.holders.add(this);
+  }
+
   #tell(bytes: Uint8Array): boolean {
-    if (bytes.length >= LOCAL_HELD_BYTES_MIN) {
-      this.budget.hold(bytes.length);
-      this.#heldBytes += bytes.length;
-    }
+    if (bytes.length >= LOCAL_HELD_BYTES_MIN) this.#hold(bytes.length);
     const isTaken = this.#caller.onMessage(bytes);
     if (!isTaken) this.#isBlocked = true;
     return isTaken;

@@ -288,6 +288,8 @@ export interface LocalCaller {
   onEnd(status: GrpcStatusCode, message: string): void;
   /** The handler has caught up after `send` returned false. */
   onReadable(): void;
+  /** The client has stopped reading a message whose memory others need. End it, and `cancel`. */
+  onStalled(): void;
 }
 
 /**

@@ -62,6 +62,12 @@ async function slowList(prefix: string) {
   };
 }
 
+function unreadJsonList(prefix: string): Promise<IncomingMessage> {
+  const body = JSON.stringify({ key: base64(`${prefix}/`), range_end: base64(`${prefix}0`) });
+  const options = { method: 'POST', headers: { 'content-length': body.length }, agent: false };
+  return new Promise((resolve) => request(`${member.url}/v3/kv/range`, options, resolve).end(body));
+}
+
 function post(path: string, body: unknown): Promise<Response> {
   return fetch(`${member.url}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
 }
@@ -139,6 +145,40 @@ it.each([
   expect(rightCount((await Promise.all(deleted)).flatMap(({ prevKvs }) => prevKvs))).toBe(count);
 });
 
+it.each(['HTTP/1.1', 'HTTP/2'])('takes 100 JSON writes of 1 MB at once over %s', async (kind) => {
+  const session = openSession(member.url);
+  const put = (body: string) =>
+    new Promise((resolve, reject) => {
+      const headers = { 'content-length': body.length };
+      const sent =
+        kind === 'HTTP/2'
+          ? session.request({ ...headers, ':method': 'POST', ':path': '/v3/kv/put' })
+          : request(`${member.url}/v3/kv/put`, { method: 'POST', headers, agent: false });
+      sent.on('response', (head) => resolve(head[':status'] ?? head.resume().statusCode));
+      sent.on('error', reject).end(body);
+    });
+  const keys = Array.from({ length: 100 }, (_, i) => `/json/${i}`);
+  const bodyOf = (key: string) =>
+    JSON.stringify({ key: base64(key), value: valueAt(key, 1e6).toString('base64') });
+  const statuses = await Promise.all(keys.map(bodyOf).map(put)).finally(() => session.destroy());
+  expect(statuses).toEqual(Array(100).fill(200));
+  const { prevKvs } = await client.kv.delete('/json/', { ...PREFIX, prevKv: true });
+  expect(rightCount(prevKvs)).toBe(100);
+});
+
+it('lets a large JSON write pass those whose senders have stalled', async () => {
+  const headers = { 'content-length': 3e6 };
+  const stalled = Array.from({ length: 10 }, () =>
+    request(`${member.url}/v3/kv/put`, { method: 'POST', headers, agent: false }),
+  );
+  await Promise.all(
+    stalled.map((sent) => new Promise((done) => sent.on('error', done).write('{', done))),
+  );
+  const put = await post('kv/put', { key: base64('/past'), value: base64('v'.repeat(1e6)) });
+  for (const sent of stalled) sent.destroy();
+  expect(put.status).toBe(200);
+});
+
 it('compacts after a slow list has ended, and refuses new reads at once', async () => {
   await fill('/slow/', 2000);
   const rest = await slowList('/slow');
@@ -155,16 +195,22 @@ it('compacts after a slow list has ended, and refuses new reads at once', async 
 it('ends lists that delay a compaction for a minute, and never as if they were whole', async () => {
   await fill('/stuck/', 4000);
   const rest = await slowList('/stuck');
-  const body = JSON.stringify({ key: base64('/stuck/'), range_end: base64('/stuck0') });
-  const json = await new Promise<IncomingMessage>((resolve) => {
-    const headers = { 'content-length': body.length };
-    request(`${member.url}/v3/kv/range`, { method: 'POST', headers }, resolve).end(body);
-  });
+  const json = await unreadJsonList('/stuck');
   const { revision = 0 } = (await client.kv.delete('/stuck/', PREFIX)).header ?? {};
   await client.kv.compact(revision, { physical: true, timeoutMs: 200_000 });
   await expect(rest()).rejects.toThrow(/early: 14 .*compacted/);
   await expect(json.toArray()).rejects.toThrow('aborted');
+  // The JSON reader was stalled for that minute too, but in nobody's way.
+  expect(member.log).not.toContain('the client stopped reading');
   expect(rightCount((await client.kv.get('/pods/', PREFIX)).kvs)).toBe(COUNT);
+});
+
+it('drops JSON readers that have stalled, when another list waits for their memory', async () => {
+  for (let i = 0; i < 12; i++) await client.kv.put(`/wide/${i}`, valueAt(`/wide/${i}`, 1.4e6));
+  const lists = await Promise.all(Array.from({ length: 24 }, () => unreadJsonList('/wide')));
+  await member.whenLogged('the client stopped reading');
+  expect(rightCount((await client.kv.get('/pods/', PREFIX)).kvs)).toBe(COUNT);
+  for (const list of lists) list.destroy();
 });
 
 it('stops cleanly during a list, and serves it after the restart', async () => {
