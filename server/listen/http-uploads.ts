@@ -3,8 +3,8 @@
 
 import type { Owner } from '../../lib/base/fair-share.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
-import { FIRST_WINDOW_BYTES } from '../rpc/grpc/limits.ts';
-import { UploadGate } from '../rpc/grpc/upload-gate.ts';
+import { FIRST_WINDOW_BYTES } from '../http2/limits.ts';
+import { UploadGate } from '../http2/upload-gate.ts';
 import { TICK_MS } from './limits.ts';
 
 export interface HttpUpload {

@@ -9,7 +9,9 @@ import { addressOwner } from '../../../lib/base/fair-share.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { type ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
+import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
+import { UploadGate } from '../../http2/upload-gate.ts';
 import { DeadlineWheel } from './deadline-wheel.ts';
 import { DecompressQueue } from './decompress-queue.ts';
 import { type ByteMetrics, buildByteMetrics, buildMethodMetrics } from './grpc-metrics.ts';
@@ -23,7 +25,6 @@ import {
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
   DEFAULT_MESSAGE_BYTES_MAX,
   DEFAULT_RESPONSE_BYTES_MAX,
-  FIRST_WINDOW_BYTES,
   KEEPALIVE_TICK_MS,
 } from './limits.ts';
 import { LocalCalls } from './local-calls.ts';
@@ -38,7 +39,6 @@ import {
   UNKNOWN_STATS,
   type UnaryCall,
 } from './types.ts';
-import { UploadGate } from './upload-gate.ts';
 import { WriteGate } from './write-gate.ts';
 
 export interface RequestPacing {

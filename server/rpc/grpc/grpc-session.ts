@@ -11,6 +11,7 @@ import {
   type ServerStream,
   type StreamEvents,
 } from '../../http2/types.ts';
+import type { UploadGate } from '../../http2/upload-gate.ts';
 import { BidiServerCall } from './bidi-server-call.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
@@ -23,7 +24,6 @@ import { type HeadRefusal, type JudgedHead, judgeHead, type MethodEntry } from '
 import { CONTENT_TYPE_FIELD, type ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
 import type { AnyCall, GrpcPeer } from './types.ts';
-import type { UploadGate } from './upload-gate.ts';
 import type { WriteGate } from './write-gate.ts';
 
 /** Discards the events of a refused or finished request. */

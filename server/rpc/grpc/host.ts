@@ -6,6 +6,7 @@ import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import type { ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
 import type { ServerConnection } from '../../http2/connection.ts';
+import type { UploadGate } from '../../http2/upload-gate.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
@@ -14,7 +15,6 @@ import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
-import type { UploadGate } from './upload-gate.ts';
 import type { WriteGate } from './write-gate.ts';
 
 /** Puts a call's unfinished request into the budget of its caller. */

@@ -96,21 +96,5 @@ export const FEED_SLICE_MS = 0.5;
 /** What a streamed response produces at once: as much as its stream queues before it is full. */
 export const FEED_STEP_BYTES: number = 256 * 1024;
 
-/**
- * What a request may send before it is admitted: the protocol's default window, which a client may
- * use before it has seen any settings.
- */
-export const FIRST_WINDOW_BYTES = 65_535;
-
-/** Admitted requests that one connection may be sending: as much as its receive window. */
-export const CONNECTION_UPLOAD_BYTES: number = 4 * 1024 * 1024;
-
-/**
- * Deadline ticks after which an admitted request no longer makes others wait: 0.2 s without a byte,
- * which is more than a round trip, or 2 s in all.
- */
-export const UPLOAD_IDLE_TICKS_MAX = 10;
-export const UPLOAD_TICKS_MAX = 100;
-
 /** Smaller writes never wait for memory. Their number is limited instead. */
 export const GATED_WRITE_BYTES_MIN = 2048;

@@ -13,6 +13,7 @@ import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { BORROWED_BODY_BYTES_MAX, STALLED_TICKS_WANTED_MAX } from '../../http2/limits.ts';
 import { ErrorCode, type HeaderField, type ServerStream } from '../../http2/types.ts';
+import type { UploadGate } from '../../http2/upload-gate.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
@@ -27,7 +28,6 @@ import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcPeer, LocalCaller } from './types.ts';
-import type { UploadGate } from './upload-gate.ts';
 import type { WriteGate } from './write-gate.ts';
 
 /** Tracks open calls, for shutdown and counting. */

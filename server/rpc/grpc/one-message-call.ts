@@ -4,7 +4,9 @@
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
-import { FIRST_WINDOW_BYTES, GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
+import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
+import type { Upload } from '../../http2/upload-gate.ts';
+import { GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
@@ -19,7 +21,6 @@ import type {
   UnaryCall,
   UnaryMethod,
 } from './types.ts';
-import type { Upload } from './upload-gate.ts';
 import type { WaitingWrite } from './write-gate.ts';
 
 abstract class OneMessageCall extends ServerCall implements WaitingWrite {

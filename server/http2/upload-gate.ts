@@ -5,8 +5,8 @@
 //   waiting --> arriving --> arrived --> gone
 //                  +--slow--> late ------^
 
-import { FairQueue } from '../../../lib/base/fair-queue.ts';
-import type { Owner } from '../../../lib/base/fair-share.ts';
+import { FairQueue } from '../../lib/base/fair-queue.ts';
+import type { Owner } from '../../lib/base/fair-share.ts';
 import { CONNECTION_UPLOAD_BYTES, UPLOAD_IDLE_TICKS_MAX, UPLOAD_TICKS_MAX } from './limits.ts';
 
 /** The uploads of one connection. */
