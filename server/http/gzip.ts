@@ -2,6 +2,8 @@
 // page takes milliseconds.
 
 import { constants, gzip } from 'node:zlib';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { GZIP_WAIT_MS_MAX } from './limits.ts';
 import type { Respond } from './responses.ts';
 import type { HttpRequest, HttpResponse } from './types.ts';
 
@@ -17,7 +19,14 @@ export function respondCompressed(
     respond(response);
     return;
   }
+  let isSent = false;
+  const timer = setTimeout(() => {
+    isSent = true;
+    respond(response);
+  }, GZIP_WAIT_MS_MAX);
   gzip(body, { level: constants.Z_BEST_SPEED }, (error, compressed) => {
+    clearTimeout(timer);
+    if (isSent) return;
     if (error !== null) respond(response);
     else
       respond({

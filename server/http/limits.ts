@@ -16,3 +16,8 @@ export const HEAP_SAMPLE_BYTES = 32_768;
 
 /** Number of recent GC pauses used for quantiles. Go also keeps 256. */
 export const PAUSES_MAX = 256;
+
+/**
+ * A hung disk can occupy the whole thread pool. The metrics that report it then go uncompressed.
+ */
+export const GZIP_WAIT_MS_MAX = 500;

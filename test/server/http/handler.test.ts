@@ -1,8 +1,13 @@
 // Goal: routes, bodies, headers and status codes of the HTTP side are etcd's. Method: the handler
 // is called with requests and ports whose state the test sets. A failure means that a probe, a
 // scrape or curl sees another answer.
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { createHttpHandler, createMetricsHandler } from '../../../server/http/handler.ts';
@@ -268,6 +273,26 @@ describe('other routes', () => {
     expect(headers['content-encoding']).toBe('gzip');
     expect(body instanceof Uint8Array && gunzipSync(body).toString()).toContain('# HELP');
     expect((await get('gzip;q=0')).headers['content-encoding']).toBe(undefined);
+  });
+
+  it('sends metrics uncompressed while the thread pool is occupied', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-pool-'));
+    const pipe = join(folder, 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    // Each of them waits for a writer in a thread of the pool.
+    const readers = Array.from({ length: 16 }, () => open(pipe));
+    onTestFinished(async () => {
+      const writer = openSync(pipe, 'r+');
+      for (const reader of readers) await (await reader).close();
+      closeSync(writer);
+      rmSync(folder, { recursive: true });
+    });
+    const headers = { host: 'x', 'accept-encoding': 'gzip' };
+    const response = await new Promise<HttpResponse>((resolve) =>
+      createHttpHandler(ports(), options)(request('/metrics', { headers }), resolve),
+    );
+    expect(response.headers['content-encoding']).toBe(undefined);
+    expect(Buffer.from(response.body as string).toString()).toContain('# HELP');
   });
 
   it('serves metrics and health only on metrics URLs', () => {
