@@ -125,6 +125,13 @@ export function needsRead(error: unknown): boolean {
   return error instanceof WatchInterrupted || isCompaction(error);
 }
 
+const interrupted = new WeakSet<Watcher>();
+
+/** Whether the watcher has lost its stream. One of `Watches.follow` may not have ended yet. */
+export function wasInterrupted(watcher: Watcher | undefined): boolean {
+  return watcher !== undefined && interrupted.has(watcher);
+}
+
 /** What the watchers of a client share. */
 interface WatchSource {
   readonly caller: Caller;
@@ -167,7 +174,6 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
   #queuedBytes = 0;
   #needsOwnStream = false;
   readonly #endsAfterInterruption: boolean;
-  #wasInterrupted = false;
   /** Where to resume after the stream breaks; 0 until the server reports where the watch began. */
   #nextRevision: number;
   /** The response that confirmed the creation of the watch. */
@@ -319,7 +325,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
       if (!isPassing(failure, { renewsToken, hasUser: this.#caller.tokens !== undefined })) {
         throw failure;
       }
-      this.#wasInterrupted = true;
+      interrupted.add(this);
       await wait(waitMs, undefined, { signal });
       waitMs = Math.min(waitMs * 2, RETRY_WAIT_MAX_MS);
     }
@@ -367,7 +373,7 @@ export class Watcher implements AsyncIterable<WatchResponse>, AsyncDisposable {
     if (response.canceled) return new WatchCanceledError(printable(response));
     const revision = response.header?.revision ?? 0;
     if (response.created) {
-      if (this.#endsAfterInterruption && this.#wasInterrupted) return new WatchInterrupted();
+      if (this.#endsAfterInterruption && wasInterrupted(this)) return new WatchInterrupted();
       if (this.#nextRevision === 0) this.#nextRevision = revision + 1;
       this.#createdBy ??= printable(response);
       this.#announce();

@@ -24,7 +24,7 @@ import { LIST_PAGE_KEYS, REQUEST_TIMEOUT_MS, RETRY_WAIT_MAX_MS, RETRY_WAIT_MS } 
 import type { CallOptions } from '../method.ts';
 import { CALL_OPTIONS, WAIT_OPTIONS } from '../option-shapes.ts';
 import { rangePages } from '../range-pages.ts';
-import { isCompaction, type Watcher, WatchInterrupted } from '../watch.ts';
+import { isCompaction, type Watcher, WatchInterrupted, wasInterrupted } from '../watch.ts';
 import { within } from '../within.ts';
 import { IndexedMap, type Indexes } from './indexed-map.ts';
 
@@ -145,14 +145,21 @@ export class Informer<Value> implements AsyncDisposable {
     const { maxAgeMs = 0, timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
     const askedMs = performance.now();
     if (askedMs - this.#currentMs < maxAgeMs) return;
-    const { key } = keyRange(this.#prefix, { prefix: true });
-    const { header } = await this.#client.kv.get(key, { ...options, countOnly: true });
-    // The server ignores a request for progress while the watch is behind, so it is repeated.
-    while (this.#revision < (header?.revision ?? 0)) {
+    const pause = async (): Promise<void> => {
       if (this.#signal.aborted || signal?.aborted === true) throw canceled(signal?.reason);
       if (performance.now() - askedMs > timeoutMs) throw deadlineExceeded();
-      this.#watcher?.requestProgress();
       await wait(RETRY_WAIT_MS);
+    };
+    let revision = await this.#currentRevision(options);
+    for (; revision === undefined; revision = await this.#currentRevision(options)) {
+      // The watch may be waiting to reconnect. Its end leads to a new list.
+      void this.#watcher?.cancel();
+      await pause();
+    }
+    // The server ignores a request for progress while the watch is behind, so it is repeated.
+    while (this.#revision < revision) {
+      this.#watcher?.requestProgress();
+      await pause();
     }
     this.#currentMs = Math.max(this.#currentMs, askedMs);
   }
@@ -172,6 +179,18 @@ export class Informer<Value> implements AsyncDisposable {
   /** Closes the informer at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** The cluster's revision, or undefined if it was restored and the copy has yet to follow. */
+  async #currentRevision(options: CallOptions): Promise<number | undefined> {
+    const { key } = keyRange(this.#prefix, { prefix: true });
+    const ownRevision = this.#revision;
+    const { header } = await this.#client.kv.get(key, { ...options, countOnly: true });
+    const revision = header?.revision ?? 0;
+    if (revision > ownRevision) return revision;
+    if (revision === ownRevision && !wasInterrupted(this.#watcher)) return revision;
+    const isSame = await within(this.#isSameHistory(), options.signal, options.timeoutMs);
+    return isSame && this.#revision <= revision ? revision : undefined;
   }
 
   async #start(): Promise<void> {

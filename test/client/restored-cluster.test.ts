@@ -52,3 +52,25 @@ it.each([0, 30])('follows a restored cluster that has taken %i writes since', as
   await expect.poll(async () => (await client.kv.get('released/', { prefix: true })).count).toBe(0);
   expect([session.lost.aborted, election.lost.aborted]).toEqual([false, false]);
 });
+
+it('ends a sync after a restore only once the copy has followed', async () => {
+  const [server, copy] = [await ServerProcess.start(), await ServerProcess.prepare()];
+  const client = new EtcdClient({ endpoints: [server.endpoint], ...PATIENT });
+  onTestFinished(async () => {
+    client.close();
+    await Promise.all([server.remove(), copy.remove()]);
+  });
+  await server.kill();
+  cpSync(server.dataDir, copy.dataDir, { recursive: true });
+  await server.restart();
+  const informer = await Informer.open(client, 'k/', { codec, onError: () => undefined });
+  for (let i = 0; i < 20; i++) await client.kv.put('k/a', 'lost');
+  await informer.sync({ timeoutMs: 60_000 });
+  await server.kill();
+  rmSync(server.dataDir, { recursive: true });
+  cpSync(copy.dataDir, server.dataDir, { recursive: true });
+  await server.restart();
+  await client.kv.put('k/a', 'current');
+  await informer.sync({ timeoutMs: 60_000 });
+  expect(informer.values.get('k/a')).toBe('current');
+});
