@@ -15,6 +15,21 @@ const WORKLOAD = ['AZURE_TENANT_ID', 'AZURE_CLIENT_ID', 'AZURE_FEDERATED_TOKEN_F
 /** Never contacted, since our agent wins. Without it the SDK parses HTTPS_PROXY, and may throw. */
 const UNUSED_PROXY = { host: 'http://localhost', port: 0 };
 
+/** The storage domains of the national clouds, by the host that issues their tokens. */
+const NATIONAL_DOMAINS: ReadonlyMap<string, string> = new Map([
+  ['login.microsoftonline.us', 'core.usgovcloudapi.net'],
+  ['login.chinacloudapi.cn', 'core.chinacloudapi.cn'],
+  ['login.partner.microsoftonline.cn', 'core.chinacloudapi.cn'],
+]);
+
+/** A token is valid only in its own cloud, whereas a key may be for an account in any. */
+function storageDomainOf({ keysDirectory }: BucketPlace): string {
+  const hasKey = keysDirectory !== undefined || KEYS.some((name) => process.env[name]?.trim());
+  const authority = hasKey ? '' : (process.env['AZURE_AUTHORITY_HOST'] ?? '');
+  const host = authority.toLowerCase().replace(/^https:\/\/|\/+$/g, '');
+  return NATIONAL_DOMAINS.get(host) ?? 'core.windows.net';
+}
+
 export class AzureClient {
   readonly #place: BucketPlace;
   readonly #account: string;
@@ -31,7 +46,7 @@ export class AzureClient {
         'the Azure storage account must be 3 to 24 lower-case letters and digits: set the azure-account flag or AZURE_STORAGE_ACCOUNT',
       );
     }
-    const { endpoint = `https://${account}.blob.core.windows.net` } = place;
+    const { endpoint = `https://${account}.blob.${storageDomainOf(place)}` } = place;
     if (!/^https?:\/\/[^?#]+$/i.test(endpoint) || !URL.canParse(endpoint)) {
       throw new BucketError(
         'invalid',

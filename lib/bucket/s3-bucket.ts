@@ -46,6 +46,8 @@ export class S3Bucket implements Bucket {
   #opened: S3Client | undefined;
   /** Triggers a reload, since the key files may have been updated. */
   #wereKeysRefused = false;
+  /** The server has refused a conditional write, and taken the same without the condition. */
+  #isUnconditional = false;
 
   constructor(place: BucketPlace) {
     this.#place = place;
@@ -65,9 +67,11 @@ export class S3Bucket implements Bucket {
     const params = { ...encryptionOf(this.#place), Metadata: { [key]: mark } };
     if ((await this.find(name)) !== undefined) throw taken(name);
     try {
-      await this.#upload(name, file, { ...params, IfNoneMatch: '*' }).catch((error: unknown) => {
-        if (!is(error, UNCONDITIONAL)) throw error;
-        return this.#upload(name, file, params);
+      const condition = this.#isUnconditional ? {} : { IfNoneMatch: '*' };
+      await this.#upload(name, file, { ...params, ...condition }).catch(async (error: unknown) => {
+        if (!('IfNoneMatch' in condition) || !is(error, UNCONDITIONAL)) throw error;
+        await this.#upload(name, file, params);
+        this.#isUnconditional = true;
       });
     } catch (error) {
       if (!is(error, TAKEN)) throw this.#explained(error, name);

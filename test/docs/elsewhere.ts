@@ -10,6 +10,9 @@ const operator = (page: string, reason: string, ...words: string[]): Listed[] =>
 export const RUN_ELSEWHERE: readonly Listed[] = [
   ['README.md', 'npm test', '.ci/run'],
   ['docs/console.md', '"prefix"', 'test/docs/blocks.test.ts'],
+  ...['save monday', 'restore monday'].map(
+    (words): Listed => ['docs/azure.md', words, 'test/ctl/backup.azure.slow.test.ts'],
+  ),
   ['docs/package.md', 'npm pack', 'test/package'],
   ['README.md', 'kind:up', 'test/kind/operator.ts'],
   ['docs/install.md', 'MemoryMax', 'test/kind/systemd.ts'],

@@ -49,6 +49,8 @@ export class S3Mock {
   /** Operations that the credentials lack the permission for. */
   readonly denied: Set<string> = new Set();
   pageSize = 1000;
+  /** Without this it answers a conditional write with 501, as some servers do. */
+  hasConditions = true;
   /** Changes what a page of a listing says about the next one. */
   pageEnd: (isTruncated: boolean, token: string) => string = (isTruncated, token) =>
     `<IsTruncated>${isTruncated}</IsTruncated>${isTruncated ? tag('NextContinuationToken', token) : ''}`;
@@ -105,6 +107,7 @@ export class S3Mock {
     const id = url.searchParams.get('uploadId') ?? String(this.requests.length);
     const sha256 = String(headers['x-amz-meta-sha256']);
     const [stored, upload] = [this.objects.get(key), this.uploads.get(id)];
+    if (headers['if-none-match'] && !this.hasConditions) return refusal(501, 'NotImplemented');
     if (headers['if-none-match'] === '*' && stored) return refusal(412, 'PreconditionFailed');
     switch (operation) {
       case 'PutObject':

@@ -13,6 +13,7 @@ import { buffer } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { BucketOptions } from '../../../lib/base/bucket-options.ts';
+import { AzureClient } from '../../../lib/bucket/azure-client.ts';
 import { AZURE_PAGE_FILES } from '../../../lib/bucket/limits.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
 import { namesOf, putBytes, readBytes } from '../../../server/archive/bucket-bytes.ts';
@@ -20,6 +21,23 @@ import { type Azurite, CONTAINER, startAzurite } from '../../support/azurite.ts'
 import { PROXIED_HOST, proxied, startProxy } from '../../support/loopback-proxy.ts';
 
 const BYTES = Buffer.from('x');
+
+it.each([
+  ['https://login.microsoftonline.us/', '', 'core.usgovcloudapi.net'],
+  ['https://login.chinacloudapi.cn', '', 'core.chinacloudapi.cn'],
+  ['https://login.microsoftonline.com/', '', 'core.windows.net'],
+  // A key may be for an account in any cloud.
+  ['https://login.microsoftonline.us/', btoa('key'), 'core.windows.net'],
+])('finds the endpoint for the authority %s and the key "%s"', async (authority, key, domain) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const name of ['AZURE_TENANT_ID', 'AZURE_CLIENT_ID', 'AZURE_FEDERATED_TOKEN_FILE'])
+    vi.stubEnv(name, 'x');
+  vi.stubEnv('AZURE_AUTHORITY_HOST', authority);
+  vi.stubEnv('AZURE_STORAGE_KEY', key);
+  const client = new AzureClient({ account: 'account', bucket: 'etcd', prefix: '' });
+  expect((await client.container()).url).toBe(`https://account.blob.${domain}/etcd`);
+  client.close();
+});
 
 describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
   let azurite: Azurite;
@@ -64,7 +82,7 @@ describe.runIf(process.env['TEST_AZURE'] === 'azurite')('Azure', () => {
       { endpoint: proxied(options.endpoint) },
     );
     await putBytes(bucket, 'identity', BYTES);
-    expect(await readBytes(bucket, 'identity')).toEqual(BYTES);
+    expect(BYTES.equals(await readBytes(bucket, 'identity'))).toBe(true);
     expect([...ports]).toEqual([new URL(AZURE_AUTHORITY_HOST).port, `${azurite.port}`]);
     const stranger = await open({ AZURE_CLIENT_ID: 'stranger' });
     await expect(stranger.find('identity')).rejects.toMatchObject({

@@ -66,6 +66,18 @@ it('takes a write for stored whose first answer was lost', async () => {
   expect(count).toBe(2);
 });
 
+it.each([
+  [true, ['*', '*']],
+  [false, ['*', undefined, undefined]],
+])('sends a condition only until the server refuses one (%s)', async (hasConditions, sent) => {
+  s3.hasConditions = hasConditions;
+  const bucket = await open();
+  for (const name of 'ab') await bucket.put(name, fileOf(10));
+  await expect(bucket.put('a', fileOf(10))).rejects.toMatchObject({ failure: 'taken' });
+  const puts = s3.requests.filter(({ operation }) => operation === 'PutObject');
+  expect(puts.map(({ headers }) => headers['if-none-match'])).toEqual(sent);
+});
+
 describe('a listing', () => {
   const truncated = (is: boolean): string => `<IsTruncated>${is}</IsTruncated>`;
   const next = (token: string): string => `<NextContinuationToken>${token}</NextContinuationToken>`;
