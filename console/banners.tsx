@@ -3,20 +3,18 @@ import type { JSX } from 'preact';
 import type { Health, MemberRow, QuotaRow, Session } from '../server/console/api.ts';
 import { fullness } from '../server/console/fullness.ts';
 import { showUsage } from './access/quotas.tsx';
-import { showMoment, showQuota } from './format.ts';
+import { showQuota } from './format.ts';
 import { QUOTA_WARNING_RATIO } from './limits.ts';
+import { archive, availability, type Notice } from './member-notices.ts';
 import { t } from './texts/language.ts';
 
-interface Notice {
-  readonly tone: 'bad' | 'warn';
-  readonly title: string;
-  readonly cause: string;
-  /** Commands are in backticks. */
-  readonly step: string;
-}
-
 export function Banners({ session: { health, fullQuotas } }: { session: Session }): JSX.Element {
-  const notices = [...availability(health), ...storage(health), ...quotas(fullQuotas)];
+  const notices = [
+    ...availability(health),
+    ...storage(health),
+    ...archive(health),
+    ...quotas(fullQuotas),
+  ];
   return (
     <>
       {notices.map((notice) => (
@@ -37,28 +35,6 @@ export function Banner({ tone, title, cause, step }: Notice): JSX.Element {
       </p>
     </div>
   );
-}
-
-function availability({ members, leaderlessSinceMs }: Health): Notice[] {
-  const voters = members.filter(({ role }) => role !== 'learner');
-  const down = voters.filter(({ outage }) => outage);
-  const reached = voters.length - down.length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  const outages = down.flatMap(({ name, id, outage }) =>
-    outage ? t.memberDown(name || id, showMoment(outage.sinceMs), outage.reason) : [],
-  );
-  const cause = [t.votersReached(reached, voters.length, needed), ...outages].join('\n');
-  if (leaderlessSinceMs === undefined) {
-    return down.length > 0
-      ? [{ tone: 'warn', title: t.degraded, cause, step: t.degradedStep }]
-      : [];
-  }
-  const since = showMoment(leaderlessSinceMs);
-  const [title, step] =
-    reached < needed
-      ? [t.noQuorumSince(since), t.noQuorumStep]
-      : [t.noLeaderSince(since), t.noLeaderStep];
-  return [{ tone: 'bad', title, cause, step }];
 }
 
 function quotas(rows: readonly QuotaRow[]): Notice[] {

@@ -57,3 +57,9 @@ export const DIFF_CONTEXT_LINES = 5;
 
 /** A longer value is shown without colors, because its many elements would make the page slow. */
 export const HIGHLIGHT_CHARS_MAX = 200_000;
+
+/** A repair is shown for as long as a second one would suggest a failing disk. */
+export const REPAIR_SHOWN_MS = 86_400_000;
+
+/** Users that are named in the question before their role is deleted. */
+export const ROLE_USERS_MAX = 20;

@@ -49,9 +49,9 @@ export async function postJson<Answer>(
 export function ask<Path extends keyof Api>(
   path: Path,
   request: Api[Path][0],
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<Api[Path][1]> {
-  return postJson(`api/${path}`, request, { signal });
+  return postJson(`api/${path}`, request, signal && { signal });
 }
 
 export async function signIn(name: string, password: string): Promise<void> {

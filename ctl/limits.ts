@@ -32,3 +32,6 @@ export const METRICS_ANSWER_MS = 10_000;
 /** `member replace` retries a refused change for twice the 5 s that new connections need. */
 export const REPLACE_TRIES = 10;
 export const REPLACE_WAIT_MS = 1000;
+
+/** A member that refuses clients does so at once. */
+export const REFUSAL_PROBE_MS = 1000;

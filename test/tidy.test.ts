@@ -115,7 +115,7 @@ const IMPORTS: Readonly<Record<string, Allowed>> = {
     values: [
       ...lib('base proto process age bucket command-line'),
       'client',
-      ...server('storage cluster discovery archive auth identity config member cli'),
+      ...server('storage cluster discovery archive auth identity config member cli listen v2'),
     ],
   },
   'operator/api': { values: lib('base') },

@@ -5,7 +5,7 @@ import { showNumber } from '../format.ts';
 import { Facts } from '../parts/display.tsx';
 import { t } from '../texts/language.ts';
 import type { Account, Editing } from './accounts.tsx';
-import { Action, LimitField } from './action.tsx';
+import { Action, LimitField, limitOf } from './action.tsx';
 import { change } from './changes.ts';
 
 const NAMES = ['requestsPerSecond', 'bytesPerSecond', 'watchers', 'leases'] as const;
@@ -24,16 +24,17 @@ export function SetLimits({
   limits,
   onDone,
 }: Account & Editing & { limits: Limits }): JSX.Element {
-  const save = (field: (name: string) => string): Promise<void> =>
+  const save = async (field: (name: string) => string): Promise<void> =>
     change('tenants/limits', {
       [kind]: name,
-      ...Object.fromEntries(NAMES.map((limit) => [limit, Number(field(limit))])),
+      ...Object.fromEntries(NAMES.map((limit) => [limit, limitOf(t[limit], field(limit)) ?? 0])),
     });
   return (
     <Action label={t.setLimits} subject={name} act={save} onDone={onDone}>
       {NAMES.map((limit) => (
         <LimitField key={limit} label={t[limit]} name={limit} value={limits[limit]} />
       ))}
+      <small>{t.amountHint}</small>
     </Action>
   );
 }

@@ -1,6 +1,7 @@
 // A button that opens a dialog with fields, and makes one change when the dialog is confirmed.
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { maybeAmount } from '../../lib/base/amount.ts';
 import { Confirm } from '../parts/confirm.tsx';
 import { Field } from '../parts/fields.tsx';
 import { t } from '../texts/language.ts';
@@ -12,6 +13,8 @@ interface Props {
   /** Labels the confirming button; Save by default. */
   readonly verb?: string;
   readonly act: (field: (name: string) => string) => Promise<void>;
+  /** Why it cannot be done. The dialog shows this in place of its fields. */
+  readonly refusal?: string | undefined;
   readonly onDone: () => void;
   readonly children?: ComponentChildren;
 }
@@ -21,6 +24,7 @@ export function Action({
   subject,
   verb = t.save,
   act,
+  refusal,
   onDone,
   children,
 }: Props): JSX.Element {
@@ -36,17 +40,29 @@ export function Action({
         <Confirm
           verb={verb}
           question={question}
-          act={(form) => act((name) => String(form.get(name) ?? '')).then(onDone)}
+          act={
+            refusal === undefined
+              ? (form) => act((name) => String(form.get(name) ?? '')).then(onDone)
+              : undefined
+          }
           onClose={() => setOpen(undefined)}
         >
-          {open.fields}
+          {refusal === undefined ? open.fields : <p>{refusal}</p>}
         </Confirm>
       )}
     </>
   );
 }
 
-/** A whole number; empty means that no limit is set. */
+/** What was typed into a LimitField; undefined if it is empty. Throws for anything unreadable. */
+export function limitOf(label: string, typed: string): number | undefined {
+  if (typed.trim() === '') return undefined;
+  const amount = maybeAmount(typed.trim());
+  if (amount === undefined) throw new Error(t.notAnAmount(label, typed));
+  return amount;
+}
+
+/** An amount as etcdctl takes it; empty means that no limit is set. */
 export function LimitField({
   label,
   name,
@@ -60,9 +76,8 @@ export function LimitField({
     <Field label={label}>
       <input
         name={name}
-        type="number"
-        min={1}
-        max={Number.MAX_SAFE_INTEGER}
+        autocomplete="off"
+        spellcheck={false}
         placeholder={t.notSet}
         defaultValue={value === 0 ? '' : String(value)}
       />

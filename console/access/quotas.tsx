@@ -7,9 +7,10 @@ import { showNumber, showSize } from '../format.ts';
 import { TOP_ROWS_MAX } from '../limits.ts';
 import { Share, Table } from '../parts/display.tsx';
 import { Field } from '../parts/fields.tsx';
+import { ask } from '../requests.ts';
 import { t } from '../texts/language.ts';
 import type { Editing } from './accounts.tsx';
-import { Action, LimitField } from './action.tsx';
+import { Action, LimitField, limitOf } from './action.tsx';
 import { change } from './changes.ts';
 
 interface Props extends Editing {
@@ -64,12 +65,17 @@ export function showUsage({ prefix, usedKeys, maxKeys, usedBytes, maxBytes }: Qu
 
 function SetQuota({ quota, onDone }: Editing & { quota?: QuotaRow }): JSX.Element {
   const save = async (field: (name: string) => string): Promise<void> => {
-    const [maxKeys, maxBytes] = [Number(field('keys')), Number(field('bytes'))];
-    if (maxKeys + maxBytes === 0) throw new Error(t.emptyQuota);
+    const prefix = quota?.prefix ?? parseKey(field('prefix'));
+    const [keys, bytes] = [limitOf(t.maxKeys, field('keys')), limitOf(t.maxBytes, field('bytes'))];
+    if (!keys && !bytes) throw new Error(t.emptyQuota);
+    // Only the dialog of an existing quota shows its maximums, so only there may one be cleared.
+    const kept = quota
+      ? undefined
+      : (await ask('tenants', {})).quotas.find((row) => row.prefix === prefix);
     await change('tenants/quota', {
-      prefix: btoa(quota?.prefix ?? parseKey(field('prefix'))),
-      maxKeys,
-      maxBytes,
+      prefix: btoa(prefix),
+      maxKeys: keys ?? kept?.maxKeys ?? 0,
+      maxBytes: bytes ?? kept?.maxBytes ?? 0,
     });
   };
   const title = quota ? { label: t.edit, subject: showKey(quota.prefix) } : { label: t.setQuota };
@@ -82,6 +88,9 @@ function SetQuota({ quota, onDone }: Editing & { quota?: QuotaRow }): JSX.Elemen
       )}
       <LimitField label={t.maxKeys} name="keys" value={quota?.maxKeys ?? 0} />
       <LimitField label={t.maxBytes} name="bytes" value={quota?.maxBytes ?? 0} />
+      <small>
+        {t.amountHint} {quota === undefined && t.keepsMaximum}
+      </small>
     </Action>
   );
 }

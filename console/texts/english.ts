@@ -54,6 +54,33 @@ export const ENGLISH = {
     'An election takes a few seconds. If this persists, check the logs of the members for slow disks and failed peer connections.',
   degraded: 'Not all members are reachable',
   degradedStep: 'Start or replace them before you restart any other member.',
+  unhealthy: 'Not all members are healthy',
+  mayFail: (count: number) =>
+    count === 0
+      ? 'No other member may fail'
+      : `${count} more ${count === 1 ? 'member' : 'members'} may fail`,
+  votersHealthy: (healthy: number, all: number, needed: number) =>
+    `${healthy} of ${all} voters are healthy; a quorum needs ${needed}.`,
+  diskStep:
+    'Do not restart any other member. Check the disk of this one. It serves again by itself once its disk responds or its store is repaired.',
+  stalledFor: (seconds: number) => `Its disk has not responded for ${seconds} s.`,
+  stalledOrDamaged: 'Its disk is stalled, or its store is damaged.',
+  damageFound: (damage: string) => `It has found damage (${damage}).`,
+  repairRuns: (damage: string) =>
+    `It is replacing its damaged store with a peer's copy (${damage}).`,
+  repairWaits: (damage: string, advice: string) =>
+    `Its store is damaged (${damage}). No repair runs: ${advice}.`,
+  archiveFails: 'The archive is failing',
+  archiveProblems: {
+    denied: 'the bucket denies access, so new writes are not archived.',
+    failing: 'it cannot write to the archive, so new writes are not archived.',
+    lagging: 'the archive lags behind, so the newest writes cannot be restored yet.',
+    unrestorable:
+      'the end of the archive cannot be restored, because a file is missing or damaged.',
+    unverified: 'the last verification of the archive has failed.',
+  },
+  archiveStep:
+    'Find the error in the log of that member, and run `etcdutl archive status`. Until it works again, take backups with `etcdctl snapshot save`.',
   corrupt: 'Alarm CORRUPT: writes are refused',
   corruptCause: (names: string) => `The data of the members differs. Reported for: ${names}.`,
   corruptStep:
@@ -157,6 +184,14 @@ export const ENGLISH = {
   unstarted: 'Not started',
   status: 'Status',
   noAlarms: 'No alarms',
+  spare: 'May still fail',
+  healthyVoters: 'Healthy voters',
+  stalled: 'Disk stalled',
+  damaged: 'Damaged',
+  repairing: 'Down for repair',
+  badDisk: 'Bad disk',
+  repairedAt: (time: string) => `Repaired at ${time}.`,
+  priority: (priority: number) => `Priority ${priority}`,
   term: 'Raft term',
   commitIndex: 'Commit index',
   clusterId: 'Cluster ID',
@@ -260,6 +295,17 @@ export const ENGLISH = {
   maxKeys: 'Maximum keys',
   maxBytes: 'Maximum bytes',
   emptyQuota: 'Enter a maximum for keys, bytes or both.',
+  amountHint: 'Amounts may have a unit, as in 10k or 100MiB.',
+  keepsMaximum: 'An empty field keeps the maximum that the prefix has.',
+  notAnAmount: (label: string, typed: string) =>
+    `${label}: "${typed}" is not a whole number such as 500, 10k or 100MiB.`,
+  repeatPassword: 'Repeat the password',
+  passwordsDiffer: 'The two passwords differ.',
+  hasNoPassword:
+    'This user was added without a password, and etcd cannot give it one. It logs in with a client certificate. To use a password, add another user.',
+  rootStays: 'The user root and the role root cannot be deleted while authentication is enabled.',
+  roleUsers: (names: string) => `These users lose the role and its permissions: ${names}.`,
+  roleUnused: 'No user has this role.',
   quotaFull: 'A quota is full: writes that need more of it are refused',
   quotaNearlyFull: 'A quota is nearly full',
   quotaStep:

@@ -49,6 +49,7 @@ export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
               key={kind + name}
               mayEdit={mayEdit}
               allRoles={data?.roles ?? []}
+              isAuthEnabled={session.user !== ''}
               onDeleted={reload}
               kind={kind}
               name={name}
@@ -65,10 +66,18 @@ export function Access({ params, session, mayEdit: isSwitchedOn }: ViewProps) {
 interface DetailProps extends Account {
   readonly mayEdit: boolean;
   readonly allRoles: readonly string[];
+  readonly isAuthEnabled: boolean;
   readonly onDeleted: () => void;
 }
 
-function Details({ kind, name, mayEdit, allRoles, onDeleted }: DetailProps): JSX.Element {
+function Details({
+  kind,
+  name,
+  mayEdit,
+  allRoles,
+  isAuthEnabled,
+  onDeleted,
+}: DetailProps): JSX.Element {
   const { data, error, reload } = useApi(kind, { name });
   if (data === undefined) return <Problem error={error} />;
   const isUser = 'roles' in data;
@@ -82,11 +91,24 @@ function Details({ kind, name, mayEdit, allRoles, onDeleted }: DetailProps): JSX
       {mayEdit && (
         <div class="bar">
           {isUser && (
-            <UserActions name={name} roles={data.roles} allRoles={allRoles} onDone={reload} />
+            <UserActions
+              name={name}
+              roles={data.roles}
+              allRoles={allRoles}
+              hasPassword={data.hasPassword}
+              isAuthEnabled={isAuthEnabled}
+              onDone={reload}
+            />
           )}
           {editsGrants && <GrantPermission role={name} onDone={reload} />}
           {!isRoot && <SetLimits kind={kind} name={name} limits={data.limits} onDone={reload} />}
-          <DeleteAccount kind={kind} name={name} onDone={onDeleted} />
+          <DeleteAccount
+            kind={kind}
+            name={name}
+            users={isUser ? [] : data.users}
+            isAuthEnabled={isAuthEnabled}
+            onDone={onDeleted}
+          />
         </div>
       )}
       {isUser && (

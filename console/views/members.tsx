@@ -1,7 +1,9 @@
 // The view of the cluster and its members, as seen by the member that serves the page.
 import type { MemberRow } from '../../server/console/api.ts';
+import { toleranceOf, troubleOf } from '../../server/console/verdict.ts';
 import { showMoment, showMs, showNumber, showQuota } from '../format.ts';
-import { POLL_MS } from '../limits.ts';
+import { POLL_MS, REPAIR_SHOWN_MS } from '../limits.ts';
+import { diskTrouble } from '../member-notices.ts';
 import { Facts, Problem, Share, Table } from '../parts/display.tsx';
 import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
@@ -12,7 +14,10 @@ export function Members() {
   const { commitIndex } = data;
   const members = data.members.toSorted((a, b) => a.name.localeCompare(b.name));
   const leader = members.find(({ role }) => role === 'leader');
+  const { spare, healthy, voters } = toleranceOf(members);
   const facts = {
+    [t.spare]: spare === 0 && voters > 1 ? <span class="badge bad">0</span> : spare,
+    [t.healthyVoters]: `${healthy} / ${voters}`,
     [t.reachable]: `${members.filter(({ status }) => status).length} / ${members.length}`,
     [t.leader]: leader?.name ?? <span class="badge bad">{t.none}</span>,
     [t.term]: data.term,
@@ -52,7 +57,17 @@ function Member({
   hasLeader: boolean;
 }) {
   const { id, name, role, status, outage, alarms, clientUrls } = member;
-  const problems = outage || !hasLeader ? [outage ? t.unreachable : t.noLeader, ...alarms] : alarms;
+  const trouble = troubleOf(member) ?? (hasLeader ? undefined : 'noLeader');
+  const { archiveProblem, lastRepairMs = 0, priority = 0 } = status?.report ?? {};
+  const problems = [trouble && t[trouble], archiveProblem && t.archiveFails, ...alarms].filter(
+    Boolean,
+  );
+  const notes = [
+    outage && t.since(showMoment(outage.sinceMs), outage.reason),
+    // Damage is too long for a row, and the banner has it.
+    trouble === 'stalled' && diskTrouble(member),
+    lastRepairMs > Date.now() - REPAIR_SHOWN_MS && t.repairedAt(showMoment(lastRepairMs)),
+  ].filter(Boolean);
   const { sizeBytes, quotaBytes = 0 } = status ?? {};
   const cell = (value: number | undefined, show: (value: number) => string) => (
     <td>{value === undefined ? '–' : show(value)}</td>
@@ -67,19 +82,24 @@ function Member({
       </td>
       <td>
         <span class={role === 'leader' ? 'badge info' : 'badge'}>{t[role]}</span>
+        {priority !== 0 && (
+          <p>
+            <small>{t.priority(priority)}</small>
+          </p>
+        )}
       </td>
       <td>
         <span class={problems.length > 0 ? 'badge bad' : 'badge good'}>
           {problems.join(', ') || t.noAlarms}
         </span>
-        {outage && (
+        {notes.length > 0 && (
           <p>
-            <small>{t.since(showMoment(outage.sinceMs), outage.reason)}</small>
+            <small>{notes.join(' ')}</small>
           </p>
         )}
       </td>
       {cell(status?.appliedIndex, (index) => showNumber(Math.max(commitIndex - index, 0)))}
-      <td>{status?.version ?? '–'}</td>
+      <td>{status?.version || '–'}</td>
       <td>
         {sizeBytes === undefined ? '–' : showQuota(sizeBytes, quotaBytes)}
         {quotaBytes > 0 && <Share part={sizeBytes ?? 0} whole={quotaBytes} />}

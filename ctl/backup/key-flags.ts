@@ -1,8 +1,9 @@
 // The flags that name age keys.
 import { isAgeError } from '../../lib/age/age-error.ts';
-import { type Keys, readKeys } from '../../lib/age/keys.ts';
+import { type Keys, mixedKeysWarning, readKeys } from '../../lib/age/keys.ts';
 import { badArgs } from '../../lib/command-line/exit-error.ts';
 import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { logLine } from '../../lib/command-line/log-line.ts';
 
 export const RECIPIENT_FLAGS: readonly FlagSpec[] = [
   list('age-recipient', 'encrypt to these age public keys'),
@@ -21,9 +22,12 @@ export async function encryptionKeys(flags: FlagSet): Promise<Keys> {
     if (flags.changed(name) && flags.list(name).length === 0) throw badArgs(`--${name} is empty`);
     return flags.list(name);
   });
-  return await readKeys({ recipients, recipientFiles }).catch((error: unknown) => {
+  const keys = await readKeys({ recipients, recipientFiles }).catch((error: unknown) => {
     throw isAgeError(error, 'key') ? badArgs(error.message) : error;
   });
+  const warning = mixedKeysWarning(keys);
+  if (warning !== undefined) logLine('warn', warning);
+  return keys;
 }
 
 export function decryptionKeys(flags: FlagSet): Promise<Keys> {

@@ -1,6 +1,6 @@
 // Implements `etcdctl endpoint`. etcd: ep_command.go.
 import type { EtcdClient } from '../../client/client.ts';
-import { isEtcdError } from '../../lib/base/errors.ts';
+import { isEtcdError, OUT_OF_SERVICE } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, ExitError, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { Group } from '../../lib/command-line/groups.ts';
@@ -14,6 +14,7 @@ import {
   clientSettings,
   timeoutOf,
 } from '../global-flags.ts';
+import { REFUSAL_PROBE_MS } from '../limits.ts';
 import { Display } from '../print/display.ts';
 import type { EndpointHealth } from '../print/endpoints.ts';
 import {
@@ -22,6 +23,10 @@ import {
   endpointStatusPrinter,
 } from '../print/endpoints.ts';
 import { alarmName } from '../print/enum-names.ts';
+
+const DEADLINE_EXCEEDED = 'context deadline exceeded';
+const REFUSES_CLIENTS =
+  'the member refuses clients, because its disk is stalled or its store is damaged';
 
 export const endpointCommand: Command = {
   use: 'endpoint <subcommand>',
@@ -85,7 +90,11 @@ async function healthOf(
   const startMs = performance.now();
   const problem = await problemOf(() => client.kv.get('health', timeout));
   const took = tookSince(startMs);
-  if (problem !== '') return { endpoint, health: false, took, error: problem };
+  if (problem !== '') {
+    const isRefusing = problem === DEADLINE_EXCEEDED && (await refusesClients(client, endpoint));
+    const error = isRefusing ? `${problem}: ${REFUSES_CLIENTS}` : problem;
+    return { endpoint, health: false, took, error };
+  }
   const alarms = await alarmsOf(client, timeout);
   return { endpoint, health: alarms === '', took, error: alarms };
 }
@@ -96,8 +105,24 @@ async function problemOf(ask: () => Promise<unknown>): Promise<string> {
     await ask();
     return '';
   } catch (error) {
-    return isEtcdError(error) && error.code === 'permissionDenied' ? '' : errorText(error);
+    return isEtcdError(error) && error.code === 'permissionDenied' ? '' : refusalText(error);
   }
+}
+
+/**
+ * A refused read or login is retried until its deadline, which hides the refusal. This call is not
+ * retried and needs no login, and no member has the revision to hash.
+ */
+async function refusesClients(client: EtcdClient, endpoint: string): Promise<boolean> {
+  const options = { token: '', timeoutMs: REFUSAL_PROBE_MS };
+  const ask = client.maintenance.hashKv(endpoint, Number.MAX_SAFE_INTEGER, options);
+  return (await ask.then(() => '', errorText)).includes(OUT_OF_SERVICE);
+}
+
+/** The member's own words are those on which clients move to another one, and name no cause. */
+function refusalText(error: unknown): string {
+  const text = errorText(error);
+  return text.includes(OUT_OF_SERVICE) ? `${text}: ${REFUSES_CLIENTS}` : text;
 }
 
 async function alarmsOf(
@@ -152,7 +177,7 @@ async function askEach<Response>(
       const response = await atEndpoint(settings, endpoint, (client) => ask(client, endpoint));
       list.push({ endpoint, response });
     } catch (error) {
-      failure = errorText(error);
+      failure = refusalText(error);
       writeError(`Failed to get the ${what} of endpoint ${endpoint} (${failure})\n`);
     }
   }

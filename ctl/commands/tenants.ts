@@ -1,6 +1,7 @@
 // `etcdctl limit` and `etcdctl quota`, which etcd does not have.
 
 import { ClientError } from '../../client/client-error.ts';
+import { maybeAmount } from '../../lib/base/amount.ts';
 import { equalBytes, utf8Bytes } from '../../lib/base/bytes.ts';
 import { GrpcStatus } from '../../lib/base/errors.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
@@ -177,10 +178,7 @@ function amountsOf({ flags }: Invocation, specs: readonly FlagSpec[]): (number |
 }
 
 function parseAmount(flag: string, text: string): number {
-  const [, digits, unit = ' ', binary] =
-    /^(\d+(?:\.\d+)?) ?(?:([kmgt])(i)?)?b?$/.exec(text.toLowerCase()) ?? [];
-  const scaled = Number(digits) * (binary === undefined ? 1000 : 1024) ** ' kmgt'.indexOf(unit);
-  const value = unit !== ' ' && scaled >= 1 ? Math.round(scaled) : scaled;
-  if (Number.isSafeInteger(value)) return value;
+  const value = maybeAmount(text);
+  if (value !== undefined) return value;
   throw badArgs(`--${flag} must be a whole number such as 500, 10k or 1GiB, not ${quoted(text)}`);
 }

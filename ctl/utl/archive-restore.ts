@@ -49,6 +49,7 @@ async function restore({ args, flags }: Invocation): Promise<void> {
     ...fields,
     'last-write': new Date(timeMs).toISOString(),
     revision: digest.revision,
+    ...(places.revisionBump > 0 && { 'revision-raised-by': places.revisionBump }),
     'raft-index': index,
     hash: digest.hash,
     'compact-revision': digest.compactRevision,

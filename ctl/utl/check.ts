@@ -3,17 +3,13 @@ import { shorten } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
-import type { LogNote } from '../../server/config/config-error.ts';
-import type { Finding } from '../../server/member/boot/dry-run.ts';
-
-/** The flags of the command itself, which are a member's too. */
-const OWN = ['config-file', 'data-dir'] as const;
+import { CONFIG_FILE_FLAG, loadMember } from './member-settings.ts';
 
 export const checkCommand: Command = {
   use: 'check [--config-file {file}] [--data-dir {data dir}] [-- {flags of the member}]',
   short: "Reports what starting on an etcd member's settings and data would change or refuse",
   flags: [
-    { name: 'config-file', kind: 'text', initial: '', usage: 'configuration file of the member' },
+    CONFIG_FILE_FLAG,
     {
       name: 'data-dir',
       kind: 'text',
@@ -24,42 +20,17 @@ export const checkCommand: Command = {
   run: check,
 };
 
-async function check({ flags, args }: Invocation): Promise<void> {
-  const [file, dataDir] = OWN.map((name) => flags.text(name));
-  // A whole command line may be pasted, with the program in front.
-  const given =
-    /(?:^|\/)etcd$/.test(args[0] ?? '') && !args[0]?.startsWith('-') ? args.slice(1) : args;
-  const findings = await findAll(
-    [...(file ? [`--config-file=${file}`] : []), ...given],
-    dataDir ?? '',
-  );
+async function check(invocation: Invocation): Promise<void> {
+  const dataDir = invocation.flags.text('data-dir');
+  const { loaded, findings: ofSettings } = await loadMember(invocation);
+  // With --data-dir the default is not used.
+  const findings = ofSettings.filter(({ text }) => !(dataDir && text.startsWith("'data-dir' was")));
+  if (loaded !== undefined) {
+    const { dryRun } = await import('./dry-run.ts');
+    findings.push(...(await dryRun({ ...loaded.config, ...(dataDir && { dataDir }) })));
+  }
   for (const { kind, text } of findings) writeOut(`${kind}: ${shorten(text)}\n`);
   const isRefused = findings.some(({ kind }) => kind === 'refused');
   writeOut(`The member would ${isRefused ? 'not ' : ''}start. Nothing was changed.\n`);
   if (isRefused) throw new SilentExit(Exit.error);
-}
-
-async function findAll(args: readonly string[], dataDir: string): Promise<readonly Finding[]> {
-  const { loadProcessConfig } = await import('../../server/cli/process-config.ts');
-  const outcome = loadProcessConfig(args);
-  const settings = outcome.notes
-    // With --data-dir the default is not used.
-    .filter(({ message }) => dataDir === '' || !message.startsWith("'data-dir' was empty"))
-    .flatMap(findingsOf);
-  if (outcome.kind === 'exit') {
-    const [line = ''] = outcome.stderr.split('\nUsage:');
-    if (settings.some(({ kind }) => kind === 'refused')) return settings;
-    return [...settings, { kind: 'refused', text: line || 'these flags start no member' }];
-  }
-  const { dryRun } = await import('../../server/member/boot/dry-run.ts');
-  const config = dataDir === '' ? outcome.config : { ...outcome.config, dataDir };
-  return [...settings, ...(await dryRun(config))];
-}
-
-function findingsOf({ level, message, fields }: LogNote): readonly Finding[] {
-  if (level === 'info') return [];
-  const { error, 'flag-name': _, ...rest } = fields;
-  if (typeof error === 'string') return [{ kind: 'refused', text: error }];
-  const details = Object.keys(rest).length === 0 ? '' : ` ${JSON.stringify(rest)}`;
-  return [{ kind: level === 'fatal' ? 'refused' : 'warning', text: `${message}${details}` }];
 }

@@ -112,7 +112,7 @@ export const migrateCommand: Command = {
       name: 'force',
       kind: 'bool',
       initial: 'false',
-      usage: 'ignore that the cluster has used a later version; not recommended',
+      usage: 'write the version even if it is unknown; not recommended',
     },
   ],
   run: migrate,

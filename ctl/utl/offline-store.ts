@@ -7,10 +7,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { utf8Text } from '../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { compareMinorVersions } from '../../lib/base/version.ts';
+import { compareMinorVersions, SERVER_VERSION } from '../../lib/base/version.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
-import { FIRST_WITH_STORAGE_VERSION, markStorage } from '../../server/cluster/storage-version.ts';
+import { markStorage } from '../../server/cluster/storage-version.ts';
 import { StoreOpenError } from '../../server/storage/rocks/errors.ts';
 import { recordFormat } from '../../server/storage/rocks/opening/store-format.ts';
 import { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
@@ -58,7 +58,7 @@ export interface Migration {
   readonly dataDir: string;
   /** major.minor.0 */
   readonly target: string;
-  /** Migrates even if the cluster has used a later version. */
+  /** Writes the version even if it is unknown. */
   readonly force: boolean;
   readonly timeoutMs: number;
 }
@@ -78,20 +78,34 @@ export async function migrateOffline({
       logLine('info', 'storage version up-to-date', fields);
       return;
     }
-    // The log records the cluster version, and an older release crashes when it reads a newer one.
-    const used = store.get('cluster', CLUSTER_VERSION_KEY);
-    const isNewer = used !== undefined && compareMinorVersions(utf8Text(used), target) > 0;
-    if (isNewer && !force) {
-      throw new ExitError(Exit.error, 'cannot downgrade storage, WAL contains newer entries');
+    const problem = migrationProblem(target);
+    if (problem !== undefined && !force) {
+      throw new ExitError(Exit.error, `cannot create migration plan: ${problem}`);
     }
     markStorage(store, target);
     store.commit();
     await store.sync();
-    const isMarked = compareMinorVersions(target, FIRST_WITH_STORAGE_VERSION) >= 0;
-    if (!isNewer) logLine('info', 'updated storage version', fields);
-    else if (isMarked) logLine('warn', 'forcefully set storage version', fields);
-    else logLine('warn', 'forcefully cleared storage version');
+    if (problem === undefined) logLine('info', 'updated storage version', fields);
+    else logLine('warn', 'forcefully set storage version', fields);
+    const used = store.get('cluster', CLUSTER_VERSION_KEY);
+    if (used === undefined || compareMinorVersions(utf8Text(used), target) <= 0) return;
+    logLine(
+      'warn',
+      'the cluster version is unchanged, and an older etcd refuses to start with it',
+      {
+        'cluster-version': utf8Text(used),
+        advice: 'lower it with etcdctl downgrade enable',
+      },
+    );
   });
+}
+
+/** etcd: server/storage/schema/migration.go newPlan. */
+function migrationProblem(target: string): string | undefined {
+  const [major, minor] = SERVER_VERSION.split('.');
+  if (!target.startsWith(`${major}.`)) return 'changing major storage version is not supported';
+  if (compareMinorVersions(target, SERVER_VERSION) <= 0) return undefined;
+  return `version "${major}.${Number(minor) + 1}.0" is not supported`;
 }
 
 async function withStore(

@@ -5,7 +5,9 @@ import { versionCommand } from '../commands/version.ts';
 import { archiveCommand } from './archive-inspect.ts';
 import { restoreCommand } from './archive-restore.ts';
 import { checkCommand } from './check.ts';
+import { checkConfigCommand } from './check-config.ts';
 import { defragCommand, hashKvCommand, migrateCommand, snapshotCommand } from './commands.ts';
+import { resetPasswordCommand } from './reset-password.ts';
 import { swapBackCommand } from './swap-back.ts';
 
 export const ETCDUTL: Command = {
@@ -34,6 +36,8 @@ export const ETCDUTL: Command = {
     defragCommand,
     migrateCommand,
     checkCommand,
+    checkConfigCommand,
+    resetPasswordCommand,
     swapBackCommand,
     versionCommand('etcdutl'),
   ],

@@ -69,6 +69,14 @@ export async function readKeys(sources: KeySources): Promise<Keys> {
   };
 }
 
+/** The private key of any recipient opens a file, so the weakest one decides. */
+export function mixedKeysWarning({ recipients }: Keys): string | undefined {
+  const classic = recipients.filter(({ name }) => !name.startsWith('age1pq1'));
+  if (classic.length === 0 || classic.length === recipients.length) return undefined;
+  const names = classic.map(({ name }) => name).join(', ');
+  return `the encryption is not post-quantum, because these recipients are classic keys: ${names}`;
+}
+
 async function readIdentities(paths: readonly string[]): Promise<readonly Named<Identity>[]> {
   const { publicKeyOf } = await loadLibrary();
   const identities: Named<Identity>[] = [];

@@ -38,7 +38,7 @@ export const CONDITION_MEANINGS: Readonly<Record<ConditionType, string>> = {
   RotatingAuthorities:
     'A CA is being rotated. Present only during the rotation; the message says what the next step waits for.',
   DisksHealthy:
-    'No member that answers reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
+    'No member reports a stalled disk or damaged data. Absent while no member reports on its disk; Go etcd does not.',
 };
 
 /** Condition reasons, each with its meaning and remedy. */
@@ -48,7 +48,7 @@ export const CONDITION_REASONS = {
   QuorumLost:
     'Fewer voters than a quorum are alive. The operator recreates missing Pods and otherwise touches nothing. Bring Pods and nodes back; where volumes are permanently lost, recover from the member that is left: docs/operator/recovery.md.',
   NoContact:
-    'No member answers the operator, while Kubernetes says that Pods are ready. Look for network policies, DNS or certificates between operator and members. Members are left alone. On DisksHealthy: the named members do not answer, as during a restart or a repair.',
+    'No member answers the operator, while Kubernetes says that Pods are ready. Look for network policies, DNS or certificates between operator and members. Members are left alone. On DisksHealthy: the named members do not answer, as during a restart.',
   Bootstrapping:
     'The first member has not reported yet. Check its Pod if this persists for minutes.',
   ScaledToZero:

@@ -13,6 +13,7 @@ import type {
   ObservedObjects,
   RestoreProgress,
   Restrictions,
+  SilentReport,
   StatusResult,
 } from '../model/observed.ts';
 
@@ -42,8 +43,8 @@ export interface KubePort {
 
 export interface MemberPort {
   status(endpoint: MemberEndpoint, signal: AbortSignal): Promise<StatusResult>;
-  /** The applied index of a member that is not serving yet; undefined if it is not reported. */
-  appliedIndex(endpoint: MemberEndpoint, signal: AbortSignal): Promise<number | undefined>;
+  /** Asks a member that serves no calls. */
+  silentReport(endpoint: MemberEndpoint, signal: AbortSignal): Promise<SilentReport>;
   /** Linearizable, from whichever of the endpoints answers; of `clusterId` if that is known. */
   memberList(
     endpoints: readonly MemberEndpoint[],

@@ -171,7 +171,7 @@ interface Silence {
   readonly cause: unknown;
 }
 
-/** A member that runs but does not serve may be replaying its log. */
+/** A member that runs but does not serve may be replaying its log, or have a bad disk. */
 async function askFurther(
   { member }: RoundPorts,
   { objects, endpoint, cause }: Silence,
@@ -181,9 +181,8 @@ async function askFurther(
   const pod = objects.pods.find(({ metadata }) => metadata.name === endpoint.name);
   const { ready = false, phase, container } = pod?.status ?? {};
   if (ready || phase !== 'Running' || container?.waitingReason !== undefined) return failed;
-  const asked = member.appliedIndex(endpoint, within(STATUS_DEADLINE_MS));
-  const appliedIndex = await asked.catch(() => undefined);
-  return appliedIndex === undefined ? failed : { ...failed, appliedIndex };
+  const asked = member.silentReport(endpoint, within(STATUS_DEADLINE_MS));
+  return { ...failed, ...(await asked.catch(() => undefined)) };
 }
 
 /** Queried only during a CA rotation or a TLS switch. */

@@ -21,8 +21,8 @@ import type {
   MemberList,
   RestoreProgress,
   Restrictions,
+  SilentReport,
 } from '../model/observed.ts';
-import { readAppliedIndex } from './applied-index.ts';
 import { readArchiveFigures } from './archive-figures.ts';
 import type { PasswordSource, Way } from './cluster-tokens.ts';
 import { ClusterUsers, wayOf } from './cluster-users.ts';
@@ -33,6 +33,7 @@ import { readLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
 import { readRestoreProgress } from './restore-progress.ts';
+import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
 import { verifyLearner } from './verify-learner.ts';
 
@@ -111,8 +112,8 @@ export class EtcdMembers {
     };
   }
 
-  appliedIndex({ url }: MemberEndpoint, signal: AbortSignal): Promise<number | undefined> {
-    return readAppliedIndex(url, signal);
+  silentReport({ url }: MemberEndpoint, signal: AbortSignal): Promise<SilentReport> {
+    return readSilentReport(url, signal);
   }
 
   /**

@@ -103,14 +103,16 @@ export interface DiskReport {
   readonly lastRepaired: string;
 }
 
+/** From the metrics of a member that is running, but serves no calls. */
+export interface SilentReport {
+  /** It may still be replaying its log. */
+  readonly appliedIndex?: number;
+  readonly diskFault?: 'stalled' | 'damaged';
+}
+
 export type StatusResult =
   | MemberAnswer
-  | {
-      readonly kind: 'failed';
-      readonly message: string;
-      /** From the metrics of a member that is running but still replaying its log. */
-      readonly appliedIndex?: number;
-    };
+  | ({ readonly kind: 'failed'; readonly message: string } & SilentReport);
 
 export interface Alarm {
   readonly memberId: string;

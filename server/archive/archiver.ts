@@ -4,6 +4,7 @@
 // overflow the buffer are lost to the archive, but not to the cluster.
 
 import { assert } from '../../lib/base/assert.ts';
+import type { ArchiveProblem } from '../../lib/base/member-report.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import { formatId } from '../cluster/member.ts';
 import { ArchiveError } from './archive-error.ts';
@@ -135,6 +136,16 @@ export class Archiver {
   async tick(): Promise<void> {
     await this.#joinRound();
     await this.#surveyor.whenIdle();
+  }
+
+  /** Only the leader writes and verifies, so only its state counts. */
+  get problem(): ArchiveProblem | undefined {
+    const { member, metrics } = this.#deps;
+    if (!member.isLeader()) return undefined;
+    if (this.#hasFailed) return metrics.isDenied.value === 1 ? 'denied' : 'failing';
+    if (this.#isLate) return 'lagging';
+    if (metrics.isEndMissing.value === 1) return 'unrestorable';
+    return metrics.isVerifyFailing.value === 1 ? 'unverified' : undefined;
   }
 
   #joinRound(): Promise<void> {

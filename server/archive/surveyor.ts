@@ -37,8 +37,10 @@ export class Surveyor {
   #running: Promise<void> | undefined = undefined;
   #dueMs = 0;
   #survey: Survey | undefined = undefined;
-  /** After a refusal nothing is deleted for a while. */
+  /** After a denial or a second failure, the rounds leave deleting to the surveys for a while. */
   #removeAfterMs = 0;
+  #warnAfterMs = 0;
+  #hasRemovalFailed = false;
   #isRemovalDenied = false;
 
   constructor(deps: BaseKeeperDeps, options: SurveyorOptions) {
@@ -82,19 +84,34 @@ export class Surveyor {
 
   /** Deletes files in their order, and returns how many. Never rejects. */
   async remove(names: readonly string[]): Promise<number> {
+    return this.#deps.clock.monotonicMs() < this.#removeAfterMs ? 0 : await this.#removeNow(names);
+  }
+
+  /** A container that keeps new files immutable still lets old ones expire. */
+  #removeInSurvey(names: readonly string[]): Promise<number> {
+    return this.#isRemovalDenied ? this.remove(names) : this.#removeNow(names);
+  }
+
+  async #removeNow(names: readonly string[]): Promise<number> {
     const { bucket, clock, logger, metrics } = this.#deps;
-    if (clock.monotonicMs() < this.#removeAfterMs) return 0;
     let count = 0;
     try {
       for (const name of names) {
         await bucket.remove(name);
         this.#isRemovalDenied = false;
+        this.#hasRemovalFailed = false;
         count++;
       }
     } catch (error) {
       this.#isRemovalDenied = isFailure(error, 'denied');
-      if (this.#isRemovalDenied) this.#removeAfterMs = clock.monotonicMs() + RETENTION_CHECK_MS;
+      const nowMs = clock.monotonicMs();
+      if (this.#isRemovalDenied || this.#hasRemovalFailed) {
+        this.#removeAfterMs = nowMs + RETENTION_CHECK_MS;
+      }
+      this.#hasRemovalFailed = true;
       metrics.removalFailures.inc();
+      if (nowMs < this.#warnAfterMs) return count;
+      this.#warnAfterMs = nowMs + RETENTION_CHECK_MS;
       logger.warn('failed to delete files of the archive; archiving continues', { error });
     }
     return count;
@@ -131,8 +148,8 @@ export class Surveyor {
     // Not when a base was stored since the listing.
     if (chain.baseMs === head.baseMs) this.#noteBases(chain, own);
     if (!reachesHead) return;
-    await this.remove(heads.filter((name) => name < ownHead));
-    const count = await this.remove(this.#expired(head, names, stretches));
+    await this.#removeInSurvey(heads.filter((name) => name < ownHead));
+    const count = await this.#removeInSurvey(this.#expired(head, names, stretches));
     if (count > 0) {
       logger.info('deleted expired files', { count });
       // The ranges begin later now.

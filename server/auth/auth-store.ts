@@ -113,6 +113,11 @@ export class AuthStore implements PasswordSource {
     return this.#users.get(user)?.roles.includes(role) ?? false;
   }
 
+  /** The user exists, and logs in only by certificate. */
+  hasNoPassword(name: string): boolean {
+    return this.#users.get(name)?.options?.noPassword === true;
+  }
+
   passwordOf(name: string): StoredPassword {
     if (!this.#isEnabled) throw new EtcdError('authNotEnabled');
     const user = this.#users.get(name);

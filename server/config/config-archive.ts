@@ -50,5 +50,13 @@ function readKeySources(values: FlagValues): ArchiveConfig['keys'] {
   if (given !== undefined && recipients.length + recipientFiles.length === 0) {
     throw new ConfigError(`--${given} is empty; leave it out for an archive without encryption`);
   }
+  if (
+    values.isOn('archive-require-encryption') &&
+    recipients.length + recipientFiles.length === 0
+  ) {
+    throw new ConfigError(
+      '--archive-require-encryption needs --archive-age-recipient or --archive-age-recipients-file',
+    );
+  }
   return { recipients, recipientFiles, identityFiles: values.list('archive-age-identity-file') };
 }

@@ -14,7 +14,7 @@ export class ConfigError extends Error {
 
 /** A line noted while the configuration is read, when no logger exists yet. */
 export interface LogNote {
-  readonly level: 'info' | 'warn' | 'fatal';
+  readonly level: 'info' | 'warn' | 'error' | 'fatal';
   readonly message: string;
   readonly fields: LogFields;
 }
@@ -25,4 +25,8 @@ export function infoNote(message: string, fields: LogFields = {}): LogNote {
 
 export function warnNote(message: string, fields: LogFields = {}): LogNote {
   return { level: 'warn', message, fields };
+}
+
+export function errorNote(message: string, fields: LogFields = {}): LogNote {
+  return { level: 'error', message, fields };
 }

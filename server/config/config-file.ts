@@ -7,12 +7,19 @@ import { nearestWords } from '../../lib/base/nearest-word.ts';
 import { maybeYamlBoolean } from '../../lib/base/yaml-boolean.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { type Flag, type FlagValue, FlagValueError, parseGivenValue } from './flag-values.ts';
+import type { GivenSettings } from './given-settings.ts';
 import { ACCEPTED_FLAGS } from './old-flags.ts';
 import { parseYaml } from './yaml.ts';
 
-export interface FileFlags {
-  readonly values: ReadonlyMap<string, FlagValue>;
+export interface FileFlags extends GivenSettings {
   readonly notes: readonly LogNote[];
+}
+
+interface Found {
+  readonly values: Map<string, FlagValue>;
+  readonly empty: Set<string>;
+  readonly unitless: Set<string>;
+  readonly unknown: string[];
 }
 
 const SECTIONS: ReadonlySet<string> = new Set([
@@ -26,19 +33,23 @@ const FLAG_OF_KEY: ReadonlyMap<string, Flag> = flagsByKey();
 
 /** The flags that the text of a file sets. Throws ConfigError. */
 export function parseConfigFile(text: string): FileFlags {
-  const values = new Map<string, FlagValue>();
-  const unknown: string[] = [];
+  const found: Found = { values: new Map(), empty: new Set(), unitless: new Set(), unknown: [] };
   for (const [key, value] of topLevel(text)) {
     const section = key.toLowerCase();
     if (!SECTIONS.has(section)) {
-      readKey(key, value, values, unknown);
+      readKey(key, value, found);
       continue;
     }
     if (value === null) continue;
     if (!isRecord(value)) throw new ConfigError(`invalid ${key}`);
-    readSection(section, value, values, unknown);
+    readSection(section, value, found);
   }
-  return { values, notes: unknown.length === 0 ? [] : [unknownNote(unknown)] };
+  const notes = found.unknown.length === 0 ? [] : [unknownNote(found.unknown)];
+  return { ...found, replaced: [], show: keyOf, notes };
+}
+
+function keyOf(name: string): string {
+  return ACCEPTED_FLAGS.get(name)?.options.fileKey || name;
 }
 
 function unknownNote(keys: readonly string[]): LogNote {
@@ -71,30 +82,24 @@ function topLevel(text: string): [string, unknown][] {
 }
 
 /** Sections can be nested, as in the discovery section. */
-function readSection(
-  section: string,
-  content: Record<string, unknown>,
-  values: Map<string, FlagValue>,
-  unknown: string[],
-): void {
+function readSection(section: string, content: Record<string, unknown>, found: Found): void {
   for (const [name, value] of entriesOf(content)) {
     const key = `${section}.${name}`;
-    if (isRecord(value)) readSection(key, value, values, unknown);
-    else readKey(key, value, values, unknown);
+    if (isRecord(value)) readSection(key, value, found);
+    else readKey(key, value, found);
   }
 }
 
-/** Reads one key into `values`, or adds it to `unknown`. A key without a value is ignored. */
-function readKey(
-  key: string,
-  value: unknown,
-  values: Map<string, FlagValue>,
-  unknown: string[],
-): void {
-  if (value === null || value === undefined) return;
+/** A key without a value sets nothing. */
+function readKey(key: string, value: unknown, found: Found): void {
   const flag = FLAG_OF_KEY.get(key.toLowerCase());
+  if (value === null || value === undefined) {
+    if (flag !== undefined) found.empty.add(flag.name);
+    else if (nearestWords(key, FLAG_OF_KEY.keys()).length > 0) found.unknown.push(key);
+    return;
+  }
   if (flag === undefined) {
-    unknown.push(key);
+    found.unknown.push(key);
     return;
   }
   const text = flagText(flag, value);
@@ -102,8 +107,10 @@ function readKey(
     const kind = flag.kind === 'path' ? 'string' : flag.kind;
     throw new ConfigError(`cannot read ${JSON.stringify(value)} as the ${kind} ${key}`);
   }
+  if (text === '') found.empty.add(flag.name);
+  if (flag.kind === 'duration' && typeof value === 'number') found.unitless.add(flag.name);
   try {
-    values.set(flag.name, parseGivenValue(flag, text));
+    found.values.set(flag.name, parseGivenValue(flag, text));
   } catch (cause) {
     if (!(cause instanceof FlagValueError)) throw cause;
     if (flag.kind === 'urls') {

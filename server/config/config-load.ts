@@ -6,14 +6,16 @@ import { shorten } from '../../lib/base/message-of.ts';
 import { commandHint } from '../../lib/base/nearest-word.ts';
 import { pastedValueProblem } from '../../lib/base/pasted.ts';
 import { shownArguments } from '../../lib/base/safe-text.ts';
-import type { ServerConfig } from './config.ts';
+import type { RootPassword, ServerConfig } from './config.ts';
 import { buildConfig } from './config-build.ts';
 import { ConfigError, infoNote, type LogNote } from './config-error.ts';
 import { parseConfigFile } from './config-file.ts';
-import { type Environment, readEnvironment, readRootPassword } from './env.ts';
+import { type Environment, readEnvironment, readRootPassword, variablesOf } from './env.ts';
 import { environmentName, FlagValues } from './flag-values.ts';
 import { type CommandLine, parseCommandLine } from './flags.ts';
-import { translateOldFlags } from './old-flags.ts';
+import type { GivenSettings } from './given-settings.ts';
+import { oldNameOf, translateOldFlags } from './old-flags.ts';
+import { correctSlips, noteArchiveSlips } from './slips.ts';
 import { flagsUsage, SHORT_USAGE } from './usage.ts';
 
 /** Subcommands that do not start a member. */
@@ -31,10 +33,17 @@ export interface LoadSources {
   defaultHost(): string | undefined;
 }
 
+export interface LoadedSettings {
+  readonly values: FlagValues;
+  /** `flag`, `variable`, `file` or `default`. */
+  readonly sourceOf: (name: string) => string;
+}
+
 export type LoadOutcome =
   | {
       readonly kind: 'run';
       readonly config: ServerConfig;
+      readonly settings: LoadedSettings;
       readonly notes: readonly LogNote[];
     }
   | {
@@ -66,7 +75,7 @@ function loadFlags(sources: LoadSources, line: Flags): LoadOutcome {
   }
   const notes: LogNote[] = [];
   try {
-    return { kind: 'run', config: readConfig(sources, line, notes), notes };
+    return { kind: 'run', ...readConfig(sources, line, notes), notes };
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     if (notes.at(-1)?.level !== 'fatal') {
@@ -80,7 +89,7 @@ function loadFlags(sources: LoadSources, line: Flags): LoadOutcome {
   }
 }
 
-function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): ServerConfig {
+function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): Built {
   const running = infoNote('Running: ', { args: shownArguments(sources.args).map(shorten) });
   const extra = line.rest[0];
   if (extra !== undefined) {
@@ -90,27 +99,59 @@ function readConfig(sources: LoadSources, line: Flags, notes: LogNote[]): Server
   }
   const onLine = line.values.get('config-file');
   const path = typeof onLine === 'string' && onLine !== '' ? onLine : configFileOf(sources);
-  const defaultHost = sources.defaultHost();
   // Read beside a configuration file too: ignoring it would leave the cluster open.
-  const rootPassword = readRootPassword(sources.environment);
+  const rootPassword = readRootPassword(sources.environment, notes);
+  const variables = variablesOf(sources.environment);
+  const context = { fromFile: path !== '', defaultHost: sources.defaultHost(), rootPassword };
   if (path !== '') {
     notes.push(running);
     const file = parseConfigFile(sources.readFile(path));
     const message =
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided';
     notes.push(infoNote(message, { path }), ...file.notes);
-    const values = new FlagValues(translateOldFlags(file.values, (name) => name, notes));
-    return buildConfig({ values, fromFile: true, defaultHost, notes }, rootPassword);
+    const replaced = [...[...line.values.keys()].map((name) => `--${name}`), ...variables.known];
+    return buildGiven({ ...file, replaced }, context, notes);
   }
   const environment = readEnvironment(sources.environment, line.values);
   notes.push(...environment.notes);
   if (environment.error !== undefined) throw environment.error;
   notes.push(running);
-  const given = new Map([...environment.values, ...line.values]);
-  const show = (name: string): string =>
-    line.values.has(name) ? `--${name}` : environmentName(name);
-  const values = new FlagValues(translateOldFlags(given, show, notes));
-  return buildConfig({ values, fromFile: false, defaultHost, notes }, rootPassword);
+  const given: GivenSettings = {
+    values: new Map([...environment.values, ...line.values]),
+    empty: new Set([...environment.empty, ...line.empty]),
+    unitless: new Set(),
+    unknown: variables.unknown,
+    replaced: [],
+    show: (name) => (line.values.has(name) ? `--${name}` : environmentName(name)),
+  };
+  return buildGiven(given, context, notes);
+}
+
+interface Built {
+  readonly config: ServerConfig;
+  readonly settings: LoadedSettings;
+}
+
+interface BuildContext {
+  readonly fromFile: boolean;
+  readonly defaultHost: string | undefined;
+  readonly rootPassword?: RootPassword | undefined;
+}
+
+/** Throws ConfigError. */
+export function buildGiven(given: GivenSettings, context: BuildContext, notes: LogNote[]): Built {
+  const { fromFile, defaultHost, rootPassword } = context;
+  const translated = translateOldFlags(given.values, given.show, notes);
+  const values = new FlagValues(new Map([...translated, ...correctSlips(given, notes)]));
+  const config = buildConfig({ values, fromFile, defaultHost, notes }, rootPassword);
+  noteArchiveSlips(config, given, notes);
+  const sourceOf = (name: string): string => {
+    if (!values.isGiven(name)) return 'default';
+    if (fromFile) return 'file';
+    const written = given.values.has(name) ? name : oldNameOf(name, given.values);
+    return given.show(written).startsWith('--') ? 'flag' : 'variable';
+  };
+  return { config, settings: { values, sourceOf } };
 }
 
 function configFileOf(sources: LoadSources): string {

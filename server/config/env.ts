@@ -20,6 +20,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface EnvironmentFlags {
   readonly values: ReadonlyMap<string, FlagValue>;
+  /** Flags whose variable is set, but empty. */
+  readonly empty: readonly string[];
   readonly notes: readonly LogNote[];
   /** Set when the configuration is refused. */
   readonly error: ConfigError | undefined;
@@ -32,9 +34,17 @@ const CONFLICT =
 /** Variables of Bitnami's image, which have no flag. */
 const ROOT_PASSWORD_VARIABLES = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'];
 
-export function readRootPassword(environment: Environment): RootPassword | undefined {
+export function readRootPassword(
+  environment: Environment,
+  notes: LogNote[],
+): RootPassword | undefined {
   const [text = '', file = ''] = ROOT_PASSWORD_VARIABLES.map((name) => environment[name]);
-  return text === '' && file === '' ? undefined : { text, file };
+  if (text !== '' || file !== '') return { text, file };
+  const setting = ROOT_PASSWORD_VARIABLES.find((name) => environment[name] === '');
+  if (setting !== undefined) {
+    notes.push(warnNote(`${setting} is empty, so it enables no authentication`, { setting }));
+  }
+  return undefined;
 }
 
 /** The flags that `environment` sets beyond those `given` on the command line. */
@@ -70,7 +80,20 @@ export function readEnvironment(
     }
   }
   const conflict = noteOthers(environment, given, used, notes);
-  return { values, notes, error: conflict ?? error };
+  const empty = [...FLAGS.values()]
+    .filter(({ name, options }) => !options.fileOnly && environment[environmentName(name)] === '')
+    .map(({ name }) => name);
+  return { values, empty, notes, error: conflict ?? error };
+}
+
+/** The variables that begin with ETCD_, by whether they name a flag. */
+export function variablesOf(environment: Environment): Record<'known' | 'unknown', string[]> {
+  const known = new Set([...ACCEPTED_FLAGS.keys()].map(environmentName));
+  const names = Object.keys(environment).filter((name) => name.startsWith('ETCD_'));
+  return {
+    known: names.filter((name) => known.has(name)),
+    unknown: names.filter((name) => !known.has(name)),
+  };
 }
 
 /** Warns about unknown variables. Returns an error if a command-line flag shadows a variable. */

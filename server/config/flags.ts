@@ -13,6 +13,8 @@ export type CommandLine =
   | {
       readonly kind: 'flags';
       readonly values: ReadonlyMap<string, FlagValue>;
+      /** The flags whose last value is empty. */
+      readonly empty: ReadonlySet<string>;
       /** Positional arguments after the flags. etcd accepts none. */
       readonly rest: readonly string[];
     }
@@ -30,12 +32,13 @@ export function parseCommandLine(
   given: ReadonlyMap<string, FlagValue> = new Map(),
 ): CommandLine {
   const values = new Map(given);
+  const empty = new Set<string>();
   let next = 0;
   while (next < args.length) {
     const argument = args[next] ?? '';
     const pasted = lookAlikeFlag(argument, (name) => flags.has(name));
     if (pasted !== undefined) return { kind: 'error', message: pasted };
-    if (argument === '--') return { kind: 'flags', values, rest: args.slice(next + 1) };
+    if (argument === '--') return { kind: 'flags', values, empty, rest: args.slice(next + 1) };
     const read = readGoFlag(args, next, (name) => standsAlone(flags.get(name)));
     if (read === undefined) break;
     const { name, value: text } = read;
@@ -51,9 +54,11 @@ export function parseCommandLine(
     if (text === undefined) return { kind: 'error', message: `flag needs an argument: -${name}` };
     const value = readValue(flag, text);
     if (value.kind === 'error') return value;
+    if (text === '' && flag.kind !== 'void') empty.add(name);
+    else empty.delete(name);
     values.set(name, withEarlier(flag, values.get(name), value.value));
   }
-  return { kind: 'flags', values, rest: args.slice(next) };
+  return { kind: 'flags', values, empty, rest: args.slice(next) };
 }
 
 function withEarlier(flag: Flag, earlier: FlagValue | undefined, value: FlagValue): FlagValue {

@@ -50,3 +50,12 @@ export const LOG_FILE_MEGABYTES_DEFAULT = 100;
 
 /** A shorter --disk-stall-timeout or --scrub-interval is most likely a mistake in the unit. */
 export const DISK_DURATION_MS_MIN = 1000;
+
+/** A number in a file that gives a duration below 1 ms was probably meant in another unit. */
+export const UNITLESS_NS_LOW = 1e6;
+
+/** A size below one page was probably meant in megabytes or gigabytes. */
+export const SIZE_BYTES_LOW = 4096;
+
+/** A shorter retention leaves no time to notice a loss, and may be "m" written for months. */
+export const ARCHIVE_RETENTION_MS_LOW = 3_600_000;

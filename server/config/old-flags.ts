@@ -107,6 +107,13 @@ export function translateOldFlags(
   return values;
 }
 
+/** The given old setting from which `name` has its value. */
+export function oldNameOf(name: string, given: ReadonlyMap<string, FlagValue>): string {
+  const isSource = (old: string): boolean =>
+    REPLACEMENTS.get(old) === name || (name === 'feature-gates' && GATES.has(old));
+  return [...given.keys()].find(isSource) ?? name;
+}
+
 function takeOver(
   values: Map<string, FlagValue>,
   old: string,

@@ -25,7 +25,7 @@ export const SHORT_USAGE = `Usage:
 
   etcd --config-file <file>
     Start a member from a YAML or JSON configuration file. Other flags and variables are ignored. Durations
-    in the file are nanoseconds or strings such as "10m".
+    in the file need a unit, as in "10m"; a number counts nanoseconds.
 `;
 
 /** All flags with their defaults, by group. */

@@ -41,6 +41,7 @@ export function createAccountRoutes({
       return {
         ...userPermissions(auth, name),
         roles: auth.rolesOf(name),
+        hasPassword: !auth.hasNoPassword(name),
         limits: reports.ownLimits('user', name),
         effectiveLimits: reports.effectiveLimits(name),
       };
@@ -56,7 +57,9 @@ export function createAccountRoutes({
           permType,
         }),
       );
-      return { ...rolePermissions(auth, name), grants, limits: reports.ownLimits('role', name) };
+      const users = isAdmin ? auth.userNames().filter((one) => auth.hasRole(one, name)) : [];
+      const limits = reports.ownLimits('role', name);
+      return { ...rolePermissions(auth, name), grants, users, limits };
     },
   };
 }

@@ -1,6 +1,8 @@
 // The types of the JSON that the page and its member exchange below /api/. They ship together, so
 // this is not a public API.
 
+import type { MemberReport } from '../../lib/base/member-report.ts';
+
 /** Bytes as a string with one character for each: strings then compare as keys do. */
 export type Binary = string;
 
@@ -44,6 +46,7 @@ export interface SignInState {
 }
 
 export interface MemberStatus {
+  /** Empty during a repair. */
   readonly version: string;
   /** Absent for the member that answers. */
   readonly roundTripMs?: number;
@@ -52,6 +55,9 @@ export interface MemberStatus {
   readonly sizeBytes?: number;
   /** 0 for no quota; absent if the member does not report it. */
   readonly quotaBytes?: number;
+  /** Whether its disk is neither stalled nor damaged. */
+  readonly isHealthy?: boolean;
+  readonly report?: MemberReport;
 }
 
 export interface MemberRow {
@@ -254,6 +260,8 @@ export interface Grant {
 
 export interface UserDetails extends Permissions {
   readonly roles: readonly string[];
+  /** False if it logs in only by certificate. That cannot be changed. */
+  readonly hasPassword: boolean;
   readonly limits: Limits;
   /** Its own limits combined with those of its roles. */
   readonly effectiveLimits: Limits;
@@ -261,6 +269,8 @@ export interface UserDetails extends Permissions {
 
 export interface RoleDetails extends Permissions {
   readonly grants: readonly Grant[];
+  /** Who has it. Empty unless the viewer has the root role. */
+  readonly users: readonly string[];
   readonly limits: Limits;
 }
 

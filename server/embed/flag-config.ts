@@ -3,11 +3,9 @@
 
 import type { Logger } from '../../lib/base/logger.ts';
 import type { ServerConfig } from '../config/config.ts';
-import { buildConfig } from '../config/config-build.ts';
 import { ConfigError, type LogNote } from '../config/config-error.ts';
-import { FlagValues } from '../config/flag-values.ts';
+import { buildGiven } from '../config/config-load.ts';
 import { parseCommandLine } from '../config/flags.ts';
-import { translateOldFlags } from '../config/old-flags.ts';
 
 /**
  * etcd's flags without the leading dashes, in the units that `etcd --help` gives.
@@ -50,8 +48,9 @@ export function configOf(
   if (line.kind === 'help') throw new ConfigError('--help does not apply to an embedded member');
   if (line.kind === 'error') throw new ConfigError(line.message);
   const notes: LogNote[] = [];
-  const values = new FlagValues(translateOldFlags(line.values, (name) => `--${name}`, notes));
-  const config = buildConfig({ values, fromFile: false, defaultHost: undefined, notes });
+  const show = (name: string): string => `--${name}`;
+  const given = { ...line, unitless: new Set<string>(), unknown: [], replaced: [], show };
+  const { config } = buildGiven(given, { fromFile: false, defaultHost: undefined }, notes);
   for (const { level, message, fields } of notes) logger[level](message, fields);
   return config;
 }

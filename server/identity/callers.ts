@@ -76,7 +76,7 @@ export class Callers {
   }
 }
 
-function tokenOf(call: IdentifiedCall): string | undefined {
+export function tokenOf(call: Pick<IdentifiedCall, 'metadata'>): string | undefined {
   const token = call.metadata('token') ?? call.metadata('authorization');
   return token?.startsWith('Bearer ') === true ? token.slice('Bearer '.length) : token;
 }

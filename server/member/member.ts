@@ -122,7 +122,14 @@ export async function createMember(
   if (membership.downgrade.enabled) snapshots.forgetHistory();
   const exports = storage.databases.openExports(logging.logger('storage/snapshot-export.ts'));
   const recentLog = await hooks.openRecentLog(storage);
-  const base = { ...opened, raft, snapshots, exports, recentLog };
+  const base = {
+    ...opened,
+    raft,
+    snapshots,
+    exports,
+    recentLog,
+    archive: { problem: () => undefined },
+  };
   const node = createNode(base, logging, hooks);
   return {
     ...base,

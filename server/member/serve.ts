@@ -7,6 +7,7 @@ import { type Cancel, wait } from '../../lib/process/scheduler.ts';
 import type { ServerConfig } from '../config/config.ts';
 import type { Logging } from '../log/logging.ts';
 import { createNodeMetrics } from '../node/metrics.ts';
+import { resetPassword } from '../node/password-reset.ts';
 import { RepairMachine } from '../repair/repair-machine.ts';
 import { applyRootPassword } from './boot/root-password.ts';
 import { startV2Expiry } from './boot/v2-content.ts';
@@ -233,6 +234,9 @@ export class RunningServer {
   /** Starts what needs a quorum. */
   async #serve({ member, links }: Built): Promise<void> {
     await applyRootPassword(member, this.#logger);
+    await resetPassword({ ...member, clock: member.host.clock, logger: this.#logger }, () =>
+      member.host.openDirectory?.(member.config).takePasswordRequest?.(),
+    );
     await this.#repeat('priority', () => startPriorityDuties(member), 'upkeep');
     member.indexKeeper.start();
     member.storage.upgrade?.().catch((error: unknown) => this.#fail(error));

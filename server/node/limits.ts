@@ -240,3 +240,9 @@ export const PRIORITY_YIELD_MS: number = 5 * 60_000;
 export const PRIORITY_BACKOFF_MS_MIN: number = 60_000;
 /** A member whose link keeps failing then costs one election an hour. */
 export const PRIORITY_BACKOFF_MS_MAX: number = 60 * 60_000;
+
+/** Tries of a password reset at a start. Each may wait for the request timeout. */
+export const PASSWORD_RESET_TRIES = 3;
+
+/** A forgotten request must not change a password at some restart months later. */
+export const PASSWORD_REQUEST_MS_MAX = 3_600_000;

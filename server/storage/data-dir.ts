@@ -48,7 +48,7 @@ const DATA_DIR: Contents = {
   directories: /^member(?:\.replaced-[0-9a-f]+)?$/,
 };
 const MEMBER: Contents = {
-  files: NOTHING,
+  files: /^PASSWORD(?:\.tmp)?$/,
   directories: /^(?:wal|snap|rocks(?:\.old(?:\.\d+)?)?|verify\.tmp)$/,
 };
 const SNAP: Contents = {

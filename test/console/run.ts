@@ -1,12 +1,13 @@
 // Goal: the console does what docs/console.md says. Method: headless Chromium uses the page of real
 // members by roles and labels, and axe audits each view. A failure names the step.
-// `npm run test:slow -- console [views] [daily] [tenants] [outage] [tls] [scroll] [--screenshots]`
-// CHROMIUM_BIN names the browser.
+// `npm run test:slow -- console [views] [daily] [tenants] [outage] [disks] [tls] [scroll]`
+// `--screenshots` retakes the manual's pictures. CHROMIUM_BIN names the browser.
 
 import { chromium } from 'playwright-core';
 import { runSuite } from '../support/suite.ts';
 import { ACCESS_STEPS, TLS_SETTING, TLS_STEPS } from './access-steps.ts';
 import { DAILY_STEPS } from './daily-steps.ts';
+import { DISK_SETTING, DISK_STEPS } from './disk-steps.ts';
 import { OUTAGE_SETTING, OUTAGE_STEPS } from './outage-steps.ts';
 import { SCROLL_SETTING, SCROLL_STEPS } from './scroll-steps.ts';
 import { withStage } from './stage.ts';
@@ -18,6 +19,7 @@ const STORIES = [
   ['daily', { memberCount: 1 }, DAILY_STEPS],
   ['tenants', { memberCount: 1 }, TENANT_STEPS],
   ['outage', OUTAGE_SETTING, OUTAGE_STEPS],
+  ['disks', DISK_SETTING, DISK_STEPS],
   ['tls', TLS_SETTING, TLS_STEPS],
   ['scroll', SCROLL_SETTING, SCROLL_STEPS],
 ] as const;

@@ -29,18 +29,22 @@ export interface Setting {
   readonly memberCount: number;
   readonly scheme?: 'https';
   readonly flags?: readonly string[];
+  /** Faulty disks, priorities, and an archive in the folder `archive` of the cluster's root. */
+  readonly hasDisks?: boolean;
 }
 
 export async function withStage(
   browser: Browser,
-  { memberCount, scheme, flags = [] }: Setting,
+  { memberCount, scheme, flags = [], hasDisks = false }: Setting,
   play: (stage: Stage) => Promise<void>,
 ): Promise<void> {
   const url = `${scheme ?? 'http'}://127.0.0.1:${await freePort()}`;
   const listen = [`--listen-console-urls=${url.replace('127.0.0.1', '')}`];
   await TestCluster.run({ args: ['--bcrypt-cost=4', ...flags] }, async (cluster) => {
     for (let i = 0; i < memberCount; i++) {
-      await cluster.create({ name: `infra${i}`, args: i === 0 ? listen : [] });
+      const more = [`--archive-url=file://${cluster.root}/archive`, `--leader-priority=${i}`];
+      const args = [...(i === 0 ? listen : []), ...(hasDisks ? more : [])];
+      await cluster.create({ name: `infra${i}`, args, hasFaultyDisk: hasDisks });
     }
     const { members } = cluster;
     await cluster.foundWith(members);

@@ -1,6 +1,6 @@
 // Checks the editing of users, roles, limits and quotas, by what the tenant can do afterwards.
 
-import { deepStrictEqual, rejects, strictEqual } from 'node:assert';
+import { deepStrictEqual, ok, rejects, strictEqual } from 'node:assert';
 import type { Page } from 'playwright-core';
 import { EtcdClient } from '../../client/index.ts';
 import { signIn } from './access-steps.ts';
@@ -8,13 +8,24 @@ import { audit, auditNarrow, confirm, open, press, type Stage, type Steps, see }
 
 const USER = '<b>张 & co</b>';
 
-async function submit(page: Page, button: string, fields: Record<string, string>, verb = 'Save') {
+async function fill(page: Page, button: string, fields: Record<string, string>) {
   await press(page, button);
   for (const [name, value] of Object.entries(fields)) {
     const input = page.getByRole('dialog').locator(`[name=${name}]`);
     await (name === 'role' || name === 'type' ? input.selectOption(value) : input.fill(value));
   }
+}
+
+async function submit(page: Page, button: string, fields: Record<string, string>, verb = 'Save') {
+  await fill(page, button, fields);
   await confirm(page, verb);
+}
+
+async function refused(page: Page, button: string, fields: Record<string, string>, why: string) {
+  await fill(page, button, fields);
+  await press(page, 'Save');
+  await see(page, why);
+  await confirm(page, 'Cancel');
 }
 
 function as<T>({ endpoint }: Stage, password: string, call: (client: EtcdClient) => Promise<T>) {
@@ -41,12 +52,12 @@ export const TENANT_STEPS: Steps = {
     await submit(page, 'Set limits: shop', { watchers: '1234' });
     await page.getByRole('row', { name: 'Read and write Prefix /shop/' }).waitFor();
     await auditNarrow(page, 'role');
-    await submit(page, 'Add user', { name: USER, password: 'one' });
+    await submit(page, 'Add user', { name: USER, password: 'one', repeated: 'one' });
     await submit(page, `Grant role: ${USER}`, { role: 'shop' });
     await submit(page, `Set limits: ${USER}`, { leases: '1', requestsPerSecond: '900' });
     await see(page, '1,234');
     await see(page, '900');
-    await submit(page, `Change password: ${USER}`, { password: 'two' });
+    await submit(page, `Change password: ${USER}`, { password: 'two', repeated: 'two' });
     await rejects(
       as(stage, 'one', ({ kv }) => kv.get('/shop/a')),
       /authentication failed/,
@@ -57,6 +68,21 @@ export const TENANT_STEPS: Steps = {
       await leases.grant(600);
       await rejects(leases.grant(600), { code: 'limitExceeded' });
     });
+  },
+  async 'a slip in a password or a limit changes nothing'(stage) {
+    const { page, url } = stage;
+    const limits = `Set limits: ${USER}`;
+    await refused(page, limits, { bytesPerSecond: '100 parsecs' }, 'is not a whole number');
+    await submit(page, limits, { bytesPerSecond: '100MiB' });
+    await see(page, '104,857,600');
+    await page.goto(`${url}/#access?user=root`);
+    await refused(page, 'Change password: root', { password: 'a', repeated: 'b' }, 'differ');
+    await as(stage, 'root', ({ auth }) => auth.userAdd('certificate', undefined));
+    await page.goto(`${url}/#access?user=certificate`);
+    await press(page, 'Change password: certificate');
+    await see(page, 'etcd cannot give it one');
+    ok(await page.getByRole('dialog').getByRole('button', { name: 'Save' }).isDisabled());
+    await confirm(page, 'Cancel');
   },
   async 'a full quota has a banner until it is raised'(stage) {
     const { page } = stage;
@@ -69,6 +95,9 @@ export const TENANT_STEPS: Steps = {
     await submit(page, 'Edit: /shop/', { keys: '10' });
     await page.getByRole('alert').waitFor({ state: 'detached' });
     await put();
+    await submit(page, 'Set quota', { prefix: '/shop/', bytes: '1MB' });
+    const [quota] = (await as(stage, 'root', ({ tenants }) => tenants.settings())).quotas;
+    deepStrictEqual([quota.maxKeys, quota.maxBytes], [10, 1_000_000]);
     await submit(page, 'Remove quota: /shop/', {}, 'Remove quota');
     deepStrictEqual((await as(stage, 'root', ({ tenants }) => tenants.settings())).quotas, []);
   },
@@ -95,10 +124,12 @@ export const TENANT_STEPS: Steps = {
     const { page } = stage;
     await open(page, 'Users and roles');
     await press(page, 'Delete: User root');
-    await press(page, 'Delete');
-    await see(page, 'invalid auth management');
+    await see(page, 'cannot be deleted while authentication is enabled');
     await confirm(page, 'Cancel');
     await page.getByRole('link', { name: 'shop' }).click();
+    await press(page, 'Delete: Role shop');
+    await see(page, `These users lose the role and its permissions: ${USER}.`);
+    await confirm(page, 'Cancel');
     await submit(page, 'Revoke: Prefix /shop/', {}, 'Revoke');
     await rejects(
       as(stage, 'two', ({ kv }) => kv.get('/shop/a')),

@@ -353,16 +353,22 @@ describe('the store of a stopped member', () => {
       });
       const migrate = ['migrate', ...dataDir, '--target-version'];
       expect((await utl.run([...migrate, '3.7'])).stderr).toContain('storage version up-to-date');
-      const refused = await utl.run([...migrate, '3.6']);
-      expect([refused.status, refused.stderr]).toEqual([
-        1,
-        'Error: cannot downgrade storage, WAL contains newer entries\n',
-      ]);
-      const forced = await utl.run([...migrate, '3.5', '--force']);
-      expect([forced.status, JSON.parse(forced.stderr).msg]).toEqual([
-        0,
-        'forcefully cleared storage version',
-      ]);
+      for (const [version, reason] of [
+        ['9.0', 'changing major storage version is not supported'],
+        ['3.9', 'version "3.8.0" is not supported'],
+      ]) {
+        expect(await utl.run([...migrate, version])).toMatchObject({
+          status: 1,
+          stderr: `Error: cannot create migration plan: ${reason}\n`,
+        });
+      }
+      expect((await utl.run([...migrate, '3.9', '--force'])).stderr).toContain('forcefully set');
+      expect((await utl.run([...migrate, '3.7'])).stderr).not.toContain('"warn"');
+      for (const version of ['3.6', '3.5']) {
+        const lowered = await utl.run([...migrate, version]);
+        expect(lowered.status).toBe(0);
+        expect(lowered.stderr).toMatch(/updated storage version.*\n.*cluster version is unchanged/);
+      }
       await member.restart();
       expect((await there.run(['get', 'a'])).stdout).toBe('a\nb\n');
     } finally {

@@ -53,6 +53,7 @@ case $* in
     load_environment
     eval "$(setting ExecStartPre)"
     eval "$(setting ExecStart)"
+    eval "$(setting ExecStartPost)"
     ;;
   'enable --now '*.timer) systemd-analyze verify --recursive-errors=no "/etc/systemd/system/$name" "/etc/systemd/system/${name%.timer}.service" ;;
   *) echo "unexpected: systemctl $*" >&2 && exit 2 ;;

@@ -177,7 +177,7 @@ class WillingMembers implements MemberPort {
     return Promise.resolve({ kind: 'known', clusterId: clusterIdOf(name), entries: [entry] });
   }
 
-  appliedIndex(): ReturnType<MemberPort['appliedIndex']> {
+  silentReport(): ReturnType<MemberPort['silentReport']> {
     return Promise.resolve(undefined);
   }
 

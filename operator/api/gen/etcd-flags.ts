@@ -12,6 +12,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['archive-azure-endpoint', 'text'],
   ['archive-azure-keys-dir', 'text'],
   ['archive-interval', 'duration'],
+  ['archive-require-encryption', 'bool'],
   ['archive-retention', 'duration'],
   ['archive-s3-ca-file', 'text'],
   ['archive-s3-encryption', 'text'],
@@ -167,6 +168,7 @@ export type EtcdSetting =
   | 'archive-azure-endpoint'
   | 'archive-azure-keys-dir'
   | 'archive-interval'
+  | 'archive-require-encryption'
   | 'archive-retention'
   | 'archive-s3-ca-file'
   | 'archive-s3-encryption'

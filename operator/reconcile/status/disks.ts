@@ -21,16 +21,15 @@ export function evaluateDisks(view: ClusterView): ConditionDraft | undefined {
     (member) => member.phase === 'Voter' && member.answer === undefined && !isLeaving(member),
   );
   const isReported = view.members.some(({ answer }) => answer?.disk !== undefined);
-  if (!isReported && !(isKnown && silent.length > 0)) return undefined;
   const findings = findingsOf(view);
+  if (!isReported && findings.length === 0 && !(isKnown && silent.length > 0)) return undefined;
   const reason = findings[0]?.reason ?? 'NoDiskFaults';
   const message = joined(findings);
   if (reason === 'DiskDamaged' || reason === 'DiskStalled')
     return { type, status: 'False', reason, message };
   if (silent.length === 0) return { type, status: 'True', reason, message };
-  // A member that repairs its store from a peer has restarted for that, and does not answer.
   const names = silent.map(({ name }) => name).join(', ');
-  const unknown = `no report from ${names}, which may be down or repairing its store`;
+  const unknown = `no report from ${names}, which may be down or blocked by its disk`;
   return {
     type,
     status: 'Unknown',
@@ -54,17 +53,24 @@ function joined(findings: readonly Finding[]): string {
   return findings.map(({ message }) => message).join('; ');
 }
 
-function findingsOf({ members, nowMs }: ClusterView): readonly Finding[] {
+function findingsOf({ members, nowMs, observed }: ClusterView): readonly Finding[] {
   const findings: Finding[] = [];
   for (const { name, answer } of members) {
+    const status = observed.statuses.get(name);
+    const fault = status?.kind === 'failed' ? status.diskFault : undefined;
+    if (fault === 'damaged') {
+      const message = `${name} is damaged, and serves no calls until it is repaired`;
+      findings.push({ reason: 'DiskDamaged', message });
+    }
+    if (fault === 'stalled' || answer?.disk?.isStalled === true) {
+      findings.push({ reason: 'DiskStalled', message: `the disk of ${name} is stalled` });
+    }
     if (answer?.disk === undefined) continue;
-    const { isStalled, damage, advice, lastRepairMs, lastRepaired } = answer.disk;
+    const { damage, advice, lastRepairMs, lastRepaired } = answer.disk;
     if (damage !== '') {
       const message = `${name} is damaged: ${damage}${advice === '' ? '' : ` (${advice})`}`;
       findings.push({ reason: 'DiskDamaged', message });
     }
-    if (isStalled)
-      findings.push({ reason: 'DiskStalled', message: `the disk of ${name} is stalled` });
     if (lastRepairMs > 0 && nowMs - lastRepairMs < REPAIR_SHOWN_MS) {
       const message = `${name} was repaired at ${formatTime(lastRepairMs)}: ${lastRepaired}`;
       findings.push({ reason: 'DiskRepaired', message });

@@ -205,3 +205,6 @@ export const MESSAGE_FIELDS_MAX: number = 128 * 1024;
 
 /** How long a damaged member waits for a peer's state. */
 export const SURVEY_TIMEOUT_MS = 2000;
+
+/** Of a text in a member's status. Two of them must fit the 4 KiB that a console accepts. */
+export const REPORTED_TEXT_LENGTH_MAX = 300;

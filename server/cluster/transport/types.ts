@@ -5,6 +5,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { EtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { MemberReport } from '../../../lib/base/member-report.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
 import type { Member } from '../member.ts';
@@ -157,6 +158,7 @@ export interface PeerNodePort {
     /** The members that CORRUPT alarms name, in hexadecimal. */
     readonly corruptIds: readonly string[];
     readonly isLeader: boolean;
+    readonly report: MemberReport;
   };
   /**
    * Returns all members. `authorization` is the token that the client gave to the forwarding

@@ -7,6 +7,7 @@ import { readPosition } from '../../node/entry-applier.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
 import { readRepairRecord, writeRepairRecord } from '../../storage/disk-records.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import { takePasswordRequest } from '../../storage/password-request.ts';
 import { lockedError } from '../../storage/rocks/errors.ts';
 import { isStoreLocked } from '../../storage/rocks/generations/generation-directory.ts';
 import {
@@ -31,6 +32,7 @@ export function openDataDirectory(config: ServerConfig): DataDirectory {
     fileSystem: NODE_FILE_SYSTEM,
     readRecord: () => readRepairRecord(paths),
     writeRecord: (record) => writeRepairRecord(paths, record),
+    takePasswordRequest: () => takePasswordRequest(paths),
     freeBytes: () => freeBytesOf(paths.rocks),
     refuseIfLocked: async () => {
       if ((await isStoreLocked(paths.rocks)) || (await isStoreLocked(staging)))

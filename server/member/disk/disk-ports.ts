@@ -2,6 +2,7 @@
 // RocksDB and the simulator can supply its own.
 
 import type { Logger } from '../../../lib/base/logger.ts';
+import type { PasswordRequest } from '../../../lib/base/password-request.ts';
 import type { SurveyedPeers } from '../../cluster/damage-survey.ts';
 import type { StoreCopy } from '../../cluster/transport/store-copy.ts';
 import type { RepairRecord } from '../../repair/repair-record.ts';
@@ -17,6 +18,7 @@ export interface DataDirectory {
   readRecord(): RepairRecord;
   /** The record is durable when this returns. */
   writeRecord(record: RepairRecord): void;
+  takePasswordRequest?(): PasswordRequest | undefined;
   freeBytes(): Promise<number>;
   /** Throws StoreOpenError if another process uses the store. */
   refuseIfLocked(): Promise<void>;

@@ -13,6 +13,7 @@ import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { type ArchivedMember, Archiver } from '../../archive/archiver.ts';
 import type { BaseSource } from '../../archive/base-writer.ts';
+import { archiveKeyWarnings, canVerify } from '../../archive/key-warnings.ts';
 import {
   BEFORE_SNAPSHOT_BYTES,
   SURVEY_FILES_MAX,
@@ -30,7 +31,7 @@ import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
 
 type Member = Parts<
-  'config' | 'storage' | 'store' | 'membership' | 'node' | 'exports' | 'registry'
+  'config' | 'storage' | 'store' | 'membership' | 'node' | 'exports' | 'registry' | 'archive'
 >;
 
 /**
@@ -72,15 +73,13 @@ export async function startArchive(
   const { surveyBytes, uploadBytes } = findMemoryBudget(parts.config);
   const keys = await readKeys(archive.keys);
   const recipients = keys.recipients.map(({ name }) => name);
-  const canVerify = recipients.length === 0 || archive.keys.identityFiles.length > 0;
   if (recipients.length > 0) {
     // Now, because loading would stall a member that has just become the leader.
     await loadLibrary();
     logger.info('the archive is encrypted', { recipients });
-  }
-  if (archive.isVerified && !canVerify) {
-    logger.warn('cannot verify the encrypted archive without --archive-age-identity-file');
-  }
+  } else logger.info('the archive is not encrypted');
+  for (const warning of archiveKeyWarnings(archive, keys)) logger.warn(warning);
+  const isVerified = archive.isVerified && canVerify(archive, keys);
   const store = await openBucket(archive.url, { ...archive.store, bufferBytes: uploadBytes });
   const archiver = new Archiver(
     {
@@ -91,7 +90,7 @@ export async function startArchive(
         keySet: keySetFor(recipients),
       },
       member: archivedMember(parts),
-      verifier: archive.isVerified && canVerify ? openVerifier(parts, archive) : undefined,
+      verifier: isVerified ? openVerifier(parts, archive) : undefined,
       recent,
       isFork: parts.config.forceNewCluster || parts.storage.isTakenOver,
       forkIndex: parts.storage.hardState.commit,
@@ -106,6 +105,7 @@ export async function startArchive(
     },
   );
   archiver.start();
+  parts.archive.problem = () => archiver.problem;
   return archiver;
 }
 

@@ -1,5 +1,6 @@
 // The interfaces of the parts that a member consists of.
 
+import type { ArchiveProblem } from '../../../lib/base/member-report.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { AlarmStore } from '../../alarm/alarm-store.ts';
 import type { RecentLog } from '../../archive/recent-log.ts';
@@ -50,6 +51,8 @@ export interface MemberParts {
   readonly changes: ClusterChanges;
   /** Undefined without --archive-url. */
   readonly recentLog: RecentLog | undefined;
+  /** The archiver replaces it when it starts. */
+  readonly archive: { problem: () => ArchiveProblem | undefined };
   readonly registry: MetricRegistry;
   readonly metrics: NodeMetrics;
 }

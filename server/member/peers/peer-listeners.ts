@@ -12,7 +12,7 @@ import type { PeerNetwork } from './peer-network.ts';
 
 export function openPeerListeners(
   config: ServerConfig,
-  network: Pick<PeerNetwork, 'server' | 'serveRenewals'>,
+  network: Pick<PeerNetwork, 'server'> & Partial<Pick<PeerNetwork, 'serveRenewals'>>,
   logging: Pick<Logging, 'logger'>,
   registry?: MetricRegistry,
 ): Promise<Listeners> {
@@ -20,7 +20,10 @@ export function openPeerListeners(
   const verifyClientSan = !config.peerTls.skipClientSanVerification;
   return listen(
     config.listenPeerUrls.map((url) => url.text),
-    { nodeHttp: network.server, http1First: network.serveRenewals },
+    {
+      nodeHttp: network.server,
+      ...(network.serveRenewals && { http1First: network.serveRenewals }),
+    },
     {
       logger: logging.logger('listen/listen.ts'),
       clock: SYSTEM_CLOCK,

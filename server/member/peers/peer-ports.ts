@@ -5,8 +5,6 @@ import { must } from '../../../lib/base/assert.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
-import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
-import { formatId } from '../../cluster/member.ts';
 import type { MembershipStore } from '../../cluster/membership-store.ts';
 import type {
   OutgoingSnapshot,
@@ -27,6 +25,7 @@ import {
 } from '../parts/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
+import { ownStatus } from './own-status.ts';
 
 export function createPeerPorts(
   member: MemberParts,
@@ -163,16 +162,7 @@ function createNodePort(member: MemberParts, leases: LeaseAccess): PeerNodePort 
   const etcdserver = clusterVersionMax === '' ? SERVER_VERSION : minorVersion(clusterVersionMax);
   return {
     members: () => membership.members(),
-    status: () => ({
-      appliedIndex: member.node.appliedIndex,
-      sizeBytes: member.storage.backend.sizeBytes(),
-      quotaBytes: Math.max(member.config.quotaBackendBytes, 0),
-      isHealthy: member.disk.isHealthy,
-      corruptIds: member.alarms
-        .list()
-        .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
-      isLeader: node.isLeader,
-    }),
+    status: () => ownStatus(member),
     versions: () => ({
       etcdserver,
       etcdcluster: membership.clusterVersion ?? 'not_decided',

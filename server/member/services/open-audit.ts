@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { unescape as unescapePath } from 'node:querystring';
 import { prefixRangeEnd, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { cleanPath } from '../../../lib/base/clean-path.ts';
+import { EtcdError } from '../../../lib/base/errors.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -16,10 +17,11 @@ import { StartError } from '../../host/start-error.ts';
 import { jsonResponse } from '../../http/responses.ts';
 import type { HttpHandler, HttpRequest } from '../../http/types.ts';
 import { verifiedV2User } from '../../http/v2/access.ts';
+import { type IdentifiedCall, tokenOf } from '../../identity/callers.ts';
 import { AuditFile } from '../../log/audit-file.ts';
 import type { AuditSubject } from '../../rpc/audit/audit-event.ts';
 import { AuditPolicy } from '../../rpc/audit/audit-policy.ts';
-import { Auditor } from '../../rpc/audit/auditor.ts';
+import { Auditor, type TokenCall } from '../../rpc/audit/auditor.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import { asCall } from './tenancy.ts';
 
@@ -32,7 +34,7 @@ export interface OpenAudit {
 
 /** Throws StartError. */
 export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: number): OpenAudit {
-  const policy = readPolicy(config);
+  const policy = readAuditPolicy(config);
   try {
     return { policy, file: new AuditFile(config.path, config.rotation, logger, bufferBytes) };
   } catch (cause) {
@@ -40,7 +42,8 @@ export function openAudit(config: AuditConfig, logger: Logger, bufferBytes?: num
   }
 }
 
-function readPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
+/** Throws StartError. */
+export function readAuditPolicy({ policy, policyFile }: AuditConfig): AuditPolicy {
   try {
     if (policyFile === '') return new AuditPolicy(parseYaml(policy));
     if (statSync(policyFile).size > CONFIG_FILE_BYTES_MAX) throw new Error('the file is too large');
@@ -63,12 +66,18 @@ export function createAuditor(
   for (const [name, help, read] of counters)
     registry.counter(`etcd_audit_${name}_total`, help).read = read;
   const isRoot = (user: string): boolean => auth.hasRole(user, 'root');
-  return new Auditor({ policy, sink: file, clock: SYSTEM_CLOCK, nameOf: access.nameOf, isRoot });
+  const loginError = (call: TokenCall): EtcdError | undefined => {
+    if (!auth.isEnabled) return undefined;
+    return new EtcdError(tokenOf(call) === undefined ? 'userEmpty' : 'invalidAuthToken');
+  };
+  const { nameOf } = access;
+  return new Auditor({ policy, sink: file, clock: SYSTEM_CLOCK, nameOf, isRoot, loginError });
 }
 
 interface HttpApi {
   readonly via: 'console' | 'v2';
   readonly userOf: (request: HttpRequest) => string;
+  readonly callOf?: (request: HttpRequest) => IdentifiedCall;
   /** Undefined for a request that is not audited here. */
   readonly subjectOf: (request: HttpRequest) => AuditSubject | undefined;
 }
@@ -83,9 +92,10 @@ export function auditConsole(
   auditor: Auditor | undefined,
   handler: HttpHandler,
 ): HttpHandler {
-  const userOf = (request: HttpRequest): string =>
-    access.nameOf(asCall({ ...request, headers: authorizationOf(request) }));
-  return auditHttp(auditor, handler, { via: 'console', userOf, subjectOf: consoleSubject });
+  const callOf = (request: HttpRequest): IdentifiedCall =>
+    asCall({ ...request, headers: authorizationOf(request) });
+  const userOf = (request: HttpRequest): string => access.nameOf(callOf(request));
+  return auditHttp(auditor, handler, { via: 'console', userOf, callOf, subjectOf: consoleSubject });
 }
 
 /** The only header by which the console knows its user. */
@@ -96,14 +106,15 @@ function authorizationOf({ headers: { authorization } }: HttpRequest): HttpReque
 function auditHttp(
   auditor: Auditor | undefined,
   handler: HttpHandler,
-  { via, userOf, subjectOf }: HttpApi,
+  { via, userOf, callOf, subjectOf }: HttpApi,
 ): HttpHandler {
   if (auditor === undefined) return handler;
   return (request, respond) => {
     const subject = subjectOf(request);
     if (subject === undefined) return handler(request, respond);
-    const refusal = auditor.refusal(userOf(request), subject);
-    if (refusal !== undefined) return respond(jsonResponse(429, { message: refusal.message }));
+    const refusal = auditor.refusal(userOf(request), subject, callOf?.(request));
+    const status = refusal?.code === 'limitExceeded' ? 429 : 401;
+    if (refusal !== undefined) return respond(jsonResponse(status, { message: refusal.message }));
     const method = `${request.method} ${request.path.split('/', 3).join('/')}`;
     return handler(request, (response) => {
       const caller = { via, user: userOf(request), address: request.remoteAddress ?? '' };

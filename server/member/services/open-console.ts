@@ -18,12 +18,13 @@ import type { Listeners, ListenOptions } from '../../listen/types.ts';
 import type { LeaseAccess } from '../../node/lease-access.ts';
 import { identityOfToken } from '../parts/call-access.ts';
 import type { Parts } from '../parts/member-parts.ts';
+import { ownStatus, type Reporting } from '../peers/own-status.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { alarmName } from './maintenance.ts';
 import { auditConsole } from './open-audit.ts';
 import { createGateway, type Services } from './services.ts';
 
-type Shown = Parts<'config' | 'storage' | 'alarms' | 'membership' | 'raft' | 'node'>;
+type Shown = Reporting & Parts<'membership' | 'raft'>;
 
 export interface ConsoleParts {
   readonly member: Shown & Parts<'lessor' | 'auth' | 'access' | 'registry'>;
@@ -102,16 +103,9 @@ function processUsage(): string {
   return `${cpu}process_resident_memory_bytes ${memoryUsage.rss()}\n`;
 }
 
-async function describeCluster(
-  { membership, node, raft, alarms, storage, config }: Shown,
-  { peerClient }: PeerNetwork,
-): Promise<Cluster> {
-  const own = {
-    version: SERVER_VERSION,
-    appliedIndex: node.appliedIndex,
-    sizeBytes: storage.backend.sizeBytes(),
-    quotaBytes: Math.max(config.quotaBackendBytes, 0),
-  };
+async function describeCluster(member: Shown, { peerClient }: PeerNetwork): Promise<Cluster> {
+  const { membership, node, raft, alarms } = member;
+  const own = { version: SERVER_VERSION, ...ownStatus(member) };
   const describe = async ({ id, name, isLearner, ...urls }: Member): Promise<MemberRow> => ({
     id: formatId(id),
     name,

@@ -11,6 +11,8 @@ import type { Listeners, ListenHandlers, ListenOptions } from '../../listen/type
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import { DAMAGED, registerRepairMetrics } from '../disk/disk-health.ts';
 import type { EdgeContext } from '../parts/member-edges.ts';
+import { repairStatusServer } from '../peers/own-status.ts';
+import { openPeerListeners } from '../peers/peer-listeners.ts';
 import { listenerSockets } from './listener-sockets.ts';
 import { listenerTls } from './listener-tls.ts';
 
@@ -77,9 +79,12 @@ export async function probeDuring(
   // Without a handler for gRPC, its connections are closed and clients move on.
   const options = clientOptions(context);
   const open = await openClientListeners(context.config, { http, metricsHttp }, options);
+  const server = repairStatusServer(context.config, repair);
   try {
+    open.push(await openPeerListeners(context.config, { server }, context.logging));
     await wait();
   } finally {
     await Promise.all(open.map((listeners) => listeners.close(0)));
+    server.close();
   }
 }

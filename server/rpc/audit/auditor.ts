@@ -21,12 +21,16 @@ export interface AuditSink {
   write(line: PendingLine): void;
 }
 
+export type TokenCall = Pick<GrpcCall, 'metadata'>;
+
 export interface AuditorDeps {
   readonly policy: AuditPolicy;
   readonly sink: AuditSink;
   readonly clock: Clock;
   readonly nameOf: (call: GrpcCall) => string;
   readonly isRoot: (user: string) => boolean;
+  /** The error that tells a caller without a valid token to log in, if it has to. */
+  readonly loginError: (call: TokenCall) => EtcdError | undefined;
 }
 
 export class Auditor {
@@ -46,8 +50,9 @@ export class Auditor {
 
   /**
    * With `whenFull: refuse`, returns the error for a request that cannot be logged. Root is exempt.
+   * A `call` whose token has ended is told so, because it may be root's.
    */
-  refusal(user: string, subject: AuditSubject): EtcdError | undefined {
+  refusal(user: string, subject: AuditSubject, call?: TokenCall): EtcdError | undefined {
     const { policy, sink, isRoot } = this.#deps;
     if (
       !sink.isFull ||
@@ -56,7 +61,9 @@ export class Auditor {
       isRoot(user)
     )
       return undefined;
-    return new EtcdError('limitExceeded', { detail: 'the audit log cannot be written' });
+    const mayLogIn = user === '' && subject.kind !== 'login' && call !== undefined;
+    const error = mayLogIn ? this.#deps.loginError(call) : undefined;
+    return error ?? new EtcdError('limitExceeded', { detail: 'the audit log cannot be written' });
   }
 
   /** Logs a request that is not a call of its own, if the policy selects it. */
@@ -78,7 +85,7 @@ export class Auditor {
   ): EtcdError | undefined {
     const subject: AuditSubject = { kind: 'read', ranges: [request] };
     const user = this.#deps.nameOf(call);
-    const refusal = denial ?? this.refusal(user, subject);
+    const refusal = denial ?? this.refusal(user, subject, call);
     const result = CODE_NAMES[refusal?.status ?? GrpcStatus.ok] ?? '';
     this.log(callerAt(call.peer, user), 'Watch', subject, { result, revision: 0 });
     return refusal;
@@ -107,7 +114,7 @@ export class Auditor {
     const handle = (call: RequestCall): void => {
       const subject = subjectOf(audit, describe, call.message);
       const user = subject.kind === 'login' ? String(subject.target?.['user'] ?? '') : nameOf(call);
-      const refusal = this.refusal(user, subject);
+      const refusal = this.refusal(user, subject, call);
       if (refusal !== undefined) {
         failCall(call, refusal);
         return;

@@ -8,6 +8,7 @@ const PAGE = 'docs/encryption.md';
 const blocks = {
   keys: block(PAGE, 'age-keygen -o'),
   snapshot: block(PAGE, 'etcd-ts-backup save'),
+  hourly: block(PAGE, 'ExecStartPost'),
   byHand: block(PAGE, 'age -d'),
   start: block(PAGE, '--archive-url'),
   restore: block(PAGE, 'archive status'),
@@ -23,6 +24,11 @@ export const ENCRYPTION: Procedure = {
     await machine.follow(blocks.start, () => machine.sh('etcdctl put a known-value'));
     await machine.follow(blocks.snapshot, () => find('restored'));
     await machine.follow(blocks.byHand, () => find('restored-by-hand'));
+    await machine.save(blocks.hourly);
+    await machine.sh(`cp recipients.txt /etc/etcd; mkdir -p /var/backups
+touch /etc/default/etcd-backup; touch -d '25 hours ago' /var/backups/etcd-1.db.age
+systemctl start etcd-backup; test ! -e /var/backups/etcd-1.db.age
+etcdutl snapshot status /var/backups/etcd-*.db.age --age-identity-file offline.key`);
     await until('the put is archived', async () =>
       (
         await machine.sh('etcdutl archive verify --archive archive --age-identity-file offline.key')
@@ -32,6 +38,6 @@ export const ENCRYPTION: Procedure = {
       await machine.follow(blocks.restore, () => find('restored-from-archive')),
       /key +age1\w+ or age1\w+ until the end/,
     );
-    await rejects(find('archive backup.db.age'));
+    await rejects(find('archive backup.db.age /var/backups'));
   },
 };

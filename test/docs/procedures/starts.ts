@@ -8,6 +8,7 @@ import { type Procedure, type Site, SWITCH } from '../site.ts';
 const PAGE = 'docs/operations.md';
 const FLAGS = block(PAGE, '--initial-cluster-state new');
 const FILE = {
+  check: block('docs/operations.md', 'check-config'),
   start: block('docs/zh-CN/first-hour.md', '--config-file'),
   gateway: block('docs/proxies.md', 'gateway start'),
   grpc: block('docs/proxies.md', 'grpc-proxy start'),
@@ -41,6 +42,7 @@ async function fromFiles(site: Site): Promise<void> {
     start: async (machine) => {
       await machine.sh('cd /var; mkdir -p docs/examples');
       await machine.write(file, machine.own(read(file)));
+      await machine.follow(FILE.check, /^name +file +infra\d$.*is valid/ms);
       await machine.follow(FILE.start, /ready to serve/);
     },
   });

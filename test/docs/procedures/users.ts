@@ -13,6 +13,7 @@ const AUTH = {
   noPassword: block('docs/users.md', '--no-password'),
   disable: block('docs/users.md', 'auth disable'),
 };
+const RESET = block('docs/users.md', 'reset-password');
 const SHARED = 'docs/shared-clusters.md';
 const TENANTS = {
   add: block(SHARED, 'role add shop'),
@@ -29,6 +30,7 @@ const AUDIT = {
 export const USERS: readonly Procedure[] = [
   { name: 'users', blocks: AUTH, run: users },
   { name: 'tenants', isCluster: true, blocks: TENANTS, run: tenants },
+  { name: 'lost-password', blocks: { RESET }, run: lostPassword },
   { name: 'audit', blocks: AUDIT, run: audit },
 ];
 
@@ -59,6 +61,17 @@ async function users(site: Site): Promise<void> {
     AUTH.disable,
     prints('unset ETCDCTL_USER; etcdctl get /web/color', '/web/color\ngreen\n'),
   );
+}
+
+async function lostPassword(site: Site): Promise<void> {
+  const cluster = await Cluster.start(site);
+  const [first, second] = cluster.members;
+  const login = (password: string) =>
+    second.sh(`(unset ETCDCTL_USER; etcdctl --user root:${password} user list)`);
+  await cluster.stopWriting();
+  await first.sh('etcdctl user add root:secret; etcdctl auth enable; NEW_PASSWORD=another');
+  await first.follow(RESET, () => login('another'));
+  await rejects(login('secret'), /authentication failed/);
 }
 
 async function tenants(site: Site): Promise<void> {

@@ -11,7 +11,7 @@ import { buffer } from 'node:stream/consumers';
 import { Decrypter, generateHybridIdentity, identityToRecipient } from 'age-encryption';
 import { afterAll, expect, it } from 'vitest';
 import { beginEncryption, decrypt, readEnvelope } from '../../../lib/age/age-file.ts';
-import { readKeys } from '../../../lib/age/keys.ts';
+import { mixedKeysWarning, readKeys } from '../../../lib/age/keys.ts';
 import { shownArguments } from '../../../lib/base/safe-text.ts';
 import { newKeyPair } from '../../support/age-keys.ts';
 
@@ -67,6 +67,15 @@ it('encrypts to a post-quantum key, which the library decrypts too', async () =>
   decrypter.addIdentity(identity);
   expect(plain.equals(await decrypter.decrypt(new Uint8Array(bytes)))).toBe(true);
   expect(await opened(bytes, [ownFile, fileWith(identity)])).toEqual(plain);
+});
+
+it('warns only if classic keys undo a post-quantum one', async () => {
+  const hybrid = await identityToRecipient(await generateHybridIdentity());
+  const warning = async (...recipients: string[]) =>
+    mixedKeysWarning(await readKeys({ recipients }));
+  expect(await warning(hybrid, own.recipient)).toMatch(`classic keys: ${own.recipient}`);
+  expect(await warning(hybrid)).toBeUndefined();
+  expect(await warning(own.recipient, other.recipient)).toBeUndefined();
 });
 
 it('uses no nonce twice when an upload is repeated', async () => {

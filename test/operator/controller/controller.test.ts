@@ -108,7 +108,7 @@ class Bench {
       },
       hashKv: () => Promise.resolve(0),
       memberList: async () => world.observe(0)?.memberList ?? { kind: 'unknown', message: '' },
-      appliedIndex: async () => undefined,
+      silentReport: async () => ({}),
       alarms: async () => {
         this.alarmQuestions += 1;
         return world.observe(0)?.alarms;

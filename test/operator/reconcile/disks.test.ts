@@ -16,12 +16,12 @@ it('reports each fault of a disk once, and counts its member as unhealthy', () =
   settle(world, []);
   let seen = world.observe(0) as Observed;
   expect(findCondition(seen.cluster.status?.conditions, 'DisksHealthy')).toBeUndefined();
-  const report = (change: Partial<DiskReport> | 'silent') => {
+  const report = (change: Partial<DiskReport> | 'silent', silent = {}) => {
     const statuses = new Map(
       [...seen.statuses].map(([name, answer], i) => [
         name,
         i === 2 && change === 'silent'
-          ? ({ kind: 'failed', message: 'refused' } as const)
+          ? ({ kind: 'failed', message: 'refused', ...silent } as const)
           : { ...answer, disk: { ...HEALTHY, ...(i === 2 && change !== 'silent' && change) } },
       ]),
     );
@@ -46,6 +46,8 @@ it('reports each fault of a disk once, and counts its member as unhealthy', () =
   expect(report({ isStalled: true, ...damaged })).toEqual(['DiskDamaged', 'False', 'False', 1]);
   expect(report(damaged)).toEqual(['DiskDamaged', 'False', 'False', 0]);
   expect(report('silent')).toEqual(['NoContact', 'Unknown', 'False', 0]);
+  expect(report('silent', { diskFault: 'stalled' })).toEqual(['DiskStalled', 'False', 'False', 1]);
+  expect(report('silent', { diskFault: 'damaged' })).toEqual(['DiskDamaged', 'False', 'False', 1]);
   expect(report(repaired)).toEqual(['DiskRepaired', 'True', 'True', 1]);
   expect(report(repaired)).toEqual(['DiskRepaired', 'True', 'True', 0]);
   expect(report({ lastRepairMs: world.nowMs - 4_000_000 })[0]).toBe('NoDiskFaults');

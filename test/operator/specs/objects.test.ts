@@ -143,6 +143,16 @@ describe('the Pod', () => {
     expect(configHash(context({ archive: { s3 } }))).not.toBe(configHash(context()));
   });
 
+  it('requires encryption if the archive has recipients, and keeps the hash of 0.3.0', () => {
+    const recipients = ['age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'];
+    const archive = { s3: { bucket: 'logs' }, encryption: { recipients } };
+    expect(pod({ archive }).spec.containers[0]?.env).toContainEqual({
+      name: 'ETCD_ARCHIVE_REQUIRE_ENCRYPTION',
+      value: 'true',
+    });
+    expect(configHash(context({ archive }))).toBe('1fe5e5b45397dac8');
+  });
+
   it('has no option that arguments could set past its rules', () => {
     const options = {
       quotaBackendBytes: '2Gi',

@@ -313,6 +313,23 @@ describe('the leader', () => {
     expect(await world.restore()).toBe(world.state);
   });
 
+  it('stops trying to delete at each round while new files are immutable, but expires old ones', async () => {
+    const world = await ArchiveWorld.start({ retentionMs: 1000 });
+    await world.write(3);
+    const [oldBase] = world.names('.db');
+    const mutable = new Set(world.bucket.files.keys());
+    const remove = world.bucket.remove.bind(world.bucket);
+    world.bucket.remove = (name) =>
+      mutable.has(name) ? remove(name) : Promise.reject(new Error('immutable'));
+    await world.write(20);
+    expect(world.metric('delete_failures_total')).toBe(2);
+    await world.round(DAY_MS);
+    await world.write(3);
+    await world.round(RETENTION_CHECK_MS);
+    expect(world.names('.db')).not.toContain(oldBase);
+    expect(await world.restore()).toBe(world.state);
+  });
+
   it('stores a base beside a snapshot without a record, and lets that expire', async () => {
     const world = await ArchiveWorld.start({ retentionMs: DAY_MS * 7 });
     await world.write();

@@ -196,7 +196,7 @@ it.runIf(existsSync('/dev/full'))(
   'can refuse audited requests while the disk is full, except those of root',
   async () => {
     const policy = '{whenFull: refuse, rules: [{kinds: [write]}]}';
-    const { root, quiet, log } = await sharedEtcd({
+    const { root, quiet, log, post } = await sharedEtcd({
       'audit-log-path': '/dev/full',
       'audit-policy': policy,
     });
@@ -205,6 +205,12 @@ it.runIf(existsSync('/dev/full'))(
     await expect(quiet.kv.put('/quiet/a', '2')).rejects.toThrow('the audit log cannot be written');
     await root.kv.put('/quiet/a', '3');
     expect((await quiet.kv.get('/quiet/a')).kvs[0].version).toBe(2);
+    // A new password ends root's token, and its client has to be told to log in.
+    await root.auth.userChangePassword('root', 'PASSWORD');
+    await root.kv.put('/quiet/a', '4');
+    const put = { key: b64('/quiet/a') };
+    expect((await post('/v3/kv/put', put, 'ended.1')).text).toContain('invalid auth token');
+    expect((await quiet.kv.get('/quiet/a')).kvs[0].version).toBe(3);
   },
 );
 

@@ -1,21 +1,32 @@
 // Finds out what a start with this configuration would do to an existing data directory, and
 // whether it would be refused. It only reads, so the member that has the directory may be running.
 import { accessSync, constants, existsSync } from 'node:fs';
-import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { messageOf } from '../../../lib/base/message-of.ts';
-import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../../lib/base/version.ts';
-import { freeBytesOf } from '../../../lib/process/disk-space.ts';
-import type { ServerConfig } from '../../config/config.ts';
-import { type DatabaseFacts, readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
-import { type DataPaths, dataPaths, inspectDataDir } from '../../storage/data-dir.ts';
-import { holdsWrites } from '../../storage/rocks/generations/generation-directory.ts';
-import { SnapDirectory } from '../../storage/snap/snap-directory.ts';
-import { Wal } from '../../storage/wal/wal.ts';
-import { parseImage } from '../../v2/image-reader.ts';
-import { V2Store } from '../../v2/store.ts';
-import { checkCertificates } from '../sockets/check-certificates.ts';
-import { hasDatabase } from './prepare-database.ts';
-import { type FoundLog, findLog } from './raft-log.ts';
+import { readKeys } from '../../lib/age/keys.ts';
+import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { messageOf } from '../../lib/base/message-of.ts';
+import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
+import { freeBytesOf } from '../../lib/process/disk-space.ts';
+import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
+import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
+import { readPemFile } from '../../lib/process/text-file.ts';
+import { archiveKeyWarnings } from '../../server/archive/key-warnings.ts';
+import type { ServerConfig } from '../../server/config/config.ts';
+import { openTokens } from '../../server/identity/open-tokens.ts';
+import { parseRevokedSerials } from '../../server/listen/crl.ts';
+import { hasDatabase } from '../../server/member/boot/prepare-database.ts';
+import { type FoundLog, findLog } from '../../server/member/boot/raft-log.ts';
+import { readAuditPolicy } from '../../server/member/services/open-audit.ts';
+import { checkCertificates } from '../../server/member/sockets/check-certificates.ts';
+import {
+  type DatabaseFacts,
+  readDatabaseFacts,
+} from '../../server/storage/bbolt/database-facts.ts';
+import { type DataPaths, dataPaths, inspectDataDir } from '../../server/storage/data-dir.ts';
+import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
+import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
+import { Wal } from '../../server/storage/wal/wal.ts';
+import { parseImage } from '../../server/v2/image-reader.ts';
+import { V2Store } from '../../server/v2/store.ts';
 
 export interface Finding {
   readonly kind: 'refused' | 'change' | 'warning' | 'info';
@@ -23,10 +34,33 @@ export interface Finding {
 }
 
 export async function dryRun(config: ServerConfig): Promise<readonly Finding[]> {
-  const certificates = await orRefusal(() =>
-    checkCertificates(config).map((text) => ({ kind: 'warning', text })),
+  return [...(await inspectFiles(config)), ...(await orRefusal(() => inspectDirectory(config)))];
+}
+
+/** Reads the files that the settings name, with the code that a start uses. */
+export async function inspectFiles(config: ServerConfig): Promise<readonly Finding[]> {
+  const { archive, audit, authToken, authTokenTtlSeconds, clientTls, peerTls } = config;
+  const checks: (() => readonly string[] | Promise<readonly string[]>)[] = [
+    () => checkCertificates(config),
+    ...[clientTls, peerTls].map(({ crlFile }) => () => {
+      if (crlFile !== '') parseRevokedSerials(readPemFile(crlFile));
+      return [];
+    }),
+    () => {
+      const time = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER, logger: SILENT_LOGGER };
+      openTokens({ ...authToken, ttlSeconds: authTokenTtlSeconds }, time);
+      return [];
+    },
+    () => {
+      if (audit !== undefined) readAuditPolicy(audit);
+      return [];
+    },
+    async () => (archive ? archiveKeyWarnings(archive, await readKeys(archive.keys)) : []),
+  ];
+  const findings = checks.map((check) =>
+    orRefusal(async () => (await check()).map((text) => ({ kind: 'warning', text }))),
   );
-  return [...certificates, ...(await orRefusal(() => inspectDirectory(config)))];
+  return (await Promise.all(findings)).flat();
 }
 
 async function orRefusal(

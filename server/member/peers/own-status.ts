@@ -1,0 +1,49 @@
+// What a member tells its peers and consoles about itself: while it runs, and during a repair.
+
+import { createServer, type Server } from 'node:http';
+import type { MemberReport } from '../../../lib/base/member-report.ts';
+import { AlarmType } from '../../../lib/proto/gen/rpc.ts';
+import { formatId } from '../../cluster/member.ts';
+import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
+import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
+import type { PeerNodePort } from '../../cluster/transport/types.ts';
+import type { ServerConfig } from '../../config/config.ts';
+import type { RepairMachine } from '../../repair/repair-machine.ts';
+import type { Parts } from '../parts/member-parts.ts';
+
+export type Reporting = Parts<'config' | 'storage' | 'alarms' | 'node' | 'disk' | 'archive'>;
+
+const short = (text: string): string => text.slice(0, REPORTED_TEXT_LENGTH_MAX);
+
+export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> {
+  const { config, storage, alarms, node, disk, archive } = member;
+  const { stalledMs, damage, advice, lastRepairMs } = disk.status();
+  return {
+    appliedIndex: node.appliedIndex,
+    sizeBytes: storage.backend.sizeBytes(),
+    quotaBytes: Math.max(config.quotaBackendBytes, 0),
+    isHealthy: disk.isHealthy,
+    corruptIds: alarms
+      .list()
+      .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
+    isLeader: node.isLeader,
+    report: {
+      ...{ stalledMs, damage: short(damage), advice: short(advice), lastRepairMs },
+      ...{ hasLeader: node.leader !== 0n, isRepairing: false, priority: config.leaderPriority },
+      archiveProblem: archive.problem(),
+    },
+  };
+}
+
+/** To every other request the member is down, as it is for Raft. */
+export function repairStatusServer(config: ServerConfig, repair: RepairMachine): Server {
+  return createServer((request, response) => {
+    if (request.url !== STATUS_PATH) return void request.socket.destroy();
+    const { damage, repairedMs: lastRepairMs } = repair.record;
+    const report: MemberReport = {
+      ...{ stalledMs: 0, damage: short(damage), advice: short(repair.advice), lastRepairMs },
+      ...{ hasLeader: false, isRepairing: true, priority: config.leaderPriority },
+    };
+    response.setHeader('Connection', 'close').end(JSON.stringify({ isHealthy: false, report }));
+  });
+}

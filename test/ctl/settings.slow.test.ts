@@ -1,0 +1,118 @@
+// Goal: `etcdutl check-config` tells what a start would, and `reset-password` is a way back that
+// works once and only from the files. Method: the programs and a real member.
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { EtcdClient } from '../../client/client.ts';
+import { PATIENT, ServerProcess } from '../support/server-process.ts';
+import { Tool } from '../support/tool-process.ts';
+import { until } from '../support/until.ts';
+
+const utl = await Tool.make('etcdutl');
+afterAll(() => utl.remove());
+
+describe('check-config', () => {
+  const NAMED = ['--name=a', '--data-dir=absent'];
+  const check = (flags: string[], env = {}) =>
+    utl.run(['check-config', '--', ...NAMED, ...flags], { env });
+
+  it('prints each setting with its source, and creates nothing', async () => {
+    const { status, stdout } = await check([], { ETCD_SNAPSHOT_COUNT: '7' });
+    expect(stdout).toMatch(/^name +flag +a$/m);
+    expect(stdout).toMatch(/^snapshot-count +variable +7$/m);
+    expect(stdout).toMatch(/^archive-retention +default +168h0m0s$/m);
+    expect([status, existsSync(join(utl.directory, 'absent'))]).toEqual([0, false]);
+  });
+
+  it('shows the value in effect, and fails on a slip with which a member starts', async () => {
+    const text =
+      '\ufeffname: a\r\ndata-dir: a\r\narchive-url: file:///a\r\narchive-retention: 168\r\n';
+    writeFileSync(join(utl.directory, 'etcd.yaml'), text);
+    const { status, stdout } = await utl.run(['check-config', '--config-file=etcd.yaml']);
+    expect(stdout).toMatch(/^archive-retention +file +0s$/m);
+    expect(stdout).toMatch(/^warning: archive-retention has no unit/m);
+    expect(status).toBe(1);
+  });
+
+  it.each([
+    [['--archive-url=file:///a', '--archive-require-encryption'], 'needs --archive-age-recipient'],
+    [['--archive-url=file:///a', '--archive-age-recipients-file=lost.txt'], 'lost.txt'],
+    [['--snapshot-cuont=1'], 'snapshot-cuont'],
+  ])('refuses %j', async (flags, cause) => {
+    const { status, stdout } = await check(flags);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(`refused: .*${cause}`)]);
+  });
+
+  it('prints no password', async () => {
+    const { stdout } = await check(['--discovery-user=u', '--discovery-password=SECRET']);
+    expect(stdout).toMatch(/^discovery-password +flag/m);
+    expect(stdout).not.toContain('SECRET');
+  });
+});
+
+describe('reset-password', () => {
+  async function locked(rootPassword?: string) {
+    const member = await ServerProcess.start(['--bcrypt-cost=4']);
+    onTestFinished(() => member.remove());
+    const connect = (more = {}) =>
+      new EtcdClient({ endpoints: [member.endpoint], ...PATIENT, ...more });
+    await using client = connect();
+    await client.auth.userAdd('root', rootPassword);
+    await client.auth.userGrantRole('root', 'root');
+    await client.auth.enable();
+    return {
+      file: join(member.dataDir, 'member/PASSWORD'),
+      reset: (stdin: string, ...flags: string[]) =>
+        utl.run(['reset-password', `--data-dir=${member.dataDir}`, ...flags], { stdin }),
+      async restart(logged: string) {
+        await member.restart();
+        await until(logged, () => member.output.includes(logged));
+      },
+      async isRoot(user: string, password: string) {
+        await using other = connect({ credentials: { user, password } });
+        return await other.auth.userList().then(Boolean, () => false);
+      },
+    };
+  }
+  const DONE = 'reset a password from the data directory';
+
+  it('sets the password at the next start, once', async () => {
+    const { file, reset, restart, isRoot } = await locked('lost');
+    expect((await reset('\ufeffnew pass\r\n')).status).toBe(0);
+    expect(readFileSync(file, 'utf8')).not.toContain('new pass');
+    expect(await isRoot('root', 'new pass')).toBe(false);
+    await restart(DONE);
+    expect([await isRoot('root', 'new pass'), await isRoot('root', 'lost')]).toEqual([true, false]);
+    expect(existsSync(file)).toBe(false);
+  });
+
+  it('ignores an old or malformed request, and serves', async () => {
+    const { file, reset, restart, isRoot } = await locked('kept');
+    await reset('new');
+    const request = JSON.parse(readFileSync(file, 'utf8'));
+    writeFileSync(file, JSON.stringify({ ...request, createdMs: request.createdMs - 3_700_000 }));
+    await restart('more than an hour old');
+    writeFileSync(file, '{"user":');
+    await restart('failed to reset a password');
+    expect([await isRoot('root', 'kept'), existsSync(file)]).toEqual([true, false]);
+  });
+
+  it('adds another user where root has no password', async () => {
+    const { reset, restart, isRoot } = await locked();
+    await reset('new');
+    await restart('name a new user with --user');
+    await reset('new', '--user=rescue');
+    await restart(DONE);
+    expect(await isRoot('rescue', 'new')).toBe(true);
+  });
+
+  it('refuses a bad password or directory, and leaves nothing', async () => {
+    const { file, reset } = await locked('kept');
+    expect((await reset('\n')).stderr).toContain('empty password');
+    expect((await reset('a\nb\n')).stderr).toContain('more than one line');
+    expect((await reset('x'.repeat(73))).stderr).toContain('longer than 72 bytes');
+    expect((await reset('x', '--data-dir=absent')).stderr).toContain('not the data directory');
+    expect(existsSync(file)).toBe(false);
+  });
+});
