@@ -52,6 +52,7 @@ export const NOT_RUN: readonly Listed[] = [
     (words): Listed => ['docs/kubeadm.md', words, 'not part of test/kind/kubeadm.ts'],
   ),
   ['docs/s3.md', '"Rules"', 'settings of an Amazon S3 bucket; only parsed'],
+  ...operator('install', 'needs a registry', 'skopeo'),
   ...operator('platforms', 'needs Argo CD', 'argocd-cm'),
   ...operator('platforms', 'needs OpenShift', 'oc adm'),
   ['docs/dashboards/README.md', 'helm upgrade', 'needs the Prometheus operator'],
