@@ -26,8 +26,14 @@ export async function writeTypes(directory: string): Promise<void> {
     dir: directory,
     entryFileNames: '[name].d.cts',
     chunkFileNames: 'types-[hash].d.cts',
+    plugins: [{ name: 'tabs', renderChunk: indentWithTabs }],
   });
   for (const { name } of PUBLIC_MODULES) {
     writeFileSync(join(directory, `${name}.d.mts`), `export * from './${name}.cjs';\n`);
   }
+}
+
+/** tsc's indentation would be an eighth of the declarations. */
+function indentWithTabs(code: string): string {
+  return code.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 }
