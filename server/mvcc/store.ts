@@ -236,9 +236,11 @@ export class MvccStore implements SelectSource, WriteTarget, JobHost, WatchSourc
     const { main, sub } = columns;
     const mains = this.#missingMains;
     const subs = this.#missingSubs;
-    // Emptied before their use, because a read that fails leaves its revisions behind.
-    mains.length = 0;
-    subs.length = 0;
+    // A read that fails leaves its revisions behind. Setting a length is slow, even to the same.
+    if (mains.length > 0) {
+      mains.length = 0;
+      subs.length = 0;
+    }
     for (let i = from; i < to; i++) {
       const cached = this.cache.get(main[i] as number, sub[i] as number);
       into[into.length] = cached ?? NOT_LOADED;
