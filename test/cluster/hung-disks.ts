@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { BACKEND_BATCH_INTERVAL_MS_DEFAULT } from '../../server/config/limits.ts';
 import { TestCluster } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import { debianEtcd } from '../support/releases.ts';
@@ -82,10 +83,22 @@ async function expectRefusals(cluster: TestCluster, hung: TestMember) {
     await mustRun(`${await debianEtcd()}ctl`, [endpoints, 'put', 'go', 'x']);
 }
 
+/**
+ * A leader that blocks on an earlier batch keeps the burst from its followers. They then have
+ * nothing to block on, and rightly elect another. The second response proves that the timer of
+ * the last batch has run, however busy the machine is.
+ */
+async function finishStoreWrites(leader: TestMember) {
+  await leader.client.kv.put('last', '');
+  await delay(2 * BACKEND_BATCH_INTERVAL_MS_DEFAULT);
+  for (let i = 0; i < 2; i++) await leader.status();
+}
+
 async function hangAll(cluster: TestCluster, kind): Promise<string> {
   const leader = await cluster.leader();
   const { raftTerm } = await leader.status();
   await holdingLease(cluster, async () => {
+    await finishStoreWrites(leader);
     const releases = cluster.running.map(({ disk }) => disk.hang(kind));
     const writes = burst(leader);
     await delay(LONGER_THAN_LEASE_MS);
