@@ -233,6 +233,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'the Dockerfile, the kind scripts, kubeadm and the systemd unit',
     run: 'kind/run.ts',
     page: 'kind/README.md',
-    steps: [{ parts: 'full', minutes: 60 }],
+    steps: [{ parts: 'full', minutes: 90 }],
   },
 };

@@ -19,6 +19,9 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
   ...['docker save', 'kind create', 'images import', 'kubectl patch', 'swap-back'].map(
     (words): Listed => ['docs/kubeadm.md', words, 'test/kind/kubeadm.ts'],
   ),
+  ...['certs renew', 'set image'].map(
+    (words): Listed => ['docs/kubeadm.md', words, 'test/kind/kubeadm-upgrade.ts'],
+  ),
   ...operator('install', 'test/image and test/kind/docker.ts', 'docker build'),
   ...operator('install', 'test/kind/operator.ts', 'kind:up', 'helm install'),
   ...operator('kubectl', 'test/kind/docker.ts', 'docker cp'),
@@ -48,9 +51,6 @@ export const RUN_ELSEWHERE: readonly Listed[] = [
 export const NOT_RUN: readonly Listed[] = [
   ['docs/performance.md', 'npm run bench', 'needs an idle machine for 45 minutes'],
   ['docs/releasing.md', 'npm run release', 'rewrites the version in the sources'],
-  ...['certs renew', 'set image'].map(
-    (words): Listed => ['docs/kubeadm.md', words, 'not part of test/kind/kubeadm.ts'],
-  ),
   ['docs/s3.md', '"Rules"', 'settings of an Amazon S3 bucket; only parsed'],
   ...operator('install', 'needs a registry', 'skopeo'),
   ...operator('platforms', 'needs Argo CD', 'argocd-cm'),

@@ -11,12 +11,13 @@ import { until } from '../support/until.ts';
 import { check } from './check.ts';
 import { FOLDER, NAME, NODE_IMAGE, Script, sh, shIn, withContainers } from './shell.ts';
 
-const CLUSTER = `${NAME}-kubeadm`;
-const NODE = `${CLUSTER}-control-plane`;
-const KUBECTL = `kubectl --context kind-${CLUSTER}`;
+export const CLUSTER = `${NAME}-kubeadm`;
+export const NODE = `${CLUSTER}-control-plane`;
+export const KUBECTL = `kubectl --context kind-${CLUSTER}`;
+const WATCH = `${KUBECTL} get secrets --watch -o name`;
 const SECRETS = '/api/v1/namespaces/default/secrets';
 
-const printed = (words: string): string => block('docs/kubeadm.md', words).text;
+export const printed = (words: string): string => block('docs/kubeadm.md', words).text;
 
 export async function runNewCluster(tally: Tally): Promise<void> {
   const create = printed('kind create').replace('on-etcd-ts', `${CLUSTER} --image ${NODE_IMAGE}`);
@@ -63,7 +64,7 @@ export async function runSwap(tally: Tally): Promise<void> {
   });
 }
 
-async function withCluster(
+export async function withCluster(
   tally: Tally,
   create: string,
   body: (objects: WatchedObjects) => Promise<void>,
@@ -84,7 +85,7 @@ async function versions(): Promise<{ etcdserver: string; etcdcluster: string }> 
 
 /** Secrets near the size limit of Kubernetes. */
 class WatchedObjects {
-  readonly #watch = new Script(`${KUBECTL} get secrets --watch -o name`);
+  #watch = new Script(WATCH);
   readonly #written = new Map<string, string>();
 
   async addAndVerify(name: string): Promise<void> {
@@ -106,6 +107,12 @@ class WatchedObjects {
       if (this.#watch.output !== expected) throw new NotConverged(`it saw ${this.#watch.output}`);
       return true;
     });
+  }
+
+  /** The API server ends its watches when etcd has no leader. A new one lists by name first. */
+  watchAgain(): void {
+    this.close();
+    this.#watch = new Script(WATCH);
   }
 
   close(): void {

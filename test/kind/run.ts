@@ -12,6 +12,7 @@ import { TIED } from '../support/tied.ts';
 import { check } from './check.ts';
 import { runDocker } from './docker.ts';
 import { runNewCluster, runSwap } from './kubeadm.ts';
+import { runJoinAndUpgrade } from './kubeadm-upgrade.ts';
 import { runDown, runHelm, runInterrupt, runScenarios, runTour, runUp } from './operator.ts';
 import { FOLDER, killScripts, NAME, NODE_IMAGE, quoted, removal, sh } from './shell.ts';
 import { runSystemd } from './systemd.ts';
@@ -25,6 +26,7 @@ const STEPS: Readonly<Record<string, Story>> = {
   systemd: runSystemd,
   'kubeadm-new': runNewCluster,
   'kubeadm-swap': runSwap,
+  'kubeadm-upgrade': runJoinAndUpgrade,
   up: runUp,
   tour: runTour,
   interrupt: runInterrupt,

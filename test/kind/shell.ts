@@ -77,8 +77,8 @@ export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-export function shIn(container: string, text: string): Promise<string> {
-  return sh(`docker exec ${container} bash -ec ${quoted(text)}`);
+export function shIn(container: string, text: string, minutes = 5): Promise<string> {
+  return sh(`docker exec ${container} bash -ec ${quoted(text)}`, { minutes });
 }
 
 /** A script that removes everything whose name begins with `prefix`. */
