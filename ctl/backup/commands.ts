@@ -40,6 +40,12 @@ export const saveCommand: Command = {
       initial: 'false',
       usage: 'use HTTPS_PROXY only for the bucket, not for the members',
     },
+    {
+      name: 'compress',
+      kind: 'bool',
+      initial: 'false',
+      usage: 'compress with gzip, before any encryption',
+    },
     text('scratch', 'directory for the snapshot until it is stored', tmpdir()),
     {
       name: 'replaces',
@@ -201,7 +207,15 @@ async function save(invocation: Invocation): Promise<string> {
   const endpoints = await endpointsOf(invocation);
   return await withBucket(flags, async (bucket) => {
     for (const earlier of flags.list('replaces')) await bucket.remove(earlier);
-    const order = { settings, endpoints, bucket, keys, name, scratch: flags.text('scratch') };
+    const order = {
+      settings,
+      endpoints,
+      bucket,
+      keys,
+      name,
+      scratch: flags.text('scratch'),
+      isCompressed: flags.bool('compress'),
+    };
     return JSON.stringify(await clientCall(Exit.error, () => saveBackup(order)));
   });
 }

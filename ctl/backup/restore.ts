@@ -20,6 +20,7 @@ import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
+import { gunzipped } from '../../lib/process/gzip.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { replaceFile } from '../../server/storage/rocks/files.ts';
@@ -126,6 +127,10 @@ async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
       ...order,
       keys: envelope && order.keys,
     });
+    // A compressed backup shows its size only now.
+    const plainBytes = (await stat(snapshotPath)).size;
+    checkQuota(name, plainBytes, quotaBytes);
+    if (plainBytes > sizeBytes) await checkRoom(directory, plainBytes * (RESTORE_ROOM_RATIO - 1));
     const options = { snapshotPath, dataDir, walDir: '', skipHashCheck: false, revisionBump };
     await restoreSnapshot({ ...options, admin: order.admin }, plan);
   } finally {
@@ -177,7 +182,7 @@ async function fetchFile(
   };
   try {
     const plain = keys === undefined ? told(content) : decrypt(name, told(content), keys);
-    await pipeline(plain, createWriteStream(path, { mode: 0o600 }));
+    await pipeline(gunzipped(name, plain), createWriteStream(path, { mode: 0o600 }));
   } finally {
     progress.end();
   }

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { EtcdClient } from '../../client/client.ts';
@@ -13,6 +13,7 @@ import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
+import { gzipped } from '../../lib/process/gzip.ts';
 import { saveFile } from '../commands/snapshot-file.ts';
 import { atEndpoint } from '../endpoints.ts';
 import type { ClientSettings } from '../global-flags.ts';
@@ -29,6 +30,7 @@ export interface SaveOrder {
   readonly bucket: Bucket;
   readonly keys: Keys;
   readonly name: string;
+  readonly isCompressed?: boolean;
 }
 
 /** IDs are hexadecimal, as etcdctl prints them. */
@@ -64,7 +66,10 @@ export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
       return { saved, ...(await identityOf(client, endpoint)) };
     });
     const { saved, ...identity } = taken;
-    const stored = await (keys.recipients.length === 0 ? store : storeEncrypted)(order, path);
+    // Compressed once for its size and once for the upload, so that it needs no more disk space.
+    const read = (): Pieces =>
+      order.isCompressed ? gzipped(createReadStream(path)) : createReadStream(path);
+    const stored = await (keys.recipients.length === 0 ? store : storeEncrypted)(order, read);
     const { hashRevision: revision, raftIndex, hash } = saved;
     return { name, ...stored, revision, raftIndex, hash, endpoint, ...identity };
   } finally {
@@ -72,30 +77,34 @@ export async function saveBackup(order: SaveOrder): Promise<SaveReport> {
   }
 }
 
+type Pieces = AsyncIterable<Uint8Array>;
 type Stored = Pick<SaveReport, 'sizeBytes' | 'sha256' | 'recipients'>;
 
-async function store({ bucket, name }: SaveOrder, path: string): Promise<Stored> {
-  const [{ size: sizeBytes }, sha256] = [await stat(path), await sha256Of(path)];
+async function store({ bucket, name }: SaveOrder, read: () => Pieces): Promise<Stored> {
+  const { sizeBytes, sha256 } = await measure(read());
   logLine('info', 'storing snapshot', { name, 'size-bytes': sizeBytes, sha256 });
-  await bucket.put(name, { sizeBytes, sha256, read: () => createReadStream(path) });
+  await bucket.put(name, { sizeBytes, sha256, read: () => streamOf(read()) });
   return { sizeBytes, sha256 };
 }
 
 /** Encrypts during the upload, so that it needs no more disk space. */
-async function storeEncrypted({ bucket, name, keys }: SaveOrder, path: string): Promise<Stored> {
+async function storeEncrypted(
+  { bucket, name, keys }: SaveOrder,
+  read: () => Pieces,
+): Promise<Stored> {
   const { sizeOf, encrypt } = await beginEncryption(keys);
-  const sizeBytes = sizeOf((await stat(path)).size);
+  const sizeBytes = sizeOf((await measure(read())).sizeBytes);
   let sha256 = '';
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
     const hash = createHash('sha256');
-    for await (const piece of encrypt(createReadStream(path))) {
+    for await (const piece of encrypt(read())) {
       hash.update(piece);
       yield piece;
     }
     sha256 = hash.digest('hex');
   };
   logLine('info', 'storing encrypted snapshot', { name, 'size-bytes': sizeBytes });
-  await bucket.put(name, { sizeBytes, read: () => Readable.from(hashed(), { objectMode: false }) });
+  await bucket.put(name, { sizeBytes, read: () => streamOf(hashed()) });
   return { sizeBytes, sha256, recipients: keys.recipients.map((each) => each.name) };
 }
 
@@ -125,8 +134,16 @@ async function identityOf(
   return { clusterID: hex(header?.clusterId), memberID: hex(header?.memberId), version };
 }
 
-async function sha256Of(path: string): Promise<string> {
+async function measure(pieces: Pieces): Promise<Pick<Stored, 'sizeBytes' | 'sha256'>> {
   const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path)) hash.update(chunk);
-  return hash.digest('hex');
+  let sizeBytes = 0;
+  for await (const piece of pieces) {
+    hash.update(piece);
+    sizeBytes += piece.length;
+  }
+  return { sizeBytes, sha256: hash.digest('hex') };
+}
+
+function streamOf(pieces: Pieces): Readable {
+  return Readable.from(pieces, { objectMode: false });
 }

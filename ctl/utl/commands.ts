@@ -15,7 +15,7 @@ import {
   RECIPIENT_FLAGS,
 } from '../backup/key-flags.ts';
 import { withDatabase } from './database-file.ts';
-import { decryptInto, isEncryptedFile, saveWithKeys, withPlaintext } from './encrypted-snapshot.ts';
+import { isWrappedFile, saveWithKeys, unwrapInto, withPlaintext } from './encrypted-snapshot.ts';
 import { hashKv } from './hash-kv.ts';
 import { defragmentOffline, migrateOffline, parseTargetVersion } from './offline-store.ts';
 import { formatOf, showHashKv, showStatus } from './output.ts';
@@ -195,10 +195,10 @@ async function restore(invocation: Invocation): Promise<void> {
   const fields = { path: snapshotPath, ...placeFields(places) };
   logLine('info', 'restoring snapshot', fields);
   const skipHashCheck = flags.bool('skip-hash-check');
-  if (await isEncryptedFile(snapshotPath)) {
+  if (await isWrappedFile(snapshotPath)) {
     const keys = await decryptionKeys(flags);
     await restoreMade({ ...places, skipHashCheck }, plan, async (scratch) => ({
-      file: await decryptInto(scratch, snapshotPath, keys),
+      file: await unwrapInto(scratch, snapshotPath, keys),
     }));
   } else {
     await restoreSnapshot({ ...places, snapshotPath, skipHashCheck }, plan);

@@ -1,49 +1,54 @@
-// Lets etcdutl read and write encrypted snapshots. A database needs random access, so its plaintext
-// is in a private temporary directory meanwhile, never beside the encrypted file.
+// Lets etcdutl read encrypted or compressed snapshots, and write encrypted ones. A database needs
+// random access, so its plaintext is in a private temporary directory meanwhile, never beside the
+// encrypted file.
 import { createReadStream, createWriteStream, rmSync } from 'node:fs';
 import { mkdtemp, rename, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { beginEncryption, decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
 import { Exit } from '../../lib/command-line/exit-error.ts';
+import { gunzipped, isGzip } from '../../lib/process/gzip.ts';
 import { dispatchPendingSignals, ENDING_SIGNALS } from '../../lib/process/pending-signals.ts';
 import { checkRoom } from '../backup/disk-room.ts';
 import { openPartFile } from '../part-file.ts';
 
 /** False also for a path that cannot be read, which its reader reports in etcd's words. */
-export async function isEncryptedFile(path: string): Promise<boolean> {
+export async function isWrappedFile(path: string): Promise<boolean> {
   try {
-    return (
-      (await stat(path)).isFile() &&
-      (await readEnvelope(path, createReadStream(path))) !== undefined
-    );
+    if (!(await stat(path)).isFile()) return false;
+    return isGzip(await buffer(createReadStream(path, { end: 15 }))) || (await isEncrypted(path));
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return false;
     throw error;
   }
 }
 
+async function isEncrypted(path: string): Promise<boolean> {
+  return (await readEnvelope(path, createReadStream(path))) !== undefined;
+}
+
 /** Returns the path of the plaintext. The caller removes `directory`. */
-export async function decryptInto(directory: string, path: string, keys: Keys): Promise<string> {
+export async function unwrapInto(directory: string, path: string, keys: Keys): Promise<string> {
   await checkRoom(directory, (await stat(path)).size);
   const file = join(directory, 'db');
-  await pipeline(
-    decrypt(path, createReadStream(path), keys),
-    createWriteStream(file, { mode: 0o600 }),
-  );
+  const isSealed = await isEncrypted(path);
+  const stored = createReadStream(path);
+  const plain = gunzipped(path, isSealed ? decrypt(path, stored, keys) : stored);
+  await pipeline(plain, createWriteStream(file, { mode: 0o600 }));
   return file;
 }
 
-/** Calls `use` with `path` itself if that is not encrypted. */
+/** Calls `use` with `path` itself if that is neither encrypted nor compressed. */
 export async function withPlaintext<Result>(
   path: string,
   keys: Keys,
   use: (file: string) => Promise<Result>,
 ): Promise<Result> {
-  if (!(await isEncryptedFile(path))) return await use(path);
-  return await inTemporary(async (directory) => use(await decryptInto(directory, path, keys)));
+  if (!(await isWrappedFile(path))) return await use(path);
+  return await inTemporary(async (directory) => use(await unwrapInto(directory, path, keys)));
 }
 
 /** Stores what `write` produces at `path`, encrypted if there are recipients. */

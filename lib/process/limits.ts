@@ -22,3 +22,9 @@ export const TIGHT_MEMORY_RATIO = 0.75;
 
 /** Freed buffers of this size or more are returned to the system. Socket buffers are smaller. */
 export const RETURNED_BUFFER_BYTES_MIN: number = 256 << 10;
+
+/** The fastest level. Higher ones take three times as long for a fifth less. */
+export const GZIP_LEVEL = 1;
+
+/** Each piece of gzip's output costs a trip to the thread pool. */
+export const GZIP_CHUNK_BYTES: number = 256 * 1024;
