@@ -102,7 +102,7 @@ measure('scan', main - 2, () => scanAll(store, main, false));
 await measureLong('sync', () => store.sync());
 await measureLong('snapshot', () => exportSnapshot(store, join(directory, 'snapshot.db')));
 measure('compact half', (main - 2) / 2, () => scanAll(store, main / 2, true));
-await measureLong('defragment', () => store.defragment());
+await measureLong('defragment', () => store.rewrite());
 await store.close();
 await measureLong('open', async () => {
   store = await RocksBackend.open({ directory, logger: SILENT_LOGGER });

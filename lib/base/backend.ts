@@ -20,6 +20,11 @@ export const META_BUCKETS = [
 
 export type MetaBucket = (typeof META_BUCKETS)[number];
 
+/** The values of --store-compression. */
+export const STORE_COMPRESSIONS = ['auto', 'on', 'off'] as const;
+
+export type StoreCompression = (typeof STORE_COMPRESSIONS)[number];
+
 /** One record of the "key" bucket: the change to one key in one revision. */
 export interface RevisionRecord {
   readonly main: number;

@@ -31,3 +31,6 @@ export const STORE_READ_BYTES: number = 1024 * 1024;
 
 /** Each recipient costs a key exchange for every encrypted file, and a line in every status. */
 export const AGE_RECIPIENTS_MAX = 16;
+
+/** Work that takes less reports no progress. */
+export const PROGRESS_INTERVAL_MS = 10_000;

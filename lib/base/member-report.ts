@@ -23,3 +23,6 @@ export interface MemberReport {
   readonly priority: number;
   readonly archiveProblem?: ArchiveProblem | undefined;
 }
+
+/** Among the errors of a member's status while its disk is the cause of NOSPACE. */
+export const DISK_NEARLY_FULL = 'etcdserver: the disk is nearly full';

@@ -14,7 +14,11 @@ const STATVFS_WORDS = 32;
 const FUSE_TYPE = 0x65735546;
 
 export async function freeBytesOf(directory: string): Promise<number> {
-  return spaceOf(directory, await statfs(directory)).freeBytes;
+  return (await diskSpaceOf(directory)).freeBytes;
+}
+
+export async function diskSpaceOf(directory: string): Promise<DiskSpace> {
+  return spaceOf(directory, await statfs(directory));
 }
 
 export function diskSpaceSync(directory: string): DiskSpace {

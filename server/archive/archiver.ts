@@ -5,12 +5,13 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import type { ArchiveProblem } from '../../lib/base/member-report.ts';
+import { gzipped } from '../../lib/process/gzip.ts';
 import type { Cancel, Scheduler } from '../../lib/process/scheduler.ts';
 import { formatId } from '../cluster/member.ts';
 import { ArchiveError } from './archive-error.ts';
 import { BaseKeeper, type BaseKeeperDeps } from './base-keeper.ts';
 import type { BaseSource } from './base-writer.ts';
-import { isFailure, putBytes } from './bucket-bytes.ts';
+import { isFailure, joined, putBytes } from './bucket-bytes.ts';
 import { isMarked } from './entry-mark.ts';
 import { CLOCK_STEP_MS_MAX, LAG_WARNING_MS, ROUND_REMOVALS_MAX, STOP_MS_MAX } from './limits.ts';
 import {
@@ -283,10 +284,11 @@ export class Archiver {
       const plain = segmentName(writer, chain.chain, firstIndex, last);
       const name =
         keySet === undefined ? plain : encryptedSegmentName(plain, { ...last, timeMs }, keySet);
-      await putBytes(bucket, name, bytes, (stored) => endsWith(stored, { name, firstIndex, last }));
+      const sent = writer.isCompressing === true ? await joined(gzipped([bytes])) : bytes;
+      await putBytes(bucket, name, sent, (stored) => endsWith(stored, { name, firstIndex, last }));
       chain.last = last;
       chain.logBytes += bytes.length;
-      metrics.writtenBytes.add(bytes.length);
+      metrics.writtenBytes.add(sent.length);
     }
   }
 

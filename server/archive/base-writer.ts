@@ -16,6 +16,8 @@ export interface BaseSource {
   /** The database, without a trailing hash. */
   readonly path: string;
   readonly sizeBytes: number;
+  /** The file has the hash already, and is compressed. */
+  readonly isPacked?: boolean;
   /** For a database that is not on a disk. */
   read?(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
@@ -51,7 +53,7 @@ async function putSnapshot(
   const pieces = (): AsyncIterable<Uint8Array> => source.read?.() ?? createReadStream(source.path);
   const hash = createHash('sha256');
   for await (const piece of pieces()) hash.update(piece);
-  const own = hash.copy().digest();
+  const own = source.isPacked === true ? new Uint8Array(0) : hash.copy().digest();
   const file = {
     sizeBytes: source.sizeBytes + own.length,
     sha256: hash.update(own).digest('hex'),
@@ -75,5 +77,5 @@ async function* withHash(
   hash: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   yield* pieces;
-  yield hash;
+  if (hash.length > 0) yield hash;
 }

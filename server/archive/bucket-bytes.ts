@@ -6,6 +6,8 @@ import { equalBytes } from '../../lib/base/bytes.ts';
 import type { Bucket, BucketFailure } from '../../lib/bucket/bucket.ts';
 import { isEncryptedName } from '../../lib/bucket/encrypted-bucket.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
+import { GzipError, gunzipped } from '../../lib/process/gzip.ts';
+import { ArchiveError } from './archive-error.ts';
 
 /**
  * Stores bytes under a name unique to this member. If the name exists, an earlier attempt was
@@ -29,16 +31,29 @@ export async function putBytes(
     if (!isFailure(error, 'taken')) throw error;
     const isStored = (await bucket.find(name)) !== undefined;
     // The name of an encrypted segment identifies its entries, and the writer may have no key.
-    if (isStored && (isEncryptedName(name) || isAsGood(await readBytes(bucket, name)))) return;
+    if (isStored && isEncryptedName(name)) return;
+    if (isStored && (await readBytes(bucket, name).then(isAsGood, falseIfDamaged))) return;
     await bucket.remove(name);
     await bucket.put(name, file);
   }
 }
 
+function falseIfDamaged(error: unknown): false {
+  if (error instanceof ArchiveError) return false;
+  throw error;
+}
+
+/** Decompressed. Throws ArchiveError for gzip data that is damaged. */
 export async function readBytes(bucket: Bucket, name: string): Promise<Uint8Array> {
+  return await joined(gunzipped(name, await bucket.read(name))).catch((cause: unknown) => {
+    throw cause instanceof GzipError ? new ArchiveError(cause.message, { cause }) : cause;
+  });
+}
+
+export async function joined(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   // Not node:stream/consumers, whose Blob makes two more copies of a segment.
   const pieces: Uint8Array[] = [];
-  for await (const piece of await bucket.read(name)) pieces.push(piece);
+  for await (const piece of source) pieces.push(piece);
   const bytes = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const piece of pieces) {

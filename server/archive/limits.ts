@@ -119,3 +119,6 @@ export const KEY_SET_FILES_MAX = 4;
 
 /** The value cache of a replay, for comparisons of values that were just written. */
 export const REPLAY_CACHE_BYTES: number = 4 * 1024 * 1024;
+
+/** A compressed base looks at the free disk space after writing this much. */
+export const PACKED_LOOK_BYTES: number = 8 * 1024 * 1024;

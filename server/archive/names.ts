@@ -10,6 +10,8 @@
 //
 //   <index>-<term>-<member>-<key set>.db.age, and .json
 //   <first index>-<last index>-<last term>-<member>-<last time>-<last mark>-<key set>.log.age
+//
+// Compressed files end in .db.gz, .gz.json and .log.gz, before any .age.
 
 import { createHash } from 'node:crypto';
 import { hex16 } from '../../lib/base/bytes.ts';
@@ -27,6 +29,7 @@ export interface Writer {
   readonly memberId: bigint;
   /** Identifies the recipients that it encrypts to; absent without encryption. */
   readonly keySet?: string | undefined;
+  readonly isCompressing?: boolean;
 }
 
 /** A parsed segment name. */
@@ -60,11 +63,11 @@ const CHAIN = /^(?:([0-9a-f]{1,16})\/)?(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z)\
 const HEAD = /(?:^|\/)([0-9a-f]{16})-[0-9a-f]{1,16}\.json$/;
 const HEAD_PATH = /^(?:([0-9a-f]{1,16})\/)?head\/[0-9a-f]{16}-[0-9a-f]{1,16}\.json$/;
 const BASE =
-  /^([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.(?:json|db)|-k[0-9a-f]{12}\.(?:json|db\.age))$/;
+  /^([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.(?:(?:gz\.)?json|db(?:\.gz)?)|-k[0-9a-f]{12}\.(?:(?:gz\.)?json|db(?:\.gz)?\.age))$/;
 const SEGMENT =
-  /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.log|-[0-9a-f]+-[0-9a-f]+-k[0-9a-f]{12}\.log\.age)$/;
+  /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})-[0-9a-f]{1,16}(?:\.log(?:\.gz)?|-[0-9a-f]+-[0-9a-f]+-k[0-9a-f]{12}\.log(?:\.gz)?\.age)$/;
 const KEY_SET = /-(k[0-9a-f]{12})\.[.a-z]+$/;
-const SEGMENT_END = /-([0-9a-f]+)-([0-9a-f]+)-k[0-9a-f]{12}\.log\.age$/;
+const SEGMENT_END = /-([0-9a-f]+)-([0-9a-f]+)-k[0-9a-f]{12}\.log(?:\.gz)?\.age$/;
 
 /** Where the heads of a cluster are; `cluster` as in a listing. */
 export function headsPath(cluster: string): string {
@@ -121,7 +124,8 @@ export function segmentName(
   last: LogPosition,
 ): string {
   const place = `${hex16(firstIndex)}-${hex16(last.index)}-${hex16(last.term)}`;
-  return `${formatId(writer.clusterId)}/${chain}/${place}-${formatId(writer.memberId)}.log`;
+  const file = `${place}-${formatId(writer.memberId)}.log${gzOf(writer)}`;
+  return `${formatId(writer.clusterId)}/${chain}/${file}`;
 }
 
 /** The commit time and the public mark of a segment's last entry. */
@@ -132,7 +136,7 @@ export interface SegmentEnd {
 
 export function encryptedSegmentName(plainName: string, end: SegmentEnd, keySet: string): string {
   const [time, crc] = [Math.max(0, Math.floor(end.timeMs)), end.crc].map((n) => n.toString(16));
-  return plainName.replace(/\.log$/, `-${time}-${crc}-${keySet}.log.age`);
+  return plainName.replace(/\.log(?:\.gz)?$/, `-${time}-${crc}-${keySet}$&.age`);
 }
 
 /** Undefined for a segment that is not encrypted. */
@@ -155,12 +159,17 @@ export function keySetOf(name: string): string | undefined {
 export function baseName(writer: Writer, chain: string, { index, term }: LogPosition): string {
   const place = `${hex16(index)}-${hex16(term)}`;
   const keys = writer.keySet === undefined ? '' : `-${writer.keySet}`;
-  return `${formatId(writer.clusterId)}/${chain}/${place}-${formatId(writer.memberId)}${keys}.json`;
+  const file = `${place}-${formatId(writer.memberId)}${keys}${gzOf(writer)}.json`;
+  return `${formatId(writer.clusterId)}/${chain}/${file}`;
+}
+
+function gzOf({ isCompressing }: Writer): string {
+  return isCompressing === true ? '.gz' : '';
 }
 
 /** The snapshot of a base. */
 export function snapshotName(base: string): string {
-  return base.replace(/\.json$/, keySetOf(base) === undefined ? '.db' : '.db.age');
+  return base.replace(/(\.gz)?\.json$/, keySetOf(base) === undefined ? '.db$1' : '.db$1.age');
 }
 
 interface GrowingListing extends ChainListing {

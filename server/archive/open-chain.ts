@@ -26,6 +26,7 @@ import type { Heads } from './read-head.ts';
 import type { RecentLog } from './recent-log.ts';
 import {
   ARCHIVE_FORMAT,
+  COMPRESSED_FORMAT,
   ENCRYPTED_FORMAT,
   type Head,
   hasEpoch,
@@ -76,10 +77,10 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
   const { recent, found, term, appliedIndex, nowMs } = order;
   const { head, heads } = found;
   const epoch = headNumber(heads.at(-1) ?? '') + Math.max(term, 1);
-  const { keySet } = order.writer;
-  // Earlier releases do not see encrypted files, and would take them for a gap.
-  const format =
-    keySet !== undefined || head?.format === ENCRYPTED_FORMAT ? ENCRYPTED_FORMAT : ARCHIVE_FORMAT;
+  const { keySet, isCompressing } = order.writer;
+  // Earlier releases do not see encrypted or compressed files, and would take them for a gap.
+  const own = keySet === undefined ? ARCHIVE_FORMAT : ENCRYPTED_FORMAT;
+  const format = Math.max(isCompressing ? COMPRESSED_FORMAT : own, head?.format ?? 0);
   const open = {
     format,
     keySet,
@@ -102,7 +103,8 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
   const isNewer = record !== undefined && record.chain > (head?.chain ?? '');
   if (isNewer && record.keySet === keySet && (await isOwn(record, order))) {
     const undated = undatedAfter(record, order);
-    return { ...record, ...open, pending, undated, hasBase: false, isInherited: true };
+    const inherited = { format: Math.max(format, record.format ?? 0), isInherited: true };
+    return { ...record, ...open, ...inherited, pending, undated, hasBase: false };
   }
   // Entries that are committed and not yet applied may come after the first base.
   const [first] = recent.segmentsAfter(appliedIndex);

@@ -7,8 +7,10 @@ import type { LogPosition } from './names.ts';
 
 /** The format that this build writes. Heads, bases and segments all record it. */
 export const ARCHIVE_FORMAT = 3;
-/** The format of the heads of an archive that has had encrypted files, and the newest one known. */
+/** The format of the heads of an archive that has had encrypted files. */
 export const ENCRYPTED_FORMAT = 4;
+/** The same for compressed files, encrypted or not. It is the newest format known. */
+export const COMPRESSED_FORMAT = 5;
 /** The format of records without a format number. Format 1 had no archive. */
 const UNNUMBERED_FORMAT = 2;
 
@@ -93,7 +95,7 @@ export function decodeBase(bytes: Uint8Array, name: string): Base {
 export function encodeHead(head: Head): Uint8Array {
   const { chain, last, completeMs, baseMs, logBytes, unverified, verifiedMs } = head;
   return encode({
-    format: head.format === ENCRYPTED_FORMAT ? ENCRYPTED_FORMAT : ARCHIVE_FORMAT,
+    format: Math.max(head.format ?? 0, ARCHIVE_FORMAT),
     keySet: head.keySet,
     chain,
     ...last,
@@ -146,9 +148,9 @@ export function decode<Result>(
   try {
     const fields = readObject(parseJson(utf8Text(bytes)));
     const format = formatOf(fields);
-    if (format <= ENCRYPTED_FORMAT) return read(fields);
+    if (format <= COMPRESSED_FORMAT) return read(fields);
     throw new ArchiveFormatError(
-      `${name} has archive format ${format}, and this build supports formats up to ${ENCRYPTED_FORMAT}: use a newer release of etcd-ts`,
+      `${name} has archive format ${format}, and this build supports formats up to ${COMPRESSED_FORMAT}: use a newer release of etcd-ts`,
     );
   } catch (cause) {
     if (!(cause instanceof JsonFormatError)) throw cause;

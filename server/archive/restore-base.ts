@@ -9,6 +9,7 @@ import { isAgeError } from '../../lib/age/age-error.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
 import { makeDirectories } from '../../lib/process/files.ts';
+import { GzipError, gunzipped } from '../../lib/process/gzip.ts';
 import { BboltError } from '../storage/bbolt/page.ts';
 import { checkSnapshotFile } from '../storage/bbolt/snapshot-file.ts';
 import { NODE_FILE_SYSTEM } from '../storage/node-file-system.ts';
@@ -60,7 +61,8 @@ async function loadBase(
 ): Promise<Replay> {
   const snapshot = snapshotName(name);
   const path = await fetchFile(options, snapshot).catch((cause: unknown) => {
-    throw isAgeError(cause, 'damaged') ? new BaseError(cause.message, { cause }) : cause;
+    const isDamaged = isAgeError(cause, 'damaged') || cause instanceof GzipError;
+    throw isDamaged ? new BaseError(cause.message, { cause }) : cause;
   });
   try {
     options.listener?.onPhase('loading the base', 0);
@@ -90,7 +92,8 @@ async function fetchFile(
     }
   };
   const path = join(directory, 'base.db');
-  await pipeline(await bucket.read(name), counted, createWriteStream(path, { mode: FILE_MODE }));
+  const plain = gunzipped(name, counted(await bucket.read(name)));
+  await pipeline(plain, createWriteStream(path, { mode: FILE_MODE }));
   return path;
 }
 

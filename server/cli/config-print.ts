@@ -56,6 +56,8 @@ export function configFields(config: ServerConfig): LogFields {
     'corrupt-check-time-interval': duration(config.corruptCheckTimeMs),
     'compact-check-time-interval': duration(config.compactHashCheckTimeMs),
     'corrupt-auto-recover': config.corruptAutoRecover,
+    'quota-mode': config.quotaMode,
+    'store-compression': config.storeCompression,
     'disk-stall-timeout': duration(config.disk.stallTimeoutMs),
     'disk-repair': config.disk.repair,
     'scrub-interval': duration(config.disk.scrubIntervalMs),

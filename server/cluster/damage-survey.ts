@@ -59,10 +59,11 @@ interface Answer {
 }
 
 function stateOf({ peer, url, status }: Answer, corruptIds: readonly unknown[]): PeerState {
-  const { isHealthy, isLeader, appliedIndex, sizeBytes } = status;
+  const { isHealthy, isLeader, appliedIndex, sizeBytes, diskBytes = sizeBytes } = status;
   const store = {
     appliedIndex: Number(appliedIndex),
-    sizeBytes: Number(sizeBytes),
+    // A compressed store takes less than its size.
+    sizeBytes: Math.min(Number(sizeBytes), Number(diskBytes)),
     isLeader: isLeader === true,
   };
   return {

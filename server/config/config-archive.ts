@@ -31,6 +31,7 @@ export function readArchive(values: FlagValues): ArchiveConfig | undefined {
     keys: readKeySources(values),
     intervalMs,
     retentionMs,
+    isCompressed: values.isOn('archive-compress'),
     isVerified: values.isOn('archive-verify'),
   };
 }

@@ -5,7 +5,7 @@ import { DurationError, formatDurationNs, parseDurationNs } from '../../lib/base
 import type { AutoCompaction, FeatureGates, RootPassword, ServerConfig } from './config.ts';
 import { readArchive } from './config-archive.ts';
 import { readDiscovery } from './config-discovery.ts';
-import { buildDisk } from './config-disk.ts';
+import { buildDisk, buildSpace } from './config-disk.ts';
 import { ConfigError, type LogNote, warnNote } from './config-error.ts';
 import { buildLog, readAudit } from './config-log.ts';
 import { buildSecurity } from './config-security.ts';
@@ -54,6 +54,7 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
     autoCompaction,
     enablePprof: values.isOn('enable-pprof') || log.level === 'debug',
     disk: buildDisk(values),
+    ...buildSpace(values),
     metrics: values.text('metrics') === 'extensive' ? 'extensive' : 'basic',
     log,
     tracing: readTracing(values),

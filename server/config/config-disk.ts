@@ -1,11 +1,19 @@
-// Reads the flags for stalled and damaged disks.
+// Reads the flags for the space on a disk, and for stalled and damaged disks.
 
+import { STORE_COMPRESSIONS, type StoreCompression } from '../../lib/base/backend.ts';
 import { formatDurationNs } from '../../lib/base/duration.ts';
 import { ConfigError } from './config-error.ts';
 import type { FlagValues } from './flag-values.ts';
 import { DISK_DURATION_MS_MIN } from './limits.ts';
 
 const REPAIR_MODES = ['quorum', 'any-peer', 'off'] as const;
+
+const QUOTA_MODES = ['size', 'in-use'] as const;
+
+export interface SpaceConfig {
+  readonly quotaMode: (typeof QUOTA_MODES)[number];
+  readonly storeCompression: StoreCompression;
+}
 
 export type RepairMode = (typeof REPAIR_MODES)[number];
 
@@ -19,13 +27,7 @@ export interface DiskConfig {
 
 /** Throws ConfigError. */
 export function buildDisk(values: FlagValues): DiskConfig {
-  const text = values.text('disk-repair');
-  const repair = REPAIR_MODES.find((mode) => mode === text);
-  if (repair === undefined) {
-    throw new ConfigError(
-      `--disk-repair must be one of ${REPAIR_MODES.join(', ')} (set to ${JSON.stringify(text)})`,
-    );
-  }
+  const repair = choice(values, 'disk-repair', REPAIR_MODES);
   const duration = (name: 'disk-stall-timeout' | 'scrub-interval'): number => {
     const durationMs = values.durationMs(name);
     if (durationMs === 0 || durationMs >= DISK_DURATION_MS_MIN) return durationMs;
@@ -37,4 +39,25 @@ export function buildDisk(values: FlagValues): DiskConfig {
     scrubIntervalMs: duration('scrub-interval'),
     repair,
   };
+}
+
+/** Throws ConfigError. */
+export function buildSpace(values: FlagValues): SpaceConfig {
+  return {
+    quotaMode: choice(values, 'quota-mode', QUOTA_MODES),
+    storeCompression: choice(values, 'store-compression', STORE_COMPRESSIONS),
+  };
+}
+
+function choice<Mode extends string>(
+  values: FlagValues,
+  name: 'disk-repair' | 'quota-mode' | 'store-compression',
+  modes: readonly Mode[],
+): Mode {
+  const text = values.text(name);
+  const mode = modes.find((one) => one === text);
+  if (mode !== undefined) return mode;
+  throw new ConfigError(
+    `--${name} must be one of ${modes.join(', ')} (set to ${JSON.stringify(text)})`,
+  );
 }

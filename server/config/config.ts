@@ -4,7 +4,7 @@
 
 import type { BucketOptions } from '../../lib/base/bucket-options.ts';
 import type { LogConfig, LogRotation } from '../../lib/base/logger.ts';
-import type { DiskConfig } from './config-disk.ts';
+import type { DiskConfig, SpaceConfig } from './config-disk.ts';
 
 /** An address a member listens on or advertises. */
 export interface EndpointUrl {
@@ -106,6 +106,7 @@ export interface ArchiveConfig {
   readonly retentionMs: number;
   /** Whether each base is restored once, as a test. */
   readonly isVerified: boolean;
+  readonly isCompressed: boolean;
 }
 
 /** Where a new member finds the others when --initial-cluster does not name them. */
@@ -144,7 +145,7 @@ export interface TracingConfig {
 }
 
 /** A member's configuration. Frozen; made by config-load.ts, never changed after. */
-export interface ServerConfig {
+export interface ServerConfig extends SpaceConfig {
   // Member
   readonly name: string;
   readonly dataDir: string;

@@ -566,6 +566,18 @@ const FEATURES: readonly FlagRow[] = [
     'Exit when the disk has not responded for this long (0 to never exit).',
   ],
   [
+    'quota-mode',
+    'string',
+    'size',
+    "What counts toward the quota: 'size' (also compacted history, until a defragmentation) or 'in-use' (only data in use; NOSPACE is also raised for a nearly full disk, and clears by itself).",
+  ],
+  [
+    'store-compression',
+    'string',
+    'auto',
+    "When the store is compressed: 'auto' (once it is large, and its values compress), 'on' or 'off'.",
+  ],
+  [
     'disk-repair',
     'string',
     'quorum',
@@ -692,6 +704,12 @@ const ARCHIVE: readonly FlagRow[] = [
     'duration',
     '168h0m0s',
     'How far back the archive can restore (0: nothing is deleted).',
+  ],
+  [
+    'archive-compress',
+    'bool',
+    'false',
+    'Compress the archive with gzip, before any encryption. Releases before 0.4.0 cannot read it.',
   ],
   [
     'archive-verify',

@@ -89,6 +89,7 @@ export async function createMember(
 ): Promise<MemberParts> {
   const { host, config, storage, tokens, registry, metrics } = given;
   const { backend, metadata } = storage;
+  if (config.quotaMode === 'in-use') backend.countOnlyUse();
   const lessor = new Lessor(backend, {
     minTtlSeconds: leaseTtlSecondsMin(config),
     checkpoints: config.features.leaseCheckpoint,
@@ -245,6 +246,8 @@ export function openMemberStorage(
     foundCluster: () => foundCluster(config, logging.logger('member/boot/bootstrap.ts')),
     flushBytes: findMemoryBudget(config).flushBytes,
     threadCount: findMemoryBudget(config).threadCount,
+    compression: config.storeCompression,
+    keepsReserve: config.quotaMode === 'in-use',
     defragThresholdMegabytes: config.bootstrapDefragThresholdMegabytes,
     snapMetrics: {
       encodeSeconds: (seconds) => metrics.snapEncodeSeconds.observe(seconds),
@@ -295,6 +298,7 @@ function createRaft(
       applied: storage.position.index,
     },
   );
+  raft.spill = storage.spill;
   raft.priorities.set(storage.metadata.nodeId, config.leaderPriority);
   return raft;
 }

@@ -16,6 +16,7 @@ import { CorruptionChecks } from './duties/corruption-checks.ts';
 import { startElectionAdvance } from './duties/election-advance.ts';
 import { startLearnerDuties } from './duties/learner-duties.ts';
 import { startPriorityDuties } from './duties/priority-duties.ts';
+import { startSpaceDuties } from './duties/space-duties.ts';
 import { createMember, electionTicks, type NetworkHooks, openMemberStorage } from './member.ts';
 import { openMemberTokens } from './parts/call-access.ts';
 import { Lifecycle, type Phase } from './parts/lifecycle.ts';
@@ -221,6 +222,12 @@ export class RunningServer {
     await this.#repeat('election advance', () => this.#startElectionAdvance(member, links));
     const learners = logging.logger('member/duties/learner-duties.ts');
     await this.#repeat('learners', () => startLearnerDuties(member, links.activeSinceMs, learners));
+    const space = {
+      logger: logging.logger('member/duties/space-duties.ts'),
+      activeSinceMs: links.activeSinceMs,
+      onFatal: (error: unknown): void => this.#fail(error),
+    };
+    await this.#repeat('space', () => startSpaceDuties(member, space));
     await this.#repeat('v2 expiry', () => startV2Expiry(member));
     await new Promise<void>((published, reject) => {
       const start = (): void => duties.start(published);

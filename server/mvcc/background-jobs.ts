@@ -127,6 +127,13 @@ export class CompactionJob extends RecordWalk {
     this.#probe = new KeepProbe(host.index, revision, true);
   }
 
+  /** From 0 to 1, by revisions since the last compaction. Few older ones are left. */
+  get donePart(): number {
+    const from = Math.max(this.previousRevision, 0);
+    const main = this.sweepRun?.sweep?.position.main ?? this.main;
+    return Math.max(main - from, 0) / (this.revision - from);
+  }
+
   /** Its next step works on the key index, not on the records of the store. */
   get isInIndex(): boolean {
     return this.#phase === 'rows';

@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, isEtcdError } from '../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { Progress } from '../../lib/base/progress.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import type { CompactionJob, HashKvJob, RecordWalk } from '../mvcc/background-jobs.ts';
 import type { KeyValueHash } from '../mvcc/kv-hasher.ts';
@@ -46,6 +47,7 @@ export class Background {
   readonly #commit: () => void;
   #isCompacting = false;
   #compactionStartMs = 0;
+  #progress: Progress = new Progress(0);
   /** Records handled in the current batch. */
   #batchRecords = 0;
   /** The store's revision at the last slice. */
@@ -89,6 +91,7 @@ export class Background {
     this.#isCompacting = true;
     this.#sliceRevision = this.#store.revision;
     this.#compactionStartMs = this.#clock.monotonicMs();
+    this.#progress = new Progress(this.#compactionStartMs);
     this.#scheduler.soon(() => this.#compactSlice());
   }
 
@@ -188,6 +191,7 @@ export class Background {
     const nowMs = this.#clock.monotonicMs();
     this.#metrics.compactionPauseMs.observe(nowMs - startMs);
     if (state === 'done') this.#finishCompaction(job.revision, nowMs);
+    else this.#tellProgress(job, nowMs);
     // etcd: pauses after each full batch; a small compaction is over at once.
     const isPausing = state === 'batch' || state === 'waiting';
     const slice = (): void => this.#compactSlice();
@@ -199,6 +203,12 @@ export class Background {
         Math.max(SWEEP_REST_MS_MIN, SWEEP_REST_PARTS * (nowMs - startMs)),
         slice,
       );
+  }
+
+  #tellProgress(job: CompactionJob, nowMs: number): void {
+    const report = this.#progress.report(job.donePart, nowMs);
+    if (report === undefined) return;
+    this.#logger.info('still compacting', { 'compact-revision': job.revision, ...report });
   }
 
   /** A compaction waits for responses that are read from its records, but not for ever. */
@@ -264,6 +274,7 @@ export class Background {
       'current-db-size-in-use-bytes': this.#store.backend.sizeInUseBytes(),
     });
     this.#compactionStartMs = nowMs;
+    this.#progress = new Progress(nowMs);
     if (this.#store.pendingCompaction !== undefined) this.#releaseWaiters(revision);
   }
 

@@ -14,6 +14,7 @@ import {
   LOG_COMPACT_STEP,
   LOG_KEPT_SHARE,
   LONE_CATCHUP_ENTRIES,
+  SPILLED_LOG_KEPT_SHARE,
   STREAMED_LOG_BYTES_MAX,
 } from './limits.ts';
 
@@ -142,6 +143,7 @@ export class SnapshotKeeper {
 
   /**
    * Retains the log while a snapshot is being sent, since its receiver needs the following entries.
+   * What exceeds the memory budget is spilled to the disk, if that has room.
    */
   hold(): void {
     this.#holds++;
@@ -150,6 +152,7 @@ export class SnapshotKeeper {
   release(): void {
     assert(this.#holds > 0, 'the raft log is released more often than held');
     this.#holds--;
+    if (this.#holds === 0) this.#raft.spill?.clear();
   }
 
   /**
@@ -182,8 +185,11 @@ export class SnapshotKeeper {
   #compactLog(index: number): void {
     const { logBytes, firstIndex, lastIndex } = this.#raft;
     const { raftLogBytes, catchUpBytes } = this.#memory;
-    // Past this, the member that gets a snapshot will need another one.
-    if (this.#holds > 0 && logBytes <= raftLogBytes + catchUpBytes) return;
+    if (this.#holds > 0) {
+      if (logBytes <= raftLogBytes || this.#spill(index)) return;
+      // Past this, the member that gets a snapshot will need another one.
+      if (logBytes <= raftLogBytes + catchUpBytes) return;
+    }
     const window = this.#isLone() ? this.#loneCatchupEntries : this.#catchupEntries;
     const isTooLarge = logBytes > raftLogBytes;
     const fitting = ((lastIndex - firstIndex + 1) * LOG_KEPT_SHARE * raftLogBytes) / logBytes;
@@ -195,6 +201,16 @@ export class SnapshotKeeper {
     this.#raft.compact(target);
     // `fitting` assumed entries of one size.
     if (isTooLarge) this.#compactLog(index);
+  }
+
+  /** Moves the oldest entries to the disk. False if that cannot take them. */
+  #spill(index: number): boolean {
+    const { logBytes, firstIndex, lastIndex, spill } = this.#raft;
+    if (spill?.hasRoom() !== true) return false;
+    const keptShare = (SPILLED_LOG_KEPT_SHARE * this.#memory.raftLogBytes) / logBytes;
+    const keptCount = Math.floor((lastIndex - firstIndex + 1) * keptShare);
+    this.#raft.compact(Math.min(index, lastIndex - keptCount), true);
+    return true;
   }
 
   /** Lowers `target` to retain entries that a member is still replicating, up to a memory limit. */

@@ -16,6 +16,7 @@ import { Members } from './members.ts';
 import { type Draft, isForwardedType, mustWait, newDraft } from './messages.ts';
 import { Priorities } from './priorities.ts';
 import { ReadOnly } from './read-only.ts';
+import type { SpilledLog } from './spilled-log.ts';
 import {
   type HardState,
   type MemberId,
@@ -34,6 +35,7 @@ export class RaftCore {
   readonly readOnly: ReadOnly;
   readonly heldProposals: HeldProposals;
   readonly priorities: Priorities = new Priorities();
+  spill: SpilledLog | undefined = undefined;
 
   role: RaftRole;
   term: number;
@@ -84,6 +86,11 @@ export class RaftCore {
   /** Outgoing messages for the next Ready. */
   messages: Message[];
   readStates: ReadState[];
+
+  /** The first entry that can still be sent. */
+  get oldestIndex(): number {
+    return Math.min(this.log.firstIndex, this.spill?.firstIndex ?? Number.POSITIVE_INFINITY);
+  }
 
   constructor(config: RaftConfig, log: RaftLog, hardState: HardState) {
     this.config = config;

@@ -111,7 +111,7 @@ function handleAppendResp(core: RaftCore, member: Progress, message: Message): S
     member.becomeReplicate();
   } else if (member.state === 'replicate') {
     member.freeInflights(message.index);
-  } else if (member.state === 'snapshot' && member.hasCaughtUp(core.log.firstIndex)) {
+  } else if (member.state === 'snapshot' && member.hasCaughtUp(core.oldestIndex)) {
     // Whichever snapshot it installed, replication can continue from the log.
     member.becomeProbe();
     member.becomeReplicate();

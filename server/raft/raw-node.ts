@@ -27,6 +27,7 @@ import { takeRead } from './reads.ts';
 import { renewMember } from './renewal.ts';
 import { broadcastHeartbeat, flushAppends, streamedIndex } from './replication.ts';
 import { type InitialState, recoverHardState } from './restart.ts';
+import type { SpilledLog } from './spilled-log.ts';
 import { type RaftStatus, statusOf } from './status.ts';
 import { stepMessage } from './step.ts';
 import type { StepResult } from './step-result.ts';
@@ -295,12 +296,29 @@ export class RawNode {
 
   /**
    * Deletes entries up to `index`, which must be applied. Members that still need them get a
-   * snapshot.
+   * snapshot, unless they are `spilled`.
    */
-  compact(index: number): void {
-    const log = this.#core.log;
+  compact(index: number, spilled: boolean = false): void {
+    const { log, spill } = this.#core;
     if (index > log.applied) broken(`compact to ${index}, applied ${log.applied}`);
+    if (!spilled) spill?.clear();
+    else if (index >= log.firstIndex) {
+      spill?.add(log.term(log.firstIndex - 1), log.memory.slice(log.firstIndex, index + 1));
+    }
     log.memory.compact(index);
+  }
+
+  get spill(): SpilledLog | undefined {
+    return this.#core.spill;
+  }
+
+  set spill(spill: SpilledLog | undefined) {
+    this.#core.spill = spill;
+  }
+
+  /** Like `firstIndex`, with the spilled entries. */
+  get oldestIndex(): number {
+    return this.#core.oldestIndex;
   }
 
   get firstIndex(): number {

@@ -64,11 +64,19 @@ export function maybeSendAppend(core: RaftCore, member: Progress, evenEmpty: boo
   if (member.isPaused) return false;
   const log = core.log;
   const previous = member.next - 1;
-  const previousTerm = log.term(previous);
-  if (previousTerm === UNKNOWN_TERM) return maybeSendSnapshot(core, member);
+  const hasRoom = member.state !== 'replicate' || !member.isWindowFull;
+  let previousTerm = log.term(previous);
   let entries: readonly Entry[] = NO_ENTRIES;
   let bytes = 0;
-  if (previous < log.lastIndex && (member.state !== 'replicate' || !member.isWindowFull)) {
+  if (previousTerm === UNKNOWN_TERM) {
+    // Every proposal comes here, and would read the disk for nothing.
+    if (!hasRoom && !evenEmpty && member.next >= core.oldestIndex) return false;
+    const spilled = core.spill?.after(previous);
+    if (spilled === undefined) return maybeSendSnapshot(core, member);
+    previousTerm = spilled.term;
+    if (hasRoom) entries = spilled.entries;
+    for (const { data } of entries) bytes += data.length + ENTRY_OVERHEAD_BYTES;
+  } else if (previous < log.lastIndex && hasRoom) {
     const batch = entriesToSend(core, member.next);
     entries = batch.entries;
     bytes = batch.bytes;

@@ -50,3 +50,24 @@ export const RECEIVE_REST_MS_MAX = 50;
 
 /** Total pause time per received database. */
 export const RECEIVE_RESTS_MS_MAX = 60_000;
+
+/** Entries of a spill that are read together: what one Raft message holds. */
+export const SPILL_CHUNK_BYTES: number = 1024 * 1024;
+
+/** Twenty minutes of 500 Pods a second. A member that is further behind gains from a snapshot. */
+export const SPILL_BYTES_MAX: number = 8 * 1024 * 1024 * 1024;
+
+/** Free disk space for the log: the next segment, and one more until the alarm takes effect. */
+export const RESERVED_SEGMENTS = 2;
+
+/** Free disk space for the store: a table, RocksDB's log for it, and filler to flush deletions. */
+export const RESERVED_FLUSHES = 3;
+
+/** The most of a disk that is kept free, so that a small one stays usable. */
+export const RESERVE_DISK_PART: number = 1 / 4;
+
+/**
+ * A smaller store is sent as a database. Its files are mostly RocksDB's logs, which hold deleted
+ * records too, and which the receiver would write a second time as tables.
+ */
+export const LINKED_STORE_BYTES_MIN: number = 128 * 1024 * 1024;

@@ -2,21 +2,46 @@
 // into a new generation of the store, and the file that would have held it names that generation.
 
 import { rm } from 'node:fs/promises';
+import type { Backend } from '../../lib/base/backend.ts';
 import { concatBytes } from '../../lib/base/bytes.ts';
+import type { Logger } from '../../lib/base/logger.ts';
+import { Progress } from '../../lib/base/progress.ts';
 import { PAGE_BYTES } from './bbolt/limits.ts';
 import { META_PAGES, readStreamMark } from './bbolt/stream-layout.ts';
-import { importSnapshot, importStream, type RecordSink } from './rocks/bulk/snapshot-file.ts';
+import {
+  importSnapshot,
+  importStream,
+  paysForStream,
+  type RecordSink,
+} from './rocks/bulk/snapshot-file.ts';
 import type { Generation } from './rocks/generations/generation.ts';
 import {
   generationNumber,
   readReceivedPointer,
   writePointer,
 } from './rocks/generations/pointer.ts';
+import { COMPRESSED_STORE_BYTES_MIN, SAMPLED_STREAM_BYTES } from './rocks/limits.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
+import { isFileStream, receiveFiles } from './rocks/transfer/file-stream.ts';
+import { verifyReceived } from './rocks/transfer/verify-received.ts';
 import { receiveDatabase } from './snapshot-receive.ts';
+
+export interface ReceiverDeps {
+  readonly logger: Logger;
+  readonly appliedIndexOf: (buckets: Pick<Backend, 'get'>) => number;
+}
+
+/** A new generation with what a peer has sent. */
+interface Built {
+  readonly generation: Generation;
+  readonly sizeBytes: number;
+  /** When only its sync was left. */
+  readonly filledMs: number;
+}
 
 export class ReceivedDatabases<Sink extends RecordSink> {
   readonly #store: RocksBackend;
+  readonly #deps: ReceiverDeps;
   readonly #pathOf: (index: number) => string;
   /** By the index of their raft snapshot. */
   readonly #generations: Map<number, Generation> = new Map();
@@ -25,8 +50,9 @@ export class ReceivedDatabases<Sink extends RecordSink> {
   /** Pointers are written one at a time: two copies of a snapshot share a file. */
   #naming: Promise<void> = Promise.resolve();
 
-  constructor(store: RocksBackend, pathOf: (index: number) => string) {
+  constructor(store: RocksBackend, pathOf: (index: number) => string, deps: ReceiverDeps) {
     this.#store = store;
+    this.#deps = deps;
     this.#pathOf = pathOf;
   }
 
@@ -40,14 +66,14 @@ export class ReceivedDatabases<Sink extends RecordSink> {
   ): Promise<number> {
     const path = this.#pathOf(index);
     const { head, chunks } = await peek(body, META_PAGES * PAGE_BYTES);
-    if (readStreamMark(head) === undefined) return receiveDatabase(chunks, path, mayRest, onSynced);
+    const areFiles = isFileStream(head);
+    if (!areFiles && readStreamMark(head) === undefined) {
+      return receiveDatabase(chunks, path, mayRest, onSynced);
+    }
     const { replacer } = this.#store;
-    let sizeBytes = 0;
-    let filledMs = 0;
-    const generation = await replacer.build(async (empty) => {
-      sizeBytes = await importStream(empty, chunks, sink);
-      filledMs = performance.now();
-    });
+    const { generation, sizeBytes, filledMs } = await (areFiles
+      ? this.#adoptFiles(chunks, index, sink)
+      : this.#importStream(chunks, head, sink));
     onSynced((performance.now() - filledMs) / 1000);
     // An earlier copy may be in the middle of its installation.
     const kept = this.#generations.get(index) ?? generation;
@@ -58,6 +84,48 @@ export class ReceivedDatabases<Sink extends RecordSink> {
     if (kept !== generation) await replacer.discard(generation);
     await named;
     return sizeBytes;
+  }
+
+  async #importStream(
+    body: AsyncIterable<Uint8Array>,
+    metas: Uint8Array,
+    sink?: Sink,
+  ): Promise<Built> {
+    const leafBytes = (readStreamMark(metas) ?? 0) * PAGE_BYTES;
+    const isLarge = leafBytes >= COMPRESSED_STORE_BYTES_MIN;
+    const { head, chunks } = await peek(body, isLarge ? SAMPLED_STREAM_BYTES : 0);
+    let sizeBytes = 0;
+    let filledMs = 0;
+    const fill = async (empty: Generation): Promise<void> => {
+      sizeBytes = await importStream(empty, chunks, sink);
+      filledMs = performance.now();
+    };
+    const generation = await this.#store.replacer.build(fill, paysForStream(head, leafBytes));
+    return { generation, sizeBytes, filledMs };
+  }
+
+  async #adoptFiles(body: AsyncIterable<Uint8Array>, index: number, sink?: Sink): Promise<Built> {
+    const { logger, appliedIndexOf } = this.#deps;
+    let sizeBytes = 0;
+    let filledMs = 0;
+    const write = async (directory: string, signal: AbortSignal): Promise<void> => {
+      sizeBytes = await receiveFiles(body, directory, signal);
+    };
+    const verify = async (received: Generation): Promise<void> => {
+      const progress = new Progress(performance.now());
+      await verifyReceived(received, {
+        sink,
+        checkBuckets: (buckets) => {
+          if (appliedIndexOf(buckets) !== index) throw new Error(`it is not at index ${index}`);
+        },
+        onProgress: (part) => {
+          const report = progress.report(part, performance.now());
+          if (report !== undefined) logger.info('verifying the received store', report);
+        },
+      });
+      filledMs = performance.now();
+    };
+    return { generation: await this.#store.replacer.adopt(write, verify), sizeBytes, filledMs };
   }
 
   /**

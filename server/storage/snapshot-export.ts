@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import { Progress } from '../../lib/base/progress.ts';
 import { freeBytesOf } from '../../lib/process/disk-space.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';
 import {
@@ -15,6 +16,7 @@ import {
   EXPORT_FREE_BYTES_MIN,
   EXPORT_LOOK_MS,
   EXPORT_PIECE_BYTES,
+  LINKED_STORE_BYTES_MIN,
   PEER_EXPORTS_MAX,
   PEER_EXPORTS_WAITING_MAX,
 } from './limits.ts';
@@ -23,6 +25,7 @@ import { exportSnapshot } from './rocks/bulk/snapshot-file.ts';
 import { SnapshotReader } from './rocks/bulk/snapshot-thread.ts';
 import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
+import { LinkedFiles } from './rocks/transfer/linked-files.ts';
 
 /** An export that is ready to be read. */
 export interface SnapshotBytes {
@@ -66,7 +69,7 @@ export interface SnapshotExportsDeps {
   readonly directory: string;
   readonly logger: Logger;
   /** Bytes that the disk of a directory has left. */
-  readonly freeBytes?: (directory: string) => Promise<number>;
+  readonly freeBytes?: ((directory: string) => Promise<number>) | undefined;
 }
 
 /** An export that is queued, being written or being sent. */
@@ -118,13 +121,36 @@ export class SnapshotExports {
 
   /** The same for a reader that needs no file. */
   stream(lane: ExportLane, onView: () => void = nothing): OpeningExport<SnapshotBytes> {
-    const { store } = this.#deps;
-    return this.#begin(lane, async (path, abort) => {
-      const reader = isWorthThread(store.sizeInUseBytes())
-        ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
-        : undefined;
-      return reader ?? this.#openFile(path, abort, onView);
+    return this.#begin(lane, (path, abort) => this.#openStream(lane, path, abort, onView));
+  }
+
+  /** The store's own files for a peer that takes them, or else the same as `stream`. */
+  files(onView: () => void): OpeningExport<SnapshotBytes> {
+    const { store, logger } = this.#deps;
+    return this.#begin('peer', async (path, abort) => {
+      const failed = (error: unknown): undefined => {
+        abort.signal.throwIfAborted();
+        logger.info('cannot link the files of the store; sending a database instead', { error });
+      };
+      const linked =
+        store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN
+          ? await LinkedFiles.open({ store, onView, signal: abort.signal }).catch(failed)
+          : undefined;
+      return linked ?? this.#openStream('peer', path, abort, onView);
     });
+  }
+
+  async #openStream(
+    lane: ExportLane,
+    path: string,
+    abort: AbortController,
+    onView: () => void,
+  ): Promise<ExportSource> {
+    const { store } = this.#deps;
+    const reader = isWorthThread(store.sizeInUseBytes())
+      ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
+      : undefined;
+    return reader ?? this.#openFile(path, abort, onView);
   }
 
   #begin(lane: ExportLane, openSource: SourceOpener): OpeningExport {
@@ -159,7 +185,8 @@ export class SnapshotExports {
       const source = await openSource(path, abort);
       if (signal.aborted) await source.close();
       signal.throwIfAborted();
-      const exported = new OpenExport(path, source, performance.now() - startMs, signal);
+      const logged = withProgress(source, this.#deps.logger);
+      const exported = new OpenExport(path, logged, performance.now() - startMs, signal);
       void exported.whenClosed.then(release);
       return exported;
     } catch (error) {
@@ -233,6 +260,24 @@ export class SnapshotExports {
   }
 }
 
+function withProgress(source: ExportSource, logger: Logger): ExportSource {
+  const { totalBytes } = source;
+  const progress = new Progress(performance.now());
+  let readBytes = 0;
+  return {
+    totalBytes,
+    digest: source.digest?.bind(source),
+    close: () => source.close(),
+    read: async (sizeBytes) => {
+      const piece = await source.read(sizeBytes);
+      readBytes += piece.length;
+      const report = progress.report(readBytes / totalBytes, performance.now());
+      if (report !== undefined) logger.info('still sending a database snapshot', report);
+      return piece;
+    },
+  };
+}
+
 /** The file's expected remaining bytes. */
 async function bytesToCome({ path, expectedBytes }: MakingExport): Promise<number> {
   const found = await stat(path).catch(nothing);
@@ -254,7 +299,7 @@ class OpenExport implements ExportedSnapshot {
   /** An abort closes the export, and later reads throw its reason. */
   constructor(path: string, source: ExportSource, madeMs: number, signal: AbortSignal) {
     this.totalBytes = source.totalBytes;
-    this.digest = source.digest?.bind(source);
+    this.digest = source.digest;
     this.madeMs = madeMs;
     this.path = path;
     this.#source = source;

@@ -2,9 +2,9 @@
 // building another from a peer's database, and putting that in its place.
 
 import { mkdir, readdir, rename } from 'node:fs/promises';
-import type { Backend } from '../../lib/base/backend.ts';
+import type { Backend, StoreCompression } from '../../lib/base/backend.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
-import { SILENT_LOGGER } from '../../lib/base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { syncDirectory } from '../../lib/process/files.ts';
 import { ReceivedDatabases } from './received-databases.ts';
 import { StoreOpenError } from './rocks/errors.ts';
@@ -21,7 +21,8 @@ export interface Replacement {
   /** A directory on the same disk, for what is temporary. */
   readonly staging: string;
   readonly flushBytes: number;
-  readonly appliedIndexOf: (store: Backend) => number;
+  readonly appliedIndexOf: (store: Pick<Backend, 'get'>) => number;
+  readonly compression?: StoreCompression;
 }
 
 /** Reads all records, and resolves with the last applied index. */
@@ -47,13 +48,17 @@ export async function reviewStore({
 
 /** Builds a store in the staging directory. Throws unless it is at that index. */
 export async function stageStore(
-  { staging: directory, flushBytes, appliedIndexOf }: Replacement,
+  { staging: directory, flushBytes, compression, appliedIndexOf }: Replacement,
   database: AsyncIterable<Uint8Array>,
   index: number,
+  logger: Logger = SILENT_LOGGER,
 ): Promise<void> {
-  const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER, flushBytes });
+  const store = await RocksBackend.open({ directory, logger, flushBytes, compression });
   try {
-    const received = new ReceivedDatabases(store, () => `${directory}/received.db`);
+    const received = new ReceivedDatabases(store, () => `${directory}/received.db`, {
+      logger,
+      appliedIndexOf,
+    });
     await received.receive(
       database,
       index,

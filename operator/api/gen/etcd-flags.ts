@@ -11,6 +11,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['archive-azure-ca-file', 'text'],
   ['archive-azure-endpoint', 'text'],
   ['archive-azure-keys-dir', 'text'],
+  ['archive-compress', 'bool'],
   ['archive-interval', 'duration'],
   ['archive-require-encryption', 'bool'],
   ['archive-retention', 'duration'],
@@ -136,6 +137,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['peer-trusted-ca-file', 'text'],
   ['pre-vote', 'bool'],
   ['quota-backend-bytes', 'number'],
+  ['quota-mode', 'text'],
   ['raft-read-timeout', 'duration'],
   ['raft-write-timeout', 'duration'],
   ['scrub-interval', 'duration'],
@@ -144,6 +146,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['snapshot-count', 'number'],
   ['socket-reuse-address', 'bool'],
   ['socket-reuse-port', 'bool'],
+  ['store-compression', 'text'],
   ['strict-reconfig-check', 'bool'],
   ['tls-max-version', 'text'],
   ['tls-min-version', 'text'],
@@ -167,6 +170,7 @@ export type EtcdSetting =
   | 'archive-azure-ca-file'
   | 'archive-azure-endpoint'
   | 'archive-azure-keys-dir'
+  | 'archive-compress'
   | 'archive-interval'
   | 'archive-require-encryption'
   | 'archive-retention'
@@ -319,6 +323,7 @@ export type EtcdSetting =
   | 'proxy-refresh-interval'
   | 'proxy-write-timeout'
   | 'quota-backend-bytes'
+  | 'quota-mode'
   | 'raft-read-timeout'
   | 'raft-write-timeout'
   | 'retry-interval'
@@ -329,6 +334,7 @@ export type EtcdSetting =
   | 'snapshot-count'
   | 'socket-reuse-address'
   | 'socket-reuse-port'
+  | 'store-compression'
   | 'strict-reconfig-check'
   | 'tls-max-version'
   | 'tls-min-version'

@@ -208,3 +208,6 @@ export const SURVEY_TIMEOUT_MS = 2000;
 
 /** Of a text in a member's status. Two of them must fit the 4 KiB that a console accepts. */
 export const REPORTED_TEXT_LENGTH_MAX = 300;
+
+/** The receiver gets `snapshotSaveMs` for every so many bytes, which may expand tenfold. */
+export const SNAPSHOT_SAVED_BYTES: number = 2 * 1024 * 1024 * 1024;

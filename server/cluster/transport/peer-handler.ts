@@ -9,6 +9,7 @@ import { MemberRoutes, PROMOTE_PREFIX, STATUS_PATH } from './member-routes.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { serveMessage, serveStream } from './raft-routes.ts';
 import { SnapshotRoute } from './snapshot-route.ts';
+import { FILES_SNAPSHOT_PATH } from './snapshot-sender.ts';
 import { STORE_COPY_PATH, serveStoreCopy } from './store-copy.ts';
 import { STREAM_PREFIX } from './stream-kind.ts';
 import type { PeerNodePort } from './types.ts';
@@ -29,6 +30,7 @@ export function createPeerHandler({ transport, node }: PeerHandlerDeps): PeerHan
     response.on('error', (error) => {
       logger.debug('peer connection failed', { error: error.message });
     });
+    transport.noteFeatures(request.headers);
     route(request, response).catch((error: unknown) => {
       // Rethrow broken invariants, so that the unhandled rejection ends the process.
       if (error instanceof AssertionError) throw error;
@@ -62,6 +64,7 @@ function createRouter(transport: PeerTransport, node: PeerNodePort): Router {
       case '/raft':
         return await serveMessage(transport, request, response);
       case '/raft/snapshot':
+      case FILES_SNAPSHOT_PATH:
         return await snapshots.serve(request, response);
       case '/raft/probing':
         return members.probe(response);

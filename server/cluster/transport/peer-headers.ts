@@ -15,7 +15,12 @@ export interface Identity {
   readonly serverVersion: string;
   readonly minClusterVersion: string;
   readonly leaderPriority?: number;
+  /** It accepts the files of a store in place of a database. */
+  readonly takesFiles?: boolean;
 }
+
+/** A release that changes the store's format or its RocksDB has to change this too. */
+const FILES_FEATURE = 'store-files-3';
 
 export const INCOMPATIBLE_VERSION = 'incompatible version';
 export const CLUSTER_ID_MISMATCH = 'cluster ID mismatch';
@@ -27,7 +32,7 @@ export function requestHeaders(identity: Identity): Record<string, string> {
     'X-Server-Version': identity.serverVersion,
     'X-Min-Cluster-Version': identity.minClusterVersion,
     'X-Etcd-Cluster-ID': formatId(identity.clusterId),
-    'X-Etcd-Ts-Features': 'quotas',
+    'X-Etcd-Ts-Features': identity.takesFiles === true ? `quotas,${FILES_FEATURE}` : 'quotas',
     'X-Etcd-Ts-Leader-Priority': String(identity.leaderPriority ?? 0),
     'X-PeerURLs': identity.localPeerUrls.join(','),
   };
@@ -37,6 +42,10 @@ export function requestHeaders(identity: Identity): Record<string, string> {
 export function senderOf(headers: IncomingHttpHeaders, clusterId: bigint): MemberId | undefined {
   if (headerText(headers, 'x-etcd-cluster-id') !== formatId(clusterId)) return undefined;
   return maybeParseId(headerText(headers, 'x-server-from'));
+}
+
+export function takesFiles(headers: IncomingHttpHeaders): boolean {
+  return headerText(headers, 'x-etcd-ts-features').split(',').includes(FILES_FEATURE);
 }
 
 export function announcedPriority(headers: IncomingHttpHeaders): number | undefined {

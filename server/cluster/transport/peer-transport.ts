@@ -2,7 +2,7 @@
 // and reported to Raft. etcd: rafthttp/transport.go.
 
 import { setMaxListeners } from 'node:events';
-import type { ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import { MessageType } from '../../../lib/proto/gen/raft.ts';
 import type { MemberId, Message } from '../../raft/types.ts';
@@ -17,6 +17,7 @@ import { messageName } from './message-name.ts';
 import { Peer } from './peer.ts';
 import { PeerConnector } from './peer-connector.ts';
 import type { PeerContext, TransportContext } from './peer-context.ts';
+import { senderOf, takesFiles } from './peer-headers.ts';
 import { PeerStatus } from './peer-status.ts';
 import { Pipeline } from './pipeline.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
@@ -57,6 +58,7 @@ export class PeerTransport {
         serverVersion: options.serverVersion,
         minClusterVersion: options.minClusterVersion,
         leaderPriority: options.leaderPriority ?? 0,
+        takesFiles: options.takesFiles ?? false,
       },
       connector: new PeerConnector(options.tls, options.localAddress, clock),
       raft,
@@ -96,6 +98,13 @@ export class PeerTransport {
   start(): void {
     this.#isStarted = true;
     for (const peer of this.#peers.values()) peer.start();
+  }
+
+  /** To be called with every request: a member opens its streams to all others when it starts. */
+  noteFeatures(headers: IncomingHttpHeaders): void {
+    const id = senderOf(headers, this.context.identity.clusterId);
+    if (id !== undefined && this.#peers.has(id))
+      this.#sender.noteTakesFiles(id, takesFiles(headers));
   }
 
   /** Does nothing when the peer is known. Throws memberBadUrls. */

@@ -5,15 +5,26 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { clearTimeout, nextTurn, setTimeout } from '../../../lib/process/real-timers.ts';
-import type { Message } from '../../raft/types.ts';
+import type { MemberId, Message } from '../../raft/types.ts';
 import { formatId } from '../member.ts';
-import { POST_ANSWER_BYTES_MAX, SNAPSHOT_PAUSE_BYTES, SNAPSHOTS_IN_FLIGHT_MAX } from './limits.ts';
+import {
+  POST_ANSWER_BYTES_MAX,
+  SNAPSHOT_PAUSE_BYTES,
+  SNAPSHOT_SAVED_BYTES,
+  SNAPSHOTS_IN_FLIGHT_MAX,
+} from './limits.ts';
 import { encodeFrame } from './message-codec.ts';
 import type { PeerContext } from './peer-context.ts';
 import { requestHeaders } from './peer-headers.ts';
 import { readAnswer } from './peer-question.ts';
 import { checkPostAnswer, MemberRemovedError } from './post-answer.ts';
 import type { OutgoingSnapshot, SnapshotPort } from './types.ts';
+
+/**
+ * For a body that may be files. Any other server answers 404, and never mistakes them for a
+ * database.
+ */
+export const FILES_SNAPSHOT_PATH = '/etcd-ts/snapshot';
 
 /** Exporting the database failed, which is not the peer's fault. */
 class NotMadeError extends Error {
@@ -22,6 +33,12 @@ class NotMadeError extends Error {
 
 export class SnapshotSender {
   readonly #snapshots: SnapshotPort;
+  readonly #takingFiles: Set<MemberId> = new Set();
+  /**
+   * Peers whose last transfer of files has failed. They get a database next: reading it shows this
+   * member any damage in its files, which it would otherwise send for ever.
+   */
+  readonly #failedFiles: Set<MemberId> = new Set();
   #inFlightCount = 0;
 
   constructor(snapshots: SnapshotPort) {
@@ -30,6 +47,11 @@ export class SnapshotSender {
 
   get inFlightCount(): number {
     return this.#inFlightCount;
+  }
+
+  noteTakesFiles(id: MemberId, takesFiles: boolean): void {
+    if (takesFiles) this.#takingFiles.add(id);
+    else this.#takingFiles.delete(id);
   }
 
   /** Returns false if too many snapshots are in flight. */
@@ -46,11 +68,13 @@ export class SnapshotSender {
 
   async #run(peer: PeerContext, message: Message): Promise<void> {
     const startedMs = peer.clock.monotonicMs();
-    const snapshot = await this.#open(peer, message);
+    const asFiles = !this.#failedFiles.delete(peer.id) && this.#takingFiles.has(peer.id);
+    const snapshot = await this.#open(peer, message, asFiles);
     try {
       const fields = logFields(peer, snapshot);
       peer.logger.info('sending database snapshot', fields);
-      const sentBytes = await post(peer, snapshot).catch((error: unknown) => {
+      const sentBytes = await post(peer, snapshot, asFiles).catch((error: unknown) => {
+        if (asFiles) this.#failedFiles.add(peer.id);
         peer.logger.warn('failed to send database snapshot', { ...fields, error: String(error) });
         throw error;
       });
@@ -63,9 +87,9 @@ export class SnapshotSender {
     }
   }
 
-  async #open(peer: PeerContext, message: Message): Promise<OutgoingSnapshot> {
+  async #open(peer: PeerContext, message: Message, asFiles: boolean): Promise<OutgoingSnapshot> {
     try {
-      return await this.#snapshots.openForSend(message, peer.cancel);
+      return await this.#snapshots.openForSend(message, peer.cancel, asFiles);
     } catch (cause) {
       if (!peer.cancel.aborted) {
         peer.logger.error('failed to make a database snapshot', {
@@ -109,13 +133,17 @@ function logFields(peer: PeerContext, snapshot: OutgoingSnapshot): Record<string
 }
 
 /** Returns the number of bytes sent. */
-async function post(peer: PeerContext, snapshot: OutgoingSnapshot): Promise<number> {
+async function post(
+  peer: PeerContext,
+  snapshot: OutgoingSnapshot,
+  asFiles: boolean,
+): Promise<number> {
   const { id, picker, identity, connector, timing, cancel, logger } = peer;
   const url = picker.pick();
   try {
     const request = connector.open({
       url,
-      path: '/raft/snapshot',
+      path: asFiles ? FILES_SNAPSHOT_PATH : '/raft/snapshot',
       method: 'POST',
       headers: { ...requestHeaders(identity), 'Content-Type': 'application/octet-stream' },
       cancel,
@@ -123,7 +151,9 @@ async function post(peer: PeerContext, snapshot: OutgoingSnapshot): Promise<numb
     });
     const exchange = new SnapshotExchange(request, timing.snapshotStallMs);
     const sentBytes = await exchange.sendBody(snapshot);
-    const response = await exchange.response(timing.snapshotSaveMs);
+    const response = await exchange.response(
+      timing.snapshotSaveMs * Math.max(1, sentBytes / SNAPSHOT_SAVED_BYTES),
+    );
     const timer = setTimeout(() => response.destroy(), timing.responseTimeoutMs);
     const answer = await readAnswer(response, POST_ANSWER_BYTES_MAX).finally(() =>
       clearTimeout(timer),

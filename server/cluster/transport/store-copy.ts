@@ -10,7 +10,7 @@ import { allowsMethod, answerError, bodyChunks } from './http-exchange.ts';
 import { CLUSTER_QUESTION_MS, DEFAULT_TIMING, POST_ANSWER_BYTES_MAX } from './limits.ts';
 import { encodeFrame } from './message-codec.ts';
 import type { PeerConnector } from './peer-connector.ts';
-import { headerText, type Identity, requestHeaders } from './peer-headers.ts';
+import { headerText, type Identity, requestHeaders, takesFiles } from './peer-headers.ts';
 import { answerText, readAnswer } from './peer-question.ts';
 import type { PeerTransport } from './peer-transport.ts';
 import { ProtocolError } from './protocol-error.ts';
@@ -49,7 +49,11 @@ export async function serveStoreCopy(
   const closed = new AbortController();
   response.once('close', () => closed.abort());
   const message = createMessage({ type: MessageType.snap, to, from: identity.localId });
-  const copy = await transport.snapshots.openForSend(message, closed.signal);
+  const copy = await transport.snapshots.openForSend(
+    message,
+    closed.signal,
+    takesFiles(request.headers),
+  );
   response.setTimeout(timing.snapshotStallMs, () => response.destroy());
   const fields = { 'remote-peer-id': formatId(to), bytes: copy.totalBytes };
   try {

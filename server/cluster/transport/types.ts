@@ -52,7 +52,11 @@ export interface OutgoingSnapshot {
 /** Provides outgoing snapshots and stores incoming ones. */
 export interface SnapshotPort {
   /** May reject once `cancel` is aborted, which happens when the peer is stopped. */
-  openForSend(message: Message, cancel: AbortSignal): Promise<OutgoingSnapshot>;
+  openForSend(
+    message: Message,
+    cancel: AbortSignal,
+    takesFiles: boolean,
+  ): Promise<OutgoingSnapshot>;
   /**
    * Saves the database and then steps the message. Rejects when it could not be saved; `body` may
    * end with an error.
@@ -97,6 +101,7 @@ export interface PeerTransportOptions {
   readonly serverVersion: string;
   readonly minClusterVersion: string;
   readonly leaderPriority?: number;
+  readonly takesFiles?: boolean;
   readonly tls?: PeerTls;
   /** The source address for peer connections; by default the system chooses it. */
   readonly localAddress?: string;
@@ -152,6 +157,8 @@ export interface PeerNodePort {
   status(): {
     readonly appliedIndex: number;
     readonly sizeBytes: number;
+    /** About what a copy of its files takes; undefined for a member in memory. */
+    readonly diskBytes?: number | undefined;
     readonly quotaBytes: number;
     /** Its disk is neither stalled nor damaged. */
     readonly isHealthy: boolean;

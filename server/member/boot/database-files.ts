@@ -1,9 +1,15 @@
-// Locates databases in transit: they are files beside the member's raft snapshots.
+// Locates databases in transit, and the log that follows one: they are files beside the member's
+// raft snapshots.
 
 import { rm } from 'node:fs/promises';
+import type { Logger } from '../../../lib/base/logger.ts';
+import { diskSpaceSync } from '../../../lib/process/disk-space.ts';
 import { setTimeout } from '../../../lib/process/real-timers.ts';
+import { memoryVolumeBytes } from '../../host/memory-limit.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
+import { storeRoom } from '../../storage/disk-room.ts';
+import { LogSpill } from '../../storage/log-spill.ts';
 import { ReceivedDatabases } from '../../storage/received-databases.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
@@ -11,9 +17,19 @@ import { SnapshotExports } from '../../storage/snapshot-export.ts';
 import { RECEIVED_LOOK_MS } from '../parts/limits.ts';
 import type { Databases } from '../parts/member-storage.ts';
 
-export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Databases {
-  const received = new ReceivedDatabases<IndexBuilder>(store, (index) =>
-    snapshots.databasePath(index),
+export function databaseFiles(
+  store: RocksBackend,
+  snapshots: SnapDirectory,
+  logger: Logger,
+  freeBytes?: () => Promise<number>,
+): Databases {
+  const received = new ReceivedDatabases<IndexBuilder>(
+    store,
+    (index) => snapshots.databasePath(index),
+    {
+      logger,
+      appliedIndexOf: (buckets) => readPosition(buckets).index,
+    },
   );
   // Raft may ignore a snapshot, and its open database takes memory.
   const releaseOnceBehind = (index: number): void => {
@@ -26,7 +42,8 @@ export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Da
     setTimeout(look, RECEIVED_LOOK_MS).unref();
   };
   return {
-    openExports: (logger) => new SnapshotExports({ store, directory: snapshots.path, logger }),
+    openExports: (told) =>
+      new SnapshotExports({ store, directory: snapshots.path, logger: told, freeBytes }),
     receive: (body, index, mayRest, onSynced, builder) =>
       received
         .receive(body, index, mayRest, onSynced, builder)
@@ -38,4 +55,18 @@ export function databaseFiles(store: RocksBackend, snapshots: SnapDirectory): Da
       return rm(snapshots.databasePath(index), { force: true });
     },
   };
+}
+
+/** Undefined on a file system in memory, where it would save none. */
+export function openSpill(
+  store: RocksBackend,
+  directory: string,
+  logger: Logger,
+): LogSpill | undefined {
+  if (memoryVolumeBytes(directory) > 0) return undefined;
+  const roomBytes = (): number => {
+    const { freeBytes, reserveBytes } = storeRoom(store, diskSpaceSync(directory));
+    return freeBytes - reserveBytes;
+  };
+  return new LogSpill(`${directory}/tmp-spilled-log`, roomBytes, logger);
 }

@@ -5,12 +5,15 @@
 
 import { existsSync } from 'node:fs';
 import { must } from '../../../lib/base/assert.ts';
+import type { StoreCompression } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
+import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
+import { diskRooms, storeRoom } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
@@ -29,7 +32,7 @@ import { Wal, type WalOptions } from '../../storage/wal/wal.ts';
 import { WalError } from '../../storage/wal/wal-error.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import type { FoundCluster } from './bootstrap.ts';
-import { databaseFiles } from './database-files.ts';
+import { databaseFiles, openSpill } from './database-files.ts';
 import { createLogOfStore, type LoneMember } from './force-new-cluster.ts';
 import { continueLog, createLog, type LogOnDisk, positionFault } from './open-log.ts';
 import {
@@ -59,6 +62,9 @@ export interface StorageOptions {
   /** See MemoryBudget. */
   readonly flushBytes?: number;
   readonly threadCount?: number;
+  /** A nearly full disk raises NOSPACE, so temporary files must not fill it. */
+  readonly keepsReserve?: boolean;
+  readonly compression?: StoreCompression;
   readonly wal: WalOptions;
   readonly snapMetrics?: SnapMetrics;
   /** Called before anything is opened, to review or repair a store that is marked as damaged. */
@@ -127,6 +133,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenStorage>
       directory: paths.rocks,
       logger: options.logger,
       flushBytes: options.flushBytes,
+      compression: options.compression,
       check: checkOf(found, snapshots, options),
       onCheckpoint: (kept) => {
         checkpoint = readCheckpoint(kept);
@@ -249,12 +256,20 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   await backend.removeLeftovers();
   await recordFormat(paths.rocks, logger);
   await maybeDefragment(backend, options.defragThresholdMegabytes, logger);
+  if (options.compression === 'auto') backend.watchCompression(options.wal.onFatal);
+  const spareBytes = async (): Promise<number> => {
+    const { freeBytes, reserveBytes } = storeRoom(backend, await diskSpaceOf(paths.snap));
+    return options.keepsReserve === true ? freeBytes - reserveBytes : freeBytes;
+  };
   return {
     isTakenOver,
     finishTakeover: (told) => finishTakeover(paths.member, told),
     upgrade: () => upgradeStore(backend, logger),
     files: { paths, backend, snapshots, wal: onDisk.wal },
-    databases: databaseFiles(backend, snapshots),
+    databases: databaseFiles(backend, snapshots, logger, spareBytes),
+    spareBytes,
+    diskRooms: () => diskRooms(backend, paths.rocks, paths.wal),
+    spill: openSpill(backend, paths.snap, logger),
     readBeforeSnapshot: (keptBytes) =>
       findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
     ...{ backend, snapshots, position: readPosition(backend) },
@@ -299,5 +314,5 @@ async function finishInstall(
   const path = snapshots.databasePath(snapshotIndex);
   if (readPosition(backend).index >= snapshotIndex || !existsSync(path)) return;
   options.logger.info('Recovering from snapshot backend', { 'snapshot-index': snapshotIndex });
-  await databaseFiles(backend, snapshots).install(snapshotIndex);
+  await databaseFiles(backend, snapshots, options.logger).install(snapshotIndex);
 }

@@ -23,7 +23,7 @@ export async function upgradeStore(
       throw new Error(`it needs ${neededBytes} bytes of free disk space`);
     }
     logger.info('converting the store to the current format', { 'size-bytes': sizeBytes });
-    await store.defragment();
+    await store.rewrite();
     logger.info('converted the store to the current format');
   } catch (error) {
     if (error instanceof StoreFatalError) throw error;

@@ -25,6 +25,7 @@ export function openDataDirectory(config: ServerConfig): DataDirectory {
   const staging = `${paths.rocks}/repair.tmp`;
   const replacement: Replacement = {
     ...{ rocks: paths.rocks, staging, flushBytes: findMemoryBudget(config).flushBytes },
+    compression: config.storeCompression,
     appliedIndexOf: (store) => readPosition(store).index,
   };
   const discard = (): Promise<void> => rm(staging, { recursive: true, force: true });
@@ -39,7 +40,8 @@ export function openDataDirectory(config: ServerConfig): DataDirectory {
         throw lockedError(paths.dataDir);
     },
     review: () => reviewStore(replacement),
-    download: (database, index) => discard().then(() => stageStore(replacement, database, index)),
+    download: (database, index, logger) =>
+      discard().then(() => stageStore(replacement, database, index, logger)),
     swapIn: () => swapIn(replacement),
     discard,
     openScrub: scrubbedFiles,

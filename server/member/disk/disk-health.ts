@@ -43,6 +43,8 @@ export function registerRepairMetrics(
 export class DiskHealth implements DiskPort {
   /** Undefined for a member in memory. */
   checks: Scrubber | undefined = undefined;
+  /** The member wants NOSPACE for its disk; see space-duties.ts. */
+  isNearlyFull = false;
   readonly #stalls: StallGuard;
   readonly #repair: RepairMachine;
   readonly #config: DiskConfig;

@@ -46,10 +46,10 @@ export class DiskKeeper {
   #isStopped = false;
 
   constructor(deps: DiskKeeperDeps) {
-    const { config, directory, peers, host } = deps;
+    const { config, directory, peers, host, logger } = deps;
     this.#deps = deps;
     const paths = dataPaths(config.dataDir, config.walDir);
-    this.#store = { paths, directory, peers, scheduler: host.scheduler };
+    this.#store = { paths, directory, peers, scheduler: host.scheduler, logger };
   }
 
   /** Resolves when the store may be opened. `whileWaiting` wraps the wait of a damaged one. */

@@ -25,7 +25,7 @@ export interface DataDirectory {
   /** Reads all records and changes nothing. Resolves with the last applied index. */
   review(): Promise<number>;
   /** Builds a new store beside the damaged one. Throws unless it is at that index. */
-  download(database: AsyncIterable<Uint8Array>, index: number): Promise<void>;
+  download(database: AsyncIterable<Uint8Array>, index: number, logger: Logger): Promise<void>;
   /** Puts the new store in place. Resolves with the folder that keeps the damaged files. */
   swapIn(): Promise<string>;
   /** Deletes what a review or a download has left. */
@@ -34,7 +34,8 @@ export interface DataDirectory {
 }
 
 export interface RepairPeers extends SurveyedPeers {
-  copy(url: string, self: WalMetadata): Promise<StoreCopy>;
+  /** `wantsFiles`: the peer's files as they are, instead of a database that it reads them into. */
+  copy(url: string, self: WalMetadata, wantsFiles: boolean): Promise<StoreCopy>;
   /** Ends the requests under way. Further ones may follow. */
   close(): void;
 }

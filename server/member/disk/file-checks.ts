@@ -73,7 +73,7 @@ async function storeChecks(
       rewrite: async () => {
         await link(path, `${await makeAsideFolder(paths.rocks)}/${name}`);
         if (name === CHECKPOINT_FILE) backend.dropCheckpoint();
-        else await backend.defragment();
+        else await backend.rewrite();
       },
     };
   });

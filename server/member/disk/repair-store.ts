@@ -4,7 +4,7 @@
 
 import { assert } from '../../../lib/base/assert.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
-import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { type Scheduler, wait } from '../../../lib/process/scheduler.ts';
 import type { StoreCopy } from '../../cluster/transport/store-copy.ts';
 import type { Snapshot } from '../../raft/types.ts';
@@ -21,6 +21,7 @@ export interface ClosedStore {
   readonly directory: DataDirectory;
   readonly peers: RepairPeers;
   readonly scheduler: Scheduler;
+  readonly logger: Logger;
 }
 
 /** Throws WalError when the log is damaged too. */
@@ -51,7 +52,7 @@ export async function replaceStore(
   try {
     const log = readOwnLog(store);
     const { snapshot, database } = await requestCopy(store, log, url);
-    await directory.download(database, snapshot.metadata.index);
+    await directory.download(database, snapshot.metadata.index, store.logger);
     await FAILPOINTS.repairAfterDownload.passed();
     onReplacing();
     await FAILPOINTS.repairBeforeSnapshot.passed();
@@ -67,13 +68,15 @@ export async function replaceStore(
 }
 
 async function requestCopy(
-  { peers, scheduler }: ClosedStore,
+  { peers, scheduler, directory }: ClosedStore,
   { start, contents }: FoundLog,
   url: string,
 ): Promise<StoreCopy> {
+  // A peer notices damage in its own files only if it has to read them.
+  const wantsFiles = directory.readRecord().failures % 2 === 0;
   for (let tries = 1; ; tries++) {
     try {
-      const copy = await peers.copy(url, contents.metadata);
+      const copy = await peers.copy(url, contents.metadata, wantsFiles);
       if (copy.snapshot.metadata.index >= start.index) return copy;
       peers.close();
       throw new Error("the peer's store ends before this member's log begins");

@@ -21,6 +21,7 @@ import {
 } from '../../archive/limits.ts';
 import { createArchiveMetrics } from '../../archive/metrics.ts';
 import { keySetFor } from '../../archive/names.ts';
+import { packBase } from '../../archive/packed-base.ts';
 import { ProcessVerifier } from '../../archive/process-verifier.ts';
 import { RecentLog, recentLogLimits } from '../../archive/recent-log.ts';
 import type { Digest } from '../../archive/records.ts';
@@ -88,6 +89,7 @@ export async function startArchive(
         clusterId: membership.clusterId,
         memberId: membership.localId,
         keySet: keySetFor(recipients),
+        isCompressing: archive.isCompressed,
       },
       member: archivedMember(parts),
       verifier: isVerified ? openVerifier(parts, archive) : undefined,
@@ -123,7 +125,7 @@ function openVerifier(
     memoryLimitBytes: Math.max(1, memoryBesideFiles(config)),
     indexBytes: () => mvcc.index.memoryBytes,
     databaseBytes: () => storage.backend.sizeInUseBytes(),
-    freeBytes: () => freeBytesOf(paths.member),
+    freeBytes: () => storage.spareBytes?.() ?? freeBytesOf(paths.member),
   });
 }
 
@@ -143,9 +145,9 @@ function archivedMember(parts: Member): ArchivedMember {
   };
 }
 
-async function openBase({ exports, node, store }: Member): Promise<BaseSource> {
+async function openBase({ config, storage, exports, node, store }: Member): Promise<BaseSource> {
   let view: Pick<BaseSource, 'at' | 'timeMs' | 'digest'> | undefined;
-  const opening = exports.open('client', () => {
+  const onView = (): void => {
     view = {
       // Nothing is staged at this point, so the snapshot has all applied entries.
       at: { index: node.appliedIndex, term: node.appliedTerm },
@@ -154,8 +156,15 @@ async function openBase({ exports, node, store }: Member): Promise<BaseSource> {
     };
     // Avoid an unhandled rejection. The snapshot's consumer, if any, still sees the error.
     view.digest.catch(() => undefined);
-  });
-  const exported = await opening.opened;
+  };
+  if (config.archive?.isCompressed === true) {
+    const { snap } = dataPaths(config.dataDir);
+    const freeBytes = (): Promise<number> => storage.spareBytes?.() ?? freeBytesOf(snap);
+    const streamed = await exports.stream('client', onView).opened;
+    const packed = await packBase(streamed, `${snap}/tmp-base.db.gz`, freeBytes);
+    return { ...must(view, 'an export has a view'), ...packed };
+  }
+  const exported = await exports.open('client', onView).opened;
   return {
     ...must(view, 'an export has a view'),
     path: exported.path,

@@ -83,6 +83,9 @@ export const CHECKPOINT_REST_MS_MIN = 10_000;
 export const SNAPSHOT_CATCH_UP_MS = 30_000;
 export const SNAPSHOT_LOOK_MS = 500;
 
+/** That time grows with the store, which the member verifies or indexes first: 50 MB a second. */
+export const SNAPSHOT_READ_BYTES_PER_MS = 50_000;
+
 /** etcd: HealthInterval. A connection younger than this says nothing about the peer's health. */
 export const HEALTH_INTERVAL_MS = 5000;
 
@@ -150,3 +153,6 @@ export const ROOT_CONNECTIONS_PART: number = 1 / 64;
 
 /** Time on such a connection for a handshake, a login and root's first call. */
 export const ROOT_LOGIN_MS = 5000;
+
+/** How often a member that is written to looks at its disk. It fills 50 MB at most meanwhile. */
+export const SPACE_LOOK_MS = 200;

@@ -7,7 +7,9 @@ import type { Member } from '../../cluster/member.ts';
 import type { IndexCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
+import type { DiskRoom } from '../../node/space-keeper.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
+import type { SpilledLog } from '../../raft/spilled-log.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
 import type { DataPaths } from '../../storage/data-dir.ts';
 import type { ViewedStore } from '../../storage/rocks/bulk/store-hash.ts';
@@ -21,6 +23,7 @@ type Upkeep =
   | 'sync'
   | 'close'
   | 'defragment'
+  | 'countOnlyUse'
   | 'hasCheckpoint'
   | 'dropCheckpoint'
   | 'beginCheckpoint';
@@ -30,12 +33,16 @@ export interface MemberStorage {
   readonly backend: Backend &
     ViewedStore &
     Pick<RocksBackend, Upkeep> &
-    Partial<Pick<RocksBackend, 'openReadCount'>>;
+    Partial<Pick<RocksBackend, 'openReadCount' | 'reclaim'>>;
   readonly wal: LogWriter & Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'close'>;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;
   /** Undefined for a member in memory. */
   readonly files?: StorageFiles;
+  diskRooms?(): Promise<readonly DiskRoom[]>;
+  /** The free disk space that temporary files may take. */
+  spareBytes?(): Promise<number>;
+  readonly spill?: SpilledLog | undefined;
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
   /** Returns the index checkpoint that was read with the store, on the first call only. */
@@ -68,7 +75,8 @@ export interface StorageFiles {
   readonly snapshots: SnapDirectory;
 }
 
-export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'>;
+export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'> &
+  Partial<Pick<SnapshotExports, 'files'>>;
 
 /** Sends and receives the store as a bbolt database. `index` is the raft snapshot's. */
 export interface Databases {

@@ -21,6 +21,7 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
   return {
     appliedIndex: node.appliedIndex,
     sizeBytes: storage.backend.sizeBytes(),
+    diskBytes: storage.files?.backend.diskBytes(),
     quotaBytes: Math.max(config.quotaBackendBytes, 0),
     isHealthy: disk.isHealthy,
     corruptIds: alarms

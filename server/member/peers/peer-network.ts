@@ -51,6 +51,7 @@ export function createPeerNetwork(
     serverVersion: SERVER_VERSION,
     minClusterVersion: MIN_CLUSTER_VERSION,
     leaderPriority: config.leaderPriority,
+    takesFiles: storage.files !== undefined,
     ...(tls === undefined ? {} : { tls }),
     ...(localAddress === undefined ? {} : { localAddress }),
     logger: logging.logger('cluster/transport/peer-transport.ts'),

@@ -22,6 +22,7 @@ import {
   SMALL_INDEX_RECORDS_MAX,
   SNAPSHOT_CATCH_UP_MS,
   SNAPSHOT_LOOK_MS,
+  SNAPSHOT_READ_BYTES_PER_MS,
 } from '../parts/limits.ts';
 import type { PeerPorts } from '../parts/member-edges.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
@@ -73,7 +74,7 @@ function isDispensable(membership: MembershipStore): boolean {
 
 function createSnapshotPort(member: MemberParts, logger: Logger): SnapshotPort {
   return {
-    openForSend: (message, cancel) => openForSend(member, message, cancel),
+    openForSend: (message, cancel, takesFiles) => openForSend(member, message, cancel, takesFiles),
     receive: async (message, body): Promise<StepOutcome> => {
       const index = message.snapshot?.metadata.index ?? 0;
       const { snapDbSaveSeconds, snapDbFsyncSeconds } = member.metrics;
@@ -103,8 +104,9 @@ async function openForSend(
   member: MemberParts,
   message: Message,
   cancel: AbortSignal,
+  takesFiles: boolean,
 ): Promise<OutgoingSnapshot> {
-  const { node, raft, membership, v2, snapshots } = member;
+  const { node, raft, membership, v2, snapshots, exports } = member;
   snapshots.hold();
   let isHeld = true;
   const release = (): void => {
@@ -113,11 +115,13 @@ async function openForSend(
   };
   try {
     let state: { metadata: SnapshotMetadata; data: Promise<Uint8Array> } | undefined;
-    const opening = member.exports.stream('peer', () => {
+    const onView = (): void => {
       const { appliedIndex: index, appliedTerm: term } = node;
       const metadata = { index, term, confState: raft.confState() };
       state = { metadata, data: v2SnapshotData(v2, membership.v2View(), member.host) };
-    });
+    };
+    const opening =
+      (takesFiles ? exports.files?.(onView) : undefined) ?? exports.stream('peer', onView);
     cancel.addEventListener('abort', opening.abandon);
     if (cancel.aborted) opening.abandon();
     const exported = await opening.opened.finally(() =>
@@ -140,14 +144,20 @@ async function openForSend(
 }
 
 /**
- * Retains the log after a sent snapshot until the member accepts entries again, when normal
- * retention covers it. etcd: releaseDelayAfterSnapshot, which always waits the maximum.
+ * Retains the log after a sent snapshot until the member has reached the entries in memory, where
+ * normal retention covers it, or has stopped advancing. etcd: releaseDelayAfterSnapshot, which
+ * always waits a fixed time.
  */
-function releaseOnceFollowed({ raft, snapshots, host }: MemberParts, id: bigint): void {
-  const endMs = host.clock.monotonicMs() + SNAPSHOT_CATCH_UP_MS;
+function releaseOnceFollowed({ raft, snapshots, host, storage }: MemberParts, id: bigint): void {
+  const readMs = storage.backend.sizeInUseBytes() / SNAPSHOT_READ_BYTES_PER_MS;
+  let endMs = 0;
+  let lastMatch = -1;
   const cancel = host.scheduler.every(SNAPSHOT_LOOK_MS, () => {
-    const state = raft.status().members.find((member) => member.id === id)?.state;
-    const isWaiting = state === 'snapshot' || state === 'probe';
+    const { state, match = 0 } = raft.status().members.find((member) => member.id === id) ?? {};
+    if (match > lastMatch) endMs = host.clock.monotonicMs() + SNAPSHOT_CATCH_UP_MS + readMs;
+    lastMatch = match;
+    const isBehind = state === 'replicate' && match + 1 < raft.firstIndex;
+    const isWaiting = isBehind || state === 'snapshot' || state === 'probe';
     if (isWaiting && host.clock.monotonicMs() < endMs) return;
     cancel();
     snapshots.release();

@@ -48,7 +48,7 @@ export class QuotaSupport {
     const { node, raft } = this.#member;
     if (!node.applier.tenants.quotas.isEmpty) this.#removalIndex = node.appliedIndex + 1;
     // The log is truncated a moment after the last quota is removed.
-    else if (raft.firstIndex > this.#removalIndex) return messages;
+    else if (raft.oldestIndex > this.#removalIndex) return messages;
     return messages.filter((message) => this.#maySend(message));
   }
 

@@ -4,6 +4,7 @@
 import { EtcdError } from '../../../lib/base/errors.ts';
 import { FAILPOINTS } from '../../../lib/base/failpoint.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { DISK_NEARLY_FULL } from '../../../lib/base/member-report.ts';
 import { SERVER_VERSION } from '../../../lib/base/version.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
@@ -142,6 +143,7 @@ function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
     .list()
     .map(({ memberId, alarm }) => `memberID:${memberId} alarm:${alarmName(alarm)} `);
   if (member.disk.problem !== undefined) errors.push(member.disk.problem);
+  if (member.disk.isNearlyFull) errors.push(DISK_NEARLY_FULL);
   if (view.leader === 0n) errors.unshift('etcdserver: no leader');
   return {
     version: SERVER_VERSION,

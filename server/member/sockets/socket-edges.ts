@@ -68,12 +68,16 @@ function repairPeers(createConnector: () => PeerConnector): RepairPeers {
     opened ??= createConnector();
     return opened;
   };
-  const versions = { serverVersion: SERVER_VERSION, minClusterVersion: MIN_CLUSTER_VERSION };
+  const identity = {
+    localPeerUrls: [],
+    serverVersion: SERVER_VERSION,
+    minClusterVersion: MIN_CLUSTER_VERSION,
+  };
   return {
     members: (url, clusterId) => membersAt(connector(), url, clusterId),
     status: (url) => statusAt(connector(), url),
-    copy: (url, { nodeId: localId, clusterId }) =>
-      fetchStoreCopy(connector(), url, { localId, clusterId, localPeerUrls: [], ...versions }),
+    copy: (url, { nodeId: localId, clusterId }, takesFiles) =>
+      fetchStoreCopy(connector(), url, { localId, clusterId, takesFiles, ...identity }),
     close: () => opened?.close(),
   };
 }

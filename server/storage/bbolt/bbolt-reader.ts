@@ -102,6 +102,23 @@ export class BboltReader {
     if (batch.length > 0) yield batch;
   }
 
+  /** The values in `count` leaves of a bucket, at even distances. Leaves may repeat. */
+  sample(bucketName: Uint8Array, count: number): Uint8Array[] {
+    const header = this.#findBucket(bucketName);
+    const values: Uint8Array[] = [];
+    for (let i = 0; header !== undefined && i < count; i++) {
+      let page = this.#bucketRoot(header);
+      let place = (i + 0.5) / count;
+      for (let depth = 0; !page.isLeaf && page.count > 0 && depth < DEPTH_MAX; depth++) {
+        const index = Math.floor(place * page.count);
+        place = place * page.count - index;
+        page = this.#child(page, index);
+      }
+      for (let n = 0; page.isLeaf && n < page.count; n++) values.push(leafElement(page, n).pair[1]);
+    }
+    return values;
+  }
+
   #findBucket(name: Uint8Array): Uint8Array | undefined {
     for (const element of this.#walk(this.#page(this.meta.rootPage))) {
       const [key, value] = element.pair;

@@ -32,6 +32,7 @@ export class MemoryStore implements Backend, ViewedStore {
   #revisions: RevisionList = new RevisionList();
   #meta: MetaBuckets = new MetaBuckets();
   #accounting: Accounting = new Accounting(0, 0);
+  #isSizeInUse = false;
   #undo: (() => void)[] = [];
   readonly #onCommitted: (() => void)[] = [];
 
@@ -100,7 +101,12 @@ export class MemoryStore implements Backend, ViewedStore {
   }
 
   sizeBytes(): number {
+    if (this.#isSizeInUse) this.#accounting.shrink();
     return this.#accounting.sizeBytes;
+  }
+
+  countOnlyUse(): void {
+    this.#isSizeInUse = true;
   }
 
   sizeInUseBytes(): number {
@@ -140,8 +146,7 @@ export class MemoryStore implements Backend, ViewedStore {
   }
 
   async defragment(): Promise<void> {
-    const { inUseBytes } = this.#accounting;
-    this.#accounting = new Accounting(inUseBytes, inUseBytes);
+    this.#accounting.shrink();
   }
 
   dropCheckpoint(): void {}

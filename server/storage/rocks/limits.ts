@@ -32,10 +32,13 @@ export const BALLAST_COUNT = 2;
 export const META_CACHE_BYTES: number = 256 * 1024;
 
 /**
- * Background threads of RocksDB. Appending revisions needs one flush at a time and compactions are
- * file moves.
+ * Background jobs of RocksDB: a flush, a compaction, and a second compaction when it falls behind.
+ * One of the revisions can take a minute. Without a thread of its own meanwhile, the meta column
+ * collects tables until RocksDB delays every write, on the event loop. Each further job would hold
+ * another table in memory.
  */
-export const BACKGROUND_THREADS = 1;
+export const COMPACTION_JOBS = 2;
+export const BACKGROUND_JOBS: number = 1 + COMPACTION_JOBS;
 
 /**
  * Accounting: a record's overhead. bbolt has a 16-byte leaf element and fills pages to about 90 %,
@@ -227,3 +230,54 @@ export const SECTOR_BYTES = 4096;
 
 /** A table's properties lie within this many bytes of its end. */
 export const TABLE_PROPERTIES_BYTES = 4096;
+
+/** Marks a generation as compressed; see compression.ts. */
+export const COMPRESSED_FILE = 'COMPRESSED';
+
+/** A smaller store takes less disk than the logs beside it, and fits the page cache. */
+export const COMPRESSED_STORE_BYTES_MIN: number = 256 * 1024 * 1024;
+
+/** Below this mean size of a record, decompressing its block is a large part of a read. */
+export const COMPRESSED_VALUE_BYTES_MIN = 1024;
+
+/** Random data in Base64 or hex reaches 1.3 to 1.8, and Kubernetes objects 3 and more. */
+export const COMPRESSION_RATIO_MIN = 2;
+
+/** A sample of the values takes about a millisecond to compress, once for each flush. */
+export const SAMPLED_BYTES: number = 64 * 1024 * 1024;
+export const SAMPLE_PIECES = 16;
+export const SAMPLE_PIECE_BYTES = 4096;
+
+/**
+ * Places of a bbolt file, and bytes at the start of a stream, that are sampled before an import.
+ */
+export const SAMPLED_LEAVES = 16;
+export const SAMPLED_STREAM_BYTES: number = 2 * 1024 * 1024;
+
+/** Writes held for a clone that opens, which takes about a second. */
+export const ECHO_BYTES_MAX: number = 128 * 1024 * 1024;
+
+/** Attempts to reopen a store with compression. Each copies RocksDB's logs. */
+export const REOPEN_TRIES = 8;
+
+/**
+ * From this size in use on, a defragmentation never copies the store. A smaller one may have much
+ * garbage that is still too little for RocksDB to compact.
+ */
+export const RECLAIMED_STORE_BYTES_MIN: number = 256 * 1024 * 1024;
+
+/** RocksDB keeps deleted records of about a ninth of the data in its upper levels. */
+export const FREE_GARBAGE_PART: number = 1 / 8;
+
+/** RocksDB compacts its first level once that has this many tables. */
+export const FIRST_LEVEL_TABLES = 4;
+
+/** How often RocksDB is asked whether it has freed space, and how long it may free none. */
+export const RECLAIM_POLL_MS = 100;
+export const RECLAIM_STALL_MS = 120_000;
+
+/** The input of one compaction of RocksDB is at most this many tables. */
+export const COMPACTED_TABLES_MAX = 25;
+
+/** Turns in which the files of a store are captured, unless a flush or a compaction ends in it. */
+export const LINK_TRIES = 20;

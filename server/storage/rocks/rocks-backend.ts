@@ -10,6 +10,7 @@ import type {
   Backend,
   MetaBucket,
   RevisionRecord,
+  StoreCompression,
   Sweep,
   SweepRule,
 } from '../../../lib/base/backend.ts';
@@ -24,7 +25,9 @@ import type { BlockDirectory } from '../blocks/block-directory.ts';
 import { BlockSweep, type SweepHost } from './bulk/block-sweep.ts';
 import { isWorthThread } from './bulk/store-thread.ts';
 import { BackendView } from './bulk/view.ts';
+import { GenerationBuildError } from './errors.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
+import { CompressionWatch } from './generations/compression-watch.ts';
 import type { Generation } from './generations/generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
 import {
@@ -32,6 +35,7 @@ import {
   KeptCheckpoint,
   removeCheckpoint,
 } from './generations/index-checkpoint.ts';
+import { isSpaceFree, reclaim } from './generations/reclaim.ts';
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
@@ -39,7 +43,9 @@ import {
   CHECKPOINT_COMMIT_WAIT_MS,
   COMMIT_POLL_MS,
   COMPACTION_TURN_WAIT_MS,
+  RECLAIMED_STORE_BYTES_MIN,
   SWEEP_THREAD_FLUSH_BYTES_MIN,
+  THREAD_WORK_BYTES_MIN,
 } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { BlockLayout } from './records/block-layout.ts';
@@ -69,6 +75,8 @@ export interface RocksBackendOptions {
   readonly logger: Logger;
   /** Bytes buffered in memory before a flush; lowered on a small disk. */
   readonly flushBytes?: number | undefined;
+  /** 'auto' by default, which keeps what the store has until `watchCompression` is called. */
+  readonly compression?: StoreCompression | undefined;
   /** Runs before anything is modified. */
   readonly check?: StoreCheck;
   /** Receives the index checkpoint, if any, while RocksDB opens in a thread. */
@@ -97,6 +105,11 @@ export class RocksBackend implements Backend {
   /** The number of callers waiting for a commit. */
   #awaiting: number;
   readonly replacer: Replacer;
+  #compressionWatch: CompressionWatch | undefined = undefined;
+  #reclaiming: Promise<void> = Promise.resolve();
+  /** Records may have been deleted since `reclaim` was last called. */
+  #hasDeleted = true;
+  #isSizeInUse = false;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -142,6 +155,7 @@ export class RocksBackend implements Backend {
     detachFirstBuffer();
     const { generations, live } = await GenerationDirectory.open(directory, logger, {
       flushBytes: flushBytesOn(directory, options.flushBytes ?? defaultFlushBytes()),
+      compression: options.compression ?? 'auto',
       check,
       meanwhile: onCheckpoint && ((path) => KeptCheckpoint.read(path, onCheckpoint)),
     });
@@ -170,6 +184,7 @@ export class RocksBackend implements Backend {
     state.lastMain = main;
     state.lastSub = sub;
     this.#staged.put(main, sub, tombstone, value);
+    this.#compressionWatch?.onWritten(value);
     state.accounting.addRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
@@ -178,6 +193,7 @@ export class RocksBackend implements Backend {
     const value = this.#reader.get(this.#state.layout, main, sub, tombstone);
     if (value === undefined) return;
     this.#staged.delete(main, sub, tombstone);
+    this.#hasDeleted = true;
     this.#state.accounting.removeRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
@@ -220,6 +236,7 @@ export class RocksBackend implements Backend {
       commit: (recordCount, payloadBytes) => {
         assert(this.#successor === undefined, 'no compaction sweeps during a defragmentation');
         this.#state.accounting.removeRecords(recordCount, payloadBytes);
+        this.#hasDeleted = true;
         this.#isStaged = true;
         this.commit();
       },
@@ -271,6 +288,7 @@ export class RocksBackend implements Backend {
     if (!this.#isStaged) return;
     if (this.#isUnfinished) this.#endUnfinished();
     const accounting = this.#state.accounting;
+    if (this.#isSizeInUse) accounting.shrink();
     this.#live.putMeta(STAT_KEY, accounting.settle());
     this.#successor?.putSizes(accounting.inUseBytes);
     this.#write();
@@ -290,7 +308,12 @@ export class RocksBackend implements Backend {
   }
 
   sizeBytes(): number {
+    if (this.#isSizeInUse) this.#state.accounting.shrink();
     return this.#state.accounting.sizeBytes;
+  }
+
+  countOnlyUse(): void {
+    this.#isSizeInUse = true;
   }
 
   /** Views and scans that read one state of the store over time. */
@@ -310,11 +333,16 @@ export class RocksBackend implements Backend {
     return this.#live.physicalSizeBytes();
   }
 
+  /** About what a copy of the files takes: the tables, and the logs of two flushes. */
+  diskBytes(): number {
+    return this.#live.state.tableBytes() + 2 * this.#live.flushBytes;
+  }
+
   /**
    * Makes everything committed before this call survive a loss of power. Throws StoreFatalError.
    */
   async sync(): Promise<void> {
-    await Promise.all([this.#live.sync(), this.#successor?.sync()]);
+    await Promise.all([this.#live.sync(), this.#live.echo?.sync(), this.#successor?.sync()]);
   }
 
   get isCommitAwaited(): boolean {
@@ -360,16 +388,59 @@ export class RocksBackend implements Backend {
 
   /**
    * Reclaims the space of deleted records, so `sizeBytes` drops to the size in use. Reads and
-   * writes continue, and concurrent calls share one run. A GenerationBuildError leaves the store
-   * unchanged.
+   * writes continue. Only a small store is copied, and a GenerationBuildError leaves it unchanged.
    */
   async defragment(): Promise<void> {
-    // Otherwise defragmentations that follow each other would starve a compaction.
+    if (this.replacer.isCopying) return this.replacer.defragment();
+    await this.replacer.whenReplaced();
+    await this.#giveCompactionItsTurn();
+    await this.#sweeps.compaction?.whenClosed;
+    const inUseBytes = this.sizeInUseBytes();
+    const isFree = inUseBytes >= THREAD_WORK_BYTES_MIN && isSpaceFree(this.#live, inUseBytes);
+    const isCopied = this.hasOldLayout || (!isFree && inUseBytes < RECLAIMED_STORE_BYTES_MIN);
+    if (isCopied) return this.replacer.defragment();
+    await this.reclaim();
+    await this.#awaitCommit();
+    if (this.#closing !== undefined) throw new GenerationBuildError('the store is closing');
+    this.#state.accounting.shrink();
+    // Otherwise the next commit has it.
+    if (this.#isStaged) return;
+    this.#isStaged = true;
+    this.commit();
+    await this.sync();
+  }
+
+  /**
+   * Copies the records in use to a new generation, like `defragment`. Concurrent calls share it.
+   */
+  async rewrite(): Promise<void> {
+    await this.#giveCompactionItsTurn();
+    return this.replacer.defragment();
+  }
+
+  /** Has RocksDB free the disk space of deleted records, in place. Throws StoreFatalError. */
+  reclaim(): Promise<void> {
+    // A second attempt would only write more filler.
+    if (!this.#hasDeleted) return this.#reclaiming;
+    this.#hasDeleted = false;
+    const generation = this.#live;
+    const isOver = (): boolean => this.#closing !== undefined || generation !== this.#live;
+    const inUseBytes = (): number => this.sizeInUseBytes();
+    this.#reclaiming = this.#reclaiming.then(() => reclaim(generation, inUseBytes, isOver));
+    return this.#reclaiming;
+  }
+
+  /** From now on the store is compressed once that pays. */
+  watchCompression(onFatal: (error: Error) => void): void {
+    this.#compressionWatch = new CompressionWatch(this, this.#logger, onFatal);
+  }
+
+  /** Otherwise defragmentations that follow each other would starve a compaction. */
+  async #giveCompactionItsTurn(): Promise<void> {
     const endMs = performance.now() + COMPACTION_TURN_WAIT_MS;
     while (this.#isCompactionWaiting && !this.replacer.isChanging && performance.now() < endMs) {
       await sleep(COMMIT_POLL_MS);
     }
-    return this.replacer.defragment();
   }
 
   /** Whether the next startup will find an index checkpoint. */
@@ -441,6 +512,7 @@ export class RocksBackend implements Backend {
     generation.onDamage = this.#live.onDamage;
     this.#live.onDamage = undefined;
     this.#live = generation;
+    this.#hasDeleted = true;
   }
 
   #startOver(state: StoredState): void {

@@ -351,14 +351,14 @@ describe('the leader', () => {
 describe('a newer format', () => {
   const raise = ({ bucket: { files } }: ArchiveWorld, name: string): void => {
     const text = utf8Text(files.get(name) ?? new Uint8Array());
-    files.set(name, utf8Bytes(text.replace('"format":3', '"format":5')));
+    files.set(name, utf8Bytes(text.replace('"format":3', '"format":6')));
   };
 
   it('in the head is refused by restores, leaders and retention', async () => {
     const world = await ArchiveWorld.start({ retentionMs: 1000 });
     raise(world, world.names('.json').at(-1) ?? '');
     const before = new Map(world.bucket.files);
-    await expect(world.restore()).rejects.toThrow('has archive format 5, and this build supports');
+    await expect(world.restore()).rejects.toThrow('has archive format 6, and this build supports');
     world.lead(1);
     await world.round(DAY_MS);
     expect(world.metric('failures_total')).toBe(1);
@@ -369,7 +369,7 @@ describe('a newer format', () => {
     const world = await ArchiveWorld.start({ retentionMs: 1000, verifies: true });
     const record = at(world.names('.json'), 0);
     raise(world, record);
-    await expect(world.restore()).rejects.toThrow('archive format 5');
+    await expect(world.restore()).rejects.toThrow('archive format 6');
     await world.write();
     await world.round(VERIFY_INTERVAL_MS);
     await world.round(DAY_MS);

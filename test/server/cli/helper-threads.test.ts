@@ -37,10 +37,12 @@ async function loweredThreads(nodeFlags) {
     .sort();
 }
 
+const ROCKSDB = ['rocksdb:high', ...Array(3).fill('rocksdb:low')];
+
 it.runIf(mayLower)('lowers the threads of V8 and RocksDB', async () => {
-  expect(await loweredThreads([])).toEqual([...Array(5).fill('V8'), 'rocksdb:high', 'rocksdb:low']);
+  expect(await loweredThreads([])).toEqual([...Array(5).fill('V8'), ...ROCKSDB]);
 });
 
 it.runIf(mayLower)("leaves V8's threads alone when their number is set", async () => {
-  expect(await loweredThreads(['--v8-pool-size=1'])).toEqual(['rocksdb:high', 'rocksdb:low']);
+  expect(await loweredThreads(['--v8-pool-size=1'])).toEqual([...ROCKSDB]);
 });

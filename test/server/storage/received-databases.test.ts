@@ -43,7 +43,7 @@ async function receiver() {
   const directory = join(root, 'rocks');
   const store = await openStore(directory);
   const pathOf = (index) => join(root, `${index}.snap.db`);
-  const databases = new ReceivedDatabases(store, pathOf);
+  const databases = new ReceivedDatabases(store, pathOf, {});
   async function* pieces(bytes) {
     for (let at = 0; at < bytes.length; at += 5001) yield bytes.subarray(at, at + 5001);
   }
@@ -109,7 +109,7 @@ it('installs after a restart and a defragmentation', async () => {
   await other.store.close();
   const again = await RocksBackend.open({ directory: other.directory, logger: SILENT_LOGGER });
   await again.defragment();
-  await new ReceivedDatabases(again, other.pathOf).install(7);
+  await new ReceivedDatabases(again, other.pathOf, {}).install(7);
   await again.close();
   expect(contentOf(await openStore(other.directory))).toEqual(contentOf(store));
 });

@@ -6,6 +6,7 @@ import type { Revision } from '../../../../lib/base/revision-key.ts';
 import { setTimeout } from '../../../../lib/process/real-timers.ts';
 import { Block, type BlockEntry } from '../../blocks/block.ts';
 import { EntryList } from '../../blocks/entry-list.ts';
+import { SMALL_BLOCK_BYTES } from '../../blocks/limits.ts';
 import type { SweptBatch } from '../../blocks/sweeper.ts';
 import { buffersOf, freeBuffers } from '../free-buffers.ts';
 import {
@@ -87,7 +88,9 @@ export class BlockSweep implements Sweep {
     const { entries, swept } = batch;
     if (swept === undefined) return 'pending';
     if (swept.edits.length > 0) {
-      if (!this.#host.canWrite() || this.#layout.generation.isBehind()) return 'pending';
+      const { state } = this.#layout.generation;
+      // Each batch rewrites pages of the directory, in the meta column.
+      if (!this.#host.canWrite() || state.isBehind() || state.hasNoFreeThread()) return 'pending';
       this.#write(entries, swept);
     }
     this.crc = swept.crc;
@@ -112,7 +115,10 @@ export class BlockSweep implements Sweep {
     let readBytes = 0;
     this.#layout.directory.walk(main, sub, (entry) => {
       if (entry.firstMain > revision) return false;
-      if (isCompaction || entry.firstMain <= compactRevision) readBytes += entry.payloadBytes;
+      // A block of one large record stays or goes as a whole, without being read.
+      const mayBeRead = entry.count > 1 || entry.payloadBytes < SMALL_BLOCK_BYTES;
+      const isSorted = isCompaction || entry.firstMain <= compactRevision;
+      if (mayBeRead && isSorted) readBytes += entry.payloadBytes;
       list.push(entry);
       return entries.push(entry) < SWEEP_BLOCKS && readBytes < this.#batchBytes;
     });

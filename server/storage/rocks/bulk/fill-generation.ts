@@ -13,7 +13,6 @@ import {
   type Revision,
   subOf,
 } from '../../../../lib/base/revision-key.ts';
-import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { BboltReader, type Pair } from '../../bbolt/bbolt-reader.ts';
 import type { BucketSource } from '../../bbolt/bbolt-writer.ts';
 import { Block } from '../../blocks/block.ts';
@@ -21,11 +20,12 @@ import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
 import { GenerationBuildError } from '../errors.ts';
 import { freeBuffers } from '../free-buffers.ts';
 import type { Generation } from '../generations/generation.ts';
-import { COPY_FREE_BYTES_MIN, COPY_ROUNDS_MAX, SLICE_BYTES, VIEW_ROWS } from '../limits.ts';
+import { COPY_ROUNDS_MAX, SLICE_BYTES, VIEW_ROWS } from '../limits.ts';
 import { Accounting } from '../records/accounting.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { endOf } from '../records/layout.ts';
 import { MetaKeyScratch, STAT_KEY } from '../records/meta-buckets.ts';
+import { roomCheck } from '../room-check.ts';
 import { Pacer } from './pacer.ts';
 
 /** Buckets and their pairs, wherever they come from. Pairs come in ascending order. */
@@ -112,7 +112,10 @@ export class GenerationFiller {
 
   /** Copies a live generation's revisions, then those written meanwhile, until few remain. */
   async copyRevisions(source: Generation, first: Revision): Promise<void> {
-    const checkRoom = roomCheck(this.#generation.path);
+    const checkRoom = roomCheck(
+      this.#generation.path,
+      'defragmentation needs room for a second copy of the data in use',
+    );
     for (let round = 0, slices = 0; round < COPY_ROUNDS_MAX && slices !== 1; round++) {
       const from = round === 0 ? first : endOf(this.#layout);
       const stream = source.openRevisions(from);
@@ -150,19 +153,4 @@ export class GenerationFiller {
 
 function bucketsOf(reader: BboltReader, names: readonly Uint8Array[]): BucketSource[] {
   return names.map((name) => ({ name, batches: reader.batches(name, VIEW_ROWS, SLICE_BYTES) }));
-}
-
-/**
- * Returns a check that throws before the copy fills the disk, which the WAL still needs. On a
- * nearly full disk the copy may use half of the free space.
- */
-function roomCheck(directory: string): () => void {
-  const freeBytes = (): number => diskSpaceSync(directory).freeBytes;
-  const keptBytes = Math.min(COPY_FREE_BYTES_MIN, freeBytes() / 2);
-  return () => {
-    if (freeBytes() >= keptBytes) return;
-    throw new GenerationBuildError(
-      'no space left on device: defragmentation needs room for a second copy of the data in use',
-    );
-  };
 }

@@ -23,7 +23,7 @@ export class Pacer {
    */
   async pauseFor(generation: Generation): Promise<void> {
     await generation.whenLogCaughtUp();
-    while (generation.isBehind()) {
+    while (generation.state.isBehind()) {
       await sleep(FLUSH_POLL_MS);
       this.#startedAt = performance.now();
     }

@@ -2,6 +2,7 @@
 // bounded memory and do not block the event loop while the store is in use.
 
 import type { RevisionRecord } from '../../../../lib/base/backend.ts';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { isTombstoneKey, mainOf, subOf } from '../../../../lib/base/revision-key.ts';
 import { BboltReader } from '../../bbolt/bbolt-reader.ts';
 import { type BboltFile, writeBboltFile } from '../../bbolt/bbolt-writer.ts';
@@ -9,8 +10,9 @@ import { STREAM_CHUNK_BYTES } from '../../bbolt/limits.ts';
 import { BboltStreamReader } from '../../bbolt/stream-reader.ts';
 import { NODE_FILE_SYSTEM } from '../../node-file-system.ts';
 import { buffersOf } from '../free-buffers.ts';
+import { paysFor } from '../generations/compression.ts';
 import type { Generation } from '../generations/generation.ts';
-import { CHUNKS_IN_FLIGHT } from '../limits.ts';
+import { CHUNKS_IN_FLIGHT, COMPRESSED_STORE_BYTES_MIN, SAMPLED_LEAVES } from '../limits.ts';
 import type { RocksBackend } from '../rocks-backend.ts';
 import { exportInThread } from './snapshot-thread.ts';
 import { isThreadFree, StoreThread } from './store-thread.ts';
@@ -86,20 +88,22 @@ async function exportHere(
  * Replacer.replaceWith.
  */
 export async function importSnapshot(store: RocksBackend, file: string): Promise<void> {
-  const sizeBytes = databaseBytes(file);
+  const { sizeBytes, pays } = inspectDatabase(file);
   const fill = async (empty: Generation): Promise<void> => {
     const thread = await StoreThread.open(empty, empty, sizeBytes);
     await thread.call('importFile', file).finally(() => thread.close());
   };
-  await store.replacer.replaceWith(() => store.replacer.build(fill));
+  await store.replacer.replaceWith(() => store.replacer.build(fill, pays));
 }
 
 /** Throws BboltError if the file is not a database. */
-function databaseBytes(file: string): number {
+function inspectDatabase(file: string): { readonly sizeBytes: number; readonly pays: boolean } {
   const opened = NODE_FILE_SYSTEM.open(file, 'read');
   try {
-    const { pageCount, pageSize } = new BboltReader(opened).meta;
-    return pageCount * pageSize;
+    const reader = new BboltReader(opened);
+    const sizeBytes = reader.meta.pageCount * reader.meta.pageSize;
+    if (sizeBytes < COMPRESSED_STORE_BYTES_MIN) return { sizeBytes, pays: false };
+    return { sizeBytes, pays: paysFor(reader.sample(utf8Bytes('key'), SAMPLED_LEAVES), sizeBytes) };
   } finally {
     opened.close();
   }
@@ -108,6 +112,13 @@ function databaseBytes(file: string): number {
 /** Receives each record of a streamed database. A record is valid only during the call. */
 export interface RecordSink {
   add(record: RevisionRecord): void;
+}
+
+/** Whether a streamed database that begins with `head` is worth compressing. Throws BboltError. */
+export function paysForStream(head: Uint8Array, sizeBytes: number): boolean {
+  const values: Uint8Array[] = [];
+  new BboltStreamReader(([, value]) => values.push(value)).take(head);
+  return paysFor(values, sizeBytes);
 }
 
 /** Fills an empty generation from a streamed database, as it arrives. Returns its size. */

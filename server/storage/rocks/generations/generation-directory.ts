@@ -11,6 +11,7 @@
 
 import { copyFile, mkdir, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
+import type { StoreCompression } from '../../../../lib/base/backend.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { makeDirectories, syncDirectory } from '../../../../lib/process/files.ts';
@@ -22,6 +23,7 @@ import { moveStrangers } from '../opening/name-conflicts.ts';
 import { makeAsideFolder, setAside } from '../opening/set-aside.ts';
 import { refuseNewerFormat } from '../opening/store-format.ts';
 import { removeInPieces } from '../writeback/space-release.ts';
+import { isMarkedCompressed, markCompressed } from './compression.ts';
 import { Generation } from './generation.ts';
 import {
   GENERATION_NAME,
@@ -50,6 +52,7 @@ export type StoreCheck = (lastWrites: LastWrites) => string | undefined;
 export interface OpenHooks {
   /** See Generation.flushBytes. */
   readonly flushBytes: number;
+  readonly compression: StoreCompression;
   readonly check: StoreCheck | undefined;
   /** Runs while a thread opens the database in that directory; it may only read. */
   readonly meanwhile: ((directory: string) => void) | undefined;
@@ -59,15 +62,17 @@ export class GenerationDirectory {
   readonly path: string;
   readonly #logger: Logger;
   readonly #flushBytes: number;
+  readonly #compression: StoreCompression;
   #liveNumber: number;
   /** The number of the most recently created generation. */
   #lastNumber = 0;
   /** Something was wrong or unverifiable, so leftovers are set aside instead of deleted. */
   #isOdd: boolean;
 
-  private constructor(directory: string, logger: Logger, found: Found, flushBytes: number) {
+  private constructor(directory: string, logger: Logger, found: Found, hooks: OpenHooks) {
     this.path = directory;
-    this.#flushBytes = flushBytes;
+    this.#flushBytes = hooks.flushBytes;
+    this.#compression = hooks.compression;
     this.#logger = logger;
     this.#liveNumber = found.liveNumber;
     this.#isOdd = found.isNamed && !found.isChecked;
@@ -86,7 +91,7 @@ export class GenerationDirectory {
     const before = await namedGeneration(directory);
     try {
       const found = await look(directory);
-      const generations = new GenerationDirectory(directory, logger, found, hooks.flushBytes);
+      const generations = new GenerationDirectory(directory, logger, found, hooks);
       const live = await generations.#openLive(found, hooks);
       return { generations, live };
     } catch (cause) {
@@ -99,20 +104,28 @@ export class GenerationDirectory {
     }
   }
 
-  /** An empty generation beside the live one. */
-  async create(): Promise<Generation> {
-    // Skip existing numbers, since a non-live generation may hold a received snapshot.
-    const numbers = (await listGenerations(this.path)).map(generationNumber);
-    this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
-    const directory = this.#pathOf(this.#lastNumber);
+  /** An empty generation beside the live one, and compressed if that is or if `pays`. */
+  async create(pays: boolean = false): Promise<Generation> {
+    const directory = await this.makeDirectory();
     try {
-      await mkdir(directory);
-      await syncDirectory(this.path);
-      return await Generation.create(directory, this.#flushBytes);
+      if (pays || isMarkedCompressed(this.#pathOf(this.#liveNumber)))
+        await markCompressed(directory);
+      return await Generation.create(directory, this.#flushBytes, this.#isCompressed(directory));
     } catch (error) {
       await rm(directory, { recursive: true, force: true });
       throw error;
     }
+  }
+
+  /** The empty directory of a further generation. */
+  async makeDirectory(): Promise<string> {
+    // Skip existing numbers, since a non-live generation may hold a received snapshot.
+    const numbers = (await listGenerations(this.path)).map(generationNumber);
+    this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
+    const directory = this.#pathOf(this.#lastNumber);
+    await mkdir(directory);
+    await syncDirectory(this.path);
+    return directory;
   }
 
   /** Opens a complete generation that is not live. Throws StoreOpenError. */
@@ -121,7 +134,12 @@ export class GenerationDirectory {
     if ((await inspectGeneration(directory)).kind !== 'whole') {
       throw new StoreOpenError('unreadable', `the snapshot in ${directory} is missing or damaged`);
     }
-    return Generation.open(directory, this.#flushBytes);
+    return this.openClone(directory);
+  }
+
+  /** Opens files that this process has just taken from the live generation. */
+  openClone(directory: string): Promise<Generation> {
+    return Generation.open(directory, this.#flushBytes, this.#isCompressed(directory));
   }
 
   /** Makes a generation the live one, durably. It must be synced. */
@@ -168,7 +186,7 @@ export class GenerationDirectory {
     if (verdict.kind === 'early') await this.#endEarly(directory, verdict);
     if (verdict.kind === 'none') await makeDirectories(this.path, 0o700);
     const open = verdict.kind === 'none' ? Generation.create : Generation.open;
-    const opening = open(directory, this.#flushBytes);
+    const opening = open(directory, this.#flushBytes, this.#isCompressed(directory));
     meanwhile?.(directory);
     const live = await opening.catch((cause: unknown) => {
       throw isLocked(cause) ? lockedError(this.path, cause) : cause;
@@ -221,6 +239,11 @@ export class GenerationDirectory {
       generations: names,
       path: folder,
     });
+  }
+
+  #isCompressed(directory: string): boolean {
+    const mode = this.#compression;
+    return mode === 'on' || (mode === 'auto' && isMarkedCompressed(directory));
   }
 
   #pathOf(generation: number): string {

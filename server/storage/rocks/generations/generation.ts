@@ -28,12 +28,12 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
 import { syncFile } from '../files.ts';
 import {
   BALLAST_BYTES,
   BALLAST_COUNT,
-  MEMTABLES_PER_FLUSH,
   PRELOADS_MAX,
   READ_TRIES,
   RELEASE_LOOK_BYTES,
@@ -44,9 +44,14 @@ import { RowStream } from '../records/row-stream.ts';
 import { LogWriteback } from '../writeback/log-writeback.ts';
 import { SpaceRelease } from '../writeback/space-release.ts';
 import { TableWriteback } from '../writeback/table-writeback.ts';
+import type { Echo } from './echo.ts';
+import { RocksState } from './rocks-state.ts';
 import { openOptionsOf } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';
+
+/** No revision has this key. */
+const FILLER_KEY: Uint8Array = Uint8Array.of(0);
 
 /** A long-running reader of the database. */
 export interface Borrower {
@@ -54,15 +59,25 @@ export interface Borrower {
   close(): Promise<void>;
 }
 
+interface Tuning {
+  readonly flushBytes: number;
+  readonly isCompressed: boolean;
+}
+
 export class Generation {
   readonly path: string;
   /** Bytes of revisions that RocksDB flushes to one table. */
   readonly flushBytes: number;
+  /** New tables are compressed; see compression.ts. */
+  readonly isCompressed: boolean;
+  readonly state: RocksState;
   /** Set while this is the live generation. */
   onDamage: ((damage: string) => void) | undefined = undefined;
+  /** Gets every batch, and is synced with this one. */
+  echo: Echo | undefined = undefined;
   readonly #db: External;
   readonly #columns: Columns;
-  readonly #batch: External;
+  #batch: External;
   /**
    * Only meta needs an option. Revisions use the default column, which is fastest in the binding.
    */
@@ -85,9 +100,14 @@ export class Generation {
   #wasWritten = false;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, db: External, columns: Columns, flushBytes: number) {
+  private constructor(directory: string, db: External, columns: Columns, tuning: Tuning) {
     this.path = directory;
-    this.flushBytes = flushBytes;
+    this.flushBytes = tuning.flushBytes;
+    this.isCompressed = tuning.isCompressed;
+    this.state = new RocksState(
+      (name) => (this.#closing === undefined ? native.db_get_property(db, name) : ''),
+      tuning.flushBytes,
+    );
     this.#db = db;
     this.#columns = columns;
     this.#batch = native.batch_init();
@@ -107,7 +127,7 @@ export class Generation {
     this.#syncedLogs = new SyncedLogsFile(directory);
     this.#writeback = new TableWriteback(
       directory,
-      () => this.#isFlushing() || this.#isCompacting(),
+      () => this.state.isFlushing() || this.state.isCompacting(),
     );
     this.#logWriteback = new LogWriteback(directory);
     this.#putBytes = 0;
@@ -115,19 +135,28 @@ export class Generation {
   }
 
   /** Opens the database in a directory. Propagates native errors. */
-  static open(directory: string, flushBytes: number): Promise<Generation> {
-    return Generation.#open(directory, flushBytes, {});
+  static open(
+    directory: string,
+    flushBytes: number,
+    isCompressed: boolean = false,
+  ): Promise<Generation> {
+    return Generation.#open(directory, { flushBytes, isCompressed }, {});
   }
 
   /** Creates a database in a directory whose parent exists. Propagates native errors. */
-  static create(directory: string, flushBytes: number): Promise<Generation> {
-    return Generation.#open(directory, flushBytes, { createIfMissing: true });
+  static create(
+    directory: string,
+    flushBytes: number,
+    isCompressed: boolean = false,
+  ): Promise<Generation> {
+    return Generation.#open(directory, { flushBytes, isCompressed }, { createIfMissing: true });
   }
 
   /** Whether another process has the database of a directory open. Changes nothing. */
   static async isLocked(directory: string): Promise<boolean> {
     // RocksDB takes the lock first, and only then fails because the database exists.
-    const opening = Generation.#open(directory, FLUSH_BYTES_MAX, { errorIfExists: true });
+    const tuning = { flushBytes: FLUSH_BYTES_MAX, isCompressed: false };
+    const opening = Generation.#open(directory, tuning, { errorIfExists: true });
     const opened = await opening.catch((error: unknown) => error);
     if (!(opened instanceof Generation)) return codeOf(opened) === 'LEVEL_LOCKED';
     await opened.close();
@@ -136,10 +165,12 @@ export class Generation {
 
   static async #open(
     directory: string,
-    flushBytes: number,
+    { flushBytes, isCompressed: isWanted }: Tuning,
     mode: Pick<OpenOptions, 'createIfMissing' | 'errorIfExists'>,
   ): Promise<Generation> {
-    const options = { ...openOptionsOf(flushBytes), ...mode };
+    // The preset has its own compression, which needs no memory for a dictionary.
+    const isCompressed = isWanted && flushBytes >= FLUSH_BYTES_MAX;
+    const options = { ...openOptionsOf(flushBytes, isCompressed), ...mode };
     const db = native.db_init(directory);
     const columns = await new Promise<Columns>((resolve, reject) => {
       native.db_open(db, options, (error, opened) => {
@@ -147,7 +178,7 @@ export class Generation {
         else reject(error);
       });
     });
-    return new Generation(directory, db, columns, flushBytes);
+    return new Generation(directory, db, columns, { flushBytes, isCompressed });
   }
 
   /**
@@ -160,13 +191,14 @@ export class Generation {
     flushBytes: number = FLUSH_BYTES_MAX,
   ): Generation {
     const db = native.db_init(handle);
-    const columns = native.db_open(db, openOptionsOf(flushBytes), () => undefined);
-    return new Generation(
-      directory,
-      db,
-      must(columns, 'the database behind a handle is open'),
-      flushBytes,
-    );
+    const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
+    const opened = must(columns, 'the database behind a handle is open');
+    return new Generation(directory, db, opened, { flushBytes, isCompressed: false });
+  }
+
+  /** Compression would take effect in a successor. */
+  get mayCompress(): boolean {
+    return !this.isCompressed && this.flushBytes >= FLUSH_BYTES_MAX;
   }
 
   /** The handle for `attach`. */
@@ -216,7 +248,26 @@ export class Generation {
    * `sync`.
    */
   write(): void {
-    this.#write(this.#batch);
+    const putBytes = this.#putBytes;
+    this.#putBytes = 0;
+    this.writeBatch(this.#batch, putBytes);
+    if (this.echo?.take(this.#batch, putBytes) === true) this.#batch = native.batch_init();
+    else native.batch_clear(this.#batch);
+  }
+
+  /** Ends the echo, and gives the clone what is staged. */
+  handOver(clone: Generation): void {
+    this.echo = undefined;
+    [clone.#batch, this.#batch] = [this.#batch, clone.#batch];
+  }
+
+  /** Takes room in the memtable of the revisions, and changes nothing that a reader can see. */
+  writeFiller(filler: Uint8Array): void {
+    const batch = native.batch_init();
+    native.batch_put(batch, FILLER_KEY, filler, undefined);
+    native.batch_del(batch, FILLER_KEY, undefined);
+    this.writeBatch(batch, filler.length);
+    noteBuffers(filler.length);
   }
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
@@ -335,23 +386,6 @@ export class Generation {
     }
   }
 
-  /**
-   * True when more bulk writes now would soon block the thread: RocksDB stops writers when a
-   * memtable is full before the one before it is on disk. Served writes never come near that rate;
-   * copying and importing do.
-   */
-  isBehind(): boolean {
-    if (!this.#isFlushing()) return false;
-    // A flush that has failed never ends, and the next write reports why.
-    if (native.db_get_property(this.#db, 'rocksdb.background-errors') !== '0') return false;
-    const activeBytes = Number(
-      native.db_get_property(this.#db, 'rocksdb.cur-size-active-mem-table'),
-    );
-    // The preset for small memtables flushes two at once and lets up to six wait.
-    if (this.flushBytes < FLUSH_BYTES_MAX) return this.#waitingMemtables() > MEMTABLES_PER_FLUSH;
-    return activeBytes > this.flushBytes / 2;
-  }
-
   whenLogCaughtUp(): Promise<void> {
     return this.#logWriteback.whenCaughtUp();
   }
@@ -397,62 +431,41 @@ export class Generation {
     });
   }
 
-  #write(batch: External): void {
+  /** `putBytes`: those of its revisions. The batch stays as it is. */
+  writeBatch(batch: External, putBytes: number): void {
     assert(this.#closing === undefined, 'write to a closed store');
     try {
       native.batch_write(this.#db, batch, undefined);
     } catch (cause) {
       throw new StoreFatalError(`cannot write to ${this.path}: ${messageOf(cause)}`, { cause });
     }
-    native.batch_clear(batch);
     this.#wasWritten = true;
-    this.#logWriteback.wrote(this.#putBytes);
-    this.#lookForFiles();
-    this.#revisionBytes += this.#putBytes;
-    this.#putBytes = 0;
+    this.#logWriteback.wrote(putBytes);
+    this.#lookForFiles(putBytes);
+    this.#revisionBytes += putBytes;
     // About when RocksDB flushes the revisions: the logs then hold two flushes at most.
     if (this.#revisionBytes >= this.flushBytes) this.#flushMeta();
     this.#writeback.wake();
   }
 
-  #lookForFiles(): void {
-    this.#bytesSinceLook += this.#putBytes;
+  #lookForFiles(putBytes: number): void {
+    this.#bytesSinceLook += putBytes;
     // A small disk needs its space back at once, and has small files.
     if (this.#bytesSinceLook < RELEASE_LOOK_BYTES || this.flushBytes < FLUSH_BYTES_MAX) return;
     this.#bytesSinceLook = 0;
-    this.#space ??= new SpaceRelease(this.path, (name) =>
-      native
-        .db_get_property(this.#db, 'rocksdb.sstables')
-        .includes(` ${Number.parseInt(name, 10)}:`),
+    this.#space ??= new SpaceRelease(
+      this.path,
+      (name) => this.#closing !== undefined || this.state.hasTable(name),
     );
     void this.#space.look();
-  }
-
-  /** False also while it is being closed. */
-  #isFlushing(): boolean {
-    if (this.#closing !== undefined) return false;
-    return (
-      this.#waitingMemtables() >= (this.flushBytes < FLUSH_BYTES_MAX ? MEMTABLES_PER_FLUSH : 1)
-    );
-  }
-
-  #isCompacting(): boolean {
-    if (this.#closing !== undefined) return false;
-    return Number(native.db_get_property(this.#db, 'rocksdb.num-running-compactions')) > 0;
-  }
-
-  #waitingMemtables(): number {
-    return Number(native.db_get_property(this.#db, 'rocksdb.num-immutable-mem-table'));
   }
 
   #flushMeta(): void {
     this.#revisionBytes = 0;
     const ballast = new Uint8Array(BALLAST_BYTES);
     const batch = native.batch_init();
-    for (let i = 0; i < BALLAST_COUNT; i++) {
-      native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
-      this.#write(batch);
-    }
+    native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);
+    for (let i = 0; i < BALLAST_COUNT; i++) this.writeBatch(batch, 0);
   }
 
   #readError(cause: unknown): StoreFatalError {

@@ -2,13 +2,17 @@
 // generation is built alongside the live one, made durable and switched to. The old one is deleted
 // after its last reader. defragment.ts does the copying.
 
+import { rm } from 'node:fs/promises';
 import { AssertionError, assert } from '../../../../lib/base/assert.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { copyLiveRecords } from '../bulk/defragment.ts';
 import { GenerationBuildError, StoreFatalError } from '../errors.ts';
+import { BlockLayout } from '../records/block-layout.ts';
 import type { Layout } from '../records/layout.ts';
 import { loadState, type StoredState } from '../records/stored-state.ts';
+import { detachFiles, linkFiles } from '../transfer/links.ts';
+import { Echo } from './echo.ts';
 import type { Generation } from './generation.ts';
 import type { GenerationDirectory } from './generation-directory.ts';
 import { namedGeneration } from './generation-directory.ts';
@@ -31,6 +35,9 @@ export interface ReplacerHost {
   startOver(state: StoredState): void;
 }
 
+/** What keeps the next generation up to date. */
+type Follower = Pick<Successor, 'failure'>;
+
 /** It is unknown which generation the next start will find, so both must stay. */
 class SwitchError extends StoreFatalError {}
 
@@ -44,6 +51,7 @@ export class Replacer {
   readonly #spare: Set<Generation> = new Set();
   #defragmenting: Promise<void> | undefined = undefined;
   #replacing: Promise<void> | undefined = undefined;
+  #reopening: Promise<void> | undefined = undefined;
   readonly #closing: AbortController = new AbortController();
 
   constructor(generations: GenerationDirectory, logger: Logger, host: ReplacerHost) {
@@ -57,11 +65,33 @@ export class Replacer {
     return (
       this.#closing.signal.aborted ||
       this.#defragmenting !== undefined ||
-      this.#replacing !== undefined
+      this.#replacing !== undefined ||
+      this.#reopening !== undefined
     );
   }
 
-  /** See RocksBackend.defragment. */
+  get isCopying(): boolean {
+    return this.#defragmenting !== undefined;
+  }
+
+  /** Waits for `replaceWith` and `reopenLive`, however they end. */
+  async whenReplaced(): Promise<void> {
+    await Promise.allSettled([this.#replacing, this.#reopening]);
+  }
+
+  /**
+   * Switches to a clone of the live generation, which shares its tables and has the options that a
+   * start would give it. A GenerationBuildError leaves the store unchanged.
+   */
+  reopenLive(): Promise<void> {
+    if (this.isChanging) return Promise.reject(new GenerationBuildError('the store is changing'));
+    this.#reopening = this.#reopenLive().finally(() => {
+      this.#reopening = undefined;
+    });
+    return this.#reopening;
+  }
+
+  /** See RocksBackend.rewrite. */
   defragment(): Promise<void> {
     this.#defragmenting ??= this.#defragment().finally(() => {
       this.#defragmenting = undefined;
@@ -71,13 +101,14 @@ export class Replacer {
 
   /**
    * Fills and syncs a new generation, for `replaceWith` or `discard`. On failure, deletes it and
-   * throws GenerationBuildError.
+   * throws GenerationBuildError. `pays`: its content is worth compressing.
    */
   async build(
     fill: (empty: Generation, signal: AbortSignal) => Promise<void>,
+    pays: boolean = false,
   ): Promise<Generation> {
     const { signal } = this.#closing;
-    const generation = await this.#createGeneration();
+    const generation = await this.#createGeneration(pays);
     this.#spare.add(generation);
     try {
       signal.throwIfAborted();
@@ -87,6 +118,34 @@ export class Replacer {
       return generation;
     } catch (cause) {
       await this.discard(generation);
+      throw asBuildError(cause);
+    }
+  }
+
+  /** An empty directory beside the generations. A start removes it if the caller has not. */
+  makeDirectory(): Promise<string> {
+    return this.#generations.makeDirectory();
+  }
+
+  /** Like `build`, for a generation whose files `write` provides and `verify` then reads. */
+  async adopt(
+    write: (directory: string, signal: AbortSignal) => Promise<void>,
+    verify: (generation: Generation) => Promise<void>,
+  ): Promise<Generation> {
+    const { signal } = this.#closing;
+    const directory = await this.makeDirectory();
+    let generation: Generation | undefined;
+    try {
+      await write(directory, signal);
+      generation = await this.reopen(generationNumber(directory));
+      signal.throwIfAborted();
+      await verify(generation);
+      signal.throwIfAborted();
+      await generation.sync();
+      return generation;
+    } catch (cause) {
+      if (generation === undefined) await rm(directory, { recursive: true, force: true });
+      else await this.discard(generation);
       throw asBuildError(cause);
     }
   }
@@ -119,7 +178,7 @@ export class Replacer {
   async close(): Promise<void> {
     this.#closing.abort(new GenerationBuildError('the store is closing'));
     await Promise.all([this.#host.live(), ...this.#spare].map((one) => one.closeBorrowers()));
-    await Promise.allSettled([this.#defragmenting, this.#replacing]);
+    await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
     // The raft log may have recorded their snapshot, so the next start decides on them.
     await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
     await Promise.all(
@@ -128,7 +187,7 @@ export class Replacer {
   }
 
   async #defragment(): Promise<void> {
-    await this.#replacing?.catch(() => undefined);
+    await this.whenReplaced();
     await this.#host.whenSwept();
     const successor = new Successor(await this.#createGeneration());
     const state = this.#host.state();
@@ -144,7 +203,7 @@ export class Replacer {
       await successor.sync();
       await linkCheckpoint(this.#host.live().path, successor.generation.path);
       this.#checkSuccessor(successor);
-      await this.#commitTo(successor);
+      await this.#commitTo(successor.generation, successor);
     } catch (cause) {
       if (cause instanceof SwitchError) throw cause;
       this.#host.writeAlsoTo(undefined);
@@ -158,11 +217,45 @@ export class Replacer {
     this.#switchTo(successor.generation);
   }
 
+  async #reopenLive(): Promise<void> {
+    await this.#host.whenSwept();
+    const { signal } = this.#closing;
+    const [live, state, echo] = [this.#host.live(), this.#host.state(), new Echo()];
+    const { layout } = state;
+    assert(layout instanceof BlockLayout, 'a store of an old format is converted, not reopened');
+    const directory = await this.makeDirectory();
+    let clone: Generation | undefined;
+    try {
+      const files = await linkFiles(live.path, directory, {
+        whenCommitted: () => this.#host.whenCommitted(signal).then(() => signal.throwIfAborted()),
+        onView: () => {
+          live.echo = echo;
+        },
+      });
+      await detachFiles(directory, files);
+      clone = await this.#generations.openClone(directory);
+      await echo.catchUp(clone, signal);
+      await echo.sync();
+      await linkCheckpoint(live.path, directory);
+      this.#checkSuccessor(echo);
+      await this.#commitTo(clone, echo);
+    } catch (cause) {
+      if (cause instanceof SwitchError) throw cause;
+      live.echo = undefined;
+      if (clone === undefined) await rm(directory, { recursive: true, force: true });
+      else await this.#generations.discard(clone);
+      throw asBuildError(cause);
+    }
+    live.handOver(clone);
+    state.layout = new BlockLayout(clone, layout.directory);
+    this.#switchTo(clone);
+  }
+
   /** Unless it throws SwitchError, a failure leaves the live generation named. */
-  async #commitTo(successor: Successor): Promise<void> {
+  async #commitTo(generation: Generation, successor: Follower): Promise<void> {
     const live = this.#host.live();
     try {
-      await this.#makeCurrent(successor.generation);
+      await this.#makeCurrent(generation);
     } catch (error) {
       // A full disk fails the write of the new pointer, before it replaces the old one.
       const named = await namedGeneration(this.#generations.path);
@@ -174,7 +267,7 @@ export class Replacer {
   }
 
   async #replaceWith(prepare: () => Promise<Generation>): Promise<void> {
-    await this.#defragmenting?.catch(() => undefined);
+    await Promise.allSettled([this.#defragmenting, this.#reopening]);
     const generation = await prepare();
     this.#closing.signal.throwIfAborted();
     const state = await loadState(generation);
@@ -184,10 +277,10 @@ export class Replacer {
     this.#host.startOver(state);
   }
 
-  async #createGeneration(): Promise<Generation> {
+  async #createGeneration(pays: boolean = false): Promise<Generation> {
     this.#closing.signal.throwIfAborted();
     try {
-      return await this.#generations.create();
+      return await this.#generations.create(pays);
     } catch (cause) {
       throw asBuildError(cause);
     }
@@ -202,7 +295,7 @@ export class Replacer {
     }
   }
 
-  #checkSuccessor(successor: Successor): void {
+  #checkSuccessor(successor: Follower): void {
     this.#closing.signal.throwIfAborted();
     if (successor.failure !== undefined) throw asBuildError(successor.failure);
   }

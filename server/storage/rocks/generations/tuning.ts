@@ -2,6 +2,8 @@
 //
 // The binding can set the size of a memtable only through a preset that also compresses the older
 // tables with zstd. That costs processor time, so it is used only where memory or disk is small.
+// Its other form of compression covers all tables, and always trains a dictionary for each: it has
+// no option for the level or the dictionary. RocksDB holds a table in memory for that training.
 
 import path from 'node:path';
 import type { ColumnOptions, OpenOptions } from '@nxtedition/rocksdb/binding.js';
@@ -9,7 +11,7 @@ import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { processBudget } from '../../../../lib/process/memory-tuning.ts';
 import {
-  BACKGROUND_THREADS,
+  BACKGROUND_JOBS,
   FLUSH_BYTES_MIN,
   FLUSHES_PER_SMALL_DISK,
   META_CACHE_BYTES,
@@ -32,7 +34,7 @@ export function flushBytesOn(directory: string, wantedBytes: number): number {
  * The revisions have no filters, since nothing looks for a block that is not there, and no cache,
  * since mvcc caches hot values and the operating system the files.
  */
-export function openOptionsOf(flushBytes: number): OpenOptions {
+export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOptions {
   // The preset gives a memtable a quarter of its budget, and flushes two together.
   const preset: ColumnOptions =
     flushBytes < FLUSH_BYTES_MAX
@@ -40,12 +42,12 @@ export function openOptionsOf(flushBytes: number): OpenOptions {
       : {};
   return {
     createIfMissing: false,
-    parallelism: BACKGROUND_THREADS,
+    parallelism: BACKGROUND_JOBS,
     walCompression: false,
     compression: false,
     cacheSize: 0,
     columns: {
-      default: { compression: false, cacheSize: 0, optimize: 'range-lookup', ...preset },
+      default: { compression: isCompressed, cacheSize: 0, optimize: 'range-lookup', ...preset },
       meta: {
         compression: false,
         compaction: 'level',

@@ -59,6 +59,11 @@ export class Accounting {
     this.#inUseBytes = inUseBytes;
   }
 
+  /** Lowers the size to the size in use. */
+  shrink(): void {
+    this.#markBytes = this.#inUseBytes;
+  }
+
   /** The record to store with the batch; moves the mark. Valid until the next call. */
   settle(): Uint8Array {
     if (this.#inUseBytes > this.#markBytes) this.#markBytes = this.#inUseBytes;

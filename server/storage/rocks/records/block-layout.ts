@@ -28,17 +28,17 @@ export class BlockLayout implements Layout {
   readonly #packer: BlockPacker;
   readonly #key: RevisionKeyScratch = new RevisionKeyScratch();
 
-  /** For an empty generation; otherwise use `load`. */
-  constructor(generation: Generation, pages: readonly DirectoryPage[] = []) {
+  /** For an empty generation, or a clone of the one with that directory; otherwise use `load`. */
+  constructor(generation: Generation, directory: BlockDirectory = new BlockDirectory([])) {
     this.generation = generation;
-    this.directory = new BlockDirectory(pages);
+    this.directory = directory;
     this.#reader = new BlockReader(generation, this.directory);
     this.#packer = new BlockPacker((block) => this.directory.append(this.#put(block)));
   }
 
   /** Completes the saved pages with the blocks that follow them. Throws StoreOpenError. */
   static async load(generation: Generation, pages: readonly DirectoryPage[]): Promise<BlockLayout> {
-    const layout = new BlockLayout(generation, pages);
+    const layout = new BlockLayout(generation, new BlockDirectory(pages));
     await generation.openRevisions(endOf(layout)).drain((key, value) => {
       if (!isBlockKey(key)) {
         throw new StoreOpenError(

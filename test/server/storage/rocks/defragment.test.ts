@@ -214,6 +214,7 @@ it('lets a compaction start between two defragmentations', async () => {
   const defragmenting = (async () => {
     for (; rounds < 5 && sweep === 'busy'; rounds++) await store.defragment();
   })();
+  await setImmediate();
   const rule = { revision: 1, compactRevision: -1, isCompaction: true, crc: 0 };
   for (; sweep === 'busy'; await setImmediate()) sweep = store.openSweep(rule);
   expect(rounds).toBe(1);

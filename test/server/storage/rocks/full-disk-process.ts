@@ -21,14 +21,14 @@ async function write(megabytes: number) {
     store.putRevision(++main, 0, false, randomBytes(MB / 2));
     store.commit();
     await store.sync();
-    while (store.liveGeneration.isBehind()) await sleep(5);
+    while (store.liveGeneration.state.isBehind()) await sleep(5);
   }
 }
 
 await write(60);
 const { bavail, bsize } = statfsSync(disk);
 writeFileSync(path.join(disk, 'other'), new Uint8Array(bavail * bsize - 30 * MB));
-const failure = await store.defragment().catch((error: Error) => error.message);
+const failure = await store.rewrite().catch((error: Error) => error.message);
 await write(8);
 await store.close();
 store = await RocksBackend.open(options);

@@ -50,7 +50,7 @@ async function run(): Promise<object> {
       onView: () => {
         viewMain = main;
         if (mode === 'close') void store.close();
-        if (mode === 'defragment') defragmenting = store.defragment();
+        if (mode === 'defragment') defragmenting = store.rewrite();
       },
     });
     // The event loop waits some milliseconds for the thread, which a busy machine may exceed.

@@ -14,7 +14,7 @@ const counterKey = Buffer.from('counter');
 
 async function defragmentForever(): Promise<void> {
   for (;;) {
-    await store.defragment();
+    await (mode === 'reopen' ? store.replacer.reopenLive() : store.rewrite());
     writeOut('defragmented\n');
   }
 }
@@ -31,7 +31,7 @@ async function writeForever(): Promise<void> {
 }
 
 try {
-  await Promise.all([writeForever(), mode === 'defragment' ? defragmentForever() : undefined]);
+  await Promise.all([writeForever(), mode === 'write' ? undefined : defragmentForever()]);
 } catch (error) {
   writeOut(`failed ${error instanceof Error ? error.name : ''}: ${String(error)}\n`);
   process.exit(3);

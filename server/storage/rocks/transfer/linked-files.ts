@@ -1,0 +1,53 @@
+// Reads the captured files of the live generation as one stream, for a peer.
+
+import { rm } from 'node:fs/promises';
+import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
+import { EXPORT_PIECE_BYTES } from '../../limits.ts';
+import type { ViewOptions } from '../bulk/snapshot-thread.ts';
+import { type SentFile, sendFiles, streamBytesOf } from './file-stream.ts';
+import { linkFiles } from './links.ts';
+
+export class LinkedFiles {
+  readonly totalBytes: number;
+  readonly #directory: string;
+  readonly #pieces: AsyncGenerator<Uint8Array, void, void>;
+  #rest: Uint8Array = EMPTY_BYTES;
+
+  private constructor(directory: string, files: readonly SentFile[]) {
+    this.totalBytes = streamBytesOf(files);
+    this.#directory = directory;
+    this.#pieces = sendFiles(directory, files, EXPORT_PIECE_BYTES);
+  }
+
+  /** If it throws, it has not called `onView`. */
+  static async open({ store, signal, onView }: ViewOptions): Promise<LinkedFiles> {
+    if (store.hasOldLayout) throw new Error('the store has an old format');
+    const generation = store.liveGeneration;
+    const directory = await store.replacer.makeDirectory();
+    const whenCommitted = async (): Promise<void> => {
+      await store.whenCommitted(signal);
+      signal?.throwIfAborted();
+      if (store.liveGeneration !== generation) throw new Error('the store was replaced');
+    };
+    try {
+      const files = await linkFiles(generation.path, directory, { whenCommitted, onView });
+      return new LinkedFiles(directory, files);
+    } catch (error) {
+      await rm(directory, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  /** Up to `sizeBytes`, none at the end. They are valid until the next read. */
+  async read(sizeBytes: number): Promise<Uint8Array> {
+    if (this.#rest.length === 0) this.#rest = (await this.#pieces.next()).value ?? EMPTY_BYTES;
+    const piece = this.#rest.subarray(0, sizeBytes);
+    this.#rest = this.#rest.subarray(piece.length);
+    return piece;
+  }
+
+  async close(): Promise<void> {
+    await this.#pieces.return();
+    await rm(this.#directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,114 @@
+// Captures the live generation as hard links, which take no room and outlive RocksDB's deletions.
+// The result is what kill -9 would leave at that moment: tables never change, and the logs and the
+// manifest only grow, so their sizes fix them.
+
+import {
+  createReadStream,
+  createWriteStream,
+  linkSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { link, readdir, rename } from 'node:fs/promises';
+import path from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { nextTurn } from '../../../../lib/process/real-timers.ts';
+import { codeOf } from '../errors.ts';
+import { LINK_TRIES, WRITEBACK_PIECE_BYTES } from '../limits.ts';
+import { isSentName, type SentFile } from './file-stream.ts';
+
+export interface Capture {
+  /** Resolves when no writes are staged. Rejects if the capture must stop. */
+  whenCommitted(): Promise<void>;
+  /** Called in the turn that fixes the content. */
+  onView(): void;
+}
+
+/** Throws on a file system without hard links, and if RocksDB's files do not hold still. */
+export async function linkFiles(from: string, to: string, capture: Capture): Promise<SentFile[]> {
+  const links = new Links(from, to);
+  await links.addTables();
+  for (let tries = 0; tries < LINK_TRIES; tries++) {
+    await nextTurn();
+    await capture.whenCommitted();
+    const files = links.capture();
+    if (files === undefined) continue;
+    capture.onView();
+    return files;
+  }
+  throw new Error(`the files in ${from} keep changing`);
+}
+
+/** Replaces the links to files that still grow with copies, so that RocksDB may open them. */
+export async function detachFiles(directory: string, files: readonly SentFile[]): Promise<void> {
+  for (const { name, sizeBytes } of files.filter((file) => /\.log$|^MANIFEST/.test(file.name))) {
+    const file = path.join(directory, name);
+    const part = { end: sizeBytes - 1, highWaterMark: WRITEBACK_PIECE_BYTES };
+    const bytes = sizeBytes === 0 ? [] : createReadStream(file, part);
+    await pipeline(bytes, createWriteStream(`${file}.tmp`));
+    await rename(`${file}.tmp`, file);
+  }
+}
+
+class Links {
+  readonly #from: string;
+  readonly #to: string;
+  readonly #linked: Set<string> = new Set();
+
+  constructor(from: string, to: string) {
+    this.#from = from;
+    this.#to = to;
+  }
+
+  /** There may be thousands, so most are linked ahead of the turn that captures the store. */
+  async addTables(): Promise<void> {
+    for (const name of await readdir(this.#from)) {
+      if (!name.endsWith('.sst')) continue;
+      await link(path.join(this.#from, name), path.join(this.#to, name)).then(
+        () => this.#linked.add(name),
+        ignoreMissing,
+      );
+    }
+  }
+
+  /**
+   * No writes may be staged. Returns undefined if a flush or a compaction has ended meanwhile.
+   * RocksDB records that in the manifest before it deletes a file.
+   */
+  capture(): SentFile[] | undefined {
+    const before = this.#manifest();
+    const files: SentFile[] = [];
+    for (const name of readdirSync(this.#from).filter(isSentName)) {
+      try {
+        files.push({ name, sizeBytes: this.#link(name) });
+      } catch (error) {
+        ignoreMissing(error);
+      }
+    }
+    return before !== undefined && before === this.#manifest() ? files : undefined;
+  }
+
+  /** Returns the size of the file. */
+  #link(name: string): number {
+    const target = path.join(this.#to, name);
+    // It is replaced, not appended to.
+    if (name === 'CURRENT' && this.#linked.delete(name)) rmSync(target);
+    if (!this.#linked.has(name)) linkSync(path.join(this.#from, name), target);
+    this.#linked.add(name);
+    return statSync(target).size;
+  }
+
+  /** Its name and size. */
+  #manifest(): string | undefined {
+    const name = readFileSync(path.join(this.#from, 'CURRENT'), 'latin1').trimEnd();
+    const found = statSync(path.join(this.#from, name), { throwIfNoEntry: false });
+    return found && `${name} ${found.size}`;
+  }
+}
+
+/** RocksDB has deleted a file since it was listed. */
+function ignoreMissing(error: unknown): void {
+  if (codeOf(error) !== 'ENOENT') throw error;
+}

@@ -1,0 +1,120 @@
+// Goal: a store of Pods is compressed, moves between members as files, and needs no maintenance,
+// while the last release can still read and join it. Method: real members, some on small volumes.
+// A failure means a disk that fills, an alarm that never ends, or no way back.
+
+import { createHash } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { TestCluster } from '../support/cluster.ts';
+import { Pods } from '../support/pods.ts';
+import { retried, until } from '../support/until.ts';
+
+const MIB = 2 ** 20;
+const PATIENT = { timeoutMs: 120_000 };
+const pods = new Pods();
+const noise = (i) => createHash('shake256', { outputLength: 500_000 }).update(`${i}`).digest();
+/** Fewer and larger requests than single Pods, to save time. */
+const manyPods = (i) => Buffer.concat(Array.from({ length: 40 }, (_, n) => pods.value(40 * i + n)));
+
+async function write({ client }, count, make) {
+  let next = 0;
+  const writer = async () => {
+    while (next < count) await client.kv.put(`key/${next}`, make(next++), PATIENT);
+  };
+  await Promise.all([writer(), writer(), writer(), writer()]);
+}
+
+async function compact({ client }) {
+  const { header } = await client.kv.get('none');
+  await client.kv.compact(header.revision, { physical: true, ...PATIENT });
+}
+
+const generations = ({ dataDir }) =>
+  readdirSync(`${dataDir}/member/rocks`).filter((name) => name.startsWith('0'));
+const alarms = async ({ client }) => (await client.maintenance.alarms()).alarms.length;
+const sizeOf = ({ log }) => Number(/"incoming-snapshot-size-bytes":(\d+)/.exec(log)[1]);
+
+it('compresses Pods, sends them as files, and can be rolled back', () =>
+  TestCluster.run({ size: 1, args: [`--memory-limit-bytes=${1024 * MIB}`] }, async (cluster) => {
+    const first = cluster.member('a');
+    await write(first, 700, manyPods);
+    await first.whenLogged('the store is compressed from now on');
+    await write(first, 700, manyPods);
+    await compact(first);
+    await first.client.kv.put('after', 'the compaction');
+    await until('one generation', () => generations(first).length === 1);
+    const before = generations(first);
+    await first.client.maintenance.defragment(first.url, PATIENT);
+    const { dbSize, dbSizeInUse } = await first.status();
+    expect([generations(first), dbSize - dbSizeInUse < 4096]).toEqual([before, true]);
+
+    for (const [name, kind] of [
+      ['b', 'ours'],
+      ['c', '0.3.0'],
+    ]) {
+      const member = await cluster.create({ name, kind });
+      const id = await cluster.join(member, true);
+      await cluster.compareHashes();
+      expect(sizeOf(member) < dbSizeInUse / 2).toBe(kind === 'ours');
+      await first.client.cluster.memberRemove(id);
+      await cluster.remove(member);
+    }
+
+    const { header } = await first.client.kv.put('last', 'write');
+    const { hash } = await first.hashKv(header.revision);
+    await first.kill();
+    const earlier = await cluster.create({ name: 'a', kind: '0.3.0' });
+    await first.close();
+    await cluster.restart(earlier);
+    expect((await earlier.hashKv(header.revision)).hash).toBe(hash);
+    expect((await earlier.client.kv.get('key/', { prefix: true, limit: 3 })).kvs).toHaveLength(3);
+  }));
+
+it('leaves values alone that do not compress', () =>
+  TestCluster.run({ size: 1 }, async (cluster) => {
+    const member = cluster.member('a');
+    const values = Array.from({ length: 37 }, (_, i) => noise(i));
+    await write(member, 700, (i) => values[i % values.length]);
+    await member.stop();
+    const [generation] = generations(member);
+    expect(readdirSync(`${member.dataDir}/member/rocks/${generation}`)).not.toContain('COMPRESSED');
+  }));
+
+it.each(['in-use', 'size'])('clears NOSPACE after a compaction only with in-use: %s', (mode) => {
+  const args = [`--quota-mode=${mode}`, `--quota-backend-bytes=${4 * MIB}`];
+  return TestCluster.run({ size: 3, args }, async (cluster) => {
+    const [leader, follower] = await cluster.leaderFirst();
+    const fill = async () => {
+      for (let i = 0; i < 20; i++) await follower.client.kv.put('key', noise(i));
+    };
+    await expect(fill()).rejects.toThrow('space exceeded');
+    await follower.kill();
+    await compact(leader);
+    if (mode === 'in-use') {
+      await retried('a write', () => leader.client.kv.put('key', noise(0)));
+      expect(await alarms(leader)).toBe(0);
+    } else {
+      await cluster.restart(follower);
+      await expect(leader.client.kv.put('key', noise(0))).rejects.toThrow('space exceeded');
+    }
+  });
+});
+
+it.runIf(process.getuid?.() === 0)('serves reads and deletes on a nearly full disk', () => {
+  const options = { size: 1, args: ['--quota-mode=in-use'], volumeBytes: 700 * MIB };
+  return TestCluster.run(options, async (cluster) => {
+    const member = cluster.member('a');
+    await expect(write(member, 2000, noise)).rejects.toThrow('space exceeded');
+    const { errors, dbSizeInUse } = await member.status();
+    expect(errors).toContain('etcdserver: the disk is nearly full');
+    expect(dbSizeInUse).toBeGreaterThan(100 * MIB);
+    expect((await member.client.kv.get('key/1')).kvs).toHaveLength(1);
+    await member.kill();
+    await cluster.restart(member);
+    await member.client.kv.delete('key/', { prefix: true });
+    await compact(member);
+    await until('the end of the alarm', async () => (await alarms(member)) === 0);
+    await write(member, 20, noise);
+    expect([member.exits, (await member.status()).errors]).toEqual([[], []]);
+  });
+});

@@ -1,0 +1,142 @@
+// Goal: a store is compressed where that pays and nowhere else, without a copy and without a change
+// of its content. Method: samples of several kinds of values, and real stores beside a reference.
+// A failure means wasted disk, slower small values, or lost writes.
+
+import { createHash } from 'node:crypto';
+import { readdirSync, rmSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
+import {
+  markCompressed,
+  paysFor,
+} from '../../../../server/storage/rocks/generations/compression.ts';
+import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
+import { MemoryBackend } from '../../../support/memory-backend.ts';
+import { Pods } from '../../../support/pods.ts';
+import { until } from '../../../support/until.ts';
+import { contentOf } from './store-content.ts';
+import { openStore, temporaryDirectory } from './temporary-store.ts';
+
+const GB = 1e9;
+const pods = new Pods();
+const noise = (i, length) =>
+  createHash('shake256', { outputLength: length }).update(`${i}`).digest();
+const values = (make) => Array.from({ length: 200 }, (_, i) => make(i));
+
+it.each([
+  ['Pods in a large store', (i) => pods.value(i), GB, true],
+  ['Pods in a small store', (i) => pods.value(i), GB / 10, false],
+  ['encrypted Secrets', (i) => Buffer.concat([Buffer.alloc(200), noise(i, 6000)]), GB, false],
+  ['Base64', (i) => Buffer.from(noise(i, 6000).toString('base64')), GB, false],
+  ['small values', () => Buffer.alloc(300), GB, false],
+])('for %s', (_, make, storeBytes, pays) => {
+  expect(paysFor(values(make), storeBytes)).toBe(pays);
+});
+
+it('does not pay without values', () => expect(paysFor([], GB)).toBe(false));
+
+it('reopens beside writers, with writes staged in every turn', async () => {
+  const directory = await temporaryDirectory();
+  const [store, reference] = [await openStore(directory), new MemoryBackend()];
+  let main = 1;
+  const write = () => {
+    const value = pods.value(++main).subarray(0, 300);
+    for (const backend of [store, reference]) {
+      backend.putRevision(main, 0, false, value);
+      backend.put('lease', Buffer.from(`${main}`), value.subarray(0, 8));
+      backend.delete('lease', Buffer.from(`${main - 3}`));
+      if (main % 5 === 0) backend.deleteRevision(main - 2, 0, false);
+      if (store.isCommitAwaited || main % 7 === 0) backend.commit();
+    }
+  };
+  for (let i = 0; i < 500; i++) write();
+  await markCompressed(store.liveGeneration.path);
+  let isOver = false;
+  const reopened = store.replacer.reopenLive().finally(() => (isOver = true));
+  for (; !isOver; await setImmediate()) write();
+  await reopened;
+  expect(store.liveGeneration.isCompressed).toBe(true);
+  for (const backend of [store, reference]) backend.commit();
+  expect(contentOf(store)).toEqual(contentOf(reference));
+  await until('the old generation is gone', () => readdirSync(directory).length === 2);
+  await store.close();
+  const again = await openStore(directory);
+  expect(again.liveGeneration.isCompressed).toBe(true);
+  expect(contentOf(again)).toEqual(contentOf(reference));
+  await again.rewrite();
+  expect(again.liveGeneration.isCompressed).toBe(true);
+});
+
+it('stays as it is when the clone cannot be opened', async () => {
+  const directory = await temporaryDirectory();
+  const store = await openStore(directory);
+  const { path } = store.liveGeneration;
+  store.putRevision(2, 0, false, pods.value(1));
+  store.commit();
+  rmSync(`${path}/${readdirSync(path).find((name) => name.startsWith('MANIFEST'))}`);
+  await expect(store.replacer.reopenLive()).rejects.toThrow('cannot build');
+  expect([store.liveGeneration.path, readdirSync(directory).length]).toEqual([path, 2]);
+  store.putRevision(3, 0, false, pods.value(1));
+  store.commit();
+  expect(contentOf(store)).toHaveLength(2);
+});
+
+it.each([
+  ['auto', false, undefined, false],
+  ['auto', true, undefined, true],
+  ['on', false, undefined, true],
+  ['off', true, undefined, false],
+  ['on', true, 8 << 20, false],
+])('with %s, the mark %s and flushes of %s', async (compression, isMarked, flushBytes, is) => {
+  const directory = await temporaryDirectory();
+  const first = await openStore(directory);
+  if (isMarked) await markCompressed(first.liveGeneration.path);
+  await first.close();
+  const store = await RocksBackend.open({
+    directory,
+    logger: SILENT_LOGGER,
+    compression,
+    flushBytes,
+  });
+  await store.close();
+  expect(store.liveGeneration.isCompressed).toBe(is);
+});
+
+it('defragments at once, without a copy, only a store whose space is free', async () => {
+  const store = await openStore();
+  for (let main = 2; main < 1000; main++) store.putRevision(main, 0, false, pods.value(main));
+  store.commit();
+  const remove = async (from, to) => {
+    const { path } = store.liveGeneration;
+    for (let main = from; main < to; main++) store.deleteRevision(main, 0, false);
+    store.commit();
+    expect(store.sizeBytes() - store.sizeInUseBytes()).toBeGreaterThan(4096);
+    await store.defragment();
+    expect(store.sizeBytes() - store.sizeInUseBytes()).toBeLessThan(4096);
+    return store.liveGeneration.path === path ? 'in place' : 'copied';
+  };
+  expect(await remove(2, 10)).toBe('in place');
+  expect(await remove(10, 250)).toBe('copied');
+});
+
+it('frees the space of deleted records without writers', async () => {
+  const directory = await temporaryDirectory();
+  const store = await RocksBackend.open({ directory, logger: SILENT_LOGGER, flushBytes: 4 << 20 });
+  for (let main = 2; main < 5000; main++) {
+    store.putRevision(main, 0, false, noise(main, 12_000));
+    if (main % 20 === 0) store.commit();
+    while (store.liveGeneration.state.isBehind()) await setImmediate();
+  }
+  for (let main = 2; main < 4500; main++) store.deleteRevision(main, 0, false);
+  store.commit();
+  const before = contentOf(store).length;
+  await store.reclaim();
+  expect(store.liveGeneration.state.tableBytes()).toBeLessThan(20e6);
+  const filled = store.liveGeneration.state.storedBytes();
+  await store.reclaim();
+  expect(store.liveGeneration.state.storedBytes()).toBeLessThanOrEqual(filled);
+  expect(contentOf(store)).toHaveLength(before);
+  await store.close();
+  expect(contentOf(await openStore(directory))).toHaveLength(before);
+});
