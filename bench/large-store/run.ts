@@ -1,0 +1,67 @@
+// `npm run bench:large-store`: time, memory and disk of one member with gigabytes of Pods.
+
+import { tmpdir } from 'node:os';
+import { freeBytesOf } from '../../lib/process/disk-space.ts';
+import { printLine } from '../../lib/process/output.ts';
+import { scriptOptions } from '../../lib/process/script-options.ts';
+import { TestCluster } from '../../test/support/cluster.ts';
+import { LargeStore } from './steps.ts';
+
+const STEPS = ['defragment', 'verify', 'restart', 'join', 'backup'];
+/** Per byte of live data: a snapshot and its restored copy, or an uncompressed store and a copy. */
+const DISK_PARTS = 3;
+
+const USAGE = `Usage: npm run bench:large-store -- [options]
+  --gigabytes N     of live Pods; as much history follows (default: 3)
+  --cycles N        of updates and compaction (default: 1)
+  --after N         seconds of writes after each compaction (default: 20)
+  --steps LIST      what follows, of ${STEPS.join(',')} (default: all)
+  --memory MIB      the limit of a cgroup for each member; needs root
+  --flags TEXT      further flags of the members
+  --etcd PATH       measure this server instead; Go etcd has no "verify"
+  --etcdutl PATH    restore with this program`;
+
+const options = scriptOptions(USAGE, {
+  gigabytes: { type: 'string', default: '3' },
+  cycles: { type: 'string', default: '1' },
+  after: { type: 'string', default: '20' },
+  steps: { type: 'string', default: STEPS.join(',') },
+  memory: { type: 'string' },
+  flags: { type: 'string', default: '' },
+  etcd: { type: 'string' },
+  etcdutl: { type: 'string' },
+});
+const liveBytes = 1e9 * Number(options.gigabytes);
+const steps = options.steps.split(',').filter((step) => step !== '');
+const unknown = steps.find((step) => !STEPS.includes(step));
+if (unknown !== undefined) throw new Error(`--steps has no ${unknown}: choose from ${STEPS}`);
+if (!(liveBytes > 0)) throw new Error('--gigabytes needs a positive number');
+if ((await freeBytesOf(tmpdir())) < DISK_PARTS * liveBytes) {
+  throw new Error(`${tmpdir()} needs ${(DISK_PARTS * liveBytes) / 1e9} GB of free space`);
+}
+
+const cluster = await TestCluster.start({
+  size: 1,
+  args: [`--quota-backend-bytes=${10 * liveBytes}`, ...options.flags.split(' ').filter(Boolean)],
+  ...(options.etcd === undefined ? {} : { bin: options.etcd }),
+  ...(options.memory === undefined ? {} : { memoryLimitBytes: Number(options.memory) * 2 ** 20 }),
+});
+try {
+  const store = new LargeStore(cluster, liveBytes);
+  await store.fill();
+  for (let i = 0; i < Number(options.cycles); i++) await store.cycle(1000 * Number(options.after));
+  if (steps.includes('defragment')) await store.defragment();
+  if (steps.includes('verify')) await store.verify();
+  if (steps.includes('restart')) await store.restart();
+  if (steps.includes('join')) await store.join();
+  if (steps.includes('backup')) await store.backUpAndRestore(options.etcdutl);
+} finally {
+  for (const { name, log, exits } of cluster.members) {
+    const problems = log.split('\n').filter((line) => /"level":"(?:error|fatal)"/.test(line));
+    for (const line of [...problems.slice(0, 5), ...exits.map((exit) => JSON.stringify(exit))]) {
+      printLine(`${name}: ${line}`);
+    }
+  }
+  // Also after a failure: the data is too large to keep.
+  await cluster.close();
+}
