@@ -209,6 +209,9 @@ spec:
                         (has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.volume) ? 1 :
                         0) == 1
                       message: exactly one of s3, azure and volume is required
+                compress:
+                  type: boolean
+                  description: Compresses the backup with gzip, before any encryption. A restore recognises it.
                 encryption:
                   type: object
                   description: >-

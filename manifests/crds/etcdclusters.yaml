@@ -243,6 +243,15 @@ spec:
                         alarm (default: status.defaultQuota, or 2Gi).
                       pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                       maxLength: 32
+                    quotaMode:
+                      type: string
+                      description: >-
+                        What counts toward the quota. With in-use, only data in use: no
+                        defragmentation is needed, and NOSPACE clears by itself and is also raised
+                        for a nearly full volume (default: status.defaultQuotaMode, or size).
+                      enum:
+                        - size
+                        - in-use
                     autoCompactionMode:
                       type: string
                       description: 'Unit of autoCompactionRetention: time (periodic) or revisions.'
@@ -5393,6 +5402,11 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 16
                       default: 168h
+                    compress:
+                      type: boolean
+                      description: >-
+                        Compresses the archive with gzip, before any encryption. Releases before
+                        0.4.0 cannot read it.
                     verify:
                       type: boolean
                       description: >-
@@ -7751,7 +7765,7 @@ spec:
                     ||
                     arg.matches('^--(quota-backend-bytes|auto-compaction-mode|auto-compaction-retention|snapshot-count|heartbeat-interval|election-timeout|max-request-bytes|log-level)(=|$)')
                     ||
-                    arg.matches('^--((archive-require-encryption|archive-s3-path-style|archive-verify|auth-end-revoked-streams|corrupt-auto-recover|enable-distributed-tracing|enable-grpc-gateway|enable-log-rotation|enable-pprof|enable-v2|grpc-gateway-old-errors|initial-election-tick-advance|learner-serve-reads|memory-mlock|peer-skip-client-san-verification|pre-vote|socket-reuse-address|socket-reuse-port)(=([01tTfF]|true|false|TRUE|FALSE|True|False))?|(auth-token-ttl|backend-batch-limit|bcrypt-cost|bootstrap-defrag-threshold-megabytes|compaction-batch-limit|distributed-tracing-sampling-rate|leader-priority|learner-lag-entries|max-concurrent-streams|max-learners|max-pending-response-bytes|max-snapshots|max-txn-ops|max-wals|memory-limit-bytes|self-signed-cert-validity|snapshot-catchup-entries)=[-+]?[0-9][0-9a-zA-Z_]*|(archive-interval|archive-retention|backend-batch-interval|compact-hash-check-time|compaction-sleep-interval|corrupt-check-time|disk-stall-timeout|downgrade-check-time|grpc-keepalive-interval|grpc-keepalive-min-time|grpc-keepalive-timeout|learner-auto-promote-after|learner-standby-after|raft-read-timeout|raft-write-timeout|scrub-interval|warning-apply-duration|warning-unary-request-duration|watch-progress-notify-interval)=[-+]?(0|([0-9]+([.][0-9]*)?(ns|us|ms|s|m|h))+)|(archive-age-recipient|archive-azure-account|archive-azure-endpoint|archive-azure-keys-dir|archive-s3-encryption|archive-s3-endpoint|archive-s3-keys-dir|archive-s3-kms-key-id|archive-s3-region|archive-url|audit-log-path|audit-log-rotation-config-json|audit-policy|auth-token|backend-bbolt-freelist-type|cipher-suites|client-cert-allowed-hostname|cluster-version-max|cors|disk-repair|distributed-tracing-address|distributed-tracing-instance-id|distributed-tracing-service-name|feature-gates|host-whitelist|listen-console-urls|log-format|log-outputs|log-rotation-config-json|logger|metrics|peer-cert-allowed-cn|peer-cert-allowed-hostname|tls-max-version|tls-min-version|v2-deprecation)=.*|experimental-.*)$'))
+                    arg.matches('^--((archive-compress|archive-require-encryption|archive-s3-path-style|archive-verify|auth-end-revoked-streams|corrupt-auto-recover|enable-distributed-tracing|enable-grpc-gateway|enable-log-rotation|enable-pprof|enable-v2|grpc-gateway-old-errors|initial-election-tick-advance|learner-serve-reads|memory-mlock|peer-skip-client-san-verification|pre-vote|socket-reuse-address|socket-reuse-port)(=([01tTfF]|true|false|TRUE|FALSE|True|False))?|(auth-token-ttl|backend-batch-limit|bcrypt-cost|bootstrap-defrag-threshold-megabytes|compaction-batch-limit|distributed-tracing-sampling-rate|leader-priority|learner-lag-entries|max-concurrent-streams|max-learners|max-pending-response-bytes|max-snapshots|max-txn-ops|max-wals|memory-limit-bytes|self-signed-cert-validity|snapshot-catchup-entries)=[-+]?[0-9][0-9a-zA-Z_]*|(archive-interval|archive-retention|backend-batch-interval|compact-hash-check-time|compaction-sleep-interval|corrupt-check-time|disk-stall-timeout|downgrade-check-time|grpc-keepalive-interval|grpc-keepalive-min-time|grpc-keepalive-timeout|learner-auto-promote-after|learner-standby-after|raft-read-timeout|raft-write-timeout|scrub-interval|warning-apply-duration|warning-unary-request-duration|watch-progress-notify-interval)=[-+]?(0|([0-9]+([.][0-9]*)?(ns|us|ms|s|m|h))+)|(archive-age-recipient|archive-azure-account|archive-azure-endpoint|archive-azure-keys-dir|archive-s3-encryption|archive-s3-endpoint|archive-s3-keys-dir|archive-s3-kms-key-id|archive-s3-region|archive-url|audit-log-path|audit-log-rotation-config-json|audit-policy|auth-token|backend-bbolt-freelist-type|cipher-suites|client-cert-allowed-hostname|cluster-version-max|cors|disk-repair|distributed-tracing-address|distributed-tracing-instance-id|distributed-tracing-service-name|feature-gates|host-whitelist|listen-console-urls|log-format|log-outputs|log-rotation-config-json|logger|metrics|peer-cert-allowed-cn|peer-cert-allowed-hostname|quota-mode|store-compression|tls-max-version|tls-min-version|v2-deprecation)=.*|experimental-.*)$'))
                   message: >-
                     extraArgs has a flag that etcd does not have, or a value that it cannot read:
                     see etcd --help
@@ -8061,6 +8075,12 @@ spec:
                     on volumes below 3Gi. It rises when the database needs it and the volumes have
                     grown.
                   maxLength: 32
+                defaultQuotaMode:
+                  type: string
+                  description: >-
+                    Default of spec.options.quotaMode: in-use, unless the cluster is older than that
+                    field, or was taken over or adopted.
+                  maxLength: 16
                 clusterToken:
                   type: string
                   description: The --initial-cluster-token of adopted members.

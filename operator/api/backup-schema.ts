@@ -14,6 +14,9 @@ export const BACKUP_PHASES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Dele
 const BACKUP_SPEC_FIELDS: Readonly<Record<string, Schema>> = {
   clusterName: objectName('Name of the EtcdCluster, in the same namespace.'),
   bucket: BUCKET_SCHEMA,
+  compress: flag(
+    'Compresses the backup with gzip, before any encryption. A restore recognises it.',
+  ),
   encryption: record(
     'Encrypts the backup with age. A restore needs spec.backupPods.identitySecretRef of its EtcdCluster.',
     { recipients: RECIPIENTS_SCHEMA },

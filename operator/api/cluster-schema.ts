@@ -121,6 +121,10 @@ const OPTIONS = record(
         maxLength: 32,
       },
     ),
+    quotaMode: text(
+      'What counts toward the quota. With in-use, only data in use: no defragmentation is needed, and NOSPACE clears by itself and is also raised for a nearly full volume (default: status.defaultQuotaMode, or size).',
+      { enum: ['size', 'in-use'] },
+    ),
     autoCompactionMode: text('Unit of autoCompactionRetention: time (periodic) or revisions.', {
       enum: ['periodic', 'revision'],
     }),

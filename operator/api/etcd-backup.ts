@@ -55,7 +55,7 @@ export function bucketBelow({ s3, azure }: BucketSpec, folder: string | undefine
 export function backupFile({ metadata, spec }: EtcdBackup, attempt: number): string {
   const { name, namespace = 'default', uid = '', creationTimestamp = '' } = metadata;
   const time = creationTimestamp.replaceAll(/[-:]/g, '');
-  const extension = spec.encryption === undefined ? 'db' : 'db.age';
+  const extension = `db${spec.compress ? '.gz' : ''}${spec.encryption ? '.age' : ''}`;
   return `${namespace}/${spec.clusterName}/${time}-${name}-${uid.slice(0, 8)}-${attempt}.${extension}`;
 }
 

@@ -161,11 +161,11 @@ export const CONDITION_REASONS = {
   CorruptMembers:
     'So many members have the CORRUPT alarm that removing them would cause quorum loss, or it is not known which. Nothing is touched; compare hashes (etcdctl endpoint hashkv) and restore.',
   DatabaseQuotaExceeded:
-    'NOSPACE alarm: writes are refused. The event DatabaseFull names the largest prefixes. With maintenance.noSpaceRemedy the operator compacts, defragments and disarms, with storage.autoGrow it raises the quota and disarms; otherwise do so manually.',
+    'NOSPACE alarm: writes are refused. The event DatabaseFull names the largest prefixes. With maintenance.noSpaceRemedy the operator compacts, defragments and disarms, with storage.autoGrow it raises the quota and disarms; otherwise do so manually. With options.quotaMode in-use, a compaction or a larger quota is enough.',
   OutOfMemory:
     'A member was killed for exceeding its memory limit. Raise resources.limits.memory; replacing would not help.',
   VolumeFull:
-    'A member exits because its volume is full. Raise storage.size, and keep options.quotaBackendBytes at half of it or less.',
+    'A member exits, or has raised NOSPACE, because its volume is full. Raise storage.size, or delete keys and compact.',
   VolumeNotShrunk:
     'storage.size is less than a new volume needs for the database of this member: volumes stay as they are. Raise storage.size, or compact and defragment.',
   VolumeNotGrown:

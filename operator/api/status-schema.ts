@@ -108,6 +108,10 @@ export const STATUS_SCHEMA: Schema = record('Last observed state of the cluster.
     'Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown.',
     { maxLength: 32 },
   ),
+  defaultQuotaMode: text(
+    'Default of spec.options.quotaMode: in-use, unless the cluster is older than that field, or was taken over or adopted.',
+    { maxLength: 16 },
+  ),
   clusterToken: text('The --initial-cluster-token of adopted members.', { maxLength: 256 }),
   lastValidSpec: {
     type: 'object',

@@ -9,6 +9,7 @@
 import { once } from 'node:events';
 import type { EtcdClient } from '../../client/client.ts';
 import { memberAddress } from '../../client/member-address.ts';
+import { DISK_NEARLY_FULL } from '../../lib/base/member-report.ts';
 import type { MemberAct } from '../model/action.ts';
 import type { Account, ObservedAuth, SeenAccount } from '../model/auth.ts';
 import type { LoadedCertificates } from '../model/loaded.ts';
@@ -108,6 +109,7 @@ export class EtcdMembers {
       raftTerm: reply.raftTerm,
       raftAppliedIndex: reply.raftAppliedIndex,
       hasAlarms: reply.errors.some((text) => !NOT_AN_ALARM.test(text)),
+      ...(reply.errors.includes(DISK_NEARLY_FULL) && { isDiskNearlyFull: true }),
       ...(disk === undefined ? {} : { disk }),
     };
   }

@@ -89,6 +89,8 @@ export interface MemberAnswer {
   readonly raftAppliedIndex: number;
   /** Whether the member reports any alarm. Listing them takes a separate call. */
   readonly hasAlarms: boolean;
+  /** It has raised NOSPACE for its disk, and would raise it again if that were disarmed. */
+  readonly isDiskNearlyFull?: boolean;
   /** Undefined for a member that does not report it, such as Go etcd. */
   readonly disk?: DiskReport;
 }

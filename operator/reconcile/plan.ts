@@ -14,6 +14,7 @@ import { CLUSTER_FINALIZER } from '../api/names.ts';
 import { type Action, inChain, normal, warning } from '../model/action.ts';
 import type { Observed } from '../model/observed.ts';
 import { clusterContext } from '../specs/context.ts';
+import { defaultQuotaModeOf } from '../specs/quota-mode.ts';
 import { noteArchive } from './backups/archive.ts';
 import { CONCERNS } from './concerns.ts';
 import { MEANWHILE, underInvalidSpec } from './last-valid.ts';
@@ -75,6 +76,7 @@ export function plan(seen: Observed, nowMs: number): Plan {
   const context = {
     ...clusterContext(cluster, spec, target.version, observed.clusterDomain),
     endsStreamsByDefault: endsStreamsByDefault(observed),
+    defaultQuotaMode: defaultQuotaModeOf(cluster, observed.pods),
   };
   const view = buildView(observed, context, nowMs);
   const { upkeep, step: decided, last } = decide(view, target.problem);

@@ -45,13 +45,14 @@ export function isHashedEnv({ name }: { readonly name?: unknown }): boolean {
 export function archiveEnv({ spec: { archive } }: ClusterContext): readonly EnvVar[] {
   const store = objectStoreOf(archive ?? {});
   if (archive === undefined || store === undefined) return [];
-  const { encryption, interval, retention, verify } = archive;
+  const { compress, encryption, interval, retention, verify } = archive;
   const settings: readonly Setting[] = [
     ['url', store.url],
     ...store.settings(`${DIRECTORY}/archive-ca`, `${DIRECTORY}/archive-keys`),
     ['age-recipient', encryption?.recipients.join(',')],
     ['age-identity-file', encryption?.identitySecretRef && `${DIRECTORY}/archive-identity`],
     ['require-encryption', encryption && true],
+    ['compress', compress || undefined],
     ['interval', interval],
     ['retention', retention],
     ['verify', verify],

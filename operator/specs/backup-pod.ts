@@ -40,6 +40,7 @@ export function buildSaveAgent({ backup, cluster, attempt, image }: SaveRequest)
       `--endpoints=${endpoints.join(',')}`,
       '--direct',
       '--scratch=/scratch',
+      ...(backup.spec.compress === true ? ['--compress'] : []),
       ...(backup.spec.encryption?.recipients ?? []).map((key) => `--age-recipient=${key}`),
       ...(earlier.length === 0 ? [] : [`--replaces=${earlier.join(',')}`]),
       ...(secretName === undefined

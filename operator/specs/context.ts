@@ -20,6 +20,8 @@ export interface ClusterContext {
   readonly pinnedVersion?: string | undefined;
   /** The default of spec.auth.endRevokedStreams. */
   readonly endsStreamsByDefault?: boolean;
+  /** The default of spec.options.quotaMode. */
+  readonly defaultQuotaMode?: 'in-use' | undefined;
   /** The version members are started with: spec.version once it was found to be an allowed step. */
   readonly targetVersion: string;
   /** Ports that are advertised with TLS. */

@@ -11,6 +11,7 @@ import {
   ANNOTATION_IMAGE,
   ANNOTATION_INITIAL_CLUSTER,
   ANNOTATION_INITIAL_CLUSTER_STATE,
+  ANNOTATION_QUOTA_MODE,
   clusterLabels,
   LABEL_CLUSTER_UID,
   LABEL_MEMBER,
@@ -30,6 +31,7 @@ import { type ClusterContext, imageOf, ownerOf, placeOf } from './context.ts';
 import { etcdArgs } from './etcd-flags.ts';
 import { TERMINATION_GRACE_SECONDS } from './limits.ts';
 import { LIVENESS_PROBE, READINESS_PROBE, STARTUP_PROBE } from './probes.ts';
+import { quotaModeEnv } from './quota-mode.ts';
 import { hashedSchedulingOf, schedulingOf } from './scheduling.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from './security.ts';
 import { takeoverEnv } from './takeover.ts';
@@ -92,6 +94,7 @@ export function buildPod(context: ClusterContext, request: PodRequest): Pod {
         ...initialCluster,
         ...(authorities === undefined ? {} : { [ANNOTATION_AUTHORITIES]: authorities }),
         ...(context.endsStreamsByDefault && { [ANNOTATION_END_REVOKED_STREAMS]: 'true' }),
+        ...(context.defaultQuotaMode && { [ANNOTATION_QUOTA_MODE]: context.defaultQuotaMode }),
         [ANNOTATION_CONFIG_HASH]: configHash(context),
         [ANNOTATION_IMAGE]: image,
       },
@@ -171,6 +174,7 @@ function etcdContainer(context: ClusterContext, place: MemberPlace, image: strin
       fromAnnotation('ETCD_INITIAL_CLUSTER_STATE', ANNOTATION_INITIAL_CLUSTER_STATE),
       ...archiveEnv(context),
       ...tenancyEnv(context),
+      ...quotaModeEnv(context),
       ...takeoverEnv(context),
       ...(pod.env ?? []),
     ],

@@ -68,6 +68,10 @@ const MEANINGS: Readonly<Record<Name, readonly [on: string, meaning: string]>> =
     'Pod',
     'A hash of the certificate authorities with which the Pod was created.',
   ],
+  ANNOTATION_QUOTA_MODE: [
+    'Pod',
+    'A copy of status.defaultQuotaMode, which survives a restore of the objects.',
+  ],
   ANNOTATION_END_REVOKED_STREAMS: [
     'Pod',
     'A copy of status.endRevokedStreams, which survives a restore of the objects.',

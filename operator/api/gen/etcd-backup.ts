@@ -63,6 +63,8 @@ export interface EtcdBackupSpec {
       readonly path?: string;
     };
   };
+  /** Compresses the backup with gzip, before any encryption. A restore recognises it. */
+  readonly compress?: boolean;
   /** Encrypts the backup with age. A restore needs spec.backupPods.identitySecretRef of its EtcdCluster. */
   readonly encryption?: {
     /** Public keys from age-keygen. The private key of any one of them decrypts. */
@@ -243,6 +245,8 @@ export interface EtcdBackupScheduleSpec {
         readonly path?: string;
       };
     };
+    /** Compresses the backup with gzip, before any encryption. A restore recognises it. */
+    readonly compress?: boolean;
     /** Encrypts the backup with age. A restore needs spec.backupPods.identitySecretRef of its EtcdCluster. */
     readonly encryption?: {
       /** Public keys from age-keygen. The private key of any one of them decrypts. */

@@ -52,6 +52,8 @@ export interface EtcdClusterSpec {
   readonly options?: {
     /** Maximum size of the database, like 2Gi; a larger one raises the NOSPACE alarm (default: status.defaultQuota, or 2Gi). */
     readonly quotaBackendBytes?: string;
+    /** What counts toward the quota. With in-use, only data in use: no defragmentation is needed, and NOSPACE clears by itself and is also raised for a nearly full volume (default: status.defaultQuotaMode, or size). */
+    readonly quotaMode?: 'size' | 'in-use';
     /** Unit of autoCompactionRetention: time (periodic) or revisions. */
     readonly autoCompactionMode?: 'periodic' | 'revision';
     /** History to keep: a duration, or a number of revisions. */
@@ -305,6 +307,8 @@ export interface EtcdClusterSpec {
     readonly interval?: string;
     /** How far back a moment can be restored; 0s deletes nothing. */
     readonly retention?: string;
+    /** Compresses the archive with gzip, before any encryption. Releases before 0.4.0 cannot read it. */
+    readonly compress?: boolean;
     /** Verify each base, and every 6 hours the log after it, by restoring them in a separate process of the leader and comparing HashKV. */
     readonly verify?: boolean;
   };
@@ -619,6 +623,8 @@ export interface EtcdClusterStatus {
   readonly endRevokedStreams?: boolean;
   /** Default of spec.options.quotaBackendBytes for a cluster that was created empty on volumes below 3Gi. It rises when the database needs it and the volumes have grown. */
   readonly defaultQuota?: string;
+  /** Default of spec.options.quotaMode: in-use, unless the cluster is older than that field, or was taken over or adopted. */
+  readonly defaultQuotaMode?: string;
   /** The --initial-cluster-token of adopted members. */
   readonly clusterToken?: string;
   /** The spec that the operator heals from while the current one is invalid. */

@@ -18,6 +18,7 @@ import { evaluatePlacement } from '../view/placement.ts';
 import {
   hasFullVolume,
   hasImageProblem,
+  hasShortDisk,
   hasUsedVolume,
   isFailing,
   isOutOfMemory,
@@ -156,6 +157,7 @@ function degradedCondition(view: ClusterView): ConditionDraft {
     ['CorruptMember', corrupt],
     ['VolumeNotEmpty', inUse.filter(hasUsedVolume)],
     ['ClusterIdMismatch', members.filter((member) => member.isForeign)],
+    ['VolumeFull', voters.filter(hasShortDisk)],
     [
       'DatabaseQuotaExceeded',
       inUse.filter((member) => member.alarms.includes('NOSPACE')),

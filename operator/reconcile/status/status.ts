@@ -61,6 +61,7 @@ export function buildStatus(
     ...authIn(view),
     ...(context.endsStreamsByDefault && { endRevokedStreams: true }),
     ...defaultQuotaIn(view),
+    ...(context.defaultQuotaMode && { defaultQuotaMode: context.defaultQuotaMode }),
     ...archiveIn(view),
     ...restoreProgressIn(view),
     ...lastValidIn(view),

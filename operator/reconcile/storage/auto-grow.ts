@@ -17,7 +17,7 @@ import {
   SHRINK_ROOM_RATIO,
   WAIT_REPORT_MS,
 } from '../view/limits.ts';
-import { hasFullVolume, hasOldConfig, hasOldPod } from '../view/pod-problems.ts';
+import { hasFullVolume, hasOldConfig, hasOldPod, hasShortDisk } from '../view/pod-problems.ts';
 import type { Latches, Step } from '../view/step.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type GrowthStep, nextGrowth } from './growth-step.ts';
@@ -103,7 +103,9 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
   };
   // An exit from before the last expansion says nothing about the volume of today.
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? Number.NEGATIVE_INFINITY;
-  const isFull = nowMs - sinceMs >= GROWTH_MS_MAX && members.some(hasFullVolume);
+  const isFull =
+    nowMs - sinceMs >= GROWTH_MS_MAX &&
+    members.some((member) => hasFullVolume(member) || hasShortDisk(member));
   const isExpanded = members.every((member) => capacityOf(member) >= size);
   if (size >= limit || !isExpanded || !(isFull || members.some(isTight))) return undefined;
   return { kind: 'volumes', bytes: Math.min(size * GROWTH_FACTOR, limit) };

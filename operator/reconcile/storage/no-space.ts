@@ -7,6 +7,7 @@
 //    over 80 % of a quota        -> compact, and wait for it
 //    space to free               -> defragment one member after the other, the leader last
 //    under 80 % everywhere       -> disarm
+//    a nearly full volume        -> compact; the member disarms by itself (quotaMode in-use)
 //    full of what is needed      -> left to a person, who deletes keys or raises the quota
 
 import { formatTime, parseTime } from '../../api/time.ts';
@@ -19,6 +20,7 @@ import {
   FREE_ENOUGH_RATIO,
   RECLAIM_RATIO_MIN,
 } from '../view/limits.ts';
+import { hasShortDisk } from '../view/pod-problems.ts';
 import type { Step } from '../view/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import { isGrowing } from './auto-grow.ts';
@@ -42,7 +44,8 @@ export function remedyNoSpace(view: ClusterView): Step | undefined {
   if (!spec.noSpaceRemedy && spec.storage.autoGrow === undefined) return undefined;
   const full = members.filter((member) => {
     const usage = usageOf(view, member);
-    return member.listed !== undefined && usage !== undefined && isFull(usage);
+    if (member.listed === undefined || usage === undefined) return false;
+    return isFull(usage) || hasShortDisk(member);
   });
   if (full.length === 0) {
     const actions = alarms.map((alarm): Action => {

@@ -149,6 +149,11 @@ export function hasFullVolume({ pod, isPodReady, answer, object }: MemberView): 
   return waitingReason !== undefined || failingMs - (parseTime(endedAt) ?? 0) < RESTART_MS_MAX;
 }
 
+/** The member still serves reads and deletes, under NOSPACE. */
+export function hasShortDisk({ answer }: MemberView): boolean {
+  return answer?.isDiskNearlyFull === true;
+}
+
 /** True if the container is not running, so that deleting the Pod is harmless. */
 export function isWaiting({ pod }: MemberView): boolean {
   return pod?.status?.phase === 'Pending' || pod?.status?.container?.waitingReason !== undefined;

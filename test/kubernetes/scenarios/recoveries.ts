@@ -78,7 +78,7 @@ const databaseFull: Scenario = {
   needs: ['operator'],
   play: async (stage) => {
     await stage.settle(3, {
-      options: { quotaBackendBytes: '16Mi' },
+      options: { quotaBackendBytes: '16Mi', quotaMode: 'size' },
       maintenance: { noSpaceRemedy: true },
     });
     const [ids, voters] = [stage.ids(), stage.voters()];

@@ -1,0 +1,28 @@
+// Passes the quota mode to members, and chooses its default.
+
+import type { EtcdCluster } from '../api/etcd-cluster.ts';
+import type { EnvVar, Pod } from '../api/kube-objects.ts';
+import { ANNOTATION_QUOTA_MODE } from '../api/labels.ts';
+import type { ClusterContext } from './context.ts';
+import { settingsAsEnv } from './tenancy.ts';
+
+export function quotaModeEnv({ spec, defaultQuotaMode }: ClusterContext): readonly EnvVar[] {
+  const mode = spec.options.quotaMode ?? defaultQuotaMode;
+  return settingsAsEnv(spec, mode === 'in-use' ? { 'quota-mode': mode } : {});
+}
+
+/**
+ * Only new clusters get a default. Older ones keep their behaviour and their Pods, and so does an
+ * etcd that is taken over or adopted.
+ */
+export function defaultQuotaModeOf(
+  { spec, status }: EtcdCluster,
+  pods: readonly Pod[],
+): 'in-use' | undefined {
+  const isMarked = ({ metadata }: Pod): boolean =>
+    metadata.annotations?.[ANNOTATION_QUOTA_MODE] === 'in-use';
+  if (status?.defaultQuotaMode === 'in-use' || pods.some(isMarked)) return 'in-use';
+  const { takeover, adoptVolumes = false } = spec.bootstrap ?? {};
+  const isNew = pods.length === 0 && status?.clusterID === undefined;
+  return isNew && takeover === undefined && !adoptVolumes ? 'in-use' : undefined;
+}
