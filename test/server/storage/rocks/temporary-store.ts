@@ -3,23 +3,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
 import { GenerationFiller } from '../../../../server/storage/rocks/bulk/fill-generation.ts';
 import { RocksBackend } from '../../../../server/storage/rocks/rocks-backend.ts';
 
-const directories: string[] = [];
-const stores: RocksBackend[] = [];
-
-afterEach(async () => {
-  for (const store of stores.splice(0)) await store.close();
-  for (const directory of directories.splice(0)) await rm(directory, { recursive: true });
-});
-
 /** A directory that is removed after the test. */
 export async function temporaryDirectory(): Promise<string> {
   const directory = await mkdtemp(path.join(tmpdir(), 'rocks-'));
-  directories.push(directory);
+  onTestFinished(() => rm(directory, { recursive: true }));
   return directory;
 }
 
@@ -29,7 +21,7 @@ export async function openStore(directory?: string): Promise<RocksBackend> {
     directory: directory ?? (await temporaryDirectory()),
     logger: SILENT_LOGGER,
   });
-  stores.push(store);
+  onTestFinished(() => store.close());
   await store.removeLeftovers();
   return store;
 }
