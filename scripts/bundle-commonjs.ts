@@ -3,6 +3,7 @@
 
 import { resolve } from 'node:path';
 import { build, type RolldownOutput } from 'rolldown';
+import { PLAIN_EXPORTS } from './plain-exports.ts';
 
 /** Sources by the name of their bundled file. */
 export type Entries = Readonly<Record<string, string>>;
@@ -58,6 +59,7 @@ export function bundleCommonJs(
     cwd: root,
     platform: 'node',
     external: [...EXTERNAL, ...external],
+    plugins: [PLAIN_EXPORTS],
     transform: { target: 'node20' },
     output: {
       dir: directory,
