@@ -58,7 +58,7 @@ export function fitsHost(host: string, { raw }: PeerCertificate): boolean {
 }
 
 /** The last one where a subject has several, as Go reads it; '' without any. */
-function commonNameOf({ subject }: PeerCertificate): string {
+export function commonNameOf({ subject }: PeerCertificate): string {
   // Despite the types, multiple names come as an array, and the subject may be missing.
   const names = (subject as { CN?: string | readonly string[] } | undefined)?.CN ?? '';
   return typeof names === 'string' ? names : (names.at(-1) ?? '');

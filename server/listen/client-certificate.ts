@@ -1,11 +1,10 @@
-// Checks a client certificate after chain verification: the general rules and, on the peer port,
-// that it matches the remote address.
+// Reads a client certificate after chain verification, and checks on the peer port that it matches
+// the remote address.
 
 import { lookup, reverse } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { certificateProblem, fitsHost } from './certificate-rules.ts';
-import type { TlsOptions } from './types.ts';
+import { commonNameOf, fitsHost } from './certificate-rules.ts';
 
 /** The names a certificate carries, as log lines print them. */
 export interface CertificateNames {
@@ -13,22 +12,29 @@ export interface CertificateNames {
   readonly dnsNames: readonly string[];
 }
 
-/** Why the peer's certificate is refused; undefined when it is fine or there is none. */
-export function refuseCertificate(
-  socket: TLSSocket,
-  options: TlsOptions,
-  revoked: ReadonlySet<string>,
-): string | undefined {
-  const certificate = socket.getPeerCertificate(true);
-  if (!hasCertificate(certificate)) return undefined;
-  return certificateProblem(certificate, options, revoked);
+/** Of the verified certificates that were read. */
+const COMMON_NAMES: WeakMap<object, string> = new WeakMap();
+
+/** Undefined without a certificate. Call it once for a connection: Node decodes the whole chain. */
+export function readCertificate(socket: TLSSocket): DetailedPeerCertificate | undefined {
+  // Despite its types, node:tls returns an empty object without a certificate and null after close.
+  const certificate: DetailedPeerCertificate | null = socket.getPeerCertificate(true);
+  if (certificate?.raw === undefined) return undefined;
+  if (socket.authorized) COMMON_NAMES.set(socket, commonNameOf(certificate));
+  return certificate;
+}
+
+/** '' unless `readCertificate` has found a verified certificate on this socket. */
+export function verifiedName(socket: object): string {
+  return COMMON_NAMES.get(socket) ?? '';
 }
 
 /** etcd: client/pkg/transport/listener_tls.go checkCertSAN. */
-export async function refuseSan(socket: TLSSocket): Promise<string | undefined> {
-  const certificate = socket.getPeerCertificate(true);
-  const address = socket.remoteAddress;
-  if (!hasCertificate(certificate) || address === undefined) return undefined;
+export async function refuseSan(
+  certificate: DetailedPeerCertificate | undefined,
+  address: string | undefined,
+): Promise<string | undefined> {
+  if (certificate === undefined || address === undefined) return undefined;
   const host = address.startsWith('::ffff:') ? address.slice(7) : address;
   const names = namesOf(certificate);
   if (names.ipAddresses.length === 0 && names.dnsNames.length === 0) return undefined;
@@ -46,13 +52,8 @@ export async function refuseSan(socket: TLSSocket): Promise<string | undefined> 
 
 /** Names for the log line; undefined without a certificate. */
 export function certificateNames(socket: TLSSocket): CertificateNames | undefined {
-  const certificate = socket.getPeerCertificate(true);
-  return hasCertificate(certificate) ? namesOf(certificate) : undefined;
-}
-
-// Despite its types, node:tls returns an empty object without a certificate and null after close.
-function hasCertificate(certificate: DetailedPeerCertificate | null | undefined): boolean {
-  return certificate?.raw !== undefined;
+  const certificate = readCertificate(socket);
+  return certificate && namesOf(certificate);
 }
 
 // "DNS:a.example, IP Address:127.0.0.1"

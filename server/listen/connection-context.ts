@@ -6,6 +6,7 @@ import type { BodyBudget } from '../../lib/base/body-budget.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { GrpcPeer } from '../rpc/grpc/types.ts';
+import { verifiedName } from './client-certificate.ts';
 import type { HttpUploads } from './http-uploads.ts';
 import { printAddress } from './listen-url.ts';
 import type { SocketPump } from './socket-pump.ts';
@@ -29,16 +30,6 @@ export function identifyPeer(socket: Socket): PeerIdentity {
   return {
     remoteAddress: printAddress(socket.remoteAddress, socket.remotePort),
     secure: socket instanceof TLSSocket,
-    commonName: commonNameOf(socket),
+    commonName: verifiedName(socket),
   };
-}
-
-function commonNameOf(socket: Socket): string {
-  if (!(socket instanceof TLSSocket) || !socket.authorized) return '';
-  // Without a certificate this is an empty object, whatever its type says.
-  const subject: Partial<Record<string, unknown>> | undefined = socket.getPeerCertificate().subject;
-  const name = subject?.['CN'];
-  // Several common names come as a list; Go's Subject.CommonName is the last.
-  if (Array.isArray(name)) return String(name.at(-1) ?? '');
-  return typeof name === 'string' ? name : '';
 }

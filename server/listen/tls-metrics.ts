@@ -3,7 +3,7 @@
 // client presents a certificate from the old one.
 
 import { X509Certificate } from 'node:crypto';
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import type { DetailedPeerCertificate } from 'node:tls';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Counter, Gauge, MetricRegistry } from '../../lib/base/metrics.ts';
 import { AUTHORITIES_SHOWN_MAX, CHAIN_LENGTH_MAX } from './limits.ts';
@@ -72,8 +72,8 @@ export class TlsMetrics {
   }
 
   /** A handshake has succeeded. */
-  count(socket: TLSSocket): void {
-    const issuer = this.#issuerOf(socket.getPeerCertificate(true));
+  count(certificate: DetailedPeerCertificate | undefined): void {
+    const issuer = this.#issuerOf(certificate);
     const { count, last } = this.#seen.get(issuer) ?? this.#begin(issuer);
     count.inc();
     last.set(Math.floor(this.#clock.wallMs() / 1000));
@@ -97,9 +97,8 @@ export class TlsMetrics {
   }
 
   /** The first authority of the listener's file that the chain of the certificate leads to. */
-  #issuerOf(leaf: DetailedPeerCertificate | null | undefined): string | OtherIssuer {
-    // Despite its types, node:tls returns an empty object without a certificate.
-    if (leaf?.raw === undefined) return 'none';
+  #issuerOf(leaf: DetailedPeerCertificate | undefined): string | OtherIssuer {
+    if (leaf === undefined) return 'none';
     const known = this.#loaded.get('authority')?.prints ?? [];
     let certificate: DetailedPeerCertificate | undefined = leaf;
     for (let i = 0; i < CHAIN_LENGTH_MAX && certificate !== undefined; i++) {

@@ -2,9 +2,10 @@
 // rejections. Accepted connections are passed on as ordinary sockets.
 
 import type { Socket } from 'node:net';
-import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { createServer, type DetailedPeerCertificate, type Server, type TLSSocket } from 'node:tls';
 import type { Logger } from '../../lib/base/logger.ts';
-import { certificateNames, refuseCertificate, refuseSan } from './client-certificate.ts';
+import { certificateProblem } from './certificate-rules.ts';
+import { certificateNames, readCertificate, refuseSan } from './client-certificate.ts';
 import { SERVER_OPTIONS, TLS_HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { printAddress } from './listen-url.ts';
 import { wantsClientCertificate } from './tls-config.ts';
@@ -63,16 +64,20 @@ export function createTlsServer(options: TlsServerOptions): Server {
     // etcd: Go closes a connection on renegotiation. Only sending an alert would let a client
     // trigger alerts faster than it reads them.
     socket.disableRenegotiation();
-    const reason = refuseCertificate(socket, options.tls, options.files.revoked);
+    const certificate = readCertificate(socket);
+    const reason =
+      certificate && certificateProblem(certificate, options.tls, options.files.revoked);
     if (reason !== undefined) reject(options, socket, reason);
-    else if (options.tls.verifyClientSan === true) checkSan(options, socket);
-    else accept(options, socket);
+    else if (options.tls.verifyClientSan === true) checkSan(options, socket, certificate);
+    else accept(options, socket, certificate);
   });
   return server;
 }
 
-function accept(options: TlsServerOptions, socket: TLSSocket): void {
-  options.files.metrics?.count(socket);
+type Certificate = DetailedPeerCertificate | undefined;
+
+function accept(options: TlsServerOptions, socket: TLSSocket, certificate: Certificate): void {
+  options.files.metrics?.count(certificate);
   options.onConnection(socket);
 }
 
@@ -80,13 +85,13 @@ function isRenegotiation(error: Error & { readonly code?: string }): boolean {
   return error.code === 'ERR_TLS_RENEGOTIATION_DISABLED';
 }
 
-function checkSan(options: TlsServerOptions, socket: TLSSocket): void {
+function checkSan(options: TlsServerOptions, socket: TLSSocket, certificate: Certificate): void {
   socket.pause();
-  refuseSan(socket).then(
+  refuseSan(certificate, socket.remoteAddress).then(
     (reason) => {
       if (reason !== undefined) reject(options, socket, reason);
       else if (!socket.destroyed) {
-        accept(options, socket);
+        accept(options, socket, certificate);
         socket.resume();
       }
     },
