@@ -36,7 +36,7 @@ interface Shares {
    * Applied raft entries kept in memory, and the log between two snapshots, which a start reads.
    */
   readonly raftLogBytes: number;
-  /** More raft log, kept only while another member catches up. */
+  /** More raft log, kept only while this or another member catches up. */
   readonly catchUpBytes: number;
   /** gRPC requests that have arrived in part, or wait for their turn to be written. */
   readonly requestBytes: number;

@@ -352,6 +352,8 @@ function createNode(base: NodeBase, logging: Logging, hooks: MemberHooks): Node 
         findMemoryBudget(config).proposalBytes,
         4 * config.maxRequestBytes,
       ),
+      // The entries in flight come on top.
+      backlogBytesMax: findMemoryBudget(config).catchUpBytes / 2,
       quotaBytes: config.quotaBackendBytes,
       persistLeaseCheckpoints: () =>
         config.features.leaseCheckpointPersist ||

@@ -29,6 +29,7 @@ export class ApplyQueue {
   readonly #entries: EntryApplier;
   readonly #deps: ApplyQueueDeps;
   #waiting: Entry[] = [];
+  #waitingBytes = 0;
   /** True while a failpoint or a store replacement blocks applying. */
   #isHeld = false;
   #isTurnPlanned = false;
@@ -46,10 +47,16 @@ export class ApplyQueue {
     this.#deps = deps;
   }
 
+  /** The size of the queued entries. */
+  get waitingBytes(): number {
+    return this.#waitingBytes;
+  }
+
   /** Applies or queues consecutive entries. */
   add(entries: readonly Entry[]): void {
     if (this.#isHeld || this.#isTurnPlanned) {
       for (const entry of entries) this.#waiting.push(entry);
+      this.#waitingBytes += bytesOf(entries);
     } else if (!this.#isHeldByTest(entries)) {
       this.#apply(entries);
     }
@@ -61,7 +68,7 @@ export class ApplyQueue {
    */
   hold(done: () => void): void {
     this.#isHeld = true;
-    this.#waiting = [];
+    this.#setWaiting([]);
     if (this.#begun === undefined) done();
     else this.#onStepsDone = done;
   }
@@ -94,7 +101,7 @@ export class ApplyQueue {
       this.release();
       this.#deps.onLateApplied();
     });
-    if (this.#isHeld) this.#waiting = waiting;
+    if (this.#isHeld) this.#setWaiting(waiting);
     return this.#isHeld;
   }
 
@@ -128,8 +135,13 @@ export class ApplyQueue {
       this.#begun = entries[next];
       this.#begunMs = startMs;
     }
-    this.#waiting = entries.slice(this.#begun === undefined ? next : next + 1);
+    this.#setWaiting(entries.slice(this.#begun === undefined ? next : next + 1));
     this.#planTurn();
+  }
+
+  #setWaiting(entries: Entry[]): void {
+    this.#waiting = entries;
+    this.#waitingBytes = bytesOf(entries);
   }
 
   #planTurn(): void {
@@ -169,7 +181,7 @@ export class ApplyQueue {
 
   #applyWaiting(): void {
     const waiting = this.#waiting;
-    this.#waiting = [];
+    this.#setWaiting([]);
     if (waiting.length > 0) this.#apply(waiting);
     this.#tellEmpty();
   }
@@ -180,4 +192,10 @@ export class ApplyQueue {
     this.#onEmpty = undefined;
     done();
   }
+}
+
+function bytesOf(entries: readonly Entry[]): number {
+  let sizeBytes = 0;
+  for (const { data } of entries) sizeBytes += data.length;
+  return sizeBytes;
 }

@@ -27,6 +27,7 @@ import {
   type SoftState,
 } from '../raft/types.ts';
 import type { Proposer, RaftView } from './api.ts';
+import { AppendBrake } from './append-brake.ts';
 import { ApplyQueue } from './apply-queue.ts';
 import { Background, type BackgroundOptions } from './background.ts';
 import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
@@ -57,6 +58,10 @@ export interface NodeOptions extends BackgroundOptions, StoreCommitOptions {
   readonly maxRequestBytes: number;
   /** Total size of pending proposals (default: no limit). */
   readonly proposalBytesMax?: number;
+  /**
+   * Committed entries that wait to be applied before a follower slows its leader (default: any).
+   */
+  readonly backlogBytesMax?: number;
   /** Negative: no quota. */
   readonly quotaBytes: number;
   /** Whether lease checkpoints are persisted. Called for each checkpoint. */
@@ -442,8 +447,9 @@ export class Node implements Proposer {
   }
 
   /** Sends responses before committing the store, since the log is already durable. */
-  #flush(): void {
-    const { flush, clock, metrics } = this.#deps;
+  #flush(acknowledgement: Message | undefined): void {
+    const { flush, send, clock, metrics } = this.#deps;
+    if (acknowledgement !== undefined) send([acknowledgement]);
     if (metrics.requests.hasAnswers) metrics.requests.endTurn(clock.monotonicMs());
     flush();
     this.#commits.afterTurn();
@@ -551,6 +557,8 @@ export class Node implements Proposer {
 
   #createLoop(): ReadyLoop {
     const installs = this.#createInstalls();
+    const { backlogBytesMax = Number.POSITIVE_INFINITY } = this.#options;
+    const brake = new AppendBrake(() => this.#queue.waitingBytes > backlogBytesMax);
     return new ReadyLoop({
       ...this.#deps,
       proposals: this.#proposals,
@@ -559,10 +567,10 @@ export class Node implements Proposer {
         onSoftState: (state) => this.#onSoftState(state),
         saveSnapshot: (snapshot, saved) => installs.save(snapshot, saved),
         onSnapshotPersisted: (snapshot) => installs.install(snapshot),
-        send: (messages) => this.#deps.send(messages),
+        send: (messages) => this.#deps.send(brake.pass(messages)),
         apply: this.#applyEffect(),
         appliedIndex: () => this.#entries.appliedIndex,
-        flush: () => this.#flush(),
+        flush: () => this.#flush(brake.release()),
       },
     });
   }
