@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { TestCluster } from '../support/cluster.ts';
+import { flipBit } from '../support/faulty-disk.ts';
 import { Pods } from '../support/pods.ts';
 import { retried, until } from '../support/until.ts';
 
@@ -69,6 +70,48 @@ it('compresses Pods, sends them as files, and can be rolled back', () =>
     expect((await earlier.hashKv(header.revision)).hash).toBe(hash);
     expect((await earlier.client.kv.get('key/', { prefix: true, limit: 3 })).kvs).toHaveLength(3);
   }));
+
+it('repairs a damaged store from the files of a peer', () =>
+  TestCluster.run({ size: 3, args: ['--store-compression=on'] }, async (cluster) => {
+    const [leader, follower] = await cluster.leaderFirst();
+    await write(leader, 400, manyPods);
+    await cluster.compareHashes();
+    await follower.stop();
+    flipBit(follower.dataDir, /\.sst$/, -1);
+    await cluster.restart(follower);
+    await follower.whenLogged('repaired the store from a peer');
+    const { dbSizeInUse } = await follower.status();
+    const logs = cluster.members.map(({ log }) => log).join('');
+    const [, sentBytes] = /"sent the store to a member.*"bytes":(\d+)/.exec(logs);
+    expect(Number(sentBytes)).toBeLessThan(0.8 * dbSizeInUse);
+    await follower.client.kv.put('after', 'the repair', PATIENT);
+    await cluster.compareHashes();
+  }));
+
+it('sends a member no more than it has memory for while it cannot apply', () => {
+  const options = { size: 3, args: [`--memory-limit-bytes=${256 * MIB}`], hasFailpoints: true };
+  return TestCluster.run(options, async (cluster) => {
+    const [leader, follower, third] = await cluster.leaderFirst();
+    const receivedBytes = async () => {
+      const metrics = await (await fetch(`${follower.url}/metrics`)).text();
+      const counts = metrics.matchAll(/^etcd_network_peer_received_bytes_total\S* (\S+)/gm);
+      return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
+    };
+    await follower.setFailpoint('beforeApplyOneEntryNormal', '1*sleep(600000)');
+    await write(leader, 80, noise);
+    await until('16 MiB have arrived', async () => (await receivedBytes()) > 16 * MIB);
+    await write(leader, 20, noise);
+    expect(await receivedBytes()).toBeLessThan(32 * MIB);
+    await follower.kill();
+    await cluster.restart(follower);
+    await cluster.compareHashes();
+    // A quorum that needs the follower waits for it, and goes on by itself.
+    await third.kill();
+    await follower.setFailpoint('beforeApplyOneEntryNormal', '1*sleep(2000)');
+    await write(leader, 80, noise);
+    await cluster.compareHashes();
+  });
+});
 
 it('leaves values alone that do not compress', () =>
   TestCluster.run({ size: 1 }, async (cluster) => {

@@ -72,8 +72,9 @@ async function requestCopy(
   { start, contents }: FoundLog,
   url: string,
 ): Promise<StoreCopy> {
-  // A peer notices damage in its own files only if it has to read them.
-  const wantsFiles = directory.readRecord().failures % 2 === 0;
+  // Every other attempt asks for a database, because a peer notices damage in its own files only if
+  // it has to read them. The record counts this attempt already.
+  const wantsFiles = directory.readRecord().failures % 2 === 1;
   for (let tries = 1; ; tries++) {
     try {
       const copy = await peers.copy(url, contents.metadata, wantsFiles);
