@@ -34,3 +34,6 @@ export const AGE_RECIPIENTS_MAX = 16;
 
 /** Work that takes less reports no progress. */
 export const PROGRESS_INTERVAL_MS = 10_000;
+
+/** Repeating tasks share one wake-up at this interval, which is Raft's default tick. */
+export const SHARED_TICK_MS = 100;

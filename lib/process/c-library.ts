@@ -33,6 +33,8 @@ export interface CLibrary {
   mallopt(parameter: number, value: number): number;
   /** `malloc_trim`: returns freed memory to the system. Throws without glibc. */
   trim(): number;
+  /** The same on the thread pool. */
+  trimLater(done: () => void): void;
   errno(): number;
 }
 
@@ -70,6 +72,7 @@ function loadLibrary(): CLibrary {
     exit: own.func('void _exit(int)'),
     mallopt: (parameter, value) => own.func('int mallopt(int, int)')(parameter, value),
     trim: () => own.func('int malloc_trim(size_t)')(0),
+    trimLater: (done) => own.func('int malloc_trim(size_t)').async(0, done),
     errno: () => koffi.errno(),
   };
 }

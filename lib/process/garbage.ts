@@ -74,7 +74,8 @@ export function collectNow(): void {
   }
 }
 
-function residentBytes(): number {
+/** Infinity if it is unknown. */
+export function residentBytes(): number {
   try {
     return process.memoryUsage.rss();
   } catch {

@@ -2,11 +2,16 @@
 // of freed memory, whatever the limit.
 
 import { setFlagsFromString } from 'node:v8';
-import { MEMORY_LIMIT_BYTES_MIN, type MemoryBudget } from '../base/memory-budget.ts';
+import {
+  FLUSH_BYTES_MAX,
+  MEMORY_LIMIT_BYTES_MIN,
+  type MemoryBudget,
+} from '../base/memory-budget.ts';
 import { cLibrary } from './c-library.ts';
+import { returnFreedMemory } from './freed-memory.ts';
 import { collectIfDue, limitGarbage } from './garbage.ts';
 import { GARBAGE_LOOK_MS, RETURNED_BUFFER_BYTES_MIN, TIGHT_MEMORY_RATIO } from './limits.ts';
-import { setInterval } from './real-timers.ts';
+import { whileAwake } from './scheduler.ts';
 
 /** From glibc's malloc.h. */
 const M_MMAP_THRESHOLD = -3;
@@ -20,12 +25,13 @@ export function processBudget(): MemoryBudget | undefined {
 
 /** For the entry point of a program, before there is anything to collect. */
 export function keepToBudget(budget: MemoryBudget): void {
-  const { limitBytes, garbageBytes } = budget;
+  const { limitBytes, garbageBytes, flushBytes } = budget;
   kept = budget;
   if (garbageBytes < Infinity) {
     limitGarbage(garbageBytes, TIGHT_MEMORY_RATIO * limitBytes);
-    setInterval(collectIfDue, GARBAGE_LOOK_MS).unref();
+    whileAwake(GARBAGE_LOOK_MS, collectIfDue);
   }
+  if (flushBytes === FLUSH_BYTES_MAX) returnFreedMemory(limitBytes);
   if (limitBytes >= 2 * MEMORY_LIMIT_BYTES_MIN) return;
   returnLargeBuffers();
   keepYoungGenerationSmall();

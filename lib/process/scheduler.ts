@@ -2,7 +2,11 @@
 // the simulator steps its own.
 
 import { performance } from 'node:perf_hooks';
+import { SHARED_TICK_MS } from '../base/limits.ts';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';
+
+/** Node rounds both the start and the delay of a timer down to milliseconds. */
+const EARLY_MS = 2;
 
 /** Cancels a scheduled task. Has no effect if the task has already run. */
 export type Cancel = () => void;
@@ -25,8 +29,41 @@ export const PROCESS_SCHEDULER: Scheduler = {
     const timer = setTimeout(task, delayMs);
     return () => clearTimeout(timer);
   },
-  every: repeat,
+  every: (intervalMs, task) => repeat(intervalMs, task, performance.now() + intervalMs),
 };
+
+/**
+ * Starts a repeating task about SHARED_TICK_MS late at most, so that an idle process wakes once for
+ * all of them. Not for several members in one process, whose elections would start together.
+ */
+export const ALIGNED_SCHEDULER: Scheduler = {
+  ...PROCESS_SCHEDULER,
+  every: (intervalMs, task) => {
+    const delayMs = intervalMs % SHARED_TICK_MS === 0 ? untilSharedTickMs() : 0;
+    return repeat(intervalMs, task, performance.now() + delayMs + intervalMs);
+  },
+};
+
+/** The time until ALIGNED_SCHEDULER's next tick. A timer for the last may have fired early. */
+export function untilSharedTickMs(): number {
+  return SHARED_TICK_MS - ((performance.now() + EARLY_MS) % SHARED_TICK_MS) + EARLY_MS;
+}
+
+/**
+ * Runs `task` at most every `intervalMs`, in turns that something else has caused. It neither wakes
+ * the process nor keeps it alive.
+ */
+export function whileAwake(intervalMs: number, task: () => void): void {
+  let ranMs = performance.now();
+  const look = (): void => {
+    setImmediate(look).unref();
+    const nowMs = performance.now();
+    if (nowMs - ranMs < intervalMs) return;
+    ranMs = nowMs;
+    task();
+  };
+  look();
+}
 
 /**
  * setInterval measures each interval from the start of the last run. On a busy machine that drift
@@ -34,8 +71,8 @@ export const PROCESS_SCHEDULER: Scheduler = {
  * schedule and skips missed runs, like Go's time.Ticker: a member that was paused must not conclude
  * that its leader was silent the whole time.
  */
-function repeat(intervalMs: number, task: () => void): Cancel {
-  let dueMs = performance.now() + intervalMs;
+function repeat(intervalMs: number, task: () => void, firstDueMs: number): Cancel {
+  let dueMs = firstDueMs;
   let timer: NodeJS.Timeout | undefined;
   let isCancelled = false;
   const plan = (): void => {

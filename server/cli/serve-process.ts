@@ -4,7 +4,7 @@
 import { RELEASE } from '../../lib/base/release.ts';
 import { SERVER_VERSION } from '../../lib/base/version.ts';
 import { exitNow, restartProcess } from '../../lib/process/end-process.ts';
-import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
+import { ALIGNED_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import type { ServerConfig } from '../config/config.ts';
 import { withSelfSigned } from '../host/auto-tls.ts';
@@ -46,14 +46,14 @@ export async function serve(config: ServerConfig, logging: Logging): Promise<voi
   }
   await checkListeners(config);
   for (const problem of checkCertificates(config)) logger.warn(problem);
-  const manager = connectServiceManager(process.env, PROCESS_SCHEDULER, logger);
+  const manager = connectServiceManager(process.env, ALIGNED_SCHEDULER, logger);
   const running: RunningServer = new RunningServer(withSelfSigned(config, logger), logging, {
     ...realHost(),
     restart: restartProcess,
     openStorage,
     openDirectory: openDataDirectory,
     openEdges: openSocketEdges,
-    scheduler: PROCESS_SCHEDULER,
+    scheduler: ALIGNED_SCHEDULER,
     expiryClock: SYSTEM_CLOCK,
     onBuilt: ({ membership }) => {
       stopOnSignal(logger, () => running.stop());

@@ -41,6 +41,10 @@ export class UploadGate {
     this.#limitBytes = limitBytes;
   }
 
+  get isAwaitingTicks(): boolean {
+    return this.#arriving.size > 0;
+  }
+
   /** May call `onAdmitted` at once. */
   open(connection: object, owner: Owner, sizeBytes: number, onAdmitted: () => void): Upload {
     const lane = this.#lanes.get(connection) ?? {

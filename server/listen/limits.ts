@@ -48,8 +48,8 @@ export const LINGER_MS: number = 1_000;
 export const TLS_FILES_CHECK_MS: number = 100;
 
 /**
- * The period of the shared timer for deadlines and keepalive. It runs only while connections are
- * open.
+ * The period of the shared timer for deadlines and keepalive while calls wait for it. Otherwise it
+ * is SHARED_TICK_MS, and the timer runs only while connections are open.
  */
 export const TICK_MS: number = 20;
 

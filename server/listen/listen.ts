@@ -6,12 +6,8 @@ import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { BodyBudget } from '../../lib/base/body-budget.ts';
-import {
-  clearInterval,
-  clearTimeout,
-  setInterval,
-  setTimeout,
-} from '../../lib/process/real-timers.ts';
+import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionMetrics } from './connection-metrics.ts';
@@ -268,12 +264,16 @@ class ListenerGroup implements Listeners {
 
   #startTimer(): void {
     const grpc = this.#context.handlers.grpc;
-    if (grpc === undefined || this.#timer !== undefined) return;
-    this.#timer = setInterval(() => this.#tick(grpc), TICK_MS);
-    this.#timer.unref();
+    if (grpc !== undefined && this.#timer === undefined) this.#planTick(grpc);
+  }
+
+  #planTick(grpc: GrpcServer): void {
+    const delayMs = grpc.isAwaitingTicks ? TICK_MS : untilSharedTickMs();
+    this.#timer = setTimeout(() => this.#tick(grpc), delayMs).unref();
   }
 
   #tick(grpc: GrpcServer): void {
+    this.#planTick(grpc);
     grpc.tick();
     const nowMs = this.#context.clock.monotonicMs();
     if (nowMs - this.#tickedMs < CONNECTION_TICK_MS) return;
@@ -282,7 +282,7 @@ class ListenerGroup implements Listeners {
   }
 
   #stopTimer(): void {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     this.#timer = undefined;
   }
 }

@@ -39,6 +39,11 @@ export class DeadlineWheel {
     return this.#count;
   }
 
+  /** No call waits, or is due and not yet ended. */
+  get isEmpty(): boolean {
+    return this.#count === 0 && this.#due.length === 0;
+  }
+
   add(call: TimedCall): void {
     const due = Math.ceil(call.deadlineMs / DEADLINE_TICK_MS);
     const slot = (due > this.#tick ? due : this.#tick + 1) & (DEADLINE_SLOTS - 1);

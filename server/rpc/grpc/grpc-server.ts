@@ -6,6 +6,7 @@ import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { addressOwner } from '../../../lib/base/fair-share.ts';
+import { SHARED_TICK_MS } from '../../../lib/base/limits.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { type ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
@@ -19,7 +20,6 @@ import { GrpcSession } from './grpc-session.ts';
 import type { BodyOpener, SessionConnection, SessionServer } from './host.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import {
-  DEADLINE_TICK_MS,
   DEFAULT_KEEPALIVE_INTERVAL_MS,
   DEFAULT_KEEPALIVE_MIN_TIME_MS,
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
@@ -152,6 +152,11 @@ export class GrpcServer implements SessionServer {
     return count;
   }
 
+  /** While this is false, `tick` need only be called every SHARED_TICK_MS. */
+  get isAwaitingTicks(): boolean {
+    return !this.wheel.isEmpty || this.budget.isWanted || this.uploads.isAwaitingTicks;
+  }
+
   /** Registers methods. Call before the first connection, once per path. */
   register(table: ServiceTable): void {
     for (const [path, method] of Object.entries(table)) {
@@ -213,7 +218,7 @@ export class GrpcServer implements SessionServer {
     }
     if (this.#onFinished !== undefined) this.#onFinished(call, status);
     // Use the last tick as an estimate, and read the clock only for calls that may be slow.
-    const isSuspect = this.#tickedMs + DEADLINE_TICK_MS - call.startedMs > this.#slowCallMs;
+    const isSuspect = this.#tickedMs + SHARED_TICK_MS - call.startedMs > this.#slowCallMs;
     if (isSuspect && call.kind === 'unary') this.#warnSlowCall(call);
   }
 

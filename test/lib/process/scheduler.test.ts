@@ -2,7 +2,9 @@
 // stepped timers. A failure means election timeouts longer than those of etcd, and writes that wait
 // for them.
 import { describe, expect, it, vi } from 'vitest';
-import { nextDueMs, PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { ALIGNED_SCHEDULER, nextDueMs, PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
+import { ROOT } from '../../support/paths.ts';
+import { mustRun } from '../../support/run.ts';
 
 // The scheduler keeps clear of fake timers; here it is to follow them.
 vi.mock('node:perf_hooks', () => ({ performance: { now: () => performance.now() } }));
@@ -33,6 +35,41 @@ describe('repeating', () => {
     vi.advanceTimersByTime(1000);
     vi.useRealTimers();
     expect(runsMs).toEqual([100, 200, 300, 400, 500, 600, 700, 800, 900, 1000]);
+  });
+
+  it('shares wake-ups when aligned, and never runs early', () => {
+    vi.useFakeTimers();
+    const runs = [];
+    const cancels = [100, 500, 1000, 30].map((intervalMs) => {
+      vi.advanceTimersByTime(37);
+      let lastMs = performance.now();
+      return ALIGNED_SCHEDULER.every(intervalMs, () => {
+        runs.push({ intervalMs, atMs: performance.now(), gapMs: performance.now() - lastMs });
+        lastMs = performance.now();
+      });
+    });
+    vi.advanceTimersByTime(3000);
+    for (const cancel of cancels) cancel();
+    vi.useRealTimers();
+    expect(new Set(runs.map(({ intervalMs }) => intervalMs)).size).toBe(4);
+    for (const { intervalMs, atMs, gapMs } of runs) {
+      expect(gapMs).toBeGreaterThanOrEqual(intervalMs);
+      if (intervalMs === 30) expect(gapMs).toBe(30);
+      else expect([atMs % 100, gapMs <= intervalMs + 102]).toEqual([0, true]);
+    }
+  });
+
+  it('runs a task in the turns that others cause, and in no other', async () => {
+    const script = `import { whileAwake } from './lib/process/scheduler.ts';
+      let runs = 0;
+      whileAwake(1, () => runs++);
+      const wake = (left) => setTimeout(() => left > 0 && wake(left - 1), 100);
+      wake(3);
+      process.on('exit', () => console.log(runs));`;
+    const args = ['--import=./test/support/ts-loader.mjs', '--input-type=module', '-e', script];
+    const runs = Number(await mustRun(process.execPath, args, { cwd: ROOT }));
+    expect(runs).toBeGreaterThanOrEqual(3);
+    expect(runs).toBeLessThan(20);
   });
 
   it('ends when it is cancelled, even by itself', async () => {

@@ -251,10 +251,10 @@ describe('time', () => {
     await expect.poll(() => rig.server.wheel.count).toBe(1);
     nowMs += 499;
     rig.server.tick();
-    expect(rig.server.callCount).toBe(1);
+    expect([rig.server.callCount, rig.server.isAwaitingTicks]).toEqual([1, true]);
     nowMs += 21;
     rig.server.tick();
-    expect(rig.server.callCount).toBe(0);
+    expect([rig.server.callCount, rig.server.isAwaitingTicks]).toEqual([0, false]);
     rig.listeners.flushNow();
     expect(await reply).toMatchObject({ grpcStatus: '4', message: 'context deadline exceeded' });
     expect(reasons).toEqual(['deadline']);

@@ -1,0 +1,33 @@
+// Goal: a process near its limit gives freed memory back, and others pay nothing. A failure means a
+// large store that is killed for memory that it does not use.
+import { expect, it } from 'vitest';
+import { TrimPace } from '../../../lib/process/freed-memory.ts';
+import { ROOT } from '../../support/paths.ts';
+import { mustRun } from '../../support/run.ts';
+
+const MIB = 2 ** 20;
+
+it('trims near the limit, and again only after growth', () => {
+  const pace = new TrimPace(1024 * MIB);
+  const sizes = [100, 767, 770, 770, 790, 802, 600, 767, 768, Infinity, 800];
+  expect(sizes.filter((size) => pace.isDue(size * MIB))).toEqual([770, 802, 768, 800]);
+  expect([800, 668, Infinity].map((size) => Math.round(pace.restMs(size * MIB)))).toEqual([
+    50, 105, 50,
+  ]);
+  expect(new TrimPace(Infinity).restMs(MIB)).toBe(10_000);
+});
+
+it.runIf(process.platform === 'linux')('returns what the allocator has kept', async () => {
+  // The buffers that stay keep the allocator from shrinking its heap by itself.
+  const script = `import { returnFreedMemory } from './lib/process/freed-memory.ts';
+    import { until } from './test/support/until.ts';
+    const buffers = Array.from({ length: 4000 }, () => Buffer.alloc(50_000, 1));
+    for (const i of buffers.keys()) if (i % 100 !== 99) buffers[i] = undefined;
+    gc();
+    const before = process.memoryUsage.rss();
+    returnFreedMemory(before);
+    await until('a trim', () => process.memoryUsage.rss() < before - 150e6, 20_000);
+    console.log(buffers.length);`;
+  const flags = ['--expose-gc', '--import=./test/support/ts-loader.mjs', '--input-type=module'];
+  expect(await mustRun(process.execPath, [...flags, '-e', script], { cwd: ROOT })).toBe('4000\n');
+});
