@@ -4,6 +4,7 @@ import { RELEASE } from '../../../lib/base/release.ts';
 import { EARLIER_RELEASES } from '../../support/releases.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
+import { runLargeStore } from './large-store.ts';
 import { MANUAL_JOBS } from './manual.ts';
 import { runRollBack } from './roll-back.ts';
 import {
@@ -65,6 +66,7 @@ export const PROCEDURES: readonly Job[] = [
     isAlone: true,
   },
   ...MANUAL_JOBS,
+  { name: 'large-store', title: 'needs no maintenance', run: runLargeStore, isAlone: true },
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
   // Until the version is raised, the newest release is this one.
   ...EARLIER_RELEASES.filter((release) => release !== RELEASE).map(

@@ -131,20 +131,23 @@ it('restores an archive of format 2, and continues its chain', async () => {
   expect(member.output).toContain('continuing the archive');
 });
 
-it('restores an archive of format 4, which was encrypted on its way, and its backup', async () => {
-  const folder = unpackFixture('4-encrypted');
+it.each([
+  [4, 'encrypted', 'backup.db.age'],
+  [5, 'compressed', 'backup.db.gz.age'],
+])('restores an archive of format %i, %s on its way, and its backup', async (format, how, file) => {
+  const folder = unpackFixture(`${format}-${how}`);
   const { hash } = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8'));
   const json = async (...args: string[]) =>
     JSON.parse(
       (await utl.run([...args, `--age-identity-file=${folder}/test.key`, '-w', 'json'])).stdout,
     );
   expect(await json('archive', 'verify', '--all', `--archive=${folder}/archive`)).toMatchObject({
-    format: 4,
+    format,
     verifiedBases: 2,
     end: { hash },
     problems: [],
   });
-  expect(await json('hashkv', `${folder}/backup.db.age`)).toMatchObject({ hash });
+  expect(await json('hashkv', `${folder}/${file}`)).toMatchObject({ hash });
 });
 
 it('refuses a newer store by name, in the member and in the tools, and changes nothing', async () => {
