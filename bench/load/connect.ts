@@ -1,7 +1,7 @@
 // Opens the load generator's sockets, with TLS for https endpoints.
 
 import { connect, type Socket } from 'node:net';
-import { connect as connectTls, type SecureContextOptions } from 'node:tls';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 
 const TLS_SCHEME = 'https://';
 /** All plain connections read into it. */
@@ -19,7 +19,7 @@ export function addressOf(endpoint: string): string {
 export async function connectTo(
   endpoint: string,
   onData: (chunk: Uint8Array) => void,
-  identity?: SecureContextOptions,
+  identity?: ConnectionOptions,
 ): Promise<Socket> {
   const address = addressOf(endpoint);
   const colon = address.lastIndexOf(':');

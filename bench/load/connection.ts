@@ -3,7 +3,7 @@
 // machine. A call costs this process about 2 us.
 
 import type { Socket } from 'node:net';
-import type { SecureContextOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { NumberMap } from '../../lib/base/number-map.ts';
 import { FrameReader, type FrameSink } from '../../server/http2/frame-reader.ts';
 import { FrameWriter } from '../../server/http2/frame-writer.ts';
@@ -76,7 +76,7 @@ export class Connection implements FrameSink, Caller {
   static async open(
     endpoint: string,
     token?: string,
-    identity?: SecureContextOptions,
+    identity?: ConnectionOptions,
   ): Promise<Connection> {
     const socket = await connectTo(
       endpoint,

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import path from 'node:path';
 import type { Run } from './results.ts';
-import type { System } from './systems.ts';
+import { OURS, type System } from './systems.ts';
 
 /** The repository: this file may run from the sources or from dist. */
 export function rootDirectory(): string {
@@ -22,7 +22,7 @@ export function describeRun(root: string, systems: readonly System[], command: s
     date: new Date().toISOString().slice(0, 10),
     commit: commitText(root),
     machine: machineText(),
-    programs: [...versions, `Node.js ${process.versions.node}`].join(', '),
+    programs: [...versions, `Node.js ${nodeVersionOf(systems)}`].join(', '),
     command,
   };
 }
@@ -54,6 +54,13 @@ function versionText(binary: string): string {
   const text = outputOf(binary, ['--version']);
   // Ours prints the version of etcd that it matches, and then its own.
   return [...text.matchAll(/^etcd(?:-ts)? Version: (.*)/gm)].at(-1)?.[1] ?? 'unknown';
+}
+
+/** Our server prints its Node.js, which may not be this one, in place of Go's version. */
+function nodeVersionOf(systems: readonly System[]): string {
+  const ours = systems.find(({ name }) => name === OURS);
+  const text = ours === undefined ? '' : outputOf(ours.binary, ['--version']);
+  return /^Go Version: node(.*)/m.exec(text)?.[1] ?? process.versions.node;
 }
 
 function outputOf(command: string, argv: readonly string[]): string {

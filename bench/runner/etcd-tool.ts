@@ -31,6 +31,7 @@ export interface ToolOptions {
 const PUT = 'put --key-size 32 --key-space-size 100000 --val-size';
 const MANY = '--conns 100 --clients 1000';
 const LISTED = [20_000, 4096] as const;
+const FIRST_PUT_COUNT = 1000;
 const WARM_UP_SECONDS = 3;
 /** The tool takes a count, not a time, and a run that ends too early is repeated. */
 const COUNT_MARGIN = 1.3;
@@ -109,17 +110,38 @@ export function runTool(
 ): Promise<void> {
   const side = sides[started.length];
   if (side === undefined) return runRounds(started, load, options);
-  const use = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<void> => {
+  const use = async (cluster: Cluster, files: TlsFiles): Promise<void> => {
     if (load.filled !== undefined)
       await fill(cluster, load.filled[0], ['--val-size', `${load.filled[1]}`]).catch(blame(side));
-    const argv = [
-      ...load.command.split(' '),
-      ...['--endpoints', cluster.secureEndpoints.join(), '--precise'],
-      ...['--cacert', cert, '--cert', cert, '--key', key],
-    ];
+    const argv = argumentsOf(load.command, cluster, files);
     await runTool(sides, load, options, [...started, { side, cluster, argv, rate: 0 }]);
   };
   return withSecureCluster(side.binary, load.members, use, load.flags);
+}
+
+function argumentsOf(command: string, cluster: Cluster, { cert, key }: TlsFiles): string[] {
+  return [
+    ...command.split(' '),
+    ...['--endpoints', cluster.secureEndpoints.join(), '--precise'],
+    ...['--cacert', cert, '--cert', cert, '--key', key],
+  ];
+}
+
+/** One client's first puts on a new cluster, without a warm-up. */
+export async function runFirstPuts(sides: readonly Side[], { tool }: ToolOptions): Promise<void> {
+  for (const side of sides) {
+    const use = async (cluster: Cluster, files: TlsFiles): Promise<void> => {
+      const argv = argumentsOf(`${PUT} 256`, cluster, files);
+      emitReport(side, await runOnce(tool, { side, cluster, argv, rate: 0 }, FIRST_PUT_COUNT));
+    };
+    await withSecureCluster(side.binary, 3, use, [SEPARATE_HTTP]);
+  }
+}
+
+function emitReport({ emit }: Side, { rate, p99Ms, cpuUs }: MeasuredRun): void {
+  emit('rate', rate);
+  if (p99Ms !== undefined) emit('p99 ms', p99Ms);
+  emit('CPU us per operation', cpuUs);
 }
 
 async function runRounds(
@@ -136,9 +158,7 @@ async function runRounds(
       let report: MeasuredRun;
       do report = await runOnce(tool, one, COUNT_MARGIN * seconds * one.rate);
       while (report.seconds < seconds);
-      one.side.emit('rate', report.rate);
-      if (report.p99Ms !== undefined) one.side.emit('p99 ms', report.p99Ms);
-      one.side.emit('CPU us per operation', report.cpuUs);
+      emitReport(one.side, report);
     }
   }
 }

@@ -5,7 +5,7 @@ import { runArchiveCost, runArchiveRestore } from './archive.ts';
 import { runCatchUp, runMemoryLimit, runRestarts } from './bulk-limits.ts';
 import { runBulkTasks } from './bulk-tasks.ts';
 import { runControlPlane } from './control-plane.ts';
-import { runTool, TOOL_LOADS, type ToolOptions } from './etcd-tool.ts';
+import { runFirstPuts, runTool, TOOL_LOADS, type ToolOptions } from './etcd-tool.ts';
 import { runFailovers, runHandOvers } from './failover.ts';
 import { runFanOut, runIdleWatchers, runStalledWatchers } from './fan-out.ts';
 import { runFresh, runWrittenBytes } from './footprint.ts';
@@ -16,6 +16,7 @@ import { runLayers } from './layers.ts';
 import { runLearner } from './learner.ts';
 import { runLongLists } from './long-lists.ts';
 import { runMaintenance } from './maintenance.ts';
+import { runAccepts, runFirstRequest, runQuiet } from './quiet-members.ts';
 import { runRequests, type Side } from './requests.ts';
 import type { Emit } from './samples.ts';
 import { LAYER_SCENARIOS } from './scenarios.ts';
@@ -42,6 +43,7 @@ const SIZE = 'Size';
 const WATCHERS = 'Many watchers';
 const REQUESTS = 'Large requests';
 const CHANGES = 'Changes under load';
+const QUIET = 'New and quiet members, with mutual TLS';
 const ARCHIVE = 'Archive of the log';
 
 const BULK = 'Bulk work';
@@ -121,6 +123,32 @@ export const EXPERIMENTS: readonly Experiment[] = [
     size: 700,
     isOnce: true,
     run: runControlPlane,
+  },
+  {
+    row: 'first-puts',
+    section: QUIET,
+    about: 'the first 1,000 puts, 3 members, 1 client',
+    run: { together: runFirstPuts },
+  },
+  {
+    row: 'first-request',
+    section: QUIET,
+    about: 'the first put, 1 member, while all processors are busy',
+    run: runFirstRequest,
+  },
+  {
+    row: 'accepts',
+    section: QUIET,
+    about: 'SIZE connections to a new member, with one get each',
+    size: 500,
+    run: runAccepts,
+  },
+  {
+    row: 'quiet',
+    section: QUIET,
+    about: '100 requests/s for SIZE s, 3 members with half a processor each',
+    size: 20,
+    run: runQuiet,
   },
   { row: 'fresh', section: SIZE, about: 'a new member', run: runFresh },
   {

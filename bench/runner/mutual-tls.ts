@@ -2,14 +2,20 @@
 // and the clients.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { SecureContextOptions } from 'node:tls';
 import { type Cluster, withCluster } from './server-processes.ts';
 
 export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
+}
+
+/** For `Connection.open`. */
+export async function identityOf({ cert, key }: TlsFiles): Promise<SecureContextOptions> {
+  return { cert: await readFile(cert), key: await readFile(key) };
 }
 
 export async function withSecureCluster<T>(

@@ -19,13 +19,17 @@ const POLL_MS = 10;
 /** 8 GiB: the largest etcd advises, so that no load meets the quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
-/** As a flag without a value, moves HTTP to each member's plain port, and leaves gRPC on TLS. */
+/**
+ * As a flag without a value, gives HTTP a port of its own. On a shared port with TLS, etcd serves
+ * gRPC through net/http, at half of its rate.
+ */
 export const SEPARATE_HTTP = '--listen-client-http-urls';
 
 export class Cluster {
   readonly #cluster: TestCluster;
   readonly #flags: readonly string[];
   readonly #secureUrls: string[] = [];
+  readonly #httpPorts: Map<TestMember, number> = new Map();
 
   private constructor(bin: string, flags: readonly string[]) {
     this.#flags = flags;
@@ -122,11 +126,12 @@ export class Cluster {
     const secureUrl = `https://127.0.0.1:${await freePort()}`;
     this.#secureUrls.push(secureUrl);
     if (flags.includes('--auto-tls') || flags.includes('--cert-file')) {
-      const plainUrls = flags.includes(SEPARATE_HTTP) ? [] : [member.url];
-      member.addFlag(`--listen-client-urls=${[...plainUrls, secureUrl]}`);
+      member.addFlag(`--listen-client-urls=${member.url},${secureUrl}`);
     }
+    const httpPort = flags.includes(SEPARATE_HTTP) ? await freePort() : member.clientPort;
+    this.#httpPorts.set(member, httpPort);
     for (const flag of flags)
-      member.addFlag(flag === SEPARATE_HTTP ? `${flag}=${member.url}` : flag);
+      member.addFlag(flag === SEPARATE_HTTP ? `${flag}=http://127.0.0.1:${httpPort}` : flag);
     return member;
   }
 
@@ -134,7 +139,7 @@ export class Cluster {
     await this.#cluster.launch(member, more);
     const deadline = performance.now() + READY_MS;
     while (member.isRunning && performance.now() < deadline) {
-      if (await isHealthy(member.clientPort)) return;
+      if (await isHealthy(this.#httpPorts.get(member) ?? 0)) return;
       await sleep(POLL_MS);
     }
     throw new Error(`${member.name} does not serve:\n${member.log.slice(-2000)}`);

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildBaseline } from './baseline-build.ts';
 import { BULK_EXPERIMENTS, EXPERIMENTS, type Experiment, TOOL_EXPERIMENTS } from './experiments.ts';
+import { buildImageLauncher } from './image-launcher.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 import { BASELINE, NEWEST_ETCD, OURS, STABLE_ETCD, type System } from './systems.ts';
 
@@ -20,6 +21,7 @@ ${EXPERIMENTS.map(({ row, size, about }) => `      ${row}${size ? `=${size}` : '
   --newest PATH       a second etcd; else that of bench/fetch-newest-etcd.sh, if it was fetched
   --tool PATH         etcd's tools/benchmark, for the experiments "tool" (benchmark on the PATH)
   --ours PATH         our launcher (bin/etcd); "none" for a program leaves it out
+  --image             run ours from the files of the container image; needs root
   --publish           put the measured rows into docs/ as well
   --add               with --publish and experiments alone: add the rounds to those on the page
   --compare           beside the commit of bench/baseline.json instead of etcd; fail when a rate is
@@ -61,7 +63,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   const { values: given } = parseArgs({
     args: [...argv],
     options: {
-      ...{ help: flag, publish: flag, add: flag, compare: flag, standard: flag },
+      ...{ help: flag, publish: flag, add: flag, compare: flag, standard: flag, image: flag },
       ...{ rounds: text, seconds: text, warmup: text, workloads: text, members: text },
       ...{ experiments: text, etcd: text, newest: text, ours: text, tool: text },
     },
@@ -69,6 +71,7 @@ export function readSettings(argv: readonly string[], root: string): Settings {
   const values = given.standard ? { ...STANDARD, ...given } : given;
   if (values.help) throw new Error(USAGE);
   if (values.compare && values.publish) throw new Error('--compare has no rows to publish');
+  if (values.image && values.ours !== undefined) throw new Error('give --image or --ours');
   if (values.standard && [values.newest, values.tool].some((file) => !existsSync(file ?? ''))) {
     throw new Error(
       '--standard needs the paths of etcd in --newest, and of its benchmark in --tool',
@@ -90,7 +93,10 @@ export function readSettings(argv: readonly string[], root: string): Settings {
     experiments: experimentsOf(values.experiments).map((one) =>
       values.standard && one.row === ONCE_IN_STANDARD ? { ...one, isOnce: true } : one,
     ),
-    systems: chosenSystems(root, values),
+    systems: chosenSystems(
+      root,
+      values.image ? { ...values, ours: buildImageLauncher(root) } : values,
+    ),
     isPublishing: values.publish,
     isAdding: values.add,
     isComparing: values.compare,
