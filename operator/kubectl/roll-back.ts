@@ -24,6 +24,7 @@ import type { Workplace } from './workplace.ts';
 const FORMAT_3_SINCE = '0.2.0';
 /** The release that added encryption and Azure. */
 const AGE_SINCE = '0.3.0';
+const GZIP_SINCE = '0.4.0';
 
 export const rollBackCommand: Command = command(
   {
@@ -61,6 +62,9 @@ export const rollBackCommand: Command = command(
       whyNotManaged(cluster) ??
       (compareVersions(release, AGE_SINCE) < 0
         ? await whyBackupsTooNew(workplace, cluster, tag)
+        : undefined) ??
+      (compareVersions(release, GZIP_SINCE) < 0
+        ? await whyCompressed(workplace, cluster, tag)
         : undefined) ??
       (isConverted ? await whyTooNew(workplace, cluster, tag) : undefined) ??
       (flags.bool('try-image')
@@ -103,14 +107,35 @@ async function whyBackupsTooNew(
   const lack = `${tag} supports neither encryption nor Azure`;
   if (spec.archive?.azure ?? spec.archive?.encryption ?? status?.archive?.keys)
     return `remove spec.archive: ${lack}`;
+  const isAffected = (backup: Backup): boolean =>
+    'encryption' in backup || 'azure' in recordAt(backup, 'bucket');
+  return await whySchedule(workplace, metadata.name, isAffected, lack);
+}
+
+async function whyCompressed(
+  workplace: Workplace,
+  { metadata, spec }: EtcdCluster,
+  tag: string,
+): Promise<string | undefined> {
+  const lack = `${tag} does not support compression`;
+  if (spec.archive?.compress === true)
+    return `remove spec.archive.compress, and give the archive a new folder: ${lack}`;
+  return await whySchedule(workplace, metadata.name, (backup) => backup['compress'] === true, lack);
+}
+
+type Backup = ReturnType<typeof recordAt>;
+
+async function whySchedule(
+  workplace: Workplace,
+  cluster: string,
+  isAffected: (backup: Backup) => boolean,
+  lack: string,
+): Promise<string | undefined> {
   // Not every user may list schedules.
   const schedules = await workplace.list(workplace.own('etcdbackupschedules')).catch(() => []);
   const affected = schedules.find((schedule) => {
     const backup = recordAt(schedule, 'spec', 'backup');
-    return (
-      backup['clusterName'] === metadata.name &&
-      ('encryption' in backup || 'azure' in recordAt(backup, 'bucket'))
-    );
+    return backup['clusterName'] === cluster && isAffected(backup);
   });
   return (
     affected &&

@@ -18,6 +18,7 @@ it.each([
   ['--to=0.1.0', { replicas: 0 }, STATUS, 'hibernated'],
   ['--to=0.1.0', { archive: {} }, STATUS, 'spec.archive'],
   ['--to=0.2.0', { archive: { encryption: {} } }, STATUS, 'neither encryption'],
+  ['--to=0.2.0', { archive: { compress: true } }, STATUS, 'does not support compression'],
   ['--to=0.1.0', { audit: { enabled: true } }, STATUS, 'spec.audit'],
   ['--to=0.1.0', {}, { operatorVersion: '0.2.0' }, "the operator's is 0.2.0"],
 ])('%s with %j changes nothing', async (flag, spec, status, why) => {
