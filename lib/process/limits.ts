@@ -14,6 +14,9 @@ export const USUAL_FRAGMENT_BYTES = 4096;
 /** Cached TLS contexts with the system's CAs: one for each client certificate, about 1 MB each. */
 export const TLS_CONTEXTS_MAX = 8;
 
+/** Node rounds both the start and the delay of a timer down to milliseconds. */
+export const TIMER_EARLY_MS_MAX = 2;
+
 /** Interval between checks for unused buffers. The network delivers up to 10 MB in this time. */
 export const GARBAGE_LOOK_MS = 20;
 

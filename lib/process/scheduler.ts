@@ -3,10 +3,8 @@
 
 import { performance } from 'node:perf_hooks';
 import { SHARED_TICK_MS } from '../base/limits.ts';
+import { TIMER_EARLY_MS_MAX } from './limits.ts';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts';
-
-/** Node rounds both the start and the delay of a timer down to milliseconds. */
-const EARLY_MS = 2;
 
 /** Cancels a scheduled task. Has no effect if the task has already run. */
 export type Cancel = () => void;
@@ -46,7 +44,8 @@ export const ALIGNED_SCHEDULER: Scheduler = {
 
 /** The time until ALIGNED_SCHEDULER's next tick. A timer for the last may have fired early. */
 export function untilSharedTickMs(): number {
-  return SHARED_TICK_MS - ((performance.now() + EARLY_MS) % SHARED_TICK_MS) + EARLY_MS;
+  const sinceMs = (performance.now() + TIMER_EARLY_MS_MAX) % SHARED_TICK_MS;
+  return SHARED_TICK_MS - sinceMs + TIMER_EARLY_MS_MAX;
 }
 
 /**
