@@ -10,6 +10,12 @@ export type Entries = Readonly<Record<string, string>>;
 
 export const SERVER_ENTRY: Entries = { etcd: 'server/cli/main.ts' };
 
+/** The same behind a loader of its precompiled code, for the checkout and the image. */
+export const PRECOMPILED_SERVER_ENTRIES: Entries = {
+  etcd: 'server/cli/main-cached.ts',
+  'etcd-main': 'server/cli/main.ts',
+};
+
 /** Threads and processes that a member starts by name, from the directory of its own code. */
 export const WORKER_ENTRIES: Entries = {
   'store-worker': 'server/storage/rocks/bulk/store-worker.ts',

@@ -8,12 +8,13 @@ import {
   ADDON_ENTRY,
   bundleCommonJs,
   ETCDCTL_ENTRIES,
-  SERVER_ENTRY,
+  PRECOMPILED_SERVER_ENTRIES,
   WORKER_ENTRIES,
 } from './bundle-commonjs.ts';
 import { bundleConsole } from './bundle-console.ts';
 import { checkImports, scriptsIn } from './check-imports.ts';
 import { lockedPackages, productionPackages } from './image/production-packages.ts';
+import { precompileServer } from './precompile.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
@@ -31,7 +32,8 @@ await bundleConsole(root);
 const directory = join(root, 'dist/bundle');
 rmSync(directory, { recursive: true, force: true });
 await bundleCommonJs(WORKER_ENTRIES, { directory, minify: false });
-await bundleCommonJs(SERVER_ENTRY, { directory, minify: false });
+await bundleCommonJs(PRECOMPILED_SERVER_ENTRIES, { directory, minify: false });
+precompileServer(process.execPath, directory, directory);
 await bundleCommonJs(ADDON_ENTRY, { directory, minify: false });
 await bundleCommonJs(ETCDCTL_ENTRIES, { directory, minify: true });
 

@@ -1,10 +1,12 @@
 // Defines the image's four layers, from least to most frequently changed: Debian libraries, Node,
 // npm packages and our code. There is no shell, so programs start through a Node shebang.
-import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkImports, isScript } from '../check-imports.ts';
+import { precompileServer, SERVER_V8_FLAG } from '../precompile.ts';
 import { type DebianPackage, fetchDebianPackages } from './debian-packages.ts';
-import { APP_ROOT, type Architecture, USER_ID } from './image-config.ts';
+import { APP_ROOT, type Architecture, NODE_ARCHITECTURES, USER_ID } from './image-config.ts';
 import { fetchNodeBinary } from './node-binary.ts';
 import { packageEntries } from './production-packages.ts';
 import type { Entry } from './tar-writer.ts';
@@ -58,6 +60,8 @@ export function imageLayers(options: LayerOptions): readonly Layer[] {
   const node = options.node ?? fetchNodeBinary(architecture, cache);
   const [packages, app] = [packageEntries(root, architecture), appEntries(root)];
   checkAppImports(app, packages);
+  // The Node.js of another architecture may not run here, and the server works without its caches.
+  const caches = NODE_ARCHITECTURES[architecture] === process.arch ? cacheEntries(root, node) : [];
   return [
     debianLayer(architecture, cache),
     {
@@ -65,7 +69,7 @@ export function imageLayers(options: LayerOptions): readonly Layer[] {
       entries: [{ kind: 'copy', path: '/usr/local/bin/node', mode: 0o755, source: node }],
     },
     { name: 'npm packages', entries: packages },
-    { name: 'etcd-ts', entries: [...app, ...programEntries(root)] },
+    { name: 'etcd-ts', entries: [...app, ...caches, ...programEntries(root)] },
   ];
 }
 
@@ -184,6 +188,21 @@ function appEntries(root: string): readonly Entry[] {
   return entries;
 }
 
+function cacheEntries(root: string, node: string): readonly Entry[] {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-caches-'));
+  try {
+    precompileServer(node, join(root, 'dist/bundle'), folder);
+    return readdirSync(folder).map((file) => ({
+      kind: 'file',
+      path: `${APP_ROOT}/dist/bundle/${file}`,
+      mode: 0o644,
+      content: readFileSync(join(folder, file)),
+    }));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
 /** A program whose module was not built is left out; `missingPrograms` names it. */
 function programEntries(root: string): readonly Entry[] {
   const missing = missingPrograms(root);
@@ -213,7 +232,7 @@ export function missingPrograms(root: string): readonly string[] {
  * bin/etcd).
  */
 function launcher(name: string, module: string): string {
-  const flag = name === 'etcd' ? ' --max-semi-space-size=16' : '';
+  const flag = name === 'etcd' ? ` ${SERVER_V8_FLAG}` : '';
   // import() would read a bundle twice, the first time to find its exports.
   const load = module.endsWith('.cjs')
     ? "(await import('node:module')).createRequire(import.meta.url)"

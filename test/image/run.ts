@@ -3,9 +3,9 @@
 // layers are unpacked, and the server is started with unshare and chroot; its own etcdctl and
 // health check, from the image too, talk to it. Starting needs root and the right to mount: where
 // either is missing the reason is printed and the rest still counts. A failure means an image that
-// no cluster could use. `npm run test:slow -- image`, or with the path of an archive as argument: one for
-// another architecture is started too where the kernel has an emulator for it (binfmt_misc with
-// qemu-user-static).
+// no cluster could use. `npm run test:slow -- image`, or with the path of an archive as argument:
+// one for another architecture is started too where the kernel has an emulator for it (binfmt_misc
+// with qemu-user-static).
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -273,6 +273,13 @@ async function checkRunning(root: string, config: Config): Promise<void> {
       run(['/usr/local/bin/etcdctl', `--endpoints=${url}`, ...CTL_TIMEOUTS, ...args]);
     check('etcdctl in the image writes', ctl('put', 'greeting', 'hello') === 'OK');
     check('etcdctl in the image reads', ctl('get', 'greeting', '--print-value-only') === 'hello');
+    if (!isEmulated(config)) {
+      const missed = run(cacheMisses(root));
+      check(
+        `its Node.js accepts the precompiled server ${missed}`,
+        missed.startsWith('etcd Version'),
+      );
+    }
     const page = await (await fetch(consoleUrl)).text();
     check('the server in the image serves the console', page.includes('<script'));
     check(
@@ -302,6 +309,14 @@ async function checkRunning(root: string, config: Config): Promise<void> {
     keepLog(log.join(''));
   }
   check('SIGTERM stops the server', member.signalCode === null || member.signalCode === 'SIGTERM');
+}
+
+/** Prints each file that has no usable code cache, and then the version. */
+function cacheMisses(root: string): readonly string[] {
+  const [shebang = ''] = readFileSync(join(root, 'opt/etcd-ts/bin/etcd'), 'utf8').split('\n');
+  const script = `import('/opt/etcd-ts/dist/lib/process/cached-loader.js').then(({ loadCached }) =>
+    loadCached('/opt/etcd-ts/dist/bundle/etcd-main.cjs', (file) => fs.writeSync(1, file)))`;
+  return [...shebang.slice(2).split(' '), '-e', script, '--', 'etcd', '--version'];
 }
 
 /** What it says of a bucket that nobody has given it the keys of. */
