@@ -41,6 +41,9 @@ export class VersionMonitor {
 
   /** Runs only on the leader; also called on becoming leader. */
   decideVersion(): void {
+    const { clusterVersion, serverMinorVersion, downgradeTarget } = this.#deps;
+    // No answer could change the version, and the connections would delay a new leader's writes.
+    if (clusterVersion() === serverMinorVersion && downgradeTarget() === undefined) return;
     this.#askOthers((others) => {
       const next = this.#nextVersion(others);
       if (next === undefined) return;

@@ -115,6 +115,18 @@ describe('the cluster version', () => {
     ]);
   });
 
+  it('is asked for until it is that of the leader, and no longer', () => {
+    const world = new NodeWorld().start();
+    const answers = ['3.6.0', '3.6.0', '3.7.0', 'unused'];
+    const duties = dutiesOf(world, { othersVersions: (done) => done(answers.splice(0, 1)) });
+    for (let i = 0; i < 5; i++) {
+      duties.monitorVersion();
+      world.time.settle();
+    }
+    expect(versionsOf(world)).toEqual(['version 3.6.0', 'version 3.7.0']);
+    expect(answers).toEqual(['unused']);
+  });
+
   it('is the leader to decide, one question at a time', () => {
     const follower = new NodeWorld({ voters: [1n, 2n] }).start();
     dutiesOf(follower).monitorVersion();
