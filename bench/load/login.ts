@@ -1,6 +1,7 @@
 // Enables authentication for the duration of a workload, with 1,000 users, 1,000 roles and 10,000
 // grants. Connections use non-root tokens, because root skips permission checks.
 
+import { at } from '../../lib/base/assert.ts';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
 import { PermissionType } from '../../lib/proto/gen/auth.ts';
 import {
@@ -27,6 +28,8 @@ const USERS = Array.from({ length: 1000 }, (_, i) => `user${i}`);
 const CALLERS = USERS.filter((_, i) => i % 100 === 0);
 /** A role has a grant below each of these, and one for the keys of the load: prefix "k". */
 const OTHER_PREFIXES = [...'acegimoqs'];
+/** As both ends of a range. */
+const ALL_KEYS: Uint8Array = new Uint8Array(1);
 const CHANGES_AT_ONCE = 25;
 
 /** Enables authentication, creating the users if needed. Returns a token for each caller. */
@@ -37,19 +40,30 @@ export async function logIn(endpoint: string): Promise<readonly string[]> {
     // Roles first: at every grant etcd computes the permissions of all users again.
     await inBatches(USERS, (name) => addRole(connection, name));
     await inBatches([...USERS, ROOT], (name) => addUser(connection, name));
-    await inBatches([...USERS, ROOT], (user) =>
-      call(
-        connection,
-        `${AUTH}UserGrantRole`,
-        encodeAuthUserGrantRoleRequest({ user, role: user }),
-      ),
-    );
+    await inBatches([...USERS, ROOT], (user) => grantOwnRole(connection, user));
   }
   await call(connection, `${AUTH}AuthEnable`, encodeAuthEnableRequest({}));
   const tokens: string[] = [];
   for (const name of CALLERS) tokens.push(await tokenOf(connection, name));
   connection.close();
   return tokens;
+}
+
+/** Enables authentication with one user who may write all keys. Returns NAME:PASSWORD. */
+export async function requireLogin(endpoint: string): Promise<string> {
+  const connection = await Connection.open(endpoint);
+  const name = at(CALLERS, 0);
+  await addRole(connection, name);
+  const perm = { permType: PermissionType.readwrite, key: ALL_KEYS, rangeEnd: ALL_KEYS };
+  const grant = encodeAuthRoleGrantPermissionRequest({ name, perm });
+  await call(connection, `${AUTH}RoleGrantPermission`, grant);
+  for (const user of [name, ROOT]) {
+    await addUser(connection, user);
+    await grantOwnRole(connection, user);
+  }
+  await call(connection, `${AUTH}AuthEnable`, encodeAuthEnableRequest({}));
+  connection.close();
+  return `${name}:${PASSWORD}`;
 }
 
 /** Disables authentication for later workloads. */
@@ -87,6 +101,11 @@ async function addUser(connection: Connection, name: string): Promise<void> {
   const password = noPassword ? '' : PASSWORD;
   const user = { name, password, options: { noPassword }, hashedPassword: '' };
   await call(connection, `${AUTH}UserAdd`, encodeAuthUserAddRequest(user));
+}
+
+async function grantOwnRole(connection: Connection, user: string): Promise<void> {
+  const request = encodeAuthUserGrantRoleRequest({ user, role: user });
+  await call(connection, `${AUTH}UserGrantRole`, request);
 }
 
 async function tokenOf(connection: Connection, name: string): Promise<string> {

@@ -12,8 +12,9 @@ import { LatencyHistogram } from '../load/latency-histogram.ts';
 import { EventCounter } from '../load/watch-load.ts';
 import { compact, defragment } from './admin.ts';
 import { findLeader } from './failover.ts';
-import { withSecureCluster } from './mutual-tls.ts';
+import { type TlsFiles, withSecureCluster } from './mutual-tls.ts';
 import type { Emit } from './samples.ts';
+import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
 
 const MEMBERS = 3;
 const MINUTE_MS = 60_000;
@@ -29,27 +30,41 @@ const RESOURCES = [
 const RESOLUTION = 1.2;
 const NODES_MIN = 100;
 
+/** Each program's last result. A search that starts there needs half of the trials. */
+const lastFound = new Map<string, number>();
+
 export async function runControlPlane(
   binary: string,
   emit: Emit,
   firstNodes: number,
 ): Promise<void> {
-  emit('nodes', await highestPassing(firstNodes, (nodes) => holdsNodes(binary, nodes)));
+  const last = lastFound.get(binary);
+  const passes = (nodes: number): Promise<boolean> => holdsNodes(binary, nodes);
+  const found = await (last
+    ? highestPassing(last, passes, RESOLUTION)
+    : highestPassing(firstNodes, passes));
+  lastFound.set(binary, found);
+  emit('nodes', found);
 }
 
-/** Doubles or halves until one number passes and one fails, then bisects. 0 if none passes. */
+/**
+ * Goes up or down by the factor `step` until one number passes and one fails, then bisects. 0 if
+ * none passes.
+ */
 export async function highestPassing(
   first: number,
   passes: (nodes: number) => Promise<boolean>,
+  step = 2,
 ): Promise<number> {
   let [passed, failed] = [0, Number.POSITIVE_INFINITY];
   let nodes = first;
   while (nodes >= NODES_MIN && failed > RESOLUTION * passed) {
     if (await passes(nodes)) passed = nodes;
     else failed = nodes;
-    nodes = Math.round(
-      passed === 0 ? failed / 2 : Math.min(2 * passed, Math.sqrt(passed * failed)),
-    );
+    nodes =
+      passed === 0
+        ? Math.ceil(failed / step)
+        : Math.floor(Math.min(step * passed, Math.sqrt(passed * failed)));
   }
   return passed;
 }
@@ -61,8 +76,8 @@ interface Resource {
   readonly connections: readonly Connection[];
 }
 
-export function holdsNodes(binary: string, nodes: number): Promise<boolean> {
-  return withSecureCluster(binary, MEMBERS, async (cluster, { cert, key }) => {
+function holdsNodes(binary: string, nodes: number): Promise<boolean> {
+  const holds = async (cluster: Cluster, { cert, key }: TlsFiles): Promise<boolean> => {
     const identity = { cert: readFileSync(cert), key: readFileSync(key) };
     const resources: Resource[] = [];
     for (const { name, perNode, valueBytes, intervalMs } of RESOURCES) {
@@ -84,7 +99,8 @@ export function holdsNodes(binary: string, nodes: number): Promise<boolean> {
     const problem = await minute.run(follower);
     printErrorLine(`  ${nodes} nodes: ${problem ?? 'in time'}; ${minute.figures}`);
     return problem === undefined;
-  });
+  };
+  return withSecureCluster(binary, MEMBERS, holds, [SEPARATE_HTTP]);
 }
 
 /** The load for some time, with each task of maintenance once. */

@@ -1,14 +1,21 @@
 // Request rates by etcd's own `benchmark` (tools/benchmark of its repository), over mutual TLS.
 
 import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { at } from '../../lib/base/assert.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { requireLogin } from '../load/login.ts';
 import { usageOf } from '../load/process-usage.ts';
 import { fill } from './load-process.ts';
 import { type TlsFiles, withSecureCluster } from './mutual-tls.ts';
 import type { Side } from './requests.ts';
 import { orderOf } from './rounds.ts';
 import { type Cluster, SEPARATE_HTTP } from './server-processes.ts';
+import { BASELINE, OURS } from './systems.ts';
 
 export interface ToolLoad {
   readonly row: string;
@@ -18,7 +25,10 @@ export interface ToolLoad {
   /** Requests of the first warm-up run: enough for V8 to compile what each of them runs. */
   readonly first: number;
   readonly filled?: readonly [keys: number, valueBytes: number];
-  readonly flags?: readonly string[];
+  /** gRPC and HTTP share a port, which is etcd's default and its slow path. */
+  readonly hasOnePort?: true;
+  /** Clients log in as a user. Our members also have an archive and a memory limit. */
+  readonly hasFeatures?: true;
 }
 
 export interface ToolOptions {
@@ -31,35 +41,30 @@ export interface ToolOptions {
 const PUT = 'put --key-size 32 --key-space-size 100000 --val-size';
 const MANY = '--conns 100 --clients 1000';
 const LISTED = [20_000, 4096] as const;
+const MEMORY_BYTES = 512 * 2 ** 20;
 const FIRST_PUT_COUNT = 1000;
 const WARM_UP_SECONDS = 3;
 /** The tool takes a count, not a time, and a run that ends too early is repeated. */
 const COUNT_MARGIN = 1.3;
 
+const MANY_PUTS = { members: 1, command: `${PUT} 256 ${MANY}`, first: 20_000 };
+const MANY_GETS = {
+  members: 1,
+  command: `range ${'k'.repeat(22)}0000000000 ${MANY}`,
+  first: 20_000,
+  filled: [1000, 256],
+} as const;
+
 export const TOOL_LOADS: readonly ToolLoad[] = [
+  { row: 'tool-put-split', about: 'put, 1 member, 1,000 clients', ...MANY_PUTS },
+  { row: 'tool-get-split', about: 'get, 1 member, 1,000 clients', ...MANY_GETS },
   {
-    row: 'tool-put',
-    about: 'put, 1 member, 1,000 clients',
-    members: 1,
-    command: `${PUT} 256 ${MANY}`,
+    row: 'tool-put-features',
+    about: 'put, 3 members, 200 clients, features on',
+    members: 3,
+    command: `${PUT} 256 --conns 10 --clients 200`,
     first: 20_000,
-  },
-  {
-    // On a shared port with TLS, etcd serves gRPC through net/http, at half of this rate.
-    row: 'tool-put-split',
-    about: 'the same with HTTP on a separate port',
-    members: 1,
-    command: `${PUT} 256 ${MANY}`,
-    first: 20_000,
-    flags: [SEPARATE_HTTP],
-  },
-  {
-    row: 'tool-get',
-    about: 'get, 1 member, 1,000 clients',
-    members: 1,
-    command: `range ${'k'.repeat(22)}0000000000 ${MANY}`,
-    first: 20_000,
-    filled: [1000, 256],
+    hasFeatures: true,
   },
   {
     row: 'tool-put-large',
@@ -91,6 +96,18 @@ export const TOOL_LOADS: readonly ToolLoad[] = [
     first: 6,
     filled: LISTED,
   },
+  {
+    row: 'tool-put',
+    about: 'put, 1,000 clients, port shared with HTTP',
+    ...MANY_PUTS,
+    hasOnePort: true,
+  },
+  {
+    row: 'tool-get',
+    about: 'get, 1,000 clients, port shared with HTTP',
+    ...MANY_GETS,
+    hasOnePort: true,
+  },
 ];
 
 /** One program's cluster, and the tool's last rate on it. */
@@ -102,7 +119,7 @@ interface Contender {
 }
 
 /** All programs run at once and take the load in turn, so that a slow minute affects each. */
-export function runTool(
+export async function runTool(
   sides: readonly Side[],
   load: ToolLoad,
   options: ToolOptions,
@@ -114,9 +131,17 @@ export function runTool(
     if (load.filled !== undefined)
       await fill(cluster, load.filled[0], ['--val-size', `${load.filled[1]}`]).catch(blame(side));
     const argv = argumentsOf(load.command, cluster, files);
+    if (load.hasFeatures) argv.push('--user', await requireLogin(at(cluster.endpoints, 0)));
     await runTool(sides, load, options, [...started, { side, cluster, argv, rate: 0 }]);
   };
-  return withSecureCluster(side.binary, load.members, use, load.flags);
+  const archive = await mkdtemp(join(tmpdir(), 'etcd-bench-archive-'));
+  const flags = load.hasOnePort ? [] : [SEPARATE_HTTP];
+  if (load.hasFeatures && [OURS, BASELINE].includes(side.name)) {
+    flags.push(`--archive-url=${pathToFileURL(archive)}`, `--memory-limit-bytes=${MEMORY_BYTES}`);
+  }
+  await withSecureCluster(side.binary, load.members, use, flags).finally(() =>
+    rm(archive, { recursive: true }),
+  );
 }
 
 function argumentsOf(command: string, cluster: Cluster, { cert, key }: TlsFiles): string[] {

@@ -121,7 +121,6 @@ export const EXPERIMENTS: readonly Experiment[] = [
     section: 'A Kubernetes control plane',
     about: 'three members with mutual TLS, tried from SIZE nodes',
     size: 700,
-    isOnce: true,
     run: runControlPlane,
   },
   {

@@ -18,3 +18,13 @@ it.each([0, 700, 4000, 23_000])('finds a capacity of %i from below', async (capa
   expect(found).toBeLessThanOrEqual(capacity);
   expect(1.2 * found).toBeGreaterThanOrEqual(capacity);
 });
+
+it.each([
+  [1000, [990, 1188]],
+  [900, [990, 825]],
+  [1500, [990, 1188, 1425, 1710]],
+])('finds a capacity of %i near an earlier result in few trials', async (capacity, expected) => {
+  const tried: number[] = [];
+  await highestPassing(990, async (nodes) => tried.push(nodes) > 0 && nodes <= capacity, 1.2);
+  expect(tried).toEqual(expected);
+});
