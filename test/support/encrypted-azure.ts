@@ -7,6 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EtcdClient } from '../../client/client.ts';
 import { metricValue } from '../../operator/member/metrics-text.ts';
 import { newKeyPair } from './age-keys.ts';
+import { lastLines } from './attempt.ts';
 import { type Azurite, CONTAINER, FEDERATED_TOKEN, startAzurite } from './azurite.ts';
 import { freePorts } from './free-ports.ts';
 import type { Artifact } from './lazy-features.ts';
@@ -74,7 +75,10 @@ async function check(
         'there is a base',
         () => member.log.includes(flags.verify ? 'verified a base' : 'wrote a base'),
         WITHIN_MS,
-      );
+      ).catch((error) => {
+        const lines = member.log.split('\n').filter((line) => /"caller":"archive/.test(line));
+        throw new Error(`with the key "${name}": ${error.message}\n${lastLines(lines.join('\n'))}`);
+      });
       moments.push(await write(member, `value of ${name} `));
       strictEqual(member.log.includes('seal-worker'), pair !== undefined);
       ok(!/AGE-SECRET|sig=|value of/.test(member.log), 'the log has a secret');

@@ -15,6 +15,7 @@ import { CONTAINER, startAzurite } from '../../support/azurite.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
 import { startTestS3 } from '../../support/test-s3.ts';
+import { until } from '../../support/until.ts';
 import { LimitedMember } from './limited-member.ts';
 import { runTools } from './tools.ts';
 import { Workload } from './workload.ts';
@@ -111,7 +112,7 @@ async function runRounds(voters: readonly LimitedMember[], learner: LimitedMembe
     const written = (kind: string) =>
       voters.map(({ dataDir }) => readFileSync(`${dataDir}.${kind}`)).join();
     ok(written('audit').includes('/trickle/'), 'the audit log has the writes');
-    ok(written('log').includes('wrote a base to the archive'), 'the archive has a base');
+    await until('the archive has a base', () => written('log').includes('wrote a base'), 120_000);
   });
 }
 
