@@ -156,8 +156,12 @@ it.runIf(process.getuid?.() === 0)('serves reads and deletes on a nearly full di
     await cluster.restart(member);
     await member.client.kv.delete('key/', { prefix: true });
     await compact(member);
-    await until('the end of the alarm', async () => (await alarms(member)) === 0);
-    await write(member, 20, noise);
-    expect([member.exits, (await member.status()).errors]).toEqual([[], []]);
+    // A restarted member with just its reserve clears the alarm, and may raise it once more before
+    // the deleted data has left the disk.
+    await until('writes without an alarm', async () => {
+      await write(member, 20, noise);
+      return (await member.status()).errors.length === 0;
+    });
+    expect([member.exits, await alarms(member)]).toEqual([[], 0]);
   });
 });
