@@ -11,6 +11,11 @@ type Headline = readonly [work: string, row: string, figure: string, unit: strin
 
 const HEADLINES: readonly Headline[] = [
   ...TOOL_LOADS.map(({ about, row }): Headline => [about, row, 'rate', '/s']),
+  ['the first 1,000 puts of a new cluster, 1 client', 'first-puts', 'rate', '/s'],
+  ['the first put of a new member, on a busy machine', 'first-request', 'first write ms', 'ms'],
+  ['processor time of a TLS connection and one get', 'accepts', 'CPU us per operation', 'us'],
+  ['p99 at 100 requests/s, with a CPU limit of 500m', 'quiet', 'p99 ms', 'ms'],
+  ['processor time of 3 idle members, each second', 'quiet', 'CPU ms per idle second', 'ms'],
   ["Kubernetes' transaction, 3 members, no TLS", 'txn-kube/3', 'rate', '/s'],
   ['watch events, 1 million/s offered, which overloads etcd', 'fan-out', 'rate', '/s'],
   ['simulated nodes whose events are on time during maintenance', 'control-plane', 'nodes', ''],
