@@ -25,6 +25,7 @@ const LABELS: ReadonlyMap<string, string> = new Map([
   ['restart after a kill ms', 'start after kill -9, ms'],
   ['stall ms', 'slowest small read, ms'],
   ['disk', 'disk space, MB'],
+  ['CPU ms per idle second', 'processor time when idle, ms a second'],
   ['p99 without a task, ms', 'no task: p99 of writers, ms'],
   ...BULK_TASKS.flatMap(([name]): [string, string][] => [
     [`${name}, ms`, `${name}: duration, ms`],

@@ -27,6 +27,11 @@ it('the published rows are the standard set, from one build, and ours failed in 
   expect(results.filter(({ samples }) => 'failure' in samples[OURS])).toEqual([]);
 });
 
+it('the published rows are from the image', () => {
+  const commands = results.flatMap(({ runs }) => runs.map(({ command }) => command));
+  expect(commands.filter((command) => !command.includes('--image'))).toEqual([]);
+});
+
 it('refuses the standard set without etcd or its tool, before it measures anything', () => {
   expect(() => readSettings(STANDARD.slice(0, 3), ROOT)).toThrow('--standard needs');
   expect(() => readSettings([...STANDARD, '--newest', '/nowhere'], ROOT)).toThrow(
@@ -36,10 +41,10 @@ it('refuses the standard set without etcd or its tool, before it measures anythi
 
 it.each([
   ['puts a second, 1 member', 'tool-put-split', 'rate'],
-  ['the same with gRPC and HTTP on one port', 'tool-put', 'rate'],
+  ['gets a second', 'tool-get-split', 'rate'],
+  ['puts a second with users', 'tool-put-features', 'rate'],
   ['puts of 4 KiB', 'tool-put-large', 'rate'],
   ['puts a second, 3 members', 'tool-put-lone', 'rate'],
-  ['lists of 20,000', 'tool-list', 'rate'],
   ['MB of memory', 'large', 'memory after churn'],
 ])("the README's figures for %s are the published ones", (label, row, figure) => {
   const lines = readFileSync(join(ROOT, 'README.md'), 'utf8').split('\n');

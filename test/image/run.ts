@@ -314,9 +314,10 @@ async function checkRunning(root: string, config: Config): Promise<void> {
 /** Prints each file that has no usable code cache, and then the version. */
 function cacheMisses(root: string): readonly string[] {
   const [shebang = ''] = readFileSync(join(root, 'opt/etcd-ts/bin/etcd'), 'utf8').split('\n');
-  const script = `import('/opt/etcd-ts/dist/lib/process/cached-loader.js').then(({ loadCached }) =>
+  const script = `import(process.argv[1]).then(({ loadCached }) =>
     loadCached('/opt/etcd-ts/dist/bundle/etcd-main.cjs', (file) => fs.writeSync(1, file)))`;
-  return [...shebang.slice(2).split(' '), '-e', script, '--', 'etcd', '--version'];
+  const loader = '/opt/etcd-ts/dist/lib/process/cached-loader.js';
+  return [...shebang.slice(2).split(' '), '-e', script, '--', loader, '--version'];
 }
 
 /** What it says of a bucket that nobody has given it the keys of. */
