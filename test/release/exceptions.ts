@@ -25,6 +25,7 @@ export const EXCEPTIONS: Readonly<Record<Release, readonly Exception[]>> = {
     { test: 'refuses with "modRevision must be"', changelog: "`compareMod(key, '=', undefined)`" },
   ],
   '0.3.0': [],
+  '0.3.0-ac8daf93': [],
 };
 
 /** Not run: it replaces a method of a private class, which the package does not expose. */

@@ -10,6 +10,8 @@ export const RELEASES = {
   '0.1.0': 'e957934dd4097538d7e20366935d4b79ee6a37ce',
   '0.2.0': 'fc6872b162b681ab47b80fec97a79607e8d2cbf4',
   '0.3.0': 'a57f8440b9b16241ef06749ce4b461987b43eff9',
+  // It calls itself 0.3.0 too, and has no image tag of its own.
+  '0.3.0-ac8daf93': 'ac8daf935a4a0ea305da1d8febc1cd94ee4cfb83',
 } as const;
 
 export type Release = keyof typeof RELEASES;

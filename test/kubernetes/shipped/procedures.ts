@@ -1,6 +1,5 @@
 // The procedures and faults that run on the nodes beside examples and life cycles.
 
-import { RELEASE } from '../../../lib/base/release.ts';
 import { EARLIER_RELEASES } from '../../support/releases.ts';
 import { runChangedSecrets, runFullTwice, runLimitRange, runUninstall } from './day-two.ts';
 import { runEncryption } from './encryption.ts';
@@ -68,8 +67,8 @@ export const PROCEDURES: readonly Job[] = [
   ...MANUAL_JOBS,
   { name: 'large-store', title: 'needs no maintenance', run: runLargeStore, isAlone: true },
   { name: 'uninstall', title: 'by the manual, with an EtcdUser', run: runUninstall, isAlone: true },
-  // Until the version is raised, the newest release is this one.
-  ...EARLIER_RELEASES.filter((release) => release !== RELEASE).map(
+  // A rollback names an image tag, which only a plain version has.
+  ...EARLIER_RELEASES.filter((release) => !release.includes('-')).map(
     (release): Job => ({
       name: `back-to-${release}`,
       title: 'and forward again, by the manual',
