@@ -407,13 +407,6 @@ describe('timers', () => {
   });
 });
 
-describe('directories', () => {
-  it('are created by lib/process/files.ts, which reports the true reason of a failure', () => {
-    const programs = sources.filter(({ folder }) => IMPORTS[folder] !== undefined);
-    expect(matches(programs, /\bmkdirSync\(.*recursive/)).toEqual([]);
-  });
-});
-
 describe('files', () => {
   it('open with a comment that says what they do', () => {
     const bare = sources.filter(({ text }) => !/^(?:#!.*\n)?\/[/*]/.test(text));

@@ -2,7 +2,7 @@
 
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { freeBytesOf } from '../../lib/process/disk-space.ts';
-import { makeDirectories } from '../../lib/process/files.ts';
+import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { humanSize } from '../print/go-text.ts';
 
 /** Makes the directory where it is missing. Throws ExitError when less than `bytes` are free. */

@@ -9,15 +9,15 @@
 //
 //    DIRECTORY/raised/member    the new member, until it is complete
 //    DIRECTORY/replaced         the old one, while they change places
-import { existsSync, renameSync, rmSync, statSync } from 'node:fs';
+
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { moveSync, removeSync } from '../../lib/process/durable-files.ts';
 import { effectiveMemberIds } from '../../server/cluster/force-new.ts';
 import { maybeParseId, parseMember } from '../../server/cluster/member.ts';
-import { syncDirectory } from '../../server/storage/file-system.ts';
-import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { withDatabase } from '../utl/database-file.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import { restoreSnapshot } from '../utl/snapshot-restore.ts';
@@ -54,7 +54,7 @@ export async function raiseRevision(order: RaiseOrder): Promise<number> {
     await rm(scratch, { recursive: true, force: true });
   }
   const { hashRevision } = await readSaved(join(raised, 'member/snap/db'));
-  renameSync(join(dataDir, 'member'), join(directory, 'replaced'));
+  moveSync(join(dataDir, 'member'), join(directory, 'replaced'));
   finishExchange(directory);
   return hashRevision;
 }
@@ -63,14 +63,12 @@ export async function raiseRevision(order: RaiseOrder): Promise<number> {
 function finishExchange(directory: string): void {
   const [dataDir, next] = [join(directory, 'data'), join(directory, 'raised/member')];
   if (existsSync(next)) {
-    rmSync(join(dataDir, 'member'), { recursive: true, force: true });
-    renameSync(next, join(dataDir, 'member'));
-    syncDirectory(NODE_FILE_SYSTEM, dataDir);
+    removeSync(join(dataDir, 'member'));
+    moveSync(next, join(dataDir, 'member'));
   }
   // Order matters: `replaced` next to a new `raised/member` would look like an unfinished swap.
-  rmSync(join(directory, 'replaced'), { recursive: true, force: true });
-  rmSync(join(directory, 'raised'), { recursive: true, force: true });
-  syncDirectory(NODE_FILE_SYSTEM, directory);
+  removeSync(join(directory, 'replaced'));
+  removeSync(join(directory, 'raised'));
 }
 
 /** Records all other members as removed, so that they are rejected if they return. */

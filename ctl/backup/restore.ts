@@ -8,11 +8,10 @@
 //    DIRECTORY/restored.json    what was restored
 
 import { createHash } from 'node:crypto';
-import { createWriteStream, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
 import { USED_VOLUME } from '../../lib/base/used-volume.ts';
@@ -20,10 +19,10 @@ import { type Bucket, BucketError } from '../../lib/bucket/bucket.ts';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
+import { remove, replaceFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { gunzipped } from '../../lib/process/gzip.ts';
 import type { ReplayTarget } from '../../server/archive/find-replay.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
-import { replaceFile } from '../../server/storage/rocks/files.ts';
 import { readLog, validSnapshots } from '../../server/storage/wal/read-log.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
@@ -71,8 +70,8 @@ export async function restoreBackup(order: RestoreOrder): Promise<string> {
   const isNewDirectory = !existsSync(order.directory);
   await claimVolume(order.directory, requestOf(order));
   if (!existsSync(join(dataDir, 'member'))) {
-    await rm(reportPath, { force: true });
-    await rm(dataDir, { recursive: true, force: true });
+    await remove(reportPath);
+    await remove(dataDir);
     try {
       if (order.moment === undefined) await restore(order, dataDir);
       else await restoreMoment(order, order.moment, dataDir);
@@ -173,7 +172,7 @@ async function fetchFile(
   const hash = createHash('sha256');
   const progress = new Progress('fetching backup', 'bytes');
   progress.expect(wanted.sizeBytes);
-  const told = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const hashed = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
       hash.update(chunk);
       progress.add(chunk.length);
@@ -181,8 +180,8 @@ async function fetchFile(
     }
   };
   try {
-    const plain = keys === undefined ? told(content) : decrypt(name, told(content), keys);
-    await pipeline(gunzipped(name, plain), createWriteStream(path, { mode: 0o600 }));
+    const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
+    await writeScratchFile(path, gunzipped(name, plain));
   } finally {
     progress.end();
   }

@@ -1,8 +1,10 @@
 // Runs `etcdutl swap-back` as an init container for a 0.1.0 member. It runs again whenever the node
 // restarts, and deletes the old store because there is no shell to do that manually.
+
 import { existsSync } from 'node:fs';
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { remove, replaceFile } from '../../lib/process/durable-files.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
 import { hasStore } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { readSaved } from './saved-database.ts';
@@ -21,8 +23,8 @@ export async function swapBackVolume(
   // Read every record, so that the old store is deleted only if the copy is intact.
   await readSaved(bbolt);
   for (const name of await readdir(member)) {
-    if (name.startsWith('rocks.old')) await rm(join(member, name), { recursive: true });
+    if (name.startsWith('rocks.old')) await remove(join(member, name));
   }
-  await writeFile(stamp, '');
+  await replaceFile(stamp, '', 0o644);
   return true;
 }

@@ -1,12 +1,12 @@
 // Records the owner of a volume before any data is written. A static volume may contain another
 // cluster's data, which a restarted container must distinguish from its own.
+
 import { existsSync } from 'node:fs';
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { USED_VOLUME } from '../../lib/base/used-volume.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
-import { makeDirectories } from '../../lib/process/files.ts';
-import { replaceFile } from '../../server/storage/rocks/files.ts';
+import { makeDirectories, remove, replaceFile } from '../../lib/process/durable-files.ts';
 
 const OWNER_FILE = 'etcd-ts-owner';
 
@@ -25,7 +25,7 @@ export async function claimVolume(directory: string, owner: string): Promise<voi
 
 /** Removes the claim after a failure, unless data was written. */
 export async function releaseVolume(directory: string): Promise<void> {
-  if (!(await hasData(directory))) await rm(join(directory, OWNER_FILE), { force: true });
+  if (!(await hasData(directory))) await remove(join(directory, OWNER_FILE));
 }
 
 export async function ownerOf(directory: string): Promise<string | undefined> {

@@ -21,7 +21,7 @@ import {
 import { MIRROR_COUNT_INTERVAL_MS } from '../limits.ts';
 import { Progress } from '../progress.ts';
 import { chooseOne } from './get.ts';
-import { readResumed, writeResumed } from './mirror-resume.ts';
+import { ResumeFile, readResumed } from './mirror-resume.ts';
 
 /** Keys per range request. etcd: mirror.batchLimit. */
 const PAGE_KEYS = 1_000;
@@ -126,7 +126,7 @@ class Mirror {
   readonly #prefix: Uint8Array;
   readonly #targetPrefix: Uint8Array;
   readonly #startRevision: number;
-  readonly #resumeFile: string;
+  readonly #resumeFile: ResumeFile;
   readonly #opsMax: number;
   #copiedCount: number;
 
@@ -137,12 +137,13 @@ class Mirror {
     // etcd: the prefix is kept by default only if the existing keys are copied. A resumed mirror
     // also started with that copy.
     const keepsPrefix = given === '' && !flags.bool('no-dest-prefix') && startRevision === 0;
-    this.#resumeFile = flags.text('resume-file');
+    this.#resumeFile = new ResumeFile(flags.text('resume-file'));
     this.#source = source;
     this.#target = target;
     this.#prefix = utf8Bytes(prefix);
     this.#targetPrefix = utf8Bytes(keepsPrefix ? prefix : given);
-    this.#startRevision = startRevision === 0 ? readResumed(this.#resumeFile) : startRevision;
+    this.#startRevision =
+      startRevision === 0 ? readResumed(flags.text('resume-file')) : startRevision;
     this.#opsMax = Math.max(flags.int('max-txn-ops'), 1);
     this.#copiedCount = 0;
   }
@@ -154,12 +155,17 @@ class Mirror {
   /** Runs until a failure. */
   async run(): Promise<void> {
     const revision = this.#startRevision === 0 ? await this.#copyAll() : this.#startRevision;
-    writeResumed(this.#resumeFile, revision);
+    this.#resumeFile.record(revision);
+    await this.#resumeFile.flush();
     const watcher = this.#source.watches.open(this.#prefix, {
       prefix: true,
       startRevision: revision + 1,
     });
-    for await (const batch of watcher) await this.#copyChanges(batch);
+    try {
+      for await (const batch of watcher) await this.#copyChanges(batch);
+    } finally {
+      await this.#resumeFile.flush();
+    }
   }
 
   /** Copies the keys as they are at one revision, and returns it. */
@@ -214,7 +220,7 @@ class Mirror {
       ops.push(type === 0 ? putOp(key, kv.value) : deleteOp(key));
     }
     await this.#commit(ops);
-    if (lastRevision > 0) writeResumed(this.#resumeFile, lastRevision);
+    if (lastRevision > 0) this.#resumeFile.record(lastRevision);
   }
 
   async #commit(ops: readonly RequestOp[]): Promise<void> {

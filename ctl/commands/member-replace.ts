@@ -2,12 +2,13 @@
 // promises, so it returns as a learner with a new ID. Each step is recorded in the data directory,
 // and running the command again continues an interrupted replacement.
 
-import { existsSync, renameSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import type { EtcdClient } from '../../client/client.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import type { Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
+import { moveSync } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
 import type { Member, MemberAddResponse } from '../../lib/proto/gen/rpc.ts';
@@ -128,7 +129,7 @@ function ownerOfLog({ wal }: DataPaths): string | undefined {
 function setFilesAside({ member, wal }: DataPaths, oldId: string): void {
   if (!wal.startsWith(`${member}/`)) setLogAside(wal);
   const kept = `${member}.replaced-${oldId}`;
-  if (existsSync(member) && !existsSync(kept)) renameSync(member, kept);
+  if (existsSync(member) && !existsSync(kept)) moveSync(member, kept);
   if (existsSync(kept)) writeOut(`The old files are in ${kept}\n`);
 }
 

@@ -2,11 +2,12 @@
 // client/v3/snapshot.
 
 import { createHash } from 'node:crypto';
-import { type FileHandle, rename, rm } from 'node:fs/promises';
+import { type FileHandle, rm } from 'node:fs/promises';
 import type { EtcdClient } from '../../client/client.ts';
 import { equalBytes } from '../../lib/base/bytes.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
+import { publishFile } from '../../lib/process/durable-files.ts';
 import { openPartFile } from '../part-file.ts';
 import { humanSize } from '../print/go-text.ts';
 import { Progress } from '../progress.ts';
@@ -31,12 +32,11 @@ export async function saveFile({ client, endpoint, path, timeout }: SaveRequest)
     const progress = new Progress('fetching snapshot', 'bytes');
     const copied = copyParts(client, file, { timeout, progress });
     const { version, sizeBytes } = await copied.finally(() => progress.end());
-    await file.sync();
     await file.close();
     const took = `${(Date.now() - startMs) / 1000}s`;
     const size = humanSize(sizeBytes);
     logLine('info', 'fetched snapshot', { endpoint, size, took, 'etcd-version': version });
-    await rename(partPath, path);
+    await publishFile(partPath, path);
     logLine('info', 'saved', { path });
     return version;
   } finally {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { withEncryption } from '../../lib/bucket/encrypted-bucket.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
-import { makeDirectories } from '../../lib/process/files.ts';
+import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { Depth, Inspection } from '../../server/archive/inspect-archive.ts';
 import { STORE_FLAGS, withBucketAt } from '../backup/bucket-flags.ts';

@@ -1,15 +1,16 @@
 // Lets etcdutl read encrypted or compressed snapshots, and write encrypted ones. A database needs
 // random access, so its plaintext is in a private temporary directory meanwhile, never beside the
 // encrypted file.
-import { createReadStream, createWriteStream, rmSync } from 'node:fs';
-import { mkdtemp, rename, rm, stat } from 'node:fs/promises';
+
+import { createReadStream, rmSync } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { beginEncryption, decrypt, readEnvelope } from '../../lib/age/age-file.ts';
 import type { Keys } from '../../lib/age/keys.ts';
 import { Exit } from '../../lib/command-line/exit-error.ts';
+import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { gunzipped, isGzip } from '../../lib/process/gzip.ts';
 import { dispatchPendingSignals, ENDING_SIGNALS } from '../../lib/process/pending-signals.ts';
 import { checkRoom } from '../backup/disk-room.ts';
@@ -37,7 +38,7 @@ export async function unwrapInto(directory: string, path: string, keys: Keys): P
   const isSealed = await isEncrypted(path);
   const stored = createReadStream(path);
   const plain = gunzipped(path, isSealed ? decrypt(path, stored, keys) : stored);
-  await pipeline(plain, createWriteStream(file, { mode: 0o600 }));
+  await writeScratchFile(file, plain);
   return file;
 }
 
@@ -67,8 +68,7 @@ export async function saveWithKeys(
       for await (const piece of encrypt(createReadStream(file)))
         await part.handle.appendFile(piece);
     });
-    await part.handle.sync();
-    await rename(part.path, path);
+    await publishFile(part.path, path);
   } finally {
     await part.handle.close();
     await rm(part.path, { force: true });

@@ -1,11 +1,10 @@
 // Makes a restore atomic, wherever the WAL is, by building everything under temporary names. A WAL
 // inside the member's directory is renamed along with it.
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
-import { syncDirectory } from '../../server/storage/file-system.ts';
-import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
+import { makeDirectoriesSync, moveSync, removeSync } from '../../lib/process/durable-files.ts';
 
 export interface RestorePlaces {
   /** Where member/snap is built. */
@@ -47,14 +46,12 @@ export function prepareRestore(dataDir: string, walDir: string): RestorePlaces {
   // This path cannot overlap the WAL directory.
   const scratch = join(partial, 'snap', 'scratch');
   const commit = (): void => {
-    rmSync(scratch, { recursive: true, force: true });
+    removeSync(scratch);
     if (below === undefined) {
-      renameSync(wal, walDir);
+      moveSync(wal, walDir);
       made.push(walDir);
-      syncDirectory(NODE_FILE_SYSTEM, dirname(walDir));
     }
-    renameSync(partial, member);
-    syncDirectory(NODE_FILE_SYSTEM, dataDir);
+    moveSync(partial, member);
   };
   return { snap: join(partial, 'snap'), wal, scratch, commit, abandon };
 }

@@ -1,7 +1,7 @@
 // Exports a stopped member's store to a snapshot file, even if the member cannot start. The data
 // directory is not modified.
 
-import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { utf8Bytes } from '../../lib/base/bytes.ts';
@@ -9,6 +9,7 @@ import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
+import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
@@ -75,9 +76,9 @@ export async function saveStore(dataDir: string, file: string, isSalvage = false
     await part.handle.close();
     const database = await maybeBbolt(dataDir);
     if (database === undefined) await exportStore(dataDir, part.path, isSalvage);
-    else copyFileSync(database, part.path);
+    else await writeScratchFile(part.path, createReadStream(database));
     addHash(part.path);
-    NODE_FILE_SYSTEM.rename(part.path, file);
+    await publishFile(part.path, file);
   } finally {
     rmSync(part.path, { force: true });
   }
@@ -149,8 +150,7 @@ async function exportWhole(
 function addHash(path: string): void {
   const file = NODE_FILE_SYSTEM.open(path, 'write');
   try {
-    if (hasHash(file.sizeBytes())) file.syncNow();
-    else appendHash(file);
+    if (!hasHash(file.sizeBytes())) appendHash(file);
   } finally {
     file.close();
   }

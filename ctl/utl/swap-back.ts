@@ -4,7 +4,7 @@
 // It takes effect with one rename, to member/snap/db. Until then the directory is unchanged; from
 // then on both servers start on it, since a member takes the newer of that file and its store.
 
-import { chownSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { chownSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { cleanPath } from '../../lib/base/clean-path.ts';
@@ -14,7 +14,7 @@ import { compareMinorVersions, minorBelow } from '../../lib/base/version.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
-import { syncDirectory } from '../../lib/process/files.ts';
+import { move, publishFile } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { readTenantRecords } from '../../server/auth/tenant-records.ts';
 import { indexOf } from '../../server/storage/bbolt/database-facts.ts';
@@ -152,7 +152,7 @@ async function writeDatabase(
     // Root may convert for a member that runs as another user.
     const { uid, gid } = statSync(member);
     if (process.getuid?.() === 0) chownSync(part, uid, gid);
-    renameSync(part, bbolt);
+    await publishFile(part, bbolt);
   } catch (cause) {
     rmSync(part, { force: true });
     throw failure(`cannot write ${bbolt}, nothing was changed: ${messageOf(cause)}`, cause);
@@ -160,14 +160,12 @@ async function writeDatabase(
     clearInterval(timer);
     progress.end();
   }
-  await syncDirectory(snap);
 }
 
-async function moveStoreAside({ rocks, member }: DataPaths): Promise<string> {
+async function moveStoreAside({ rocks }: DataPaths): Promise<string> {
   let aside = `${rocks}.old`;
   for (let number = 2; existsSync(aside); number++) aside = `${rocks}.old.${number}`;
-  renameSync(rocks, aside);
-  await syncDirectory(member);
+  await move(rocks, aside);
   return aside;
 }
 

@@ -1,12 +1,13 @@
 // A bucket backed by a directory on a volume or network share. An empty file reserves a name, and
 // the complete file replaces it. A hard link would do this in one step, but many shares lack them.
 // Empty files therefore count as missing: their writer has crashed or is still running.
+
 import { randomUUID } from 'node:crypto';
 import { createReadStream, type Dirent } from 'node:fs';
-import { open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { makeDirectories, syncDirectory } from '../process/files.ts';
+import { makeDirectories, move, remove } from '../process/durable-files.ts';
 import {
   type Bucket,
   BucketError,
@@ -39,13 +40,12 @@ export class FolderBucket implements Bucket {
     const part = join(dirname(path), `.${basename(path)}.${randomUUID()}`);
     try {
       await write(part, checkedBytes(name, file));
-      await rename(part, path);
+      await move(part, path);
     } catch (error) {
       await rm(part, { force: true });
       await rm(path, { force: true });
       throw error;
     }
-    await syncDirectory(dirname(path));
   }
 
   async find(name: string): Promise<StoredFile | undefined> {
@@ -85,7 +85,7 @@ export class FolderBucket implements Bucket {
   }
 
   async remove(name: string): Promise<void> {
-    await rm(this.#pathOf(name), { force: true });
+    await remove(this.#pathOf(name));
   }
 
   async sweep(folder: string): Promise<void> {

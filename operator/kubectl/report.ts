@@ -2,12 +2,11 @@
 // before sharing. Secrets are never read. Values of environment variables, and copies of objects in
 // annotations, are omitted.
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { escapeControls, shownArguments, withoutUrlPasswords } from '../../lib/base/safe-text.ts';
 import type { Command } from '../../lib/command-line/command.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { makeDirectoriesSync, replaceFileSync } from '../../lib/process/durable-files.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import { LABEL_CLUSTER } from '../api/labels.ts';
 import { isJson, type Json, recordAt, textAt } from '../kube/decode.ts';
@@ -53,7 +52,7 @@ export const reportCommand: Command = command(
     const directory = given === '' ? `${cluster.metadata.name}-report` : given;
     makeDirectoriesSync(directory);
     const write = (file: string, text: string): void =>
-      writeFileSync(join(directory, file), escapeControls(text));
+      replaceFileSync(join(directory, file), escapeControls(text), 0o644);
     for (const [file, read] of Object.entries(partsOf(workplace, cluster.metadata.name))) {
       // An unreadable part does not prevent writing the others.
       const found = await read().catch((error: unknown) => ({ error: messageOf(error) }));

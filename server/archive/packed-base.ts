@@ -2,9 +2,8 @@
 // first. The uncompressed snapshot never takes room on the disk.
 
 import { createHash } from 'node:crypto';
-import { createWriteStream } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
+import { writeScratchFile } from '../../lib/process/durable-files.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
 import { gzipped } from '../../lib/process/gzip.ts';
 import { EXPORT_FREE_BYTES_MIN } from '../storage/limits.ts';
@@ -33,7 +32,7 @@ export async function packBase(
     }
   };
   try {
-    await pipeline(gzipped(withHash(exported)), checked, createWriteStream(path, { mode: 0o600 }));
+    await writeScratchFile(path, checked(gzipped(withHash(exported))));
     return { path, sizeBytes: (await stat(path)).size, isPacked: true, close };
   } catch (error) {
     await close();

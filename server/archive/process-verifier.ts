@@ -7,7 +7,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { extname, join } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { makeDirectories } from '../../lib/process/files.ts';
+import { makeDirectories } from '../../lib/process/durable-files.ts';
 import { collectNow } from '../../lib/process/garbage.ts';
 import { lowerPriority } from '../../lib/process/priority.ts';
 import { clearInterval, setInterval } from '../../lib/process/real-timers.ts';

@@ -1,14 +1,12 @@
 // Restores a base into a store: downloads it, checks its SHA-256, imports it and compares its
 // HashKV with the member's. Used by both restores and verifications.
 
-import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { isAgeError } from '../../lib/age/age-error.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import type { Bucket } from '../../lib/bucket/bucket.ts';
-import { makeDirectories } from '../../lib/process/files.ts';
+import { makeDirectories, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { GzipError, gunzipped } from '../../lib/process/gzip.ts';
 import { BboltError } from '../storage/bbolt/page.ts';
 import { checkSnapshotFile } from '../storage/bbolt/snapshot-file.ts';
@@ -19,8 +17,6 @@ import { ArchiveError, BaseError } from './archive-error.ts';
 import type { FoundBase } from './find-replay.ts';
 import { snapshotName } from './names.ts';
 import { Replay } from './replay.ts';
-
-const FILE_MODE = 0o600;
 
 /** Receives the progress of a restore. */
 export interface RestoreListener {
@@ -93,7 +89,7 @@ async function fetchFile(
   };
   const path = join(directory, 'base.db');
   const plain = gunzipped(name, counted(await bucket.read(name)));
-  await pipeline(plain, createWriteStream(path, { mode: FILE_MODE }));
+  await writeScratchFile(path, plain);
   return path;
 }
 

@@ -1,11 +1,15 @@
 // Implements --auto-tls and --peer-auto-tls: certificates made at the first start and kept in the
 // data directory. etcd: server/embed/config.go ClientSelfCert and PeerSelfCert.
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import {
+  makeDirectoriesSync,
+  removeSync,
+  replaceFileSync,
+} from '../../lib/process/durable-files.ts';
 import type { EndpointUrl, ServerConfig, TlsConfig } from '../config/config.ts';
 import { createSelfSigned } from '../listen/self-signed.ts';
 import { StartError } from './start-error.ts';
@@ -13,7 +17,6 @@ import { StartError } from './start-error.ts';
 const DAY_MS = 24 * 60 * 60 * 1000;
 const DAYS_PER_YEAR = 365;
 const DIRECTORY_MODE = 0o700;
-const FILE_MODE = 0o600;
 
 /** Returns the configuration with the paths of the generated or existing certificates. */
 export function withSelfSigned(config: ServerConfig, logger: Logger): ServerConfig {
@@ -70,15 +73,17 @@ export function keepSelfSigned(options: SelfSignedKeeping): {
   const { directory, validityYears, side, logger } = options;
   const certFile = join(directory, 'cert.pem');
   const keyFile = join(directory, 'key.pem');
-  if (existsSync(certFile) && existsSync(keyFile)) return { certFile, keyFile };
+  if (hasContent(certFile) && hasContent(keyFile)) return { certFile, keyFile };
   const notBefore = new Date();
   const notAfter = new Date(notBefore.getTime() + validityYears * DAYS_PER_YEAR * DAY_MS);
   const hosts = [...new Set(options.hosts)].filter((host) => host !== '');
   const made = createSelfSigned({ hosts, notBefore, notAfter });
   try {
     makeDirectoriesSync(directory, DIRECTORY_MODE);
-    writeFileSync(certFile, made.certPem, { mode: FILE_MODE });
-    writeFileSync(keyFile, made.keyPem, { mode: FILE_MODE });
+    // The certificate comes last, so that it never stands beside another's key.
+    removeSync(certFile);
+    replaceFileSync(keyFile, made.keyPem);
+    replaceFileSync(certFile, made.certPem);
   } catch (cause) {
     const reason = messageOf(cause);
     throw new StartError(`cannot write the ${side} certificate: ${reason}`, { cause });
@@ -86,4 +91,9 @@ export function keepSelfSigned(options: SelfSignedKeeping): {
   logger.info('created cert file', { path: certFile });
   logger.info('created key file', { path: keyFile });
   return { certFile, keyFile };
+}
+
+/** etcd and releases before 0.4.0 do not sync these files, so a power cut may have emptied them. */
+function hasContent(file: string): boolean {
+  return existsSync(file) && statSync(file).size > 0;
 }

@@ -2,11 +2,10 @@
 // full, lines wait in a bounded buffer. Lines beyond it are counted, and the log records the gap.
 
 import { close, fstatSync, open, openSync, write } from 'node:fs';
-import { rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Logger, LogRotation } from '../../lib/base/logger.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { makeDirectoriesSync, move } from '../../lib/process/durable-files.ts';
 import { clearTimeout, setTimeout, sleep } from '../../lib/process/real-timers.ts';
 import {
   AUDIT_BUFFER_BYTES,
@@ -179,7 +178,7 @@ export class AuditFile {
     const path = this.#path;
     this.#rotatedMs = Math.max(Date.now(), this.#rotatedMs + 1);
     const backup = backupName(basename(path), this.#rotatedMs, this.#rotation.localTime);
-    await rename(path, join(dirname(path), backup)).catch((error: unknown) => {
+    await move(path, join(dirname(path), backup)).catch((error: unknown) => {
       if (!hasCode(error, 'ENOENT')) throw error;
     });
     const old = this.#fd;

@@ -1,6 +1,7 @@
 // Implements --enable-log-rotation: renames a full log file and manages the backups. A failed write
 // or rename never stops the member, which keeps logging to the same file if necessary. etcd:
 // lumberjack.
+
 import {
   appendFileSync,
   closeSync,
@@ -12,12 +13,12 @@ import {
   openSync,
   renameSync,
 } from 'node:fs';
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { LogRotation } from '../../lib/base/logger.ts';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { makeDirectoriesSync, publishFile } from '../../lib/process/durable-files.ts';
 import { backupName, compressedName, planBackups } from './log-rotation.ts';
 
 export class RotatingFile {
@@ -112,7 +113,7 @@ async function compressFile(path: string): Promise<void> {
   const { mode } = await stat(path);
   const unfinished = `${path}.tmp`;
   await pipeline(createReadStream(path), createGzip(), createWriteStream(unfinished, { mode }));
-  await rename(unfinished, compressedName(path));
+  await publishFile(unfinished, compressedName(path));
   await rm(path);
 }
 

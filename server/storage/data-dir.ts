@@ -6,7 +6,8 @@ import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf, systemReason } from '../../lib/base/message-of.ts';
-import { makeDirectoriesSync, ownerAdvice } from '../../lib/process/files.ts';
+import { makeDirectoriesSync } from '../../lib/process/durable-files.ts';
+import { ownerAdvice } from '../../lib/process/files.ts';
 import { GENERATION_NAME } from './rocks/generations/pointer.ts';
 import { refuseNewerFormat } from './rocks/opening/store-format.ts';
 

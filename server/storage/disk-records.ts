@@ -2,13 +2,10 @@
 // damage with its repairs, and the replacement of a member. Earlier releases ignore them, and an
 // unreadable one counts as absent.
 
-import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { removeSync, replaceFile, replaceFileSync } from '../../lib/process/durable-files.ts';
 import { NO_RECORD, type RepairRecord } from '../repair/repair-record.ts';
 import type { DataPaths } from './data-dir.ts';
-import { syncDirectory } from './file-system.ts';
-import { NODE_FILE_SYSTEM } from './node-file-system.ts';
-import { replaceFile } from './rocks/files.ts';
 
 export interface ScrubRecord {
   readonly completedMs: number;
@@ -63,7 +60,7 @@ export function readReplacement(dataDir: string): ReplacementRecord | undefined 
 }
 
 export function writeReplacement(dataDir: string, record: ReplacementRecord | undefined): void {
-  if (record === undefined) rmSync(`${dataDir}/REPLACEMENT`, { force: true });
+  if (record === undefined) removeSync(`${dataDir}/REPLACEMENT`);
   else write(`${dataDir}/REPLACEMENT`, record);
 }
 
@@ -81,9 +78,6 @@ function read<T extends object>(file: string, absent: T, defaults: Partial<T> = 
 
 /** Blocks: the process may be about to end. */
 function write(file: string, record: object): void {
-  writeFileSync(`${file}.tmp`, JSON.stringify(record), { flush: true });
   // Root may write this file, and the member's user must be able to read it.
-  chmodSync(`${file}.tmp`, 0o644);
-  renameSync(`${file}.tmp`, file);
-  syncDirectory(NODE_FILE_SYSTEM, dirname(file));
+  replaceFileSync(file, JSON.stringify(record), 0o644);
 }

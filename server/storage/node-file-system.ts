@@ -1,7 +1,8 @@
 // Implements the file-system interface on the real disk. Reads and writes are synchronous because
 // they hit the page cache; fsyncs and slow removals run on libuv's thread pool.
+
 import * as fs from 'node:fs';
-import { makeDirectoriesSync } from '../../lib/process/files.ts';
+import { makeDirectoriesSync } from '../../lib/process/durable-files.ts';
 import type { DiskAccess, DiskDone, DiskFile, FileSystem } from './file-system.ts';
 
 const FILE_MODE = 0o600;

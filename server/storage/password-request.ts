@@ -1,8 +1,9 @@
 // The file in which `etcdutl reset-password` leaves a new password for the member's next start.
 // Only someone who can write to the data directory can make one.
 
-import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { PasswordRequest } from '../../lib/base/password-request.ts';
+import { removeSync, replaceFileSync } from '../../lib/process/durable-files.ts';
 import type { DataPaths } from './data-dir.ts';
 
 /** The directory keeps others out, and the member may run as another user than the tool. */
@@ -11,11 +12,7 @@ const FILE_MODE = 0o644;
 const pathOf = ({ member }: DataPaths): string => `${member}/PASSWORD`;
 
 export function writePasswordRequest(paths: DataPaths, request: PasswordRequest): void {
-  const temporary = `${pathOf(paths)}.tmp`;
-  rmSync(temporary, { force: true });
-  writeFileSync(temporary, JSON.stringify(request), { flag: 'wx', flush: true });
-  chmodSync(temporary, FILE_MODE);
-  renameSync(temporary, pathOf(paths));
+  replaceFileSync(pathOf(paths), JSON.stringify(request), FILE_MODE);
 }
 
 /** Deletes the file, so that it can never undo a later change. Throws if it is malformed. */
@@ -27,7 +24,7 @@ export function takePasswordRequest(paths: DataPaths): PasswordRequest | undefin
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw error;
   }
-  rmSync(pathOf(paths));
+  removeSync(pathOf(paths));
   const { user, hash, createdMs }: Partial<Record<string, unknown>> = JSON.parse(text);
   if (typeof user === 'string' && typeof hash === 'string' && typeof createdMs === 'number') {
     return { user, hash, createdMs };

@@ -1,11 +1,10 @@
 // Saves a database received from the network: writes a temporary file, fsyncs it and renames it.
 
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { move } from '../../lib/process/durable-files.ts';
 import { sleep } from '../../lib/process/real-timers.ts';
-import { syncDirectory } from './file-system.ts';
 import { RECEIVE_REST_MS_MAX, RECEIVE_RESTS_MS_MAX, RECEIVED_SYNC_BYTES } from './limits.ts';
-import { NODE_FILE_SYSTEM } from './node-file-system.ts';
 
 let receiveCount = 0;
 
@@ -49,8 +48,7 @@ export async function receiveDatabase(
     } finally {
       await file.close();
     }
-    await rename(temporary, path);
-    syncDirectory(NODE_FILE_SYSTEM, dirname(path));
+    await move(temporary, path);
     return sizeBytes;
   } catch (error) {
     await rm(temporary, { force: true });

@@ -1,11 +1,11 @@
 // The file operations of a repair, on a store that is closed: reading it without changing it,
 // building another from a peer's database, and putting that in its place.
 
-import { mkdir, readdir, rename } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import type { Backend, StoreCompression } from '../../lib/base/backend.ts';
 import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import { type Logger, SILENT_LOGGER } from '../../lib/base/logger.ts';
-import { syncDirectory } from '../../lib/process/files.ts';
+import { makeDirectories, move } from '../../lib/process/durable-files.ts';
 import { ReceivedDatabases } from './received-databases.ts';
 import { StoreOpenError } from './rocks/errors.ts';
 import { findGeneration } from './rocks/generations/generation-directory.ts';
@@ -32,7 +32,7 @@ export async function reviewStore({
   flushBytes,
   appliedIndexOf,
 }: Replacement): Promise<number> {
-  await mkdir(staging, { recursive: true, mode: 0o700 });
+  await makeDirectories(staging, 0o700);
   const options = { logger: SILENT_LOGGER, temporaryDirectory: staging, flushBytes };
   const { store, isNamed, close } = await openStoppedStore({ ...options, directory: rocks });
   try {
@@ -81,8 +81,7 @@ export async function swapIn({ rocks, staging }: Replacement): Promise<string> {
       await setAside(`${rocks}/${name}`, folder);
   }
   await FAILPOINTS.repairAfterSetAside.passed();
-  await rename(`${staging}/${generation.name}`, `${rocks}/${generationName(1)}`);
-  await syncDirectory(rocks);
+  await move(`${staging}/${generation.name}`, `${rocks}/${generationName(1)}`);
   await FAILPOINTS.repairBeforePointer.passed();
   await writePointer(`${rocks}/CURRENT`, 1);
   return folder;

@@ -1,9 +1,10 @@
 // Prepares the opened database for use: takes over that of a Go etcd, and defragments if the
 // settings ask for it. etcd: server/etcdserver/bootstrap.go maybeDefragBackend.
 
-import { existsSync, renameSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { moveSync } from '../../../lib/process/durable-files.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
 import { importSnapshot } from '../../storage/rocks/bulk/snapshot-file.ts';
@@ -61,7 +62,7 @@ export function finishTakeover(memberDirectory: string, logger: Logger): void {
   const path = databasePath(memberDirectory);
   let kept = `${path}.imported`;
   for (let i = 2; existsSync(kept); i++) kept = `${path}.imported.${i}`;
-  renameSync(path, kept);
+  moveSync(path, kept);
   logger.info('took over the bbolt database; its file is not needed any more', { path: kept });
 }
 

@@ -2,10 +2,11 @@
 // running member has their content in memory or in its store, so it needs no peer.
 
 import { existsSync } from 'node:fs';
-import { link, readdir, rename } from 'node:fs/promises';
+import { link, readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { must } from '../../../lib/base/assert.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { move } from '../../../lib/process/durable-files.ts';
 import { sleep } from '../../../lib/process/real-timers.ts';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField } from '../../../lib/proto/payload-field.ts';
@@ -108,7 +109,7 @@ function logChecks(
         isInUse,
         rewrite: async () => {
           await snapshotUntil(member, () => !isInUse());
-          await rename(path, `${path}.broken`);
+          await move(path, `${path}.broken`);
         },
       };
     });

@@ -1,12 +1,14 @@
 // Goal: a directory that cannot be created and a file that cannot be read are reported with their
 // path and the system's own reason. Method: real failures. A failure means a start that hangs, or a
 // read-only disk that is reported as a missing file.
+
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import { makeDirectories, makeDirectoriesSync, readNamedFile } from '../../../lib/process/files.ts';
+import { makeDirectories, makeDirectoriesSync } from '../../../lib/process/durable-files.ts';
+import { readNamedFile } from '../../../lib/process/files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'files-'));
 afterAll(() => rmSync(root, { recursive: true }));

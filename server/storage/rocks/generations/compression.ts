@@ -6,10 +6,10 @@
 // It never ends by itself: RocksDB would expand the old tables, on a disk that was sized for them.
 
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { concatBytes } from '../../../../lib/base/bytes.ts';
+import { writeScratchFile } from '../../../../lib/process/durable-files.ts';
 import {
   COMPRESSED_FILE,
   COMPRESSED_STORE_BYTES_MIN,
@@ -25,7 +25,7 @@ export function isMarkedCompressed(directory: string): boolean {
 
 /** Not synced: if a crash loses the mark, the next sample sets it again. */
 export function markCompressed(directory: string): Promise<void> {
-  return writeFile(path.join(directory, COMPRESSED_FILE), '', { mode: 0o600 });
+  return writeScratchFile(path.join(directory, COMPRESSED_FILE), '');
 }
 
 /** Pieces of the values in a stretch of records, at even distances in bytes. */

@@ -9,14 +9,14 @@
 // Opening validates first (look, inspect-generation.ts) and writes nothing unless the store is
 // consistent.
 
-import { copyFile, mkdir, readdir, readFile, rm, truncate } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { readdir, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { StoreCompression } from '../../../../lib/base/backend.ts';
 import type { Logger } from '../../../../lib/base/logger.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
-import { makeDirectories, syncDirectory } from '../../../../lib/process/files.ts';
+import { makeDirectories, replaceFile, syncFile } from '../../../../lib/process/durable-files.ts';
 import { codeOf, lockedError, StoreOpenError } from '../errors.ts';
-import { syncFile } from '../files.ts';
 import { type GenerationVerdict, inspectGeneration } from '../opening/inspect-generation.ts';
 import type { LastWrites } from '../opening/last-writes.ts';
 import { moveStrangers } from '../opening/name-conflicts.ts';
@@ -123,8 +123,7 @@ export class GenerationDirectory {
     const numbers = (await listGenerations(this.path)).map(generationNumber);
     this.#lastNumber = Math.max(this.#lastNumber, ...numbers.filter(Number.isSafeInteger)) + 1;
     const directory = this.#pathOf(this.#lastNumber);
-    await mkdir(directory);
-    await syncDirectory(this.path);
+    await makeDirectories(directory);
     return directory;
   }
 
@@ -220,8 +219,7 @@ export class GenerationDirectory {
     });
     for (const { name, goodBytes } of damaged) {
       const file = path.join(directory, name);
-      await copyFile(file, path.join(folder, name));
-      await syncFile(path.join(folder, name));
+      await replaceFile(path.join(folder, name), createReadStream(file));
       await truncate(file, goodBytes);
       await syncFile(file);
     }

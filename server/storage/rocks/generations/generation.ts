@@ -28,9 +28,9 @@ import { STORE_READ_BYTES } from '../../../../lib/base/limits.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
+import { syncFile } from '../../../../lib/process/durable-files.ts';
 import { noteBuffers } from '../../../../lib/process/garbage.ts';
 import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
-import { syncFile } from '../files.ts';
 import {
   BALLAST_BYTES,
   BALLAST_COUNT,

@@ -10,12 +10,12 @@
 // (table-writeback.ts), because the member keeps serving. A defragmentation keeps the file.
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
-import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, link, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { freeBytesOf } from '../../../../lib/process/disk-space.ts';
-import { syncDirectory } from '../../../../lib/process/files.ts';
+import { publishFile } from '../../../../lib/process/durable-files.ts';
 import { CHECKPOINT_FILE, CHECKPOINT_FREE_BYTES_MIN, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const MAGIC = utf8Bytes('etcd-ts index 2\n');
@@ -64,13 +64,8 @@ export class CheckpointFile {
 
   /** Durably makes this the checkpoint for the next startup. */
   async publish(): Promise<void> {
-    try {
-      await this.#handle.datasync();
-    } finally {
-      await this.#handle.close();
-    }
-    await rename(temporaryOf(this.#file), this.#file);
-    await syncDirectory(path.dirname(this.#file));
+    await this.#handle.close();
+    await publishFile(temporaryOf(this.#file), this.#file);
   }
 
   /** Deletes the partial file and keeps the previous checkpoint. */

@@ -7,7 +7,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { replaceFile } from '../files.ts';
+import { replaceFile } from '../../../../lib/process/durable-files.ts';
 import { POINTER_BYTES_MAX } from '../limits.ts';
 
 export const GENERATION_NAME: RegExp = /^[0-9a-f]{16}$/;

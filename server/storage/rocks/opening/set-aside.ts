@@ -1,9 +1,9 @@
 // Keeps a bounded number of suspect files for later inspection. Each startup uses its own folder,
 // such as `<directory>/aside/2026-12-18T15.04.05Z/`.
 
-import { readdir, rename, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makeDirectories, syncDirectory } from '../../../../lib/process/files.ts';
+import { makeDirectories, move } from '../../../../lib/process/durable-files.ts';
 import { ASIDE_COUNT_MAX } from '../limits.ts';
 
 export const ASIDE_DIRECTORY = 'aside';
@@ -16,14 +16,10 @@ export async function makeAsideFolder(directory: string): Promise<string> {
   await makeDirectories(folder, 0o700);
   const old = (await readdir(aside)).sort().slice(0, -ASIDE_COUNT_MAX);
   for (const one of old) await rm(path.join(aside, one), { recursive: true, force: true });
-  await syncDirectory(aside);
-  await syncDirectory(directory);
   return folder;
 }
 
 /** Moves a file or directory into a folder of `makeAsideFolder`. */
 export async function setAside(file: string, folder: string): Promise<void> {
-  await rename(file, path.join(folder, path.basename(file)));
-  await syncDirectory(folder);
-  await syncDirectory(path.dirname(file));
+  await move(file, path.join(folder, path.basename(file)));
 }

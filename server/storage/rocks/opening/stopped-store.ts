@@ -6,12 +6,12 @@
 // sees, and removes names, which here are links. Logs are copied because opening cuts off a damaged
 // end. The lock is a link as well, so a running member is noticed.
 
-import { constants, createReadStream, createWriteStream } from 'node:fs';
-import { access, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { constants, createReadStream } from 'node:fs';
+import { access, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import type { Logger } from '../../../../lib/base/logger.ts';
+import { makeDirectories, writeScratchFile } from '../../../../lib/process/durable-files.ts';
 import { lockedError, StoreOpenError } from '../errors.ts';
 import { Generation } from '../generations/generation.ts';
 import {
@@ -106,7 +106,7 @@ export async function linkStore(
   try {
     await writePointer(path.join(temporary, 'CURRENT'), Number.parseInt(name, 16));
     const [from, to] = [path.join(directory, name), path.join(temporary, name)];
-    await mkdir(to, { mode: 0o700 });
+    await makeDirectories(to, 0o700);
     // Check this first, because a running member creates and deletes files during the listing.
     if (await isLinkedLockTaken(from, to)) throw lockedError(directory);
     await linkFiles(from, to);
@@ -132,7 +132,7 @@ async function linkFiles(from: string, to: string): Promise<void> {
     const target = path.join(to, name);
     if (TABLE_NAME.test(name)) await symlink(source, target);
     // Not copyFile, which never returns if a running member truncates the file meanwhile.
-    else if (name !== LOCK) await pipeline(createReadStream(source), createWriteStream(target));
+    else if (name !== LOCK) await writeScratchFile(target, createReadStream(source));
   }
 }
 

@@ -2,10 +2,11 @@
 // a store, because an older build would mistake newer data for corruption and repair it. Formats 1
 // and 2 may lack the file; of these only 2 has a checksum in CURRENT (pointer.ts). Format 3 stores
 // revisions in blocks (layout.ts).
+
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Logger } from '../../../../lib/base/logger.ts';
-import { replaceFile } from '../files.ts';
+import { replaceFile } from '../../../../lib/process/durable-files.ts';
 
 /** Increase this when a release writes data that the previous one would misread. */
 export const STORE_FORMAT = 3;

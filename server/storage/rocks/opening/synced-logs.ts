@@ -8,9 +8,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { syncDirectory } from '../../../../lib/process/files.ts';
+import { replaceFile, syncDirectory } from '../../../../lib/process/durable-files.ts';
 import { codeOf } from '../errors.ts';
-import { replaceFile } from '../files.ts';
 
 export const SYNCED_FILE = 'SYNCED';
 

@@ -9,7 +9,7 @@
 import { open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { EMPTY_BYTES, equalBytes, utf8Bytes } from '../../../../lib/base/bytes.ts';
-import { syncDirectory } from '../../../../lib/process/files.ts';
+import { syncDirectory } from '../../../../lib/process/durable-files.ts';
 import { RECEIVED_SYNC_BYTES } from '../../limits.ts';
 import { GenerationBuildError } from '../errors.ts';
 import { COMPRESSED_FILE } from '../limits.ts';

@@ -2,18 +2,10 @@
 // The result is what kill -9 would leave at that moment: tables never change, and the logs and the
 // manifest only grow, so their sizes fix them.
 
-import {
-  createReadStream,
-  createWriteStream,
-  linkSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
-import { link, readdir, rename } from 'node:fs/promises';
+import { createReadStream, linkSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { link, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { replaceFile } from '../../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
 import { codeOf } from '../errors.ts';
 import { LINK_TRIES, WRITEBACK_PIECE_BYTES } from '../limits.ts';
@@ -46,9 +38,7 @@ export async function detachFiles(directory: string, files: readonly SentFile[])
   for (const { name, sizeBytes } of files.filter((file) => /\.log$|^MANIFEST/.test(file.name))) {
     const file = path.join(directory, name);
     const part = { end: sizeBytes - 1, highWaterMark: WRITEBACK_PIECE_BYTES };
-    const bytes = sizeBytes === 0 ? [] : createReadStream(file, part);
-    await pipeline(bytes, createWriteStream(`${file}.tmp`));
-    await rename(`${file}.tmp`, file);
+    await replaceFile(file, sizeBytes === 0 ? '' : createReadStream(file, part));
   }
 }
 

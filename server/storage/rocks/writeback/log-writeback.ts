@@ -5,7 +5,8 @@
 // This is best effort: RocksDB still syncs the rest and detects all errors.
 
 import path from 'node:path';
-import { newestFiles, syncFile } from '../files.ts';
+import { syncFile } from '../../../../lib/process/durable-files.ts';
+import { newestFiles } from '../files.ts';
 import { UNSYNCED_BULK_BYTES_MAX, WRITEBACK_PIECE_BYTES } from '../limits.ts';
 
 const LOG_NAME = /^([0-9]+)\.log$/;
