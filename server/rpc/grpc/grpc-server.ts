@@ -6,7 +6,6 @@ import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { addressOwner } from '../../../lib/base/fair-share.ts';
-import { SHARED_TICK_MS } from '../../../lib/base/limits.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
 import { type ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
@@ -100,8 +99,6 @@ export class GrpcServer implements SessionServer {
   readonly #pacing: RequestPacing | undefined;
   readonly #slowCallMs: number;
   #keepaliveMs: number;
-  /** When `tick` was called last. */
-  #tickedMs: number;
 
   constructor(options: GrpcServerOptions) {
     this.clock = options.clock;
@@ -136,8 +133,7 @@ export class GrpcServer implements SessionServer {
     this.#interceptor = options.interceptor;
     this.#onFinished = options.onFinished;
     this.#slowCallMs = options.slowCallMs ?? Number.POSITIVE_INFINITY;
-    this.#tickedMs = options.clock.monotonicMs();
-    this.#keepaliveMs = this.#tickedMs;
+    this.#keepaliveMs = options.clock.monotonicMs();
   }
 
   /** Open connections. */
@@ -190,7 +186,6 @@ export class GrpcServer implements SessionServer {
   /** Ends calls past their deadline and keeps connections alive; every DEADLINE_TICK_MS or so. */
   tick(): void {
     const nowMs = this.clock.monotonicMs();
-    this.#tickedMs = nowMs;
     this.wheel.advance(nowMs);
     this.feeds.retry();
     this.uploads.tick();
@@ -212,14 +207,10 @@ export class GrpcServer implements SessionServer {
   }
 
   onCallFinished(call: AnyCall, entry: MethodEntry, status: GrpcStatusCode): void {
-    if (entry.metrics.handlingSeconds !== undefined) {
-      const spanMs = this.clock.monotonicMs() - call.startedMs;
-      entry.metrics.handlingSeconds.observe(spanMs / 1000);
-    }
+    const spanMs = this.clock.monotonicMs() - call.startedMs;
+    entry.metrics.handlingSeconds?.observe(spanMs / 1000);
     if (this.#onFinished !== undefined) this.#onFinished(call, status);
-    // Use the last tick as an estimate, and read the clock only for calls that may be slow.
-    const isSuspect = this.#tickedMs + SHARED_TICK_MS - call.startedMs > this.#slowCallMs;
-    if (isSuspect && call.kind === 'unary') this.#warnSlowCall(call);
+    if (spanMs > this.#slowCallMs && call.kind === 'unary') this.#warnSlowCall(call, spanMs);
   }
 
   onSessionClosed(session: GrpcSession): void {
@@ -227,9 +218,7 @@ export class GrpcServer implements SessionServer {
   }
 
   /** etcd: v3rpc/interceptor.go logExpensiveRequestStats. */
-  #warnSlowCall(call: UnaryCall): void {
-    const spanMs = this.clock.monotonicMs() - call.startedMs;
-    if (spanMs <= this.#slowCallMs) return;
+  #warnSlowCall(call: UnaryCall, spanMs: number): void {
     const stats = call.content?.stats() ?? UNKNOWN_STATS;
     this.logger.warn('request stats', {
       'start time': new Date(this.clock.wallMs() - spanMs).toISOString(),

@@ -288,6 +288,21 @@ describe('time', () => {
     expect(lines).toEqual([['request stats', fields]]);
   });
 
+  test('a slow call is logged although no tick has come since the last connection', async () => {
+    const lines: string[] = [];
+    await start({
+      slowCallMs: 300,
+      logger: { ...SILENT_LOGGER, warn: (text) => lines.push(text) },
+    });
+    rig.server.tick = () => undefined;
+    nowMs += 60_000;
+    void call('/test.Echo/Never', [frame(Buffer.alloc(1))]).catch(() => undefined);
+    await expect.poll(() => rig.server.callCount).toBe(1);
+    nowMs += 301;
+    session.destroy();
+    await expect.poll(() => lines).toEqual(['request stats']);
+  });
+
   test('the line of a slow call has what its handler tells, who is asked for slow ones only', async () => {
     const lines: unknown[] = [];
     const warn = (_text: string, fields?: unknown): void => void lines.push(fields);
