@@ -55,7 +55,8 @@ function unloadRows(store: MvccStore, rows: Rows): Rows {
 }
 
 /** Undefined for a row that is better kept, such as one without its value. */
-function placeOf({ index, revision }: MvccStore, kv: Uint8Array): RecordPlace | undefined {
+function placeOf(store: MvccStore, kv: Uint8Array): RecordPlace | undefined {
+  const { index, revision, compactRevision } = store;
   reader.read(kv);
   if (reader.valueEnd - reader.valueStart < UNLOADED_VALUE_BYTES_MIN) return undefined;
   const { mod, version } = reader;
@@ -65,8 +66,8 @@ function placeOf({ index, revision }: MvccStore, kv: Uint8Array): RecordPlace | 
   }
   const { sub } = index;
   // The later the revision, the fewer compactions have to wait.
-  const isRecent = index.at(row, revision - 1) && index.main === mod;
-  return { main: mod, sub, revision: isRecent ? revision - 1 : mod };
+  const isNewestAt = (later: number): boolean => index.at(row, later) && index.main === mod;
+  return { main: mod, sub, revision: [revision - 1, compactRevision].find(isNewestAt) ?? mod };
 }
 
 /** Apart from `unloadRows`, so that the closure cannot keep the loaded rows alive. */

@@ -158,3 +158,10 @@ export const KEEP_SLICE_ROWS = 8192;
 /** What the index takes at most for a key beside its bytes, and for each older revision. */
 export const INDEX_KEY_BYTES = 60;
 export const INDEX_HISTORY_BYTES = 32;
+
+/**
+ * A response that delays a compaction must send this much in each such time: 35 kB/s. Clients take
+ * bytes in bursts of up to half their window, which a shorter time would take for a stall.
+ */
+export const PINNED_BYTES_MIN: number = 2 * 1024 * 1024;
+export const PINNED_MS_MAX = 60_000;

@@ -1,16 +1,20 @@
 // Keeps the records of a revision while a response is read from them. A pin does not stop a
 // compaction from being scheduled, so new reads are refused alike on all members. It only delays
-// the deletion on this member, and the node revokes a pin that delays it for too long.
+// the deletion on this member, for as long as the response keeps a minimum pace.
+
+import { PINNED_BYTES_MIN, PINNED_MS_MAX } from './limits.ts';
 
 export interface RevisionPin {
   readonly revision: number;
   /** True once the records may be gone. Check it before each read. */
   readonly isLost: boolean;
+  /** Its response adds what it sends. */
+  sentBytes: number;
   release(): void;
 }
 
 export class RevisionPins {
-  readonly #held: Set<RevisionPin> = new Set();
+  readonly #held: Set<Pin> = new Set();
 
   /** Infinity without a pin. */
   get oldest(): number {
@@ -32,13 +36,32 @@ export class RevisionPins {
     for (const pin of this.#held) if (pin.revision < revision) pin.release();
     return count - this.#held.size;
   }
+
+  /**
+   * Revokes the pins below `revision` that are too slow. To be called while a compaction waits. Each
+   * pin has its own time, so compactions that are queued share the wait. Returns their number.
+   */
+  revokeSlow(revision: number, nowMs: number): number {
+    const count = this.#held.size;
+    for (const pin of this.#held) {
+      if (pin.revision >= revision) continue;
+      if (pin.dueMs === undefined || pin.sentBytes >= PINNED_BYTES_MIN) {
+        pin.dueMs = nowMs + PINNED_MS_MAX;
+        pin.sentBytes = 0;
+      } else if (nowMs >= pin.dueMs) pin.release();
+    }
+    return count - this.#held.size;
+  }
 }
 
 class Pin implements RevisionPin {
   readonly revision: number;
-  readonly #held: Set<RevisionPin>;
+  sentBytes = 0;
+  /** Undefined until it delays a compaction. */
+  dueMs: number | undefined = undefined;
+  readonly #held: Set<Pin>;
 
-  constructor(revision: number, held: Set<RevisionPin>) {
+  constructor(revision: number, held: Set<Pin>) {
     this.revision = revision;
     this.#held = held;
   }

@@ -16,7 +16,6 @@ import {
   COMPACTION_STEP_RECORDS,
   HASH_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
-  PINNED_MS_MAX,
   SWEEP_REST_MS_MIN,
   SWEEP_REST_PARTS,
   SWEEP_RETRY_MS,
@@ -56,8 +55,6 @@ export class Background {
   #writtenMs = Number.NEGATIVE_INFINITY;
   #compactionWaiters: { readonly revision: number; readonly done: () => void }[] = [];
   readonly #hashTurns: HashTurns;
-  /** Since when responses have delayed the oldest compaction. */
-  #pinnedSinceMs: number | undefined = undefined;
   #isDamaged = false;
   /** A compaction waits for the store to be found whole. */
   #isSuspended = false;
@@ -180,7 +177,7 @@ export class Background {
       return;
     }
     const startMs = this.#clock.monotonicMs();
-    this.#limitPins(job.revision, startMs);
+    this.#revokeSlowPins(startMs);
     if (job.engine === 'sweep') this.#commit();
     if (this.#store.revision !== this.#sliceRevision) this.#writtenMs = startMs;
     const hasWriters = startMs - this.#writtenMs < WRITERS_ACTIVE_MS;
@@ -211,16 +208,12 @@ export class Background {
     this.#logger.info('still compacting', { 'compact-revision': job.revision, ...report });
   }
 
-  /** A compaction waits for responses that are read from its records, but not for ever. */
-  #limitPins(revision: number, nowMs: number): void {
-    const { pins } = this.#store;
-    this.#pinnedSinceMs = pins.oldest < revision ? (this.#pinnedSinceMs ?? nowMs) : undefined;
-    if (this.#pinnedSinceMs === undefined || nowMs - this.#pinnedSinceMs < PINNED_MS_MAX) return;
-    this.#pinnedSinceMs = undefined;
-    this.#logger.warn('ended slow reads that delayed a compaction', {
-      'compact-revision': revision,
-      reads: pins.revoke(revision),
-    });
+  #revokeSlowPins(nowMs: number): void {
+    const { pins, compactRevision } = this.#store;
+    const reads = pins.revokeSlow(compactRevision, nowMs);
+    if (reads === 0) return;
+    const fields = { 'compact-revision': compactRevision, reads };
+    this.#logger.warn('ended slow reads that delayed a compaction', fields);
   }
 
   /** Runs the next slice of a job as soon as it can advance. */

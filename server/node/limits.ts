@@ -1,12 +1,6 @@
 // Limits of the node, such as queue sizes and timeouts, each with its reason.
 
 /**
- * How long a compaction waits for responses that are still sent from the records that it deletes.
- * The largest response takes this long at 36 MB/s.
- */
-export const PINNED_MS_MAX = 60_000;
-
-/**
  * etcd: server.go maxGapBetweenApplyAndCommitIndex. More than this and new requests are refused.
  */
 export const APPLY_LAG_MAX = 5000;

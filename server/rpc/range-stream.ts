@@ -73,7 +73,7 @@ function chunkEncoder(header: HeaderEncoder): MessageEncoder<RangeResult> {
       const heldBytes = inner.sizeBytes(result);
       if (heldBytes < RESPONSE_PIECE_BYTES || !hasLargeRows(result, heldBytes)) return undefined;
       const pieces = [fieldHead(0x0a, heldBytes), ...rangePieces(header, result)].values();
-      return { pieces, heldBytes, isLost: false, close: () => undefined };
+      return { pieces, heldBytes, close: () => undefined };
     },
   };
 }

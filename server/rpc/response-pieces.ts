@@ -118,9 +118,7 @@ export function streamOf<R extends OpResult>(
   return {
     pieces: piecesOf(header, result),
     heldBytes: all.reduce((sum, { heldBytes }) => sum + heldBytes, 0),
-    get isLost() {
-      return pin.isLost;
-    },
+    pin,
     close: () => pin.release(),
   };
 }

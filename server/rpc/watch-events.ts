@@ -225,9 +225,7 @@ function createStreamedEncoder(
     stream: (message) => ({
       pieces: piecesOf(message),
       heldBytes: 0,
-      get isLost() {
-        return message.pin.isLost;
-      },
+      pin: message.pin,
       close: () => undefined,
     }),
   };

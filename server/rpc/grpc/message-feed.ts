@@ -76,7 +76,7 @@ export class MessageFeed {
     const message = this.#message;
     if (message === undefined) return;
     const parts: Uint8Array[] = [];
-    const state = message.isLost ? 'lost' : this.#produce(message, parts, clock, endMs);
+    const state = message.pin?.isLost ? 'lost' : this.#produce(message, parts, clock, endMs);
     if (state === 'lost' || state === 'wrongSize') {
       this.#end(state);
       return;
@@ -88,7 +88,7 @@ export class MessageFeed {
 
   /** The last bytes are sent only when it is known that no more follow. */
   #produce(
-    { pieces }: StreamedMessage,
+    { pieces, pin }: StreamedMessage,
     parts: Uint8Array[],
     clock: Clock,
     endMs: number,
@@ -97,6 +97,7 @@ export class MessageFeed {
     try {
       for (let piece = pieces.next().value; piece !== undefined; piece = pieces.next().value) {
         this.#leftBytes -= piece.length;
+        if (pin !== undefined) pin.sentBytes += piece.length;
         if (this.#leftBytes < 0) return 'wrongSize';
         if (piece.length > 0) parts.push(piece);
         else if (this.#leftBytes === 0) continue;

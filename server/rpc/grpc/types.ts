@@ -43,8 +43,8 @@ export interface StreamedMessage {
   readonly pieces: Iterator<Uint8Array, void>;
   /** Memory that it holds until it is closed. */
   readonly heldBytes: number;
-  /** True once the store no longer has what the remaining pieces need. */
-  readonly isLost: boolean;
+  /** Keeps what the remaining pieces need in the store, until it is lost. */
+  readonly pin?: { readonly isLost: boolean; sentBytes: number };
   close(): void;
 }
 

@@ -7,6 +7,7 @@ import { utf8Bytes } from '../../../lib/base/bytes.ts';
 import { isEtcdError } from '../../../lib/base/errors.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
+import { PINNED_BYTES_MIN, PINNED_MS_MAX } from '../../../server/mvcc/limits.ts';
 import type { WatchResponse } from '../../../server/mvcc/watch-types.ts';
 import { Background } from '../../../server/node/background.ts';
 import {
@@ -14,7 +15,6 @@ import {
   COMPACTION_SLICE_MS_MAX,
   COMPACTION_STEP_RECORDS,
   HOUSEWORK_SLICE_MS,
-  PINNED_MS_MAX,
 } from '../../../server/node/limits.ts';
 import { createNodeMetrics } from '../../../server/node/metrics.ts';
 import { WatchPump } from '../../../server/node/watch-pump.ts';
@@ -54,6 +54,30 @@ describe('compaction', () => {
     expect([slow.isLost, world.store.stats.compactedRecords]).toEqual([false, 0]);
     time.advance(5000);
     expect([slow.isLost, later.isLost]).toEqual([true, false]);
+    expect(world.store.pendingCompaction).toBeUndefined();
+  });
+
+  it.each([
+    [PINNED_BYTES_MIN, false],
+    [PINNED_BYTES_MIN / 4, true],
+  ])('ends a read that sends %i bytes in half a minute: %s', (sizeBytes, isLost) => {
+    const pin = world.store.pin(1899);
+    world.store.scheduleCompaction(1900);
+    background.compact();
+    for (let i = 0; i < 10; i++) {
+      time.advance(PINNED_MS_MAX / 2);
+      pin.sentBytes += sizeBytes;
+    }
+    expect([pin.isLost, world.store.pendingCompaction === undefined]).toEqual([isLost, isLost]);
+  });
+
+  it('waits once for the stalled reads of several compactions', () => {
+    for (const revision of [1700, 1800, 1900]) {
+      world.store.pin(revision - 1);
+      world.store.scheduleCompaction(revision);
+      background.compact();
+    }
+    time.advance(PINNED_MS_MAX + 5000);
     expect(world.store.pendingCompaction).toBeUndefined();
   });
 

@@ -18,7 +18,7 @@ class Message implements StreamedMessage {
   /** The number of fields that its size stands for. */
   readonly announced: number;
   readonly pieces: Iterator<Uint8Array, void>;
-  isLost = false;
+  readonly pin = { isLost: false, sentBytes: 0 };
   isClosed = false;
   producedBytes = 0;
 
@@ -90,7 +90,7 @@ it('keeps pace with a slow client, while a fast one gets all', async () => {
   expect(await countFields(open())).toBe(4096);
   expect(slow.producedBytes).toBeLessThan(MIB);
   expect([await countFields(call), await call.status(), slow.isClosed]).toEqual([4096, '0', true]);
-  expect(rig.server.budget.heldBytes).toBe(0);
+  expect([slow.pin.sentBytes, rig.server.budget.heldBytes]).toEqual([slow.producedBytes, 0]);
 });
 
 it('sends the messages of a stream one after the other', async () => {
@@ -120,7 +120,7 @@ it('reads nothing after its pin is lost', async () => {
   await serve([message]);
   const call = open();
   await expect.poll(() => message.producedBytes).toBeGreaterThan(0);
-  message.isLost = true;
+  message.pin.isLost = true;
   const { producedBytes } = message;
   await expect(countFields(call)).rejects.toThrow(/early: 14/);
   expect(message.producedBytes).toBe(producedBytes);
