@@ -4,7 +4,7 @@
 import type { RevisionRecord } from '../../lib/base/backend.ts';
 import { EventBatch, type WatchSource } from './event-batch.ts';
 import { KeyValueReader, storedKey, varintSize } from './key-value.ts';
-import { STREAMED_EVENT_BYTES, STREAMED_EVENT_RECORDS } from './limits.ts';
+import { STREAMED_EVENT_BYTES, STREAMED_EVENT_RECORDS, WATCH_SLICE_RECORDS } from './limits.ts';
 import type { RevisionPin } from './revision-pins.ts';
 import type { WatchEvent } from './watch-types.ts';
 import { compareWatched } from './watched-key.ts';
@@ -34,10 +34,20 @@ export class StreamedEvents {
   readonly fragments: EventSpan[] = [];
   readonly #origin: EventOrigin;
   readonly #watched: Pick<Watcher, 'key' | 'end' | 'flags'>;
+  #lastSub = 0;
 
   constructor(origin: EventOrigin, { key, end, flags }: Watcher) {
     this.#origin = origin;
     this.#watched = { key, end, flags };
+  }
+
+  get main(): number {
+    return this.#origin.main;
+  }
+
+  /** False once a compaction may have taken previous values, and so changed the size. */
+  get isKept(): boolean {
+    return this.#origin.pinnedRevision >= this.#origin.source.compactRevision;
   }
 
   get whole(): EventSpan {
@@ -53,12 +63,21 @@ export class StreamedEvents {
   add(event: WatchEvent, sub: number): void {
     const sizeBytes = fieldBytes(sizeOfEvent(event));
     const open = this.fragments.at(-1);
+    this.#lastSub = sub;
     if (open === undefined || open.sizeBytes + sizeBytes >= this.#origin.fragmentBytes) {
       this.fragments.push({ fromSub: sub, count: 1, sizeBytes });
       return;
     }
     open.count++;
     open.sizeBytes += sizeBytes;
+  }
+
+  /** Reads all events at once, unless that is more than a slice of work. */
+  load(): WatchEvent[] | undefined {
+    const { whole } = this;
+    const isShort = this.#lastSub - whole.fromSub < WATCH_SLICE_RECORDS;
+    if (!isShort || whole.sizeBytes > STREAMED_EVENT_BYTES) return undefined;
+    return [...this.batches(whole)].flat();
   }
 
   pin(): RevisionPin {

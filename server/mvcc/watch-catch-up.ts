@@ -45,6 +45,8 @@ export class WatchCatchUp {
   #round = 0;
   /** Read slice by slice, while all others wait. */
   #long: LongRevision | undefined = undefined;
+  /** Watchers that were blocked at the end of a long revision. It is not measured for them again. */
+  readonly #measured: Map<Watcher, StreamedEvents> = new Map();
   readonly #matched: RangePlace[] = [];
   /** The sub revision of each record in the batch. */
   readonly #subs: number[] = [];
@@ -81,10 +83,16 @@ export class WatchCatchUp {
   remove(watcher: Watcher): void {
     if (watcher.state === 'ready') this.#leaveReady(watcher);
     this.#group.remove(watcher);
+    this.#measured.delete(watcher);
   }
 
-  /** Discards buffered events, for example after the store was replaced. */
+  /** Discards what was read, after the store was replaced. */
   forget(): void {
+    this.#measured.clear();
+    this.#endLong();
+  }
+
+  #endLong(): void {
     this.#long?.pin.release();
     this.#long = undefined;
     this.#batch.pinnedRevision = undefined;
@@ -119,6 +127,7 @@ export class WatchCatchUp {
       }
       watcher.slice = this.#slice;
       if (this.#settle(watcher)) continue;
+      if (this.#sendMeasured(watcher)) break;
       at++;
       if (members.length === 0) {
         from = watcher.minRevision;
@@ -145,10 +154,29 @@ export class WatchCatchUp {
       return true;
     }
     if (!watcher.owner.isFull()) return false;
+    this.#block(watcher);
+    return true;
+  }
+
+  #block(watcher: Watcher): void {
     this.#leaveReady(watcher);
     watcher.state = 'blocked';
     watcher.owner.block(watcher);
+  }
+
+  /** Returns false if the watcher's next revision has yet to be read. */
+  #sendMeasured(watcher: Watcher): boolean {
+    const streamed = this.#measured.get(watcher);
+    this.#measured.delete(watcher);
+    if (streamed?.isKept !== true) return false;
+    this.#sendLong(watcher, streamed, streamed.load());
     return true;
+  }
+
+  /** `events` are the same as `streamed`, if they are in memory. */
+  #sendLong(watcher: Watcher, streamed: StreamedEvents, events: WatchEvent[] | undefined): void {
+    this.#send(watcher, events ?? streamed, streamed.main);
+    if (watcher.state === 'blocked') this.#measured.set(watcher, streamed);
   }
 
   #serve(members: Watcher[]): void {
@@ -177,7 +205,7 @@ export class WatchCatchUp {
   #readLong(long: LongRevision): void {
     const { main, members, lists } = long;
     if (long.pin.isLost) {
-      this.forget();
+      this.#endLong();
       return;
     }
     const limit = this.#recordLimit(lists.size);
@@ -191,10 +219,10 @@ export class WatchCatchUp {
     for (const [place, watchers] of members) {
       for (const watcher of watchers) {
         const { events, streamed } = must(lists.get(place)?.get(watcher.flags), 'a list of events');
-        if (isDue(watcher, main)) this.#send(watcher, events ?? streamed, main);
+        if (isDue(watcher, main)) this.#sendLong(watcher, streamed, events);
       }
     }
-    this.forget();
+    this.#endLong();
   }
 
   /** One scan, and more while large values keep the slice short and memory allows. */
@@ -284,9 +312,7 @@ export class WatchCatchUp {
     const count = isStreamed ? events.whole.count : events.length;
     if (count > 0) {
       if (owner.isFull(isStreamed ? undefined : events)) {
-        this.#leaveReady(watcher);
-        watcher.state = 'blocked';
-        owner.block(watcher);
+        this.#block(watcher);
         return;
       }
       stats.events += count;

@@ -3,7 +3,7 @@
 // sink that records what it is sent. A failure means: official clients would hang, give up, or miss
 // events.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
 import { KeyValueReader, storedKey } from '../../../server/mvcc/key-value.ts';
 import {
@@ -589,5 +589,50 @@ describe('a transaction of many changes under many ranges', () => {
     for (const id of [0, RANGES - 1]) expect(seen(id)).toEqual([2, ...Array(CHANGES).fill(3), 4]);
     expect(seen(RANGES)).toEqual([2, 3, 4]);
     expect(store.stats.slowWatchers).toBe(0);
+  });
+});
+
+describe('a long revision under the watchers of one stream', () => {
+  const WATCHERS = 20;
+  const KEYS = 300;
+
+  /** The stream takes one response at a time. Returns the events with a previous value of each. */
+  function deleteAll(between: (store: MvccStore) => void) {
+    const backend = new MemoryBackend();
+    const store = openStore(backend, { loadedBytesMax: 1, streamedBytesMin: 1 });
+    const sink = new RecordingSink();
+    const stream = store.watchHub.open(sink);
+    for (let n = 10; n < 10 + WATCHERS; n++) {
+      for (let i = 0; i < KEYS; i++) put(store, `${n}/${i}`, 'v'.repeat(100 * n));
+    }
+    const startRevision = remove(store, '0', 'a') && store.revision;
+    for (let n = 10; n < 10 + WATCHERS; n++) {
+      stream.create(request(`${n}/`, { end: `${n}0`, prevKv: true, startRevision }));
+    }
+    sink.take();
+    sink.capacity = 1;
+    const scans = vi.spyOn(backend, 'scanRevisions');
+    const counts: number[] = [];
+    while (counts.length < WATCHERS) {
+      while (store.watchHub.step());
+      const [{ events, streamed }] = sink.take();
+      const all = streamed === undefined ? events : [...streamed.batches(streamed.whole)].flat();
+      expect(all).toHaveLength(KEYS);
+      counts.push(all.filter(({ prevKv }) => prevKv !== undefined).length);
+      if (counts.length === 1) between(store);
+      stream.drained();
+    }
+    return { counts, records: scans.mock.results.flatMap(({ value }) => value).length };
+  }
+
+  it('is measured once, however often the stream is full', () => {
+    const { counts, records } = deleteAll(() => undefined);
+    expect(counts).toEqual(Array(WATCHERS).fill(KEYS));
+    expect(records).toBeLessThan(4 * WATCHERS * KEYS);
+  });
+
+  it('is measured again after a compaction has taken its previous values', () => {
+    const { counts } = deleteAll((store) => compact(store, store.revision));
+    expect(counts).toEqual([KEYS, ...Array(WATCHERS - 1).fill(0)]);
   });
 });
