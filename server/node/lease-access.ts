@@ -177,6 +177,7 @@ export class LeaseAccess {
       return;
     }
     readIndex({
+      confirmsLeadership: true,
       onReadable: (error) => {
         if (error !== undefined) done(error);
         else if (lessor.isPrimary) {

@@ -61,6 +61,7 @@ export class LeaseProposer implements LeaseProposals {
    */
   #confirmLeadership(done: (isLeader: boolean) => void): void {
     this.#node.readIndex({
+      confirmsLeadership: true,
       onReadable: (error) => done(error === undefined && this.#node.isLeader),
     });
   }

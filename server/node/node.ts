@@ -402,12 +402,14 @@ export class Node implements Proposer {
   #onSoftState(state: SoftState): void {
     const before = this.#softState;
     this.#softState = state;
-    if (before.role === 'leader' && state.role !== 'leader') this.#leases.demote();
+    if (before.role === 'leader' && state.role !== 'leader') {
+      this.#leases.demote();
+      this.#reads.failConfirmations();
+    }
     if (before.leader !== state.leader) {
       this.#foreign.forget();
       this.priority.onLeaderChanged(state.leader);
       if (state.leader !== 0n) this.#deps.metrics.leaderChangesSeen.inc();
-      if (before.leader !== 0n) this.#reads.failAll(new EtcdError('leaderChanged'));
       if (state.role === 'leader') this.#electedMs = this.#deps.clock.monotonicMs();
     }
     this.#deps.onLeaderChanged(state);

@@ -8,13 +8,15 @@ import { PENDING_READS_MAX, READ_INDEX_RETRY_MS } from './limits.ts';
 
 /** A pending linearizable read. Called exactly once; must not throw. */
 export interface ReadListener {
+  /** The read confirms this member's leadership, and fails with `leaderChanged` when that ends. */
+  readonly confirmsLeadership?: true;
   /** `askedMs` is when the read index was requested (monotonic); undefined if it never was. */
   onReadable(error: EtcdError | undefined, askedMs?: number): void;
 }
 
 /** Reads that share a read index. */
 interface ReadBatch {
-  readonly listeners: ReadListener[];
+  listeners: ReadListener[];
   readonly deadlineMs: number;
   /** Contexts sent for this batch, oldest first. A response to any of them counts. */
   readonly contexts: string[];
@@ -108,7 +110,7 @@ export class ReadIndexQueue {
     this.#send(due, nowMs);
   }
 
-  /** Retries requests sent to an earlier leader. Called on a term's first commit. */
+  /** Asks again with a new context, because an earlier leader will not respond. */
   retryUnanswered(nowMs: number): void {
     this.#send(
       this.#batches.filter((batch) => batch.index < 0),
@@ -116,7 +118,20 @@ export class ReadIndexQueue {
     );
   }
 
-  /** Ends all waiting reads: the leader changed, or the member stops. */
+  /** This member no longer leads. All other reads wait for the next leader. */
+  failConfirmations(): void {
+    const failed: ReadListener[] = [];
+    const stays = (listener: ReadListener): boolean => {
+      if (listener.confirmsLeadership) failed.push(listener);
+      return !listener.confirmsLeadership;
+    };
+    for (const batch of this.#batches) batch.listeners = batch.listeners.filter(stays);
+    this.#arrived = this.#arrived.filter(stays);
+    const error = new EtcdError('leaderChanged');
+    for (const listener of failed) this.#end(listener, error);
+  }
+
+  /** Ends all waiting reads. */
   failAll(error: EtcdError): void {
     // Detach the lists first, because a listener may immediately add another read.
     const batches = this.#batches.splice(0);

@@ -176,6 +176,7 @@ export class CorruptionChecks {
     const peers = await this.#peerHashes(before.revision);
     await new Promise<void>((resolve, reject) => {
       node.readIndex({
+        confirmsLeadership: true,
         onReadable: (error) => (error === undefined ? resolve() : reject(error)),
       });
     });

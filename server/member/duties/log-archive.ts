@@ -136,6 +136,7 @@ function archivedMember(parts: Member): ArchivedMember {
     confirm: () =>
       new Promise((resolve, reject) => {
         node.readIndex({
+          confirmsLeadership: true,
           onReadable: (error) => (error === undefined ? resolve() : reject(error)),
         });
       }),

@@ -271,7 +271,7 @@ describe('no leader', () => {
 });
 
 describe('losing leadership', () => {
-  it('ends reads, stops counting leases, and waiters learn that the leader failed', () => {
+  it('asks the next leader for reads, stops counting leases, and waiters learn that the leader failed', () => {
     const world = new NodeWorld({ voters: [1n, 2n] }).start();
     world.time.advance(2000);
     elect(world);
@@ -280,11 +280,23 @@ describe('losing leadership', () => {
     const outcomes = world.put('lost');
     world.time.settle();
     const read = world.read();
+    const confirmed: unknown[] = [];
+    world.node.readIndex({
+      confirmsLeadership: true,
+      onReadable: (error) => confirmed.push(error?.code),
+    });
     world.time.settle();
     world.node.step(heartbeat(world.node.term + 1));
     world.time.settle();
     expect(world.node.leader).toBe(2n);
-    expect(read).toEqual(['leaderChanged']);
+    expect([read, confirmed]).toEqual([[], ['leaderChanged']]);
+    world.time.advance(600);
+    const { entries } = world.sent.findLast(({ type }) => type === MessageType.readIndex);
+    const index = world.node.appliedIndex;
+    const answer = { ...heartbeat(world.node.term), type: MessageType.readIndexResp };
+    world.node.step({ ...answer, entries, index });
+    world.time.settle();
+    expect(read).toEqual(['ok']);
     expect(world.lessor.isPrimary).toBe(false);
     world.time.advance(7500);
     expect(kindsOf(outcomes)).toEqual(['timeout']);
