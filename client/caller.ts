@@ -385,10 +385,11 @@ function dialFailuresOf({ dialFailure }: Connection): readonly DialFailure[] {
 }
 
 /**
- * True if the member certainly did not run the call: nothing was sent, or it refused the stream, as
- * it does when shutting down (RFC 9113 section 8.7).
+ * True if the member certainly did not run the call: nothing was sent, it refused the stream, as it
+ * does when shutting down (RFC 9113 section 8.7), or it found no leader to pass a write to.
  */
 function wasNotSeen(failure: CallFailure): boolean {
+  if (isEtcdError(failure) && failure.code === 'deadlineExceeded') return true;
   if (!isUnavailable(failure)) return false;
   const { message } = failure;
   if (message === OUT_OF_SERVICE) return true;

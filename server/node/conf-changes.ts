@@ -20,10 +20,12 @@ interface Waiter {
 
 export class ConfChanges {
   readonly #propose: (data: Uint8Array) => ProposeResult;
+  readonly #isLeaderless: () => boolean;
   readonly #waiters: Map<bigint, Waiter> = new Map();
 
-  constructor(propose: (data: Uint8Array) => ProposeResult) {
+  constructor(propose: (data: Uint8Array) => ProposeResult, isLeaderless: () => boolean) {
     this.#propose = propose;
+    this.#isLeaderless = isLeaderless;
   }
 
   get pendingCount(): number {
@@ -53,7 +55,7 @@ export class ConfChanges {
       if (!isProposed && caller?.finished === true) this.applied(id, new EtcdError('canceled'));
     }
     const [oldest] = this.#waiters.values();
-    if (oldest === undefined || oldest.isProposed) return;
+    if (oldest === undefined || oldest.isProposed || this.#isLeaderless()) return;
     oldest.isProposed = this.#propose(oldest.data).kind === 'accepted';
   }
 
@@ -69,7 +71,8 @@ export class ConfChanges {
     for (const [id, waiter] of this.#waiters) {
       if (waiter.deadlineMs > nowMs) continue;
       this.#waiters.delete(id);
-      waiter.done(new EtcdError('timeout'));
+      const mayRepeat = !waiter.isProposed && this.#isLeaderless();
+      waiter.done(new EtcdError(mayRepeat ? 'deadlineExceeded' : 'timeout'));
     }
   }
 

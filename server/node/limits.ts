@@ -55,6 +55,12 @@ export const REQUEST_TIMEOUT_BASE_MS = 5000;
 export const READ_INDEX_RETRY_MS = 500;
 
 /**
+ * A member counts as cut off after this many election timeouts without a leader. The count begins
+ * half a timeout after the leader's last message, and an election begins within two.
+ */
+export const CUT_OFF_ELECTION_TIMEOUTS = 2;
+
+/**
  * etcd: lessor.go defaultLeaseRevokeRate: at most 1000 revocations per second, checked twice a
  * second.
  */

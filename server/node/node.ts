@@ -33,6 +33,7 @@ import { Background, type BackgroundOptions } from './background.ts';
 import { type ConfChangeDone, ConfChanges } from './conf-changes.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { ForeignProposals } from './foreign-proposals.ts';
+import { LeaderContact } from './leader-contact.ts';
 import { LeaderPriority } from './leader-priority.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { LeaseProposer } from './lease-proposer.ts';
@@ -108,6 +109,7 @@ export class Node implements Proposer {
   readonly applier: Applier;
   readonly stalls: StallGuard;
   readonly priority: LeaderPriority;
+  readonly contact: LeaderContact;
   readonly ids: RequestIdGenerator;
   readonly #deps: NodeDeps;
   readonly #options: NodeOptions;
@@ -145,10 +147,16 @@ export class Node implements Proposer {
     this.applier = this.#createApplier();
     this.#foreign = new ForeignProposals({ ...deps, applier: this.applier });
     this.#reads = this.#createReads();
+    this.contact = new LeaderContact(
+      { ...deps, onCutOff: (sinceMs) => this.#reads.failAskedBefore(sinceMs) },
+      options.electionTimeoutMs / options.heartbeatIntervalMs,
+    );
+    const isLeaderless = (): boolean => this.contact.absence() !== undefined;
     this.#screen = new ProposalScreen({
       ...deps,
       applier: this.applier,
       isStopped: () => this.#isStopped,
+      isLeaderless,
       readIndex: (listener) => this.readIndex(listener),
       propose: (proposal, listener) => this.#propose(proposal, listener),
     });
@@ -165,7 +173,7 @@ export class Node implements Proposer {
     const proposer = new LeaseProposer(this, deps);
     this.#leases = new LeaseKeeper(deps.lessor, leaseTime, options.electionTimeoutMs, proposer);
     this.#snapshots = deps.snapshots;
-    this.#confChanges = new ConfChanges((data) => deps.raft.proposeConfChange(data));
+    this.#confChanges = new ConfChanges((data) => deps.raft.proposeConfChange(data), isLeaderless);
     this.#noSpace = new NoSpaceAlarm({
       isRaised: () => this.applier.hasNoSpace,
       propose: (done) => proposeNoSpace(this, deps, options.quotaBytes, done),
@@ -377,6 +385,7 @@ export class Node implements Proposer {
     }
     this.stalls.tick(this.#loop.isHeld);
     raft.tick();
+    this.contact.tick();
     this.#proposals.expire(nowMs, (proposal) => this.#timeoutOf(proposal));
     this.#reads.tick(nowMs);
     this.#screen.measure();
@@ -387,13 +396,16 @@ export class Node implements Proposer {
 
   /**
    * etcd: server.go parseProposeCtxErr. A proposal made while the former leader was being replaced
-   * died with it.
+   * died with it. clientv3 repeats even a write after DeadlineExceeded, so no sent one may get it.
    */
   #timeoutOf(proposal: Proposal): EtcdError {
     const { metrics } = this.#deps;
     metrics.proposalsFailed.inc();
     const startMs = proposal.deadlineMs - this.#requestTimeoutMs;
     metrics.requests.answered(proposal.command.kind, false, startMs);
+    if (proposal.isUnsent && this.contact.absence() !== undefined) {
+      return new EtcdError('deadlineExceeded');
+    }
     const lostMs = this.#electedMs - 2 * this.#options.electionTimeoutMs;
     const isLeaderFault = startMs > lostMs && startMs < this.#electedMs;
     return new EtcdError(isLeaderFault ? 'timeoutDueToLeaderFail' : 'timeout');
@@ -565,6 +577,7 @@ export class Node implements Proposer {
       ...this.#deps,
       proposals: this.#proposals,
       reads: this.#reads,
+      contact: this.contact,
       effects: {
         onSoftState: (state) => this.#onSoftState(state),
         saveSnapshot: (snapshot, saved) => installs.save(snapshot, saved),

@@ -17,6 +17,7 @@ export interface ScreenDeps {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly isStopped: () => boolean;
+  readonly isLeaderless: () => boolean;
   readonly readIndex: (listener: ReadListener) => void;
   readonly propose: (proposal: Proposal, listener: ProposalListener) => void;
 }
@@ -71,6 +72,9 @@ export class ProposalScreen {
         const refusal = error ?? this.#refusal(proposal);
         if (refusal === undefined) this.#propose(proposal, listener);
         else if (refusal.code === 'leaderChanged') this.#confirm(proposal, listener);
+        // The write has not left this member, so its client may repeat it elsewhere.
+        else if (refusal.code === 'timeout' && this.#deps.isLeaderless())
+          listener.onOutcome(new EtcdError('deadlineExceeded'));
         else listener.onOutcome(refusal);
       },
     });

@@ -54,6 +54,11 @@ export class Proposal {
     this.idSuffix = idSuffix;
   }
 
+  /** It has not left this member, and cannot take effect once it is settled. */
+  get isUnsent(): boolean {
+    return this.index === 0 && this.forwardedTerm === 0;
+  }
+
   /** Implements ReadCaller: the response is no longer needed. */
   get finished(): boolean {
     return this.settled;

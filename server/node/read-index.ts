@@ -43,7 +43,7 @@ export class ReadIndexQueue {
   readonly #timeoutMs: number;
   #arrived: ReadListener[] = [];
   /** Batches awaiting their index or its apply, oldest first. */
-  readonly #batches: ReadBatch[] = [];
+  #batches: ReadBatch[] = [];
   #pendingCount = 0;
 
   constructor(port: ReadIndexPort, timeoutMs: number) {
@@ -116,6 +116,15 @@ export class ReadIndexQueue {
       this.#batches.filter((batch) => batch.index < 0),
       nowMs,
     );
+  }
+
+  /** Fails the reads that a leader was asked for before `lostMs`, and has left unanswered. */
+  failAskedBefore(lostMs: number): void {
+    const isLost = (batch: ReadBatch): boolean =>
+      batch.index < 0 && batch.deadlineMs - this.#timeoutMs < lostMs;
+    const lost = this.#batches.filter(isLost);
+    this.#batches = this.#batches.filter((batch) => !isLost(batch));
+    for (const batch of lost) this.#finish(batch, new EtcdError('leaderChanged'));
   }
 
   /** This member no longer leads. All other reads wait for the next leader. */

@@ -20,6 +20,7 @@ import {
   type SoftState,
 } from '../raft/types.ts';
 import { CommitNotices } from './commit-notices.ts';
+import type { LeaderContact } from './leader-contact.ts';
 import { LONE_TURNS_MIN, PROPOSAL_BATCH_BYTES_MAX } from './limits.ts';
 import type { Proposal, Proposals } from './proposals.ts';
 import type { ReadIndexQueue } from './read-index.ts';
@@ -63,6 +64,7 @@ export class ReadyLoop {
   readonly #effects: ReadyEffects;
   readonly #proposals: Proposals;
   readonly #reads: ReadIndexQueue;
+  readonly #contact: LeaderContact;
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #notices: CommitNotices;
@@ -92,6 +94,7 @@ export class ReadyLoop {
     readonly effects: ReadyEffects;
     readonly proposals: Proposals;
     readonly reads: ReadIndexQueue;
+    readonly contact: LeaderContact;
     readonly clock: Clock;
     readonly scheduler: Scheduler;
   }) {
@@ -100,6 +103,7 @@ export class ReadyLoop {
     this.#effects = deps.effects;
     this.#proposals = deps.proposals;
     this.#reads = deps.reads;
+    this.#contact = deps.contact;
     this.#clock = deps.clock;
     this.#scheduler = deps.scheduler;
     this.#notices = new CommitNotices(deps.raft, deps, () => this.wake());
@@ -173,6 +177,11 @@ export class ReadyLoop {
    */
   #propose(): number {
     const queue = this.#proposals.takeQueue();
+    // What is sent to a silent leader is probably lost, and nobody could safely repeat it.
+    if (this.#contact.absence() !== undefined) {
+      this.#proposals.requeue(queue);
+      return queue.length;
+    }
     let start = 0;
     while (start < queue.length) {
       const end = batchEnd(queue, start);
@@ -180,8 +189,7 @@ export class ReadyLoop {
       const firstIndex = this.#raft.lastIndex + 1;
       const result = this.#raft.propose(batch.map(dataOf));
       if (result.kind === 'dropped') {
-        // No leader, a transfer, or too much uncommitted: they wait for a later turn or for their
-        // deadline.
+        // A transfer, or too much uncommitted: they wait for a later turn or for their deadline.
         this.#proposals.requeue(queue.slice(start));
         break;
       }

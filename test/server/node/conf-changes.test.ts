@@ -21,7 +21,7 @@ beforeEach(() => {
     if (!isTaken) return { kind: 'dropped', reason: 'noLeader' };
     proposed.push(decodeConfChange(data).id);
     return { kind: 'accepted' };
-  });
+  }, () => false);
 });
 
 function add(id: bigint, deadlineMs = 100): void {

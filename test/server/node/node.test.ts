@@ -231,9 +231,37 @@ describe('no leader', () => {
     expect(outcomes).toEqual([]);
     expect(read).toEqual([]);
     world.time.advance(400);
-    expect(kindsOf(outcomes)).toEqual(['timeout']);
+    expect(kindsOf(outcomes)).toEqual(['deadlineExceeded']);
     expect(read).toEqual(['timeout']);
     expect(world.registry.print()).toContain('etcd_server_proposals_failed_total 1');
+  });
+
+  it('only what has not left the member ends with the status that clients repeat', () => {
+    const world = new NodeWorld({ voters: [1n, 2n, 3n] }).start();
+    const change = { type: ConfChangeType.removeNode, nodeId: 3n, context: new Uint8Array() };
+    const changes: unknown[] = [];
+    const ask = () => {
+      world.node.proposeConfChange(change, (error) => changes.push(error?.code));
+      return [world.put('a'), world.read()] as const;
+    };
+    world.node.step(heartbeat(2));
+    const [sent, sentRead] = ask();
+    // The leader is silent, but no election has begun.
+    world.time.advance(600);
+    expect(world.node.leader).toBe(2n);
+    const [held, heldRead] = ask();
+    world.time.advance(1500);
+    expect(world.node.contact.absence()).toMatchObject({ isCutOff: false });
+    world.time.advance(500);
+    expect(world.node.contact.absence()).toMatchObject({ isCutOff: true });
+    expect([sentRead, heldRead]).toEqual([['leaderChanged'], []]);
+    world.time.advance(5200);
+    expect([sent, held].flatMap(kindsOf)).toEqual(['timeout', 'deadlineExceeded']);
+    expect(changes).toEqual(['timeout', 'deadlineExceeded']);
+    world.node.step(heartbeat(2));
+    world.time.advance(200);
+    expect(world.node.contact.absence()).toBeUndefined();
+    expect(world.sent.filter(({ type }) => type === MessageType.prop)).toHaveLength(2);
   });
 
   it('what raft has not taken ends with its call', () => {
