@@ -54,9 +54,14 @@ export function systemFailure(syscall: string, place: string): Error {
   return Object.assign(new Error(`${syscall} ${place}: ${details.code}`), details);
 }
 
+/** Throws where the package is not installed. */
+export function loadKoffi(): typeof import('koffi') {
+  return createRequire(import.meta.url)('koffi');
+}
+
 function loadLibrary(): CLibrary {
   if (process.platform !== 'linux') throw new Error('the C library is called on Linux only');
-  const koffi: typeof import('koffi') = createRequire(import.meta.url)('koffi');
+  const koffi = loadKoffi();
   const own = koffi.load(null);
   return {
     socket: own.func('int socket(int, int, int)'),

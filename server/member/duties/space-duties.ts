@@ -42,7 +42,8 @@ export function startSpaceDuties(member: Member, hooks: SpaceHooks): Cancel {
     if (step !== undefined) await perform(member, step, hooks.logger);
     // Without writers, nothing else makes RocksDB see what a compaction has deleted.
     else if (disk.isNearlyFull && member.store.pendingCompaction === undefined) {
-      storage.backend.reclaim?.().catch(hooks.onFatal);
+      const { garbage } = storage.backend;
+      if (garbage?.sizeBytes) await garbage.remove().catch(() => undefined);
     }
   };
   const cancel = host.scheduler.every(SPACE_LOOK_MS, () => {

@@ -33,7 +33,7 @@ export interface MemberStorage {
   readonly backend: Backend &
     ViewedStore &
     Pick<RocksBackend, Upkeep> &
-    Partial<Pick<RocksBackend, 'openReadCount' | 'reclaim'>>;
+    Partial<Pick<RocksBackend, 'openReadCount' | 'garbage'>>;
   readonly wal: LogWriter & Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'close'>;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;

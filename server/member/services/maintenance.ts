@@ -88,7 +88,7 @@ export function createMaintenancePort(
 }
 
 function defragment(
-  { storage, metrics }: Member,
+  { storage, metrics, node }: Member,
   logger: Logger,
   done: (error?: unknown) => void,
 ): void {
@@ -97,7 +97,10 @@ function defragment(
   metrics.defragsInflight.set(1);
   // etcd locks its backend meanwhile: all requests wait, and its tests count on it.
   FAILPOINTS.defragBeforeCopy.hit();
-  const isDone = storage.backend.defragment();
+  // A compaction is acknowledged before it has deleted its records.
+  const isDone = new Promise<void>((resolve) => node.background.waitCompactions(resolve)).then(() =>
+    storage.backend.defragment(),
+  );
   settle(isDone, (error) => {
     metrics.defragsInflight.set(0);
     metrics.defragSeconds.observe((performance.now() - startMs) / 1000);

@@ -169,6 +169,9 @@ export const ASIDE_COUNT_MAX = 3;
 /** A defragmentation leaves this much of the disk free: one segment of the write-ahead log. */
 export const COPY_FREE_BYTES_MIN: number = 64 * 1024 * 1024;
 
+/** The same on a small disk, whose segments are smaller. */
+export const FREE_DISK_PART: number = 1 / 32;
+
 /** Blocks in one call of RocksDB, which looks up 32 keys at a time itself. */
 export const READ_BLOCKS_MAX = 32;
 
@@ -260,24 +263,30 @@ export const ECHO_BYTES_MAX: number = 128 * 1024 * 1024;
 /** Attempts to reopen a store with compression. Each copies RocksDB's logs. */
 export const REOPEN_TRIES = 8;
 
+/** A copy of a smaller store takes a second or two. */
+export const COPIED_STORE_BYTES_MAX: number = 256 * 1024 * 1024;
+
+/** How often the free space is checked while RocksDB compacts. It writes about 10 MB meanwhile. */
+export const RECLAIM_POLL_MS = 25;
+
+/** RocksDB deletes its old files in a thread. One that stays longer is read by a view. */
+export const STALE_WAIT_MS = 2000;
+
 /**
- * From this size in use on, a defragmentation never copies the store. A smaller one may have much
- * garbage that is still too little for RocksDB to compact.
+ * The input of one step of RocksDB's compaction, whose output needs free space: four flushes, as
+ * its first level has, and on a small disk a quarter of the largest reserve.
  */
-export const RECLAIMED_STORE_BYTES_MIN: number = 256 * 1024 * 1024;
+export const STEP_FLUSHES = 4;
+export const STEP_DISK_PART: number = 1 / 16;
 
-/** RocksDB keeps deleted records of about a ninth of the data in its upper levels. */
-export const FREE_GARBAGE_PART: number = 1 / 8;
-
-/** RocksDB compacts its first level once that has this many tables. */
-export const FIRST_LEVEL_TABLES = 4;
-
-/** How often RocksDB is asked whether it has freed space, and how long it may free none. */
-export const RECLAIM_POLL_MS = 100;
-export const RECLAIM_STALL_MS = 120_000;
-
-/** The input of one compaction of RocksDB is at most this many tables. */
+/** Where that cannot be set, the input is at most this many tables. */
 export const COMPACTED_TABLES_MAX = 25;
+
+/** Garbage can hide among small records, whose size in use counts more than they take. */
+export const UNKNOWN_GARBAGE_PART: number = 1 / 16;
 
 /** Turns in which the files of a store are captured, unless a flush or a compaction ends in it. */
 export const LINK_TRIES = 20;
+
+/** A linker puts the build ID of a library right after its headers. */
+export const ELF_NOTES_BYTES = 4096;

@@ -28,6 +28,7 @@ import { BackendView } from './bulk/view.ts';
 import { GenerationBuildError } from './errors.ts';
 import { detachFirstBuffer } from './free-buffers.ts';
 import { CompressionWatch } from './generations/compression-watch.ts';
+import { Garbage } from './generations/garbage.ts';
 import type { Generation } from './generations/generation.ts';
 import { GenerationDirectory, type StoreCheck } from './generations/generation-directory.ts';
 import {
@@ -35,7 +36,6 @@ import {
   KeptCheckpoint,
   removeCheckpoint,
 } from './generations/index-checkpoint.ts';
-import { isSpaceFree, reclaim } from './generations/reclaim.ts';
 import { Replacer } from './generations/replacer.ts';
 import type { Successor } from './generations/successor.ts';
 import { defaultFlushBytes, flushBytesOn } from './generations/tuning.ts';
@@ -43,9 +43,7 @@ import {
   CHECKPOINT_COMMIT_WAIT_MS,
   COMMIT_POLL_MS,
   COMPACTION_TURN_WAIT_MS,
-  RECLAIMED_STORE_BYTES_MIN,
   SWEEP_THREAD_FLUSH_BYTES_MIN,
-  THREAD_WORK_BYTES_MIN,
 } from './limits.ts';
 import { loadNativeCrc } from './native-crc.ts';
 import { BlockLayout } from './records/block-layout.ts';
@@ -105,10 +103,8 @@ export class RocksBackend implements Backend {
   /** The number of callers waiting for a commit. */
   #awaiting: number;
   readonly replacer: Replacer;
+  readonly garbage: Garbage;
   #compressionWatch: CompressionWatch | undefined = undefined;
-  #reclaiming: Promise<void> = Promise.resolve();
-  /** Records may have been deleted since `reclaim` was last called. */
-  #hasDeleted = true;
   #isSizeInUse = false;
   #closing: Promise<void> | undefined;
 
@@ -142,6 +138,7 @@ export class RocksBackend implements Backend {
       switchTo: (generation) => this.#switchTo(generation),
       startOver: (stored) => this.#startOver(stored),
     });
+    this.garbage = new Garbage(this);
     this.#closing = undefined;
   }
 
@@ -193,7 +190,7 @@ export class RocksBackend implements Backend {
     const value = this.#reader.get(this.#state.layout, main, sub, tombstone);
     if (value === undefined) return;
     this.#staged.delete(main, sub, tombstone);
-    this.#hasDeleted = true;
+    this.garbage.add(keyBytesOf(tombstone) + value.length);
     this.#state.accounting.removeRecord(keyBytesOf(tombstone), value.length);
     this.#isStaged = true;
   }
@@ -236,7 +233,7 @@ export class RocksBackend implements Backend {
       commit: (recordCount, payloadBytes) => {
         assert(this.#successor === undefined, 'no compaction sweeps during a defragmentation');
         this.#state.accounting.removeRecords(recordCount, payloadBytes);
-        this.#hasDeleted = true;
+        this.garbage.add(payloadBytes);
         this.#isStaged = true;
         this.commit();
       },
@@ -387,22 +384,21 @@ export class RocksBackend implements Backend {
   }
 
   /**
-   * Reclaims the space of deleted records, so `sizeBytes` drops to the size in use. Reads and
-   * writes continue. Only a small store is copied, and a GenerationBuildError leaves it unchanged.
+   * Removes every record that has been deleted so far from the disk, and lowers `sizeBytes` by as
+   * much. Reads and writes continue. A GenerationBuildError leaves the store unchanged.
    */
   async defragment(): Promise<void> {
-    if (this.replacer.isCopying) return this.replacer.defragment();
-    await this.replacer.whenReplaced();
+    await this.replacer.whenChanged();
     await this.#giveCompactionItsTurn();
     await this.#sweeps.compaction?.whenClosed;
+    // RocksDB has not seen the deletions that are staged.
+    await this.#awaitCommit();
     const inUseBytes = this.sizeInUseBytes();
-    const isFree = inUseBytes >= THREAD_WORK_BYTES_MIN && isSpaceFree(this.#live, inUseBytes);
-    const isCopied = this.hasOldLayout || (!isFree && inUseBytes < RECLAIMED_STORE_BYTES_MIN);
-    if (isCopied) return this.replacer.defragment();
-    await this.reclaim();
+    await this.garbage.remove(true);
+    await this.replacer.whenRetired();
     await this.#awaitCommit();
     if (this.#closing !== undefined) throw new GenerationBuildError('the store is closing');
-    this.#state.accounting.shrink();
+    this.#state.accounting.shrink(inUseBytes);
     // Otherwise the next commit has it.
     if (this.#isStaged) return;
     this.#isStaged = true;
@@ -410,24 +406,11 @@ export class RocksBackend implements Backend {
     await this.sync();
   }
 
-  /**
-   * Copies the records in use to a new generation, like `defragment`. Concurrent calls share it.
-   */
+  /** Copies the records in use to a new generation. Concurrent calls share the copy. */
   async rewrite(): Promise<void> {
     await this.#giveCompactionItsTurn();
-    return this.replacer.defragment();
-  }
-
-  /** Has RocksDB free the disk space of deleted records, in place. Throws StoreFatalError. */
-  reclaim(): Promise<void> {
-    // A second attempt would only write more filler.
-    if (!this.#hasDeleted) return this.#reclaiming;
-    this.#hasDeleted = false;
-    const generation = this.#live;
-    const isOver = (): boolean => this.#closing !== undefined || generation !== this.#live;
-    const inUseBytes = (): number => this.sizeInUseBytes();
-    this.#reclaiming = this.#reclaiming.then(() => reclaim(generation, inUseBytes, isOver));
-    return this.#reclaiming;
+    if (this.replacer.isCopying) return this.replacer.defragment();
+    return this.garbage.removeBy(() => this.replacer.defragment());
   }
 
   /** From now on the store is compressed once that pays. */
@@ -512,11 +495,11 @@ export class RocksBackend implements Backend {
     generation.onDamage = this.#live.onDamage;
     this.#live.onDamage = undefined;
     this.#live = generation;
-    this.#hasDeleted = true;
   }
 
   #startOver(state: StoredState): void {
     this.#state = state;
+    this.garbage.forget();
     this.#staged.clear();
     this.#isStaged = false;
     this.#isUnfinished = false;

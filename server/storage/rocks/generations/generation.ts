@@ -29,8 +29,13 @@ import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import { messageOf } from '../../../../lib/base/message-of.ts';
 import { type Revision, RevisionKeyScratch } from '../../../../lib/base/revision-key.ts';
 import { syncFile } from '../../../../lib/process/durable-files.ts';
-import { noteBuffers } from '../../../../lib/process/garbage.ts';
-import { codeOf, DamagedReadError, damageOf, StoreFatalError } from '../errors.ts';
+import {
+  codeOf,
+  DamagedReadError,
+  damageOf,
+  GenerationBuildError,
+  StoreFatalError,
+} from '../errors.ts';
 import {
   BALLAST_BYTES,
   BALLAST_COUNT,
@@ -45,13 +50,11 @@ import { LogWriteback } from '../writeback/log-writeback.ts';
 import { SpaceRelease } from '../writeback/space-release.ts';
 import { TableWriteback } from '../writeback/table-writeback.ts';
 import type { Echo } from './echo.ts';
+import { canCompact, compactRange, setOptions } from './native-compaction.ts';
 import { RocksState } from './rocks-state.ts';
-import { openOptionsOf } from './tuning.ts';
+import { openOptionsOf, stepBytesOn, stepOptionsOf } from './tuning.ts';
 
 export type ColumnName = 'revisions' | 'meta';
-
-/** No revision has this key. */
-const FILLER_KEY: Uint8Array = Uint8Array.of(0);
 
 /** A long-running reader of the database. */
 export interface Borrower {
@@ -68,6 +71,8 @@ export class Generation {
   readonly path: string;
   /** Bytes of revisions that RocksDB flushes to one table. */
   readonly flushBytes: number;
+  /** The most that one step of a compaction reads, where that can be limited. */
+  readonly stepBytes: number;
   /** New tables are compressed; see compression.ts. */
   readonly isCompressed: boolean;
   readonly state: RocksState;
@@ -86,7 +91,11 @@ export class Generation {
   /** Bytes of revisions written since the meta column was last made to flush. */
   #revisionBytes: number;
   readonly #borrowers: Set<Borrower>;
-  readonly #syncs: Set<Promise<void>>;
+  /** Syncs and other calls on the thread pool, which need the database open. */
+  readonly #calls: Set<Promise<void>>;
+  readonly #ended: AbortController = new AbortController();
+  /** Undefined until the steps of compactions are first limited. */
+  #limiting: Promise<void> | undefined = undefined;
   readonly #syncedLogs: SyncedLogsFile;
   readonly #writeback: TableWriteback;
   readonly #logWriteback: LogWriteback;
@@ -103,6 +112,7 @@ export class Generation {
   private constructor(directory: string, db: External, columns: Columns, tuning: Tuning) {
     this.path = directory;
     this.flushBytes = tuning.flushBytes;
+    this.stepBytes = stepBytesOn(directory, tuning.flushBytes);
     this.isCompressed = tuning.isCompressed;
     this.state = new RocksState(
       (name) => (this.#closing === undefined ? native.db_get_property(db, name) : ''),
@@ -123,7 +133,7 @@ export class Generation {
     };
     this.#revisionBytes = 0;
     this.#borrowers = new Set();
-    this.#syncs = new Set();
+    this.#calls = new Set();
     this.#syncedLogs = new SyncedLogsFile(directory);
     this.#writeback = new TableWriteback(
       directory,
@@ -193,7 +203,10 @@ export class Generation {
     const db = native.db_init(handle);
     const columns = native.db_open(db, openOptionsOf(flushBytes, false), () => undefined);
     const opened = must(columns, 'the database behind a handle is open');
-    return new Generation(directory, db, opened, { flushBytes, isCompressed: false });
+    const attached = new Generation(directory, db, opened, { flushBytes, isCompressed: false });
+    // That is left to the thread which owns the database.
+    attached.#limiting = Promise.resolve();
+    return attached;
   }
 
   /** Compression would take effect in a successor. */
@@ -261,13 +274,35 @@ export class Generation {
     [clone.#batch, this.#batch] = [this.#batch, clone.#batch];
   }
 
-  /** Takes room in the memtable of the revisions, and changes nothing that a reader can see. */
-  writeFiller(filler: Uint8Array): void {
-    const batch = native.batch_init();
-    native.batch_put(batch, FILLER_KEY, filler, undefined);
-    native.batch_del(batch, FILLER_KEY, undefined);
-    this.writeBatch(batch, filler.length);
-    noteBuffers(filler.length);
+  /** See compactRange, which must be available. */
+  async compact(signal: AbortSignal): Promise<void> {
+    await this.#limitSteps();
+    const either = AbortSignal.any([signal, this.#ended.signal]);
+    either.throwIfAborted();
+    await this.#track(compactRange(this.handle, either)).catch((error: unknown) => {
+      this.noteFailure(error);
+      throw error;
+    });
+  }
+
+  /** Frees the space of files that RocksDB has deleted, without waiting for the next look. */
+  async releaseSpace(): Promise<void> {
+    await this.#space?.look();
+  }
+
+  #limitSteps(): Promise<void> {
+    if (this.#closing !== undefined || !canCompact()) return Promise.resolve();
+    // It fails when the options cannot be saved, but RocksDB uses them all the same.
+    this.#limiting ??= this.#track(
+      setOptions(this.handle, stepOptionsOf(this.flushBytes, this.stepBytes)),
+    ).catch(() => undefined);
+    return this.#limiting;
+  }
+
+  #track(call: Promise<void>): Promise<void> {
+    const tracked = call.finally(() => this.#calls.delete(tracked));
+    this.#calls.add(tracked);
+    return tracked;
   }
 
   getMany(keys: readonly Uint8Array[]): (Uint8Array | undefined)[] {
@@ -366,9 +401,7 @@ export class Generation {
    */
   sync(): Promise<void> {
     assert(this.#closing === undefined, 'sync of a closed store');
-    const syncing = this.#sync().finally(() => this.#syncs.delete(syncing));
-    this.#syncs.add(syncing);
-    return syncing;
+    return this.#track(this.#sync());
   }
 
   async #sync(): Promise<void> {
@@ -416,9 +449,10 @@ export class Generation {
   }
 
   async #close(): Promise<void> {
+    this.#ended.abort(new GenerationBuildError('the store is closing'));
     await this.closeBorrowers();
     await Promise.allSettled([
-      ...this.#syncs,
+      ...this.#calls,
       this.#writeback.whenIdle(),
       this.#logWriteback.whenIdle(),
       this.#space?.close(),
@@ -462,6 +496,7 @@ export class Generation {
 
   #flushMeta(): void {
     this.#revisionBytes = 0;
+    if (this.#limiting === undefined) void this.#limitSteps();
     const ballast = new Uint8Array(BALLAST_BYTES);
     const batch = native.batch_init();
     native.batch_put(batch, BALLAST_KEY, ballast, this.#metaChoice);

@@ -1,62 +1,92 @@
-// Gets the disk space of deleted records back without a second copy of the store. RocksDB does the
-// work, once the deletions have been flushed and have left its first level. Writers bring that
-// about by themselves. Without them it takes filler, because the binding cannot flush or compact.
+// Removes deleted records from the disk without a second copy of the store, and knows how much room
+// that or a copy needs. RocksDB does the work, in steps of a bounded size (tuning.ts).
 
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { diskSpaceOf, diskSpaceSync } from '../../../../lib/process/disk-space.ts';
 import { sleep } from '../../../../lib/process/real-timers.ts';
-import { Pacer } from '../bulk/pacer.ts';
-import {
-  FIRST_LEVEL_TABLES,
-  FREE_GARBAGE_PART,
-  RECLAIM_POLL_MS,
-  RECLAIM_STALL_MS,
-  SLICE_BYTES,
-} from '../limits.ts';
+import { GenerationBuildError } from '../errors.ts';
+import { COPY_FREE_BYTES_MIN, FREE_DISK_PART, RECLAIM_POLL_MS, STALE_WAIT_MS } from '../limits.ts';
 import type { Generation } from './generation.ts';
 
-/** Whether deleted records take only a small part of the generation. */
-export function isSpaceFree(generation: Generation, inUseBytes: number): boolean {
-  return generation.state.storedBytes() <= inUseBytes * (1 + FREE_GARBAGE_PART);
-}
-
-/** Resolves when the space is free, when RocksDB frees no more, or soon after `isOver`. */
-export async function reclaim(
-  generation: Generation,
-  inUseBytes: () => number,
-  isOver: () => boolean,
-): Promise<void> {
-  const { state, flushBytes } = generation;
-  const garbageBytes = (): number => state.storedBytes() - inUseBytes();
-  // Less garbage than a flush is not worth as much filler.
-  const isDone = (): boolean =>
-    isOver() ||
-    state.hasFailed() ||
-    garbageBytes() < flushBytes ||
-    isSpaceFree(generation, inUseBytes());
-  for (let flushes = 0; flushes < FIRST_LEVEL_TABLES && !isDone(); flushes++) {
-    await flush(generation, isOver);
-    let leastBytes = garbageBytes();
-    let progressMs = performance.now();
-    while (!isDone() && state.isBusy()) {
-      if (garbageBytes() < leastBytes - flushBytes) {
-        leastBytes = garbageBytes();
-        progressMs = performance.now();
-      }
-      // Beside writers, RocksDB may always have something to do.
-      if (performance.now() - progressMs > RECLAIM_STALL_MS) return;
-      await sleep(RECLAIM_POLL_MS);
-    }
-    if (state.isFirstLevelEmpty()) return;
+/** Deleted records cannot be removed for lack of disk space. The store is unchanged. */
+class NoRoomError extends GenerationBuildError {
+  constructor(wantedBytes: number, freeBytes: number) {
+    const [wanted, free] = [Math.ceil(wantedBytes / 2 ** 20), Math.floor(freeBytes / 2 ** 20)];
+    super(`no space left on device: defragmentation needs ${wanted} MiB, and ${free} MiB are free`);
   }
 }
 
-/** Resolves once a flush has begun that takes the current memtable. */
-async function flush(generation: Generation, isOver: () => boolean): Promise<void> {
-  const { state } = generation;
-  const filler = new Uint8Array(SLICE_BYTES);
-  const pacer = new Pacer();
-  while (!isOver() && state.isFlushing() && !state.hasFailed()) await sleep(RECLAIM_POLL_MS);
-  while (!isOver() && !state.isFlushing() && !state.hasFailed()) {
-    generation.writeFiller(filler);
-    if (!state.isFlushing()) await pacer.pauseFor(generation);
+/** The free disk space that is needed to remove the deleted records. */
+export function neededBytes(live: Generation, inUseBytes: number, how: 'copy' | 'inPlace'): number {
+  const { state, flushBytes, stepBytes } = live;
+  const liveShare = Math.min(1, inUseBytes / Math.max(1, state.storedBytes()));
+  const allBytes = state.tableBytes() + state.memtableBytes();
+  const writtenBytes =
+    how === 'copy'
+      ? liveShare * allBytes + Math.min(inUseBytes, 2 * flushBytes)
+      : Math.max(state.memtableBytes(), liveShare * Math.min(allBytes, 2 * stepBytes));
+  return Math.ceil(writtenBytes) + keptBytes(live);
+}
+
+/** Throws NoRoomError. */
+export function checkRoom(live: Generation, wantedBytes: number): void {
+  const { freeBytes, totalBytes } = diskSpaceSync(live.path);
+  // A file system that reports no size may still have room.
+  if (totalBytes > 0 && freeBytes < wantedBytes) throw new NoRoomError(wantedBytes, freeBytes);
+}
+
+/**
+ * Stops with NoRoomError before the disk is full. Resolves with the files that may still hold
+ * deleted records, because a view reads them. RocksDB deletes them when that closes.
+ */
+export async function reclaim(live: Generation, inUseBytes: number): Promise<string[]> {
+  checkRoom(live, neededBytes(live, inUseBytes, 'inPlace'));
+  const before = recordFiles(live.path);
+  const ended = new AbortController();
+  const guarding = guardRoom(live, ended);
+  try {
+    await live.compact(ended.signal);
+  } finally {
+    ended.abort();
+    await guarding;
   }
+  let stale = before.filter((file) => !live.state.hasTable(path.basename(file)));
+  for (let waitedMs = 0; ; waitedMs += RECLAIM_POLL_MS) {
+    stale = stale.filter((file) => existsSync(file));
+    if (stale.length === 0 || waitedMs >= STALE_WAIT_MS) break;
+    await sleep(RECLAIM_POLL_MS);
+  }
+  await live.releaseSpace();
+  return stale;
+}
+
+/** The estimate can be too low, and writers take room meanwhile. */
+async function guardRoom(live: Generation, ended: AbortController): Promise<void> {
+  const leastBytes = keptBytes(live);
+  let mostBytes = 0;
+  while (!ended.signal.aborted) {
+    void live.releaseSpace();
+    const space = await diskSpaceOf(live.path).catch(() => undefined);
+    mostBytes = Math.max(mostBytes, space?.freeBytes ?? 0);
+    if (space !== undefined && space.freeBytes < leastBytes) {
+      ended.abort(new NoRoomError(mostBytes + live.stepBytes, mostBytes));
+    } else await sleep(RECLAIM_POLL_MS);
+  }
+}
+
+/** What the Raft log still needs. */
+function keptBytes(live: Generation): number {
+  const { totalBytes } = diskSpaceSync(live.path);
+  return Math.ceil(Math.min(COPY_FREE_BYTES_MIN, FREE_DISK_PART * totalBytes));
+}
+
+/** The tables, and the logs that are not empty. */
+function recordFiles(directory: string): string[] {
+  const hasRecords = (file: string): boolean =>
+    file.endsWith('.sst') ||
+    (file.endsWith('.log') && (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0);
+  return readdirSync(directory)
+    .map((name) => path.join(directory, name))
+    .filter(hasRecords);
 }

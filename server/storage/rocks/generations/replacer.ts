@@ -45,8 +45,8 @@ export class Replacer {
   readonly #generations: GenerationDirectory;
   readonly #logger: Logger;
   readonly #host: ReplacerHost;
-  /** Old generations that are still read by views. */
-  readonly #retiring: Set<Generation> = new Set();
+  /** Old generations that are still read by views, or being deleted. */
+  readonly #retiring: Map<Generation, Promise<void>> = new Map();
   /** Generations that are being built, or wait to be installed. */
   readonly #spare: Set<Generation> = new Set();
   #defragmenting: Promise<void> | undefined = undefined;
@@ -72,6 +72,17 @@ export class Replacer {
 
   get isCopying(): boolean {
     return this.#defragmenting !== undefined;
+  }
+
+  /** Waits for whatever is replacing the live generation, however that ends. */
+  async whenChanged(): Promise<void> {
+    await Promise.allSettled([this.#defragmenting, this.#replacing, this.#reopening]);
+  }
+
+  /** Resolves when the old generations are deleted, except those that a view still reads. */
+  async whenRetired(): Promise<void> {
+    const idle = [...this.#retiring].filter(([generation]) => generation.borrowerCount === 0);
+    await Promise.allSettled(idle.map(([, retired]) => retired));
   }
 
   /** Waits for `replaceWith` and `reopenLive`, however they end. */
@@ -182,7 +193,7 @@ export class Replacer {
     // The raft log may have recorded their snapshot, so the next start decides on them.
     await Promise.allSettled([...this.#spare].map((generation) => generation.close()));
     await Promise.all(
-      [...this.#retiring].map((generation) => this.#generations.discard(generation)),
+      [...this.#retiring.keys()].map((generation) => this.#generations.discard(generation)),
     );
   }
 
@@ -306,10 +317,10 @@ export class Replacer {
   }
 
   #retire(generation: Generation): void {
-    this.#retiring.add(generation);
     const retired = generation
       .whenIdle()
       .then(() => this.#generations.discard(generation, this.#closing.signal));
+    this.#retiring.set(generation, retired);
     retired.catch((error: unknown) => {
       this.#logger.warn('failed to remove an old generation of the store', {
         path: generation.path,

@@ -27,12 +27,6 @@ export class RocksState {
     return this.#number('num-running-compactions') >= COMPACTION_JOBS;
   }
 
-  /** A flush or a compaction is running or due. */
-  isBusy(): boolean {
-    if (this.hasFailed()) return false;
-    return this.isFlushing() || this.isCompacting() || this.#number('compaction-pending') > 0;
-  }
-
   /** A flush that has failed never ends, and the next write reports why. */
   hasFailed(): boolean {
     return this.#number('background-errors') > 0;
@@ -51,16 +45,21 @@ export class RocksState {
     return this.#number('cur-size-active-mem-table') > this.#flushBytes / 2;
   }
 
-  isFirstLevelEmpty(): boolean {
-    return this.#number('num-files-at-level0') === 0;
-  }
-
   /** Uncompressed bytes of the revisions in tables and memtables, deleted ones included. */
   storedBytes(): number {
     const tables = /raw value size=(\d+)/.exec(
       this.#property('rocksdb.aggregated-table-properties'),
     );
-    return Number(tables?.[1] ?? 0) + this.#number('cur-size-all-mem-tables');
+    return Number(tables?.[1] ?? 0) + this.memtableBytes();
+  }
+
+  memtableBytes(): number {
+    return this.#number('cur-size-all-mem-tables');
+  }
+
+  /** Bytes of tables that RocksDB has replaced, and keeps for views. */
+  pinnedBytes(): number {
+    return this.#number('total-sst-files-size') - this.tableBytes();
   }
 
   /** Bytes that the tables of revisions take on the disk. */

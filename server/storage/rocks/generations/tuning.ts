@@ -17,6 +17,8 @@ import {
   META_CACHE_BYTES,
   META_MEMTABLE_BYTES,
   SMALL_DISK_BYTES_MAX,
+  STEP_DISK_PART,
+  STEP_FLUSHES,
 } from '../limits.ts';
 
 /**
@@ -58,8 +60,25 @@ export function openOptionsOf(flushBytes: number, isCompressed: boolean): OpenOp
   };
 }
 
+/** See STEP_FLUSHES. */
+export function stepBytesOn(directory: string, flushBytes: number): number {
+  const fittingBytes = Math.floor(STEP_DISK_PART * diskBytesOf(path.resolve(directory)));
+  return Math.min(STEP_FLUSHES * flushBytes, fittingBytes || Infinity);
+}
+
+/**
+ * Limits the steps of compactions. By default one may read 25 tables, and a table of deletions that
+ * are spread evenly makes it do so.
+ */
+export function stepOptionsOf(flushBytes: number, stepBytes: number): string {
+  const limit = `max_compaction_bytes=${stepBytes}`;
+  if (stepBytes === STEP_FLUSHES * flushBytes) return limit;
+  // The first two levels are merged in one step, whatever their size.
+  return `${limit};max_bytes_for_level_base=${stepBytes};level0_file_num_compaction_trigger=2`;
+}
+
 /** 0 where it is not known. */
-function diskBytesOf(directory: string): number {
+export function diskBytesOf(directory: string): number {
   try {
     return diskSpaceSync(directory).totalBytes;
   } catch {

@@ -59,9 +59,9 @@ export class Accounting {
     this.#inUseBytes = inUseBytes;
   }
 
-  /** Lowers the size to the size in use. */
-  shrink(): void {
-    this.#markBytes = this.#inUseBytes;
+  /** Lowers the size to the size in use, but not below `leastBytes`. */
+  shrink(leastBytes: number = 0): void {
+    this.#markBytes = Math.max(this.#inUseBytes, Math.min(this.#markBytes, leastBytes));
   }
 
   /** The record to store with the batch; moves the mark. Valid until the next call. */

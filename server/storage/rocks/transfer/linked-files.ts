@@ -1,5 +1,6 @@
 // Reads the captured files of the live generation as one stream, for a peer.
 
+import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { EXPORT_PIECE_BYTES } from '../../limits.ts';
@@ -22,6 +23,16 @@ export class LinkedFiles {
   /** If it throws, it has not called `onView`. */
   static async open({ store, signal, onView }: ViewOptions): Promise<LinkedFiles> {
     if (store.hasOldLayout) throw new Error('the store has an old format');
+    // The tables go as they are, so they must not hold what has been deleted.
+    const { garbage } = store;
+    const hadGarbage = garbage.sizeBytes > 0;
+    if (hadGarbage && garbage.isRemovedInPlace) {
+      await Promise.race([garbage.remove(), ...(signal ? [once(signal, 'abort')] : [])]);
+    }
+    signal?.throwIfAborted();
+    if (garbage.hasStaleFiles || (hadGarbage && !garbage.isRemovedInPlace)) {
+      throw new Error('its files still hold deleted records');
+    }
     const generation = store.liveGeneration;
     const directory = await store.replacer.makeDirectory();
     const whenCommitted = async (): Promise<void> => {

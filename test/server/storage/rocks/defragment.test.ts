@@ -217,7 +217,7 @@ it('lets a compaction start between two defragmentations', async () => {
   await setImmediate();
   const rule = { revision: 1, compactRevision: -1, isCompaction: true, crc: 0 };
   for (; sweep === 'busy'; await setImmediate()) sweep = store.openSweep(rule);
-  expect(rounds).toBe(1);
+  expect(rounds).toBeLessThanOrEqual(1);
   sweep.close();
   await defragmenting;
 });

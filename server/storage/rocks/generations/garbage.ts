@@ -1,0 +1,110 @@
+// Counts the deleted records that may still be on the disk, and removes them: in place where
+// RocksDB can be asked to, and otherwise by a copy of the records in use.
+
+import { existsSync } from 'node:fs';
+import { diskSpaceSync } from '../../../../lib/process/disk-space.ts';
+import { COPIED_STORE_BYTES_MAX, UNKNOWN_GARBAGE_PART } from '../limits.ts';
+import type { Generation } from './generation.ts';
+import { canCompact } from './native-compaction.ts';
+import { checkRoom, neededBytes, reclaim } from './reclaim.ts';
+
+export interface GarbageHost {
+  readonly liveGeneration: Generation;
+  readonly hasOldLayout: boolean;
+  sizeInUseBytes(): number;
+  rewrite(): Promise<void>;
+}
+
+export class Garbage {
+  readonly #store: GarbageHost;
+  /** All bytes that were ever deleted, and how many of the first of them have left the disk. */
+  #deletedBytes = 0;
+  #removedBytes = 0;
+  /** Files with deleted records that were left to their readers. */
+  #stale: readonly string[] = [];
+  #running: Promise<unknown> = Promise.resolve();
+  /** The removal that has not begun yet, which further callers share. */
+  #next: Promise<void> | undefined = undefined;
+
+  constructor(store: GarbageHost) {
+    this.#store = store;
+    this.forget();
+  }
+
+  /** Uncompressed. It errs upwards, since RocksDB also frees space by itself. */
+  get sizeBytes(): number {
+    return this.#deletedBytes - this.#removedBytes;
+  }
+
+  /** Files with records that `remove` has dropped are still there, for a view. */
+  get hasStaleFiles(): boolean {
+    return this.#stale.some((file) => existsSync(file));
+  }
+
+  /** The free disk space that `remove` needs. */
+  get neededBytes(): number {
+    const { liveGeneration } = this.#store;
+    const how = this.isRemovedInPlace ? 'inPlace' : 'copy';
+    return neededBytes(liveGeneration, this.#store.sizeInUseBytes(), how);
+  }
+
+  get isRemovedInPlace(): boolean {
+    return !this.#store.hasOldLayout && canCompact();
+  }
+
+  add(sizeBytes: number): void {
+    this.#deletedBytes += sizeBytes;
+  }
+
+  /** For files whose past is unknown. */
+  forget(): void {
+    const storedBytes = this.#store.liveGeneration.state.storedBytes();
+    const surplusBytes = storedBytes - this.#store.sizeInUseBytes();
+    this.#removedBytes = this.#deletedBytes;
+    this.add(Math.max(surplusBytes, Math.ceil(UNKNOWN_GARBAGE_PART * storedBytes)));
+  }
+
+  /** Runs work that leaves out everything that has been deleted so far. */
+  async removeBy(work: () => Promise<void>): Promise<void> {
+    const deletedBytes = this.#deletedBytes;
+    await work();
+    this.#removedBytes = Math.max(this.#removedBytes, deletedBytes);
+  }
+
+  /**
+   * Removes what was deleted before this call. Without room it takes none, and throws.
+   * `prefersCopy`: a small store is copied if that fits, which also merges small blocks.
+   */
+  remove(prefersCopy: boolean = false): Promise<void> {
+    this.#next ??= this.#running.then(() => {
+      this.#next = undefined;
+      return this.#remove(prefersCopy);
+    });
+    this.#running = this.#next.catch(() => undefined);
+    return this.#next;
+  }
+
+  async #remove(prefersCopy: boolean): Promise<void> {
+    const live = this.#store.liveGeneration;
+    const inUseBytes = this.#store.sizeInUseBytes();
+    const copyBytes = neededBytes(live, inUseBytes, 'copy');
+    const isSmall = prefersCopy && inUseBytes < COPIED_STORE_BYTES_MAX;
+    if (
+      (isSmall && diskSpaceSync(live.path).freeBytes >= 2 * copyBytes) ||
+      !this.isRemovedInPlace
+    ) {
+      checkRoom(live, copyBytes);
+      return this.#store.rewrite();
+    }
+    try {
+      await this.removeBy(async () => {
+        this.#stale = await reclaim(live, inUseBytes);
+        if (live !== this.#store.liveGeneration) throw new Error('the store was replaced');
+      });
+    } catch (error) {
+      if (live === this.#store.liveGeneration) throw error;
+      // A clone shares the old tables.
+      await this.#remove(prefersCopy);
+    }
+  }
+}
