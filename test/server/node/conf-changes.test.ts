@@ -17,11 +17,14 @@ beforeEach(() => {
   isTaken = true;
   proposed = [];
   told = [];
-  changes = new ConfChanges((data) => {
-    if (!isTaken) return { kind: 'dropped', reason: 'noLeader' };
-    proposed.push(decodeConfChange(data).id);
-    return { kind: 'accepted' };
-  }, () => false);
+  changes = new ConfChanges(
+    (data) => {
+      if (!isTaken) return { kind: 'dropped', reason: 'noLeader' };
+      proposed.push(decodeConfChange(data).id);
+      return { kind: 'accepted' };
+    },
+    () => false,
+  );
 });
 
 function add(id: bigint, deadlineMs = 100): void {
