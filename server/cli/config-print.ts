@@ -52,6 +52,8 @@ export function configFields(config: ServerConfig): LogFields {
     'memory-limit-bytes': config.memoryLimitBytes,
     'leader-priority': config.leaderPriority,
     'pre-vote': config.preVote,
+    'fast-failover': config.fastFailover,
+    'redirect-when-cut-off': config.redirectWhenCutOff,
     'feature-gates': printFeatureGates(config.features),
     'corrupt-check-time-interval': duration(config.corruptCheckTimeMs),
     'compact-check-time-interval': duration(config.compactHashCheckTimeMs),

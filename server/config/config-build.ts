@@ -50,6 +50,8 @@ export function buildConfig(sources: UrlSources, rootPassword?: RootPassword): S
     strictReconfigCheck: values.isOn('strict-reconfig-check'),
     leaderPriority: values.count('leader-priority'),
     preVote: values.isOn('pre-vote'),
+    fastFailover: values.isOn('fast-failover'),
+    redirectWhenCutOff: values.isOn('redirect-when-cut-off'),
     clusterVersionMax: readVersion(values.text('cluster-version-max')),
     autoCompaction,
     enablePprof: values.isOn('enable-pprof') || log.level === 'debug',

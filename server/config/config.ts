@@ -204,6 +204,8 @@ export interface ServerConfig extends SpaceConfig {
   readonly advertiseClientUrls: readonly EndpointUrl[];
   readonly strictReconfigCheck: boolean;
   readonly preVote: boolean;
+  readonly fastFailover: boolean;
+  readonly redirectWhenCutOff: boolean;
   readonly leaderPriority: number;
   readonly maxLearners: number;
   /** Upper bound for the cluster version. If empty, only the members' versions limit it. */

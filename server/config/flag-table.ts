@@ -266,6 +266,18 @@ const CLUSTERING: readonly FlagRow[] = [
   ],
   // Not in etcd.
   [
+    'fast-failover',
+    'bool',
+    'true',
+    "Elect a new leader at once when the leader's peer addresses refuse connections.",
+  ],
+  [
+    'redirect-when-cut-off',
+    'bool',
+    'true',
+    'Make Go clients try their other endpoints while this member has no contact with a leader.',
+  ],
+  [
     'leader-priority',
     'int',
     '0',

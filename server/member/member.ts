@@ -280,6 +280,7 @@ function createRaft(
       random: host.random,
       electionTicks: electionTicks(config),
       preVote: config.preVote,
+      fastFailover: config.fastFailover,
       savesMessages: true,
       maxInflightBytes: findMemoryBudget(config).inflightBytes,
       // Followers forward their proposals too.

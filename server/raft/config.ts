@@ -20,6 +20,8 @@ export interface RaftConfig {
   readonly heartbeatTicks: number;
   /** Ask whether an election could be won before raising the term (thesis 9.6). */
   readonly preVote: boolean;
+  /** Followers do not wait for a leader that refuses connections. Needs `preVote`. */
+  readonly fastFailover: boolean;
   /**
    * A leader that a quorum does not answer steps down; followers of a live leader ignore candidates
    * (thesis 6.2).
@@ -55,6 +57,7 @@ export function resolveConfig(options: RaftOptions): RaftConfig {
     electionTicks: DEFAULT_ELECTION_TICKS,
     heartbeatTicks: DEFAULT_HEARTBEAT_TICKS,
     preVote: true,
+    fastFailover: true,
     checkQuorum: true,
     maxSizePerMessageBytes: DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES,
     maxInflightMessages: DEFAULT_MAX_INFLIGHT_MESSAGES,

@@ -10,6 +10,7 @@
 import { assert, broken } from '../../lib/base/assert.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import type { RaftConfig } from './config.ts';
+import { FalseAlarms } from './false-alarms.ts';
 import { HeldProposals } from './held-proposals.ts';
 import type { RaftLog } from './log.ts';
 import { Members } from './members.ts';
@@ -34,6 +35,7 @@ export class RaftCore {
   readonly members: Members;
   readonly readOnly: ReadOnly;
   readonly heldProposals: HeldProposals;
+  readonly falseAlarms: FalseAlarms;
   readonly priorities: Priorities = new Priorities();
   spill: SpilledLog | undefined = undefined;
 
@@ -103,6 +105,7 @@ export class RaftCore {
     });
     this.readOnly = new ReadOnly();
     this.heldProposals = new HeldProposals();
+    this.falseAlarms = new FalseAlarms(config.electionTicks);
     this.role = 'follower';
     this.term = hardState.term;
     this.vote = hardState.vote;

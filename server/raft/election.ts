@@ -37,11 +37,12 @@ export function maybeCampaign(core: RaftCore, kind: CampaignKind): void {
 
 /**
  * Handles a report that member `id` refuses connections. Its followers treat the election timeout
- * as elapsed, so they grant votes and campaign in turn. A false report is harmless: a live leader
- * keeps its quorum, because voters that hear from it ignore pre-votes.
+ * as elapsed, so they grant votes and campaign in turn. A live leader survives a false report at a
+ * minority, because voters that hear from it ignore pre-votes.
  */
 export function leaderGone(core: RaftCore, id: MemberId): void {
-  if (core.role !== 'follower' || core.leader !== id || !core.config.preVote) return;
+  if (!core.config.fastFailover || !core.config.preVote || !core.falseAlarms.refused(id)) return;
+  if (core.role !== 'follower' || core.leader !== id) return;
   core.isLeaderGone = true;
   core.electionElapsed = Math.max(core.electionElapsed, core.config.electionTicks);
   const early = core.earlyPreVote?.message;

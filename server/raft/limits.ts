@@ -83,3 +83,12 @@ export const GONE_TURN_TICKS = 2;
 
 /** Senders announce a priority before they are known as members. No cluster sees this many. */
 export const PRIORITIES_MAX: number = 4096;
+
+/** A member that is away for longer than this would have lost its leadership in any case. */
+export const FALSE_ALARM_ELECTION_TIMEOUTS = 2;
+
+/**
+ * How long followers wait out their election timeout after a false alarm: an hour by default, which
+ * outlasts a rollout of proxies. The price is a failover as slow as etcd's.
+ */
+export const WARY_ELECTION_TIMEOUTS = 3600;

@@ -190,6 +190,14 @@ export class RawNode {
     leaderGone(this.#core, id);
   }
 
+  /** A connection to `id` was established. `incarnation` identifies its process, or is empty. */
+  reportConnected(id: MemberId, incarnation: string): void {
+    if (!this.#core.falseAlarms.connected(id, incarnation)) return;
+    this.#core.logger.warn(
+      `${id.toString(16)} refused connections but is still running; suspending fast failover`,
+    );
+  }
+
   /** The snapshot sent to `id` was delivered, or not. */
   reportSnapshot(id: MemberId, delivered: boolean): void {
     handleSnapshotStatus(this.#core, id, delivered);

@@ -8,6 +8,7 @@ import { NO_MEMBER } from './types.ts';
 
 export function tickCore(core: RaftCore): void {
   core.heldProposals.tick();
+  core.falseAlarms.tick();
   if (core.role === 'leader') tickLeader(core);
   else tickElection(core);
 }

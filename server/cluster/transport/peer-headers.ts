@@ -14,6 +14,8 @@ export interface Identity {
   readonly localPeerUrls: readonly string[];
   readonly serverVersion: string;
   readonly minClusterVersion: string;
+  /** Differs with every start. Sent in the response that opens a stream. */
+  readonly incarnation?: string;
   readonly leaderPriority?: number;
   /** It accepts the files of a store in place of a database. */
   readonly takesFiles?: boolean;

@@ -1,6 +1,7 @@
 // Manages the peers and sends all Raft messages. It never blocks: unsendable messages are dropped
 // and reported to Raft. etcd: rafthttp/transport.go.
 
+import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import { isEtcdError } from '../../../lib/base/errors.ts';
@@ -57,6 +58,7 @@ export class PeerTransport {
         localPeerUrls: options.localPeerUrls,
         serverVersion: options.serverVersion,
         minClusterVersion: options.minClusterVersion,
+        incarnation: randomUUID(),
         leaderPriority: options.leaderPriority ?? 0,
         takesFiles: options.takesFiles ?? false,
       },

@@ -167,6 +167,7 @@ function openStream(
   response: ServerResponse,
 ): void {
   response.statusCode = 200;
+  response.setHeader('X-Etcd-Ts-Incarnation', transport.context.identity.incarnation ?? '');
   response.socket?.setNoDelay(true);
   // The stream is one-way from now on, so the peer's silence is expected.
   response.socket?.setTimeout(0);

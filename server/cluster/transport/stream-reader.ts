@@ -261,12 +261,13 @@ export class StreamReader {
   }
 
   #read(request: ClientRequest, response: IncomingMessage): void {
-    const { status, logger, metrics } = this.#peer;
+    const { id, raft, status, logger, metrics } = this.#peer;
     const bytes = new ChunkQueue();
     const decoder = this.#newDecoder(bytes);
     this.#isReading = true;
     this.#calm();
     status.activate();
+    raft.reportConnected(id, headerText(response.headers, 'x-etcd-ts-incarnation'));
     logger.info('established TCP streaming connection with remote peer', this.#fields);
     response.on('data', (chunk: Uint8Array) => {
       if (this.#request !== request) return;

@@ -27,8 +27,10 @@ export interface RaftPort {
    */
   step(message: Message): StepOutcome;
   reportUnreachable(id: MemberId): void;
-  /** All of the peer's addresses refuse connections, so its process has exited. */
+  /** All of the peer's addresses refuse connections, so its process has probably exited. */
   reportGone(id: MemberId): void;
+  /** The peer has accepted a stream. `incarnation` identifies its process, or is empty. */
+  reportConnected(id: MemberId, incarnation: string): void;
   reportSnapshot(id: MemberId, ok: boolean): void;
   isRemoved(id: MemberId): boolean;
   /** True while no quorum needs this member, so it may be throttled. */

@@ -55,6 +55,7 @@ function createRaftPort({ node, raft, membership, v2Traffic }: MemberParts): Raf
       raft.reportGone(id);
       node.wake();
     },
+    reportConnected: (id, incarnation) => raft.reportConnected(id, incarnation),
     reportSnapshot: (id, ok) => {
       raft.reportSnapshot(id, ok);
       node.wake();

@@ -78,6 +78,7 @@ export class FakeRaft extends Events implements RaftPort {
   readonly removed: Set<bigint> = new Set();
   outcome: StepOutcome = { kind: 'taken' };
   dispensable = false;
+  readonly connected: { id: bigint; incarnation: string }[] = [];
   onStep: ((message: Message) => void) | undefined = undefined;
 
   step(message: Message): StepOutcome {
@@ -94,6 +95,11 @@ export class FakeRaft extends Events implements RaftPort {
 
   reportGone(id: bigint): void {
     this.gone.push(id);
+    this.happened();
+  }
+
+  reportConnected(id: bigint, incarnation: string): void {
+    this.connected.push({ id, incarnation });
     this.happened();
   }
 

@@ -173,6 +173,8 @@ describe('losing connections', () => {
     a.transport.send([append(0, 3), heartbeat(1)]);
     await again.raft.received(2);
     expect(a.transport.activePeers()).toBe(1);
+    await a.raft.until(() => a.raft.connected.length >= 4);
+    expect(new Set(a.raft.connected.map(({ incarnation }) => incarnation)).size).toBe(2);
   });
 
   it('dials again after all connections were cut, again and again', async () => {
