@@ -165,3 +165,10 @@ export const INDEX_HISTORY_BYTES = 32;
  */
 export const PINNED_BYTES_MIN: number = 2 * 1024 * 1024;
 export const PINNED_MS_MAX = 60_000;
+
+/**
+ * Reads for a stream, and records in each, to spare its watchers a progress report before they
+ * move to another member. Beyond these a report is cheaper than finding out.
+ */
+export const RESUMPTION_READS_MAX = 16;
+export const RESUMPTION_RECORDS = 16;

@@ -5,15 +5,24 @@
 // are not needed here: the backend still has them. For a range with many watchers, events wait
 // until the batch of entries ends (held-events.ts).
 
+import { isFullScan, type RevisionRecord } from '../../lib/base/backend.ts';
+import { readFailureOf } from '../../lib/base/errors.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { HeldEvents, needsPrevious } from './held-events.ts';
-import { HELD_WATCHERS_MIN, LARGE_VALUE_BYTES, NOTIFIED_PAIRS_MAX } from './limits.ts';
+import { KeyValueReader, storedKey } from './key-value.ts';
+import {
+  HELD_WATCHERS_MIN,
+  LARGE_VALUE_BYTES,
+  NOTIFIED_PAIRS_MAX,
+  RESUMPTION_RECORDS,
+} from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
 import { WatchBudget } from './watch-budget.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
+import { watchedKeyOf } from './watched-key.ts';
 import { FLAG_VARIANTS, type Watcher } from './watcher.ts';
 import { type RangePlace, WatcherGroup } from './watcher-group.ts';
 import type { TxnChanges } from './write-txn.ts';
@@ -60,6 +69,27 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   get revision(): number {
     return this.#source.revision;
+  }
+
+  get compactRevision(): number {
+    return this.#source.compactRevision;
+  }
+
+  mayHaveChanged({ key, end }: Watcher, revision: number): boolean {
+    if (!this.#source.isReady) return true;
+    try {
+      const records = this.#source.backend.scanRevisions(revision, 0, revision, RESUMPTION_RECORDS);
+      const reader = new KeyValueReader();
+      const isWatched = ({ value }: RevisionRecord): boolean => {
+        const changed = watchedKeyOf(storedKey(value, reader));
+        return end === ''
+          ? changed === key
+          : changed >= key && (end === undefined || changed < end);
+      };
+      return isFullScan(records, RESUMPTION_RECORDS) || records.some(isWatched);
+    } catch (error) {
+      return readFailureOf(error) !== undefined;
+    }
   }
 
   get hasHeldEvents(): boolean {

@@ -3,7 +3,11 @@
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../lib/base/errors.ts';
-import { SHORT_WATCHED_BYTES_MAX, WATCHERS_PER_STREAM_MAX } from './limits.ts';
+import {
+  RESUMPTION_READS_MAX,
+  SHORT_WATCHED_BYTES_MAX,
+  WATCHERS_PER_STREAM_MAX,
+} from './limits.ts';
 import type { StreamedEvents } from './streamed-events.ts';
 import type { WatchBudget } from './watch-budget.ts';
 import {
@@ -21,7 +25,10 @@ export interface StreamHost {
   readonly revision: number;
   /** Some events up to that revision have not been sent to synced watchers yet. */
   readonly hasHeldEvents: boolean;
+  readonly compactRevision: number;
   readonly budget: WatchBudget;
+  /** False only if that revision certainly changed none of the watcher's keys. */
+  mayHaveChanged(watcher: Watcher, revision: number): boolean;
   start(watcher: Watcher): void;
   stop(watcher: Watcher): void;
   /** The stream's sink has room again: these watchers were waiting for it. */
@@ -135,6 +142,27 @@ export class WatchStream implements WatcherOwner {
     }
   }
 
+  /**
+   * Makes sure that clientv3 can resume the watchers on a new stream; false while some are behind.
+   * It resumes after the last event or progress report, which may be compacted, or else at the
+   * revision of the creation, whose events it has not asked for. Only such watchers get a report.
+   */
+  prepareResumption(): boolean {
+    const host = this.#host;
+    if (host.hasHeldEvents || this.syncedCount < this.#watchers.size) return false;
+    let reads = 0;
+    for (const watcher of this.#watchers.values()) {
+      const { startRevision, minRevision, id } = watcher;
+      const from = startRevision === 0 ? minRevision - 1 : startRevision;
+      const isUnsafe =
+        from < host.compactRevision ||
+        (startRevision === 0 &&
+          (++reads > RESUMPTION_READS_MAX || host.mayHaveChanged(watcher, from)));
+      if (isUnsafe) this.#control(id, false, false, 0, '');
+    }
+    return true;
+  }
+
   /** The sink has room again. */
   drained(): void {
     if (this.#blocked.length === 0 || this.#sink.isFull()) return;
@@ -170,6 +198,7 @@ export class WatchStream implements WatcherOwner {
     streamed?: StreamedEvents,
   ): void {
     watcher.progressDue = false;
+    watcher.startRevision = events[events.length - 1]?.modRevision ?? revision;
     this.#sink.send({
       watchId: watcher.id,
       revision,

@@ -57,8 +57,11 @@ export class Watcher {
   end: string | undefined;
   /** A bit field, because each extra field costs 8 MB per million watchers. */
   #options: number;
-  /** The requested start revision. No progress is reported until the store reaches it. */
-  readonly startRevision: number;
+  /**
+   * The requested start revision, and later that of the last event sent. No progress is reported
+   * until the store reaches it.
+   */
+  startRevision: number;
   /** The next revision the watcher has to see. */
   minRevision: number;
   /** Where the watcher is in its group, and at which position. */

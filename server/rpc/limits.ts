@@ -110,3 +110,22 @@ export const LEASES_PER_PIECE = 2000;
 
 /** A longer client version is not used as a label. */
 export const VERSION_LENGTH_MAX = 64;
+
+/**
+ * The share of its remaining time for which a member that is cut off holds a call of clientv3. That
+ * client gives up after 100 attempts; with one endpoint, they then last for 99 % of its timeout.
+ */
+export const REDIRECT_DEADLINE_SHARE = 0.05;
+
+/** The same for a login without a deadline, which would otherwise delay a watch by seconds. */
+export const REDIRECT_LOGIN_MS = 1000;
+
+/**
+ * The least life of a watch stream on such a member, and what each watcher adds to it. clientv3
+ * creates its watchers one round trip after another.
+ */
+export const REDIRECT_WATCH_MS = 300;
+export const REDIRECT_WATCHER_MS = 5;
+
+/** Calls, and watchers, that are sent away in one turn: a few milliseconds of work. */
+export const REDIRECTS_PER_TICK = 2000;

@@ -18,6 +18,7 @@ import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.t
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
 import { SHARED_EVENTS_BYTES_MAX, WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
+import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
 import type { WatchShare } from './tenants/watch-share.ts';
@@ -33,6 +34,7 @@ export interface WatchServiceDeps {
     request: WatchCreateRequest,
     denial: EtcdError | undefined,
   ) => EtcdError | undefined;
+  readonly redirects?: Redirects | undefined;
   readonly access: CallAccess;
   readonly header: ResponseHeaderWriter;
   /** Counts the hub's pending events. Decremented here on delivery. */
@@ -80,6 +82,7 @@ class WatchCall implements BidiListener, WatchSink {
     this.#sender = sender;
     this.#call = call;
     this.#stream = deps.hub.open(this);
+    deps.redirects?.addWatch(call, this.#stream);
     call.checkAccess = (identity) => this.#checkWatchers(identity);
     this.#stopProgress = deps.everyProgressInterval(() => this.#stream.progressTick());
   }
@@ -240,6 +243,7 @@ class WatchCall implements BidiListener, WatchSink {
   #close(): void {
     this.#unpin();
     this.#stopProgress();
+    this.#deps.redirects?.removeWatch(this.#call);
     this.#stream.close();
     this.#share?.update();
   }

@@ -38,6 +38,7 @@ import { LocalStore } from '../../rpc/queue/local-store.ts';
 import { createLockService } from '../../rpc/queue/lock-service.ts';
 import { Places } from '../../rpc/queue/places.ts';
 import { RecentCalls } from '../../rpc/recent-calls.ts';
+import { Redirects } from '../../rpc/redirects.ts';
 import { ResponseHeaderWriter } from '../../rpc/response-header.ts';
 import { createTenantService } from '../../rpc/tenants/tenant-service.ts';
 import { createWatchService } from '../../rpc/watch-service.ts';
@@ -103,10 +104,11 @@ export function createServices(
   const auditor = audit && createAuditor(member, audit);
   const grpc: GrpcServer = createGrpcServer(member, logging, { tracing, recent, tenancy });
   const revision = (): number => store.revision;
+  const redirects = config.redirectWhenCutOff ? createRedirects(member) : undefined;
   const register = (table: ServiceTable): ServiceTable => {
     const admitted = tenancy.admission.wrap(host.wrapService?.(table) ?? table);
     const served = awaitTokens(auditor?.wrap(admitted) ?? admitted, access);
-    grpc.register(served);
+    grpc.register(redirects?.wrap(served) ?? served);
     return served;
   };
   const shared = { proposer: node, access, header };
@@ -125,6 +127,7 @@ export function createServices(
     createWatchService({
       ...shared,
       hub: store.watchHub,
+      redirects,
       openShare: tenancy.openShare,
       onCreate: (call, request, denial) => auditor?.onWatch(call, request, denial),
       stats: store.stats,
@@ -149,6 +152,16 @@ export function createServices(
   registerMemberMetrics(member);
   const http = createHttp(member, logging, { grpc, reader, passwords, recent, tenancy, auditor });
   return { grpc, top, health, tenancy, auditor, ...http };
+}
+
+function createRedirects({ node, access, host, config }: MemberParts): Redirects {
+  const redirects = new Redirects({
+    absence: () => node.contact.absence(),
+    awaitsToken: (call) => access.awaitedIndexOf(call) > 0,
+    clock: SYSTEM_CLOCK,
+  });
+  host.scheduler.every(config.heartbeatIntervalMs, () => redirects.tick());
+  return redirects;
 }
 
 function reportOutages(disk: DiskHealth, health: HealthState, grpc: GrpcServer): void {

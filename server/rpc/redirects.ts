@@ -1,0 +1,160 @@
+// Sends Go clients away from a member that is cut off, by ending their calls in ways that clientv3
+// repeats on its next endpoint. Other clients would report an error, so their calls keep waiting.
+// A client's other endpoints are unknown here: all of this must also be harmless if it has none.
+
+import type { Clock } from '../../lib/base/clock.ts';
+import { EtcdError, GrpcStatus } from '../../lib/base/errors.ts';
+import { decodeRangeRequest, decodeTxnRequest } from '../../lib/proto/gen/rpc.ts';
+import { DecodeError } from '../../lib/proto/reader.ts';
+import type { WatchStream } from '../mvcc/watch-stream.ts';
+import type { LeaderAbsence } from '../node/leader-contact.ts';
+import type { GrpcCall, GrpcMethod, ServiceTable, UnaryCall } from './grpc/types.ts';
+import { isReadOnlyTxn, isSerializableTxn } from './kv-checks.ts';
+import {
+  REDIRECT_DEADLINE_SHARE,
+  REDIRECT_LOGIN_MS,
+  REDIRECT_WATCH_MS,
+  REDIRECT_WATCHER_MS,
+  REDIRECTS_PER_TICK,
+  TXN_OPS_IN_ALL_MAX,
+} from './limits.ts';
+import { hasMoreOps } from './txn-size.ts';
+
+/**
+ * The methods that wait for a leader and that clientv3 repeats. Those that write name their call in
+ * their proposal, which is therefore dropped when the call ends.
+ */
+const REDIRECTED =
+  /^\/etcdserverpb\.(KV\/(?!RangeStream)|Lease\/(?!LeaseLeases)|Auth\/|Cluster\/(?!MemberPromote)|Maintenance\/Alarm)/;
+
+/** Not etcd's "no leader", after which clientv3 would close its watches. */
+const CUT_OFF = 'etcdserver: this member has no contact with a leader';
+
+export interface RedirectDeps {
+  readonly absence: () => LeaderAbsence | undefined;
+  /** The call waits for a token that another member has issued. */
+  readonly awaitsToken: (call: GrpcCall) => boolean;
+  readonly clock: Clock;
+}
+
+interface Waiting {
+  readonly call: GrpcCall;
+  /** Nothing of the call has left this member for as long as this absence lasts. */
+  readonly absence: LeaderAbsence;
+  readonly dueMs: number;
+}
+
+export class Redirects {
+  readonly #deps: RedirectDeps;
+  #waiting: Waiting[] = [];
+  readonly #watches: Map<GrpcCall, WatchStream> = new Map();
+
+  constructor(deps: RedirectDeps) {
+    this.#deps = deps;
+  }
+
+  /** Wraps the methods to note the calls that arrive while there is no leader. */
+  wrap(table: ServiceTable): ServiceTable {
+    return Object.fromEntries(
+      Object.entries(table).map(([path, method]) => [
+        path,
+        REDIRECTED.test(path) ? this.#wrapMethod(method) : method,
+      ]),
+    );
+  }
+
+  /** A stream that requires a leader is left to the gate, since its client wants to be told. */
+  addWatch(call: GrpcCall, stream: WatchStream): void {
+    if (isClientV3(call) && call.metadata('hasleader') !== 'true') this.#watches.set(call, stream);
+  }
+
+  removeWatch(call: GrpcCall): void {
+    this.#watches.delete(call);
+  }
+
+  /** To be called at every heartbeat. */
+  tick(): void {
+    const absence = this.#deps.absence();
+    this.#waiting = this.#waiting.filter((each) => each.absence === absence && !each.call.finished);
+    if (absence?.isCutOff !== true) return;
+    const nowMs = this.#deps.clock.monotonicMs();
+    const { status, message } = new EtcdError('deadlineExceeded');
+    const due = this.#waiting.filter(({ dueMs }) => dueMs <= nowMs);
+    for (const { call } of due.slice(0, REDIRECTS_PER_TICK)) {
+      if (call.kind === 'unary') call.stop(status, message);
+      else call.stop(GrpcStatus.unavailable, CUT_OFF);
+    }
+    this.#moveWatches(nowMs);
+  }
+
+  /** A client that comes back is served, and is sent away again once it has had time to settle. */
+  #moveWatches(nowMs: number): void {
+    let count = 0;
+    for (const [call, stream] of this.#watches) {
+      const { watcherCount } = stream;
+      if (nowMs - call.startedMs < REDIRECT_WATCH_MS + watcherCount * REDIRECT_WATCHER_MS) continue;
+      if (!stream.prepareResumption()) continue;
+      call.stop(GrpcStatus.unavailable, CUT_OFF);
+      count += 1 + watcherCount;
+      if (count >= REDIRECTS_PER_TICK) return;
+    }
+  }
+
+  #wrapMethod(method: GrpcMethod): GrpcMethod {
+    if (method.kind === 'serverStream') return method;
+    if (method.kind === 'bidi') {
+      return {
+        kind: 'bidi',
+        open: (call) => {
+          const absence = this.#deps.absence();
+          if (absence !== undefined && isClientV3(call)) this.#add(call, absence);
+          return method.open(call);
+        },
+      };
+    }
+    return {
+      kind: 'unary',
+      handle: (call) => {
+        const absence = this.#deps.absence();
+        if (absence !== undefined && isClientV3(call) && this.#waits(call))
+          this.#add(call, absence);
+        method.handle(call);
+      },
+    };
+  }
+
+  #waits(call: UnaryCall): boolean {
+    return this.#deps.awaitsToken(call) || !isSerializable(call);
+  }
+
+  /** Without a deadline, a call is repeated when it times out here. A watch begins with a login. */
+  #add(call: GrpcCall, absence: LeaderAbsence): void {
+    const { startedMs, deadlineMs, path } = call;
+    const shareMs = (deadlineMs - startedMs) * REDIRECT_DEADLINE_SHARE;
+    const isLogin = shareMs === Number.POSITIVE_INFINITY && path.endsWith('/Authenticate');
+    this.#waiting.push({
+      call,
+      absence,
+      dueMs: startedMs + (isLogin ? REDIRECT_LOGIN_MS : shareMs),
+    });
+  }
+}
+
+/** Go programs that use gRPC without clientv3 do not name an API version, and repeat nothing. */
+function isClientV3(call: GrpcCall): boolean {
+  if (call.peer.isGateway === true || call.metadata('client-api-version') === undefined)
+    return false;
+  return call.metadata('user-agent')?.includes('grpc-go/') === true;
+}
+
+function isSerializable({ path, message }: UnaryCall): boolean {
+  try {
+    if (path.endsWith('KV/Range')) return decodeRangeRequest(message).serializable;
+    if (!path.endsWith('KV/Txn') || hasMoreOps(message, TXN_OPS_IN_ALL_MAX)) return false;
+    const request = decodeTxnRequest(message);
+    return isReadOnlyTxn(request) && isSerializableTxn(request);
+  } catch (error) {
+    if (error instanceof DecodeError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,164 @@
+// A member that is cut off sends Go clients elsewhere, and nobody else. A failure means writes that
+// are applied twice, watches that break, or clients that fail where they could have waited.
+import { beforeEach, describe, expect, it } from 'vitest';
+import { utf8Bytes } from '../../../lib/base/bytes.ts';
+import { GrpcStatus } from '../../../lib/base/errors.ts';
+import { createMessage } from '../../../lib/proto/gen/raft.ts';
+import {
+  createPutRequest,
+  createRangeRequest,
+  createWatchCreateRequest,
+  createWatchRequest,
+  decodeWatchResponse,
+  encodePutRequest,
+  encodeRangeRequest,
+  encodeWatchRequest,
+} from '../../../lib/proto/gen/rpc.ts';
+import { WatchPump } from '../../../server/node/watch-pump.ts';
+import { MessageType } from '../../../server/raft/types.ts';
+import { Redirects } from '../../../server/rpc/redirects.ts';
+import { createWatchService } from '../../../server/rpc/watch-service.ts';
+import { FakeUnary, openBidi } from '../../support/fake-call.ts';
+import { compact, put } from '../../support/mvcc-harness.ts';
+import { KV, RpcWorld } from '../../support/rpc-harness.ts';
+
+const GO = { 'user-agent': 'grpc-go/1.82.1', 'client-api-version': '3.7' };
+const key = utf8Bytes('key');
+const PUT = encodePutRequest(createPutRequest({ key }));
+
+let world: RpcWorld;
+let redirects: Redirects;
+
+beforeEach(() => {
+  world = new RpcWorld({ voters: [1n, 2n, 3n] });
+  world.start();
+  const { node, time } = world;
+  const absence = () => node.contact.absence();
+  redirects = new Redirects({ absence, awaitsToken: () => false, clock: time });
+  time.every(100, () => redirects.tick());
+  hearLeader();
+});
+
+function hearLeader(): void {
+  world.node.step(createMessage({ type: MessageType.heartbeat, from: 2n, to: 1n, term: 2 }));
+  world.time.settle();
+}
+
+function begin(method: string, message: Uint8Array, { metadata = GO, timeoutMs = 5000 } = {}) {
+  const startedMs = world.time.monotonicMs();
+  const call = new FakeUnary(KV + method, message, { metadata });
+  Object.assign(call, { startedMs, deadlineMs: startedMs + timeoutMs });
+  redirects.wrap(world.kv)[call.path].handle(call);
+  world.time.settle();
+  return call;
+}
+
+const proposals = () => world.sent.filter(({ type }) => type === MessageType.prop);
+
+describe('calls', () => {
+  it('wait through an election, and then for a twentieth of their time', () => {
+    world.time.advance(1000);
+    const early = begin('Put', PUT);
+    world.time.advance(1300);
+    expect(early.ended).toBeUndefined();
+    world.time.advance(400);
+    expect(early.ended?.status).toBe(GrpcStatus.deadlineExceeded);
+    const read = begin('Range', encodeRangeRequest(createRangeRequest({ key })));
+    world.time.advance(200);
+    expect(read.ended).toBeUndefined();
+    world.time.advance(200);
+    expect(read.ended?.status).toBe(GrpcStatus.deadlineExceeded);
+    hearLeader();
+    expect(proposals()).toEqual([]);
+  });
+
+  it('are not sent away once a leader has had them, however briefly it was back', () => {
+    const before = begin('Put', PUT);
+    world.time.advance(3000);
+    const between = begin('Put', PUT);
+    hearLeader();
+    expect(proposals()).toHaveLength(2);
+    world.time.advance(7500);
+    const { unavailable } = GrpcStatus;
+    expect([before.ended?.status, between.ended?.status]).toEqual([unavailable, unavailable]);
+  });
+
+  it.each([
+    { 'user-agent': 'grpc-java-netty/1.70.0' },
+    { 'user-agent': 'grpc-go/1.82.1' },
+    { 'user-agent': 'grpc-node-js/1.14.0', 'client-api-version': '3.7' },
+  ])('of %o keep waiting for a leader', (metadata) => {
+    world.time.advance(3000);
+    const call = begin('Put', PUT, { metadata });
+    world.time.advance(4000);
+    hearLeader();
+    expect([call.ended, proposals().length]).toEqual([undefined, 1]);
+  });
+
+  it('that are serializable are served, however long they take', () => {
+    world.time.advance(3000);
+    const slow = { [`${KV}Range`]: { kind: 'unary', handle: () => undefined } };
+    const message = encodeRangeRequest(createRangeRequest({ key, serializable: true }));
+    expect(begin('Range', message).ended?.status).toBe(GrpcStatus.ok);
+    Object.assign(world.kv, slow);
+    const call = begin('Range', message);
+    world.time.advance(3000);
+    expect(call.ended).toBeUndefined();
+  });
+});
+
+describe('watches', () => {
+  function watch(metadata: Record<string, string>, ...requests: object[]) {
+    const { store, time, header, access } = world;
+    new WatchPump(store.watchHub, { clock: time, scheduler: time }, () => undefined);
+    const table = createWatchService({
+      ...{ hub: store.watchHub, stats: store.stats, access, header, redirects },
+      ...{ fragmentBytes: 1000, everyProgressInterval: () => () => undefined },
+    });
+    const call = openBidi(table, '/etcdserverpb.Watch/Watch', { metadata });
+    Object.assign(call, { startedMs: time.monotonicMs() });
+    for (const request of requests) {
+      const createRequest = createWatchCreateRequest({ key, ...request });
+      call.receive(encodeWatchRequest(createWatchRequest({ createRequest })));
+    }
+    return call;
+  }
+
+  it('of clientv3 end in a way that it resumes, also when they come back', () => {
+    const calls = [GO, {}, { ...GO, hasleader: 'true' }].map((metadata) => watch(metadata, {}));
+    world.time.advance(2300);
+    expect(calls[0].ended).toBeUndefined();
+    world.time.advance(400);
+    expect(calls.map(({ ended }) => ended?.status)).toEqual([14, undefined, undefined]);
+    expect(calls[0].ended?.message).not.toBe('etcdserver: no leader');
+    put(world.store, 'key', 'history');
+    const again = watch(GO, { startRevision: 1 });
+    world.time.advance(200);
+    expect(again.ended).toBeUndefined();
+    expect(again.sent.flatMap((bytes) => decodeWatchResponse(bytes).events)).toHaveLength(1);
+    world.time.advance(300);
+    expect(again.ended?.status).toBe(GrpcStatus.unavailable);
+  });
+
+  it('get a progress report only if they would resume at a wrong revision', () => {
+    const { store } = world;
+    put(store, 'old', '');
+    const quiet = watch(GO, { key: utf8Bytes('quiet') });
+    const busy = watch(GO, {});
+    for (const name of ['other', 'other', 'key']) put(store, name, '');
+    compact(store, store.revision - 1);
+    const late = watch(
+      GO,
+      { key: utf8Bytes('quiet') },
+      { key: utf8Bytes('k'), rangeEnd: utf8Bytes('l') },
+    );
+    world.time.advance(3000);
+    const reports = [quiet, busy, late].map(({ sent, ended }) => {
+      expect(ended?.status).toBe(GrpcStatus.unavailable);
+      const responses = sent.map((bytes) => decodeWatchResponse(bytes));
+      const empty = responses.filter(({ created, events }) => !created && events.length === 0);
+      return empty.map(({ watchId, header }) => [watchId, header?.revision]);
+    });
+    expect(reports).toEqual([[[0n, store.revision]], [], [[1n, store.revision]]]);
+  });
+});
