@@ -33,6 +33,7 @@ import { LEADER_SEARCH_MS } from './limits.ts';
 import { readLoaded } from './loaded-certificates.ts';
 import { maintain, type ReachedMember } from './maintain.ts';
 import { type MaterialSource, MemberClients } from './member-clients.ts';
+import { isolateLookups } from './name-lookups.ts';
 import { readRestoreProgress } from './restore-progress.ts';
 import { readSilentReport } from './silent-report.ts';
 import { tryAccess } from './try-access.ts';
@@ -77,6 +78,7 @@ export class EtcdMembers {
     materialOf: MaterialSource = () => undefined,
     passwordOf: PasswordSource = () => undefined,
   ) {
+    isolateLookups();
     this.#materialOf = materialOf;
     this.#users = new ClusterUsers(passwordOf);
     this.#clients = new MemberClients(materialOf, this.#users);
@@ -112,6 +114,13 @@ export class EtcdMembers {
       ...(reply.errors.includes(DISK_NEARLY_FULL) && { isDiskNearlyFull: true }),
       ...(disk === undefined ? {} : { disk }),
     };
+  }
+
+  /** Rejects unless a new connection works: name lookup, route and certificates. */
+  async connectAnew(endpoint: MemberEndpoint, signal: AbortSignal): Promise<void> {
+    const clients = new MemberClients(this.#materialOf, this.#users);
+    const { maintenance } = clients.get(endpoint);
+    await maintenance.status({ signal }).finally(() => clients.close());
   }
 
   silentReport({ url }: MemberEndpoint, signal: AbortSignal): Promise<SilentReport> {

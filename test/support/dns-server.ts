@@ -20,12 +20,17 @@ const NAME_ERROR = 3;
 export class DnsServer {
   /** By name; changed by tests at will. */
   readonly services: Map<string, readonly SrvTarget[]> = new Map();
+  /** IPv4 addresses by name. */
+  readonly addresses: Map<string, string> = new Map();
+  /** Queries for these names get no answer. */
+  isSilent: (name: string) => boolean = () => false;
   readonly #socket: Socket;
 
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.on('message', (query, { port, address }) => {
-      socket.send(this.#answer(query), port, address);
+      const name = decode(query).questions?.[0]?.name ?? '';
+      if (!this.isSilent(name)) socket.send(this.#answer(query), port, address);
     });
   }
 
@@ -52,6 +57,18 @@ export class DnsServer {
   #answer(query: Uint8Array): Uint8Array {
     const { id, questions = [] } = decode(Buffer.from(query));
     const name = questions[0]?.name ?? '';
+    const data = this.addresses.get(name);
+    if (data !== undefined) {
+      const answers =
+        questions[0]?.type === 'A' ? [{ type: 'A' as const, name, ttl: 0, data }] : [];
+      return encode({
+        type: 'response',
+        id: id ?? 0,
+        flags: RECURSION_DESIRED,
+        questions,
+        answers,
+      });
+    }
     const targets = this.services.get(name);
     const answers = (targets ?? []).map(
       ({ port, target = 'localhost', priority = 0, weight = 0 }): SrvAnswer => ({
