@@ -94,6 +94,7 @@ export const ARCHIVE_STATUS_SCHEMA: Schema = record(
       'When the newest base and the log after it were last restored as a test.',
       { maxLength: 32 },
     ),
+    unreportedSince: text('Since when no leader has reported on the archive.', { maxLength: 32 }),
     lastBaseTime: text('Time of the newest base.', { maxLength: 32 }),
     lastVerifiedBaseTime: text('Time of the newest base that was restored with the right HashKV.', {
       maxLength: 32,

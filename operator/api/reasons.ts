@@ -89,7 +89,7 @@ export const CONDITION_REASONS = {
   ResizingVolumes:
     'Volumes have grown, and their file systems have not (FileSystemResizePending). If the kubelet does not grow them while they are mounted, Pods are replaced one at a time.',
   ReadFailed:
-    'The operator cannot read an object of the cluster from the API server, so the rest of the status is old. The message has the error; check the permissions of the operator.',
+    'The operator cannot read an object of the cluster from the API server, so the rest of the status is old, and its conditions turn Unknown. The message has the error; check the permissions of the operator.',
   Hibernating: 'Pods are being stopped; volumes are kept.',
   Waking: 'Dormant members are being started.',
   Replacing: 'A member is being removed so that a new one can take its place.',
@@ -130,6 +130,8 @@ export const CONDITION_REASONS = {
     'The next step would cause quorum loss or needs every voter healthy; it is taken when they are.',
   JoinDeadlineExceeded:
     'A learner did not catch up in time and was removed. The operator retries with backoff; check the Pod (image, scheduling, volume).',
+  ReplacementCannotJoin:
+    'An unhealthy member keeps its place and its volume, because a new member could not join either. The message has the cause; check DNS and network policies.',
   ReplacementsExhausted:
     'As many members as replacement.maxPerHour allows were replaced; the next waits. Find out why members fail.',
   ImageUnavailable:

@@ -29,6 +29,8 @@ export interface RoundSignals {
   readonly stopping: AbortSignal;
   /** Cancels actions in progress. */
   readonly ending: AbortSignal;
+  /** Waits for members. If they are slow, the round leaves its worker to another cluster. */
+  readonly awaitMembers: <T>(asked: Promise<T>) => Promise<T>;
 }
 
 export interface Work {
@@ -91,7 +93,7 @@ async function perform(
   if (action.kind === 'recordEvent') return undefined;
   const signal = AbortSignal.any([signals.ending, ports.clock.deadline(deadlineOf(action))]);
   if (isMemberAction(action)) {
-    return await ports.member.perform(endpoints, action, signal);
+    return await signals.awaitMembers(ports.member.perform(endpoints, action, signal));
   }
   return await ports.kube.perform(cluster, action, signal);
 }

@@ -8,6 +8,11 @@ export const BACKOFF_DOUBLINGS_MAX = 18;
 
 /** Clusters reconciled concurrently. Each mostly waits for the network. */
 export const CONCURRENT_RECONCILES = 4;
+/**
+ * Healthy members answer sooner. Workers limit the load on the API server, and must not be used up
+ * by clusters that are silent.
+ */
+export const SLOW_MEMBERS_MS = 200;
 
 /** A member that does not answer must not hold up the round of a cluster. */
 export const STATUS_DEADLINE_MS = 2_000;

@@ -43,7 +43,9 @@ export interface KubePort {
 
 export interface MemberPort {
   status(endpoint: MemberEndpoint, signal: AbortSignal): Promise<StatusResult>;
-  /** Asks a member that serves no calls. */
+  /** Rejects unless a new connection to the member works. */
+  connectAnew(endpoint: MemberEndpoint, signal: AbortSignal): Promise<void>;
+  /** Asks the metrics port, which works when a member serves no calls. */
   silentReport(endpoint: MemberEndpoint, signal: AbortSignal): Promise<SilentReport>;
   /** Linearizable, from whichever of the endpoints answers; of `clusterId` if that is known. */
   memberList(

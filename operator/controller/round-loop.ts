@@ -5,7 +5,13 @@
 import { messageOf } from '../../lib/base/message-of.ts';
 import type { ClusterKey } from '../model/observed.ts';
 import type { RoundSignals } from './execution.ts';
-import { CONCURRENT_RECONCILES, JITTER_RATIO, STATUS_AGE_MS_MAX, STOP_GRACE_MS } from './limits.ts';
+import {
+  CONCURRENT_RECONCILES,
+  JITTER_RATIO,
+  SLOW_MEMBERS_MS,
+  STATUS_AGE_MS_MAX,
+  STOP_GRACE_MS,
+} from './limits.ts';
 import type { ControllerClock, ControllerLog } from './ports.ts';
 import type { RoundResult } from './round.ts';
 import { type QueueListener, WorkQueue } from './work-queue.ts';
@@ -28,6 +34,8 @@ export class RoundLoop {
   readonly #runRound: RunRound;
   readonly #queue: WorkQueue;
   readonly #running: Set<Promise<void>>;
+  /** Running rounds that no longer count as workers, because their members were slow. */
+  readonly #aside: Set<string> = new Set();
   readonly #stopping: AbortController;
   readonly #ending: AbortController;
 
@@ -70,11 +78,12 @@ export class RoundLoop {
 
   #fill(): void {
     const limit = this.#options.concurrency ?? CONCURRENT_RECONCILES;
-    while (!this.#stopping.signal.aborted && this.#running.size < limit) {
+    while (!this.#stopping.signal.aborted && this.#running.size - this.#aside.size < limit) {
       const key = this.#queue.take();
       if (key === undefined) return;
       const round = this.#work(key).finally(() => {
         this.#running.delete(round);
+        this.#aside.delete(key);
         this.#queue.done(key);
         this.#fill();
       });
@@ -90,8 +99,11 @@ export class RoundLoop {
     const startMs = clock.nowMs();
     let result: RoundResult;
     try {
-      const signals = { stopping: this.#stopping.signal, ending: this.#ending.signal };
-      result = await this.#runRound(key, signals);
+      result = await this.#runRound(key, {
+        stopping: this.#stopping.signal,
+        ending: this.#ending.signal,
+        awaitMembers: (asked) => this.#awaitMembers(text, asked),
+      });
     } catch (cause) {
       result = { kind: 'failed', acts: 0, action: 'round', cause };
     }
@@ -114,6 +126,14 @@ export class RoundLoop {
         log.error('round failed', { namespace, name, action: result.action, error, retryMs });
       }
     }
+  }
+
+  #awaitMembers<T>(key: string, asked: Promise<T>): Promise<T> {
+    const cancel = this.#options.clock.after(SLOW_MEMBERS_MS, () => {
+      this.#aside.add(key);
+      this.#fill();
+    });
+    return asked.finally(cancel);
   }
 
   #spread(delayMs: number): number {

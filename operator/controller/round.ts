@@ -28,6 +28,7 @@ import {
 } from './limits.ts';
 import { observeArchive } from './observe-archive.ts';
 import { loginOf, observeAuth } from './observe-auth.ts';
+import { observeJoinObstacle } from './observe-joining.ts';
 import { answeringSource, observeSource } from './observe-source.ts';
 import { observeRestored } from './restored.ts';
 import type { RollSlots } from './roll-slots.ts';
@@ -73,11 +74,11 @@ export async function runRound(
   const { cluster } = objects;
   const { uid = '' } = cluster.metadata;
   const before = journal.read(key, uid);
-  const members = await observeMembers(ports, objects, signals.stopping);
+  const members = await signals.awaitMembers(observeMembers(ports, objects, signals.stopping));
   const [first] = endpointsOf(objects);
   const seen = {
     ...members,
-    ...(await observeRestored(ports, { objects, first }, signals.stopping)),
+    ...(await signals.awaitMembers(observeRestored(ports, { objects, first }, signals.stopping))),
   };
   const observed = { ...seen, ...seedIdOf(objects), outcomes: before };
   // Requests canceled by the shutdown must not count as unresponsive members.
@@ -154,8 +155,14 @@ async function observeMembers(
   const auth = await observeAuth({ ...objects, memberList, statuses }, (accounts) =>
     member.auth(endpoints, accounts, within(MEMBER_LIST_DEADLINE_MS)),
   );
+  const joinObstacle = await observeJoinObstacle(
+    member,
+    { ...objects, statuses, endpoints },
+    within,
+  );
   return {
     ...joined,
+    ...(joinObstacle === undefined ? {} : { joinObstacle }),
     memberList,
     statuses,
     loaded,

@@ -131,7 +131,7 @@ async function ask({ users, member, clock }: UserRoundPorts, work: Work): Promis
   const credentials = known.cluster === undefined ? 'brought' : credentialsOf(known.cluster);
   const secrets =
     credentials === 'brought' ? {} : await users.secretsOf(known.user, credentials, signal);
-  const account = await member.account(endpoints, accountOf(known), signal);
+  const account = await signals.awaitMembers(member.account(endpoints, accountOf(known), signal));
   return { ...known, ...secrets, account };
 }
 
@@ -139,7 +139,8 @@ async function perform(ports: UserRoundPorts, work: Work, act: UserAct): Promise
   const limitMs =
     act.kind === 'changeAuth' ? MEMBERSHIP_CHANGE_DEADLINE_MS : KUBE_ACTION_DEADLINE_MS;
   const signal = AbortSignal.any([work.signals.ending, ports.clock.deadline(limitMs)]);
-  if (act.kind === 'changeAuth') await ports.member.perform(work.endpoints, act, signal);
+  if (act.kind === 'changeAuth')
+    await work.signals.awaitMembers(ports.member.perform(work.endpoints, act, signal));
   else await ports.users.perform(work.known.user, act, signal);
 }
 

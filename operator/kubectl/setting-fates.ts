@@ -164,6 +164,8 @@ const FATES: Readonly<Record<EtcdSetting, Fate>> = {
   'peer-election-timeout': HARMLESS,
   'peer-heartbeat-interval': HARMLESS,
   'pre-vote': HARMLESS,
+  'fast-failover': HARMLESS,
+  'redirect-when-cut-off': HARMLESS,
   proxy: HARMLESS,
   'proxy-dial-timeout': HARMLESS,
   'proxy-failure-wait': HARMLESS,

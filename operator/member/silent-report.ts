@@ -12,6 +12,7 @@ export async function readSilentReport(
   const has = (name: string): boolean => (metricValue(metrics, name) ?? 0) > 0;
   return {
     ...(appliedIndex === undefined ? {} : { appliedIndex }),
+    ...(has('etcd_network_peer_lookups_failing') && { hasFailingLookups: true }),
     ...(has('etcd_disk_stalled_seconds') && { diskFault: 'stalled' }),
     ...(has('etcd_disk_damaged') && { diskFault: 'damaged' }),
   };

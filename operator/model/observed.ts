@@ -110,6 +110,8 @@ export interface SilentReport {
   /** It may still be replaying its log. */
   readonly appliedIndex?: number;
   readonly diskFault?: 'stalled' | 'damaged';
+  /** DNS does not answer its lookups of peers. */
+  readonly hasFailingLookups?: boolean;
 }
 
 export type StatusResult =
@@ -260,6 +262,8 @@ export interface Observed extends ObservedObjects {
   readonly archive?: ObservedArchive;
   /** Undefined if authentication was not queried. */
   readonly auth?: ObservedAuth;
+  /** Why a new member could not join now. Examined only while a voter counts as unhealthy. */
+  readonly joinObstacle?: string;
   /** The outcomes of this operator process's recent writes. */
   readonly outcomes: Outcomes;
   /** Other clusters roll first: healthy Pods with an old configuration stay. */

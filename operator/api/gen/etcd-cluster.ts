@@ -900,6 +900,8 @@ export interface EtcdClusterStatus {
     }[];
     /** When the newest base and the log after it were last restored as a test. */
     readonly lastVerifiedLogTime?: string;
+    /** Since when no leader has reported on the archive. */
+    readonly unreportedSince?: string;
     /** Time of the newest base. */
     readonly lastBaseTime?: string;
     /** Time of the newest base that was restored with the right HashKV. */

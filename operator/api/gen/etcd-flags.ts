@@ -84,6 +84,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['enable-log-rotation', 'bool'],
   ['enable-pprof', 'bool'],
   ['enable-v2', 'bool'],
+  ['fast-failover', 'bool'],
   ['feature-gates', 'text'],
   ['force-new-cluster', 'bool'],
   ['grpc-gateway-old-errors', 'bool'],
@@ -140,6 +141,7 @@ export const ETCD_FLAGS: readonly (readonly [name: string, shape: FlagShape])[] 
   ['quota-mode', 'text'],
   ['raft-read-timeout', 'duration'],
   ['raft-write-timeout', 'duration'],
+  ['redirect-when-cut-off', 'bool'],
   ['scrub-interval', 'duration'],
   ['self-signed-cert-validity', 'number'],
   ['snapshot-catchup-entries', 'number'],
@@ -259,6 +261,7 @@ export type EtcdSetting =
   | 'experimental-snapshot-catch-up-entries'
   | 'experimental-stop-grpc-service-on-defrag'
   | 'experimental-txn-mode-write-with-shared-buffer'
+  | 'fast-failover'
   | 'feature-gates'
   | 'force'
   | 'force-new-cluster'
@@ -326,6 +329,7 @@ export type EtcdSetting =
   | 'quota-mode'
   | 'raft-read-timeout'
   | 'raft-write-timeout'
+  | 'redirect-when-cut-off'
   | 'retry-interval'
   | 'scrub-interval'
   | 'self-signed-cert-validity'

@@ -6,11 +6,11 @@ import type { EtcdClusterStatus } from '../../api/etcd-cluster.ts';
 import { fingerprint } from '../../api/hash.ts';
 import { ARCHIVE_RANGES_MAX } from '../../api/limits.ts';
 import type { ConditionReason } from '../../api/reasons.ts';
-import { formatTime, parseDuration } from '../../api/time.ts';
+import { formatTime, parseDuration, parseTime } from '../../api/time.ts';
 import { type Action, type EventText, normal, warning } from '../../model/action.ts';
 import type { ArchiveFigures } from '../../model/observed.ts';
 import type { Restoring } from '../lifecycle/restore-state.ts';
-import { ARCHIVE_LAG_MS_MAX } from '../view/limits.ts';
+import { ARCHIVE_LAG_MS_MAX, CONDITION_AGE_MS_MAX } from '../view/limits.ts';
 import { hasOldConfig } from '../view/pod-problems.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type Ranges, rangesOf, rangesText } from './archive-ranges.ts';
@@ -35,7 +35,9 @@ export function evaluateArchive(view: ClusterView): ConditionDraft | undefined {
   // A single late response does not change the condition.
   const before = findCondition(cluster.status?.conditions, type);
   const reason = Object.keys(STATUSES).find((each): each is Reason => each === before?.reason);
-  if (list === undefined || before === undefined || reason === undefined) {
+  const sinceMs = parseTime(cluster.status?.archive?.unreportedSince) ?? view.nowMs;
+  const isOld = Math.abs(view.nowMs - sinceMs) >= CONDITION_AGE_MS_MAX;
+  if (list === undefined || before === undefined || reason === undefined || isOld) {
     return draft('ArchivePending', 'no leader reports the state of the archive');
   }
   return draft(reason, before.message);
@@ -175,10 +177,13 @@ export function archiveIn(view: ClusterView): Pick<EtcdClusterStatus, 'archive'>
   if (spec.archive === undefined) return {};
   const { baseMs = 0, verifiedMs = 0, checkedMs = 0 } = observed.archive?.figures ?? {};
   const ranges = restorable(view);
-  const { keys: _, ...before } = cluster.status?.archive ?? {};
+  const { keys: _, unreportedSince, ...before } = cluster.status?.archive ?? {};
+  const reason = findCondition(cluster.status?.conditions, type)?.reason ?? 'ArchivePending';
+  const isAging = observed.archive === undefined && reason !== 'ArchivePending';
   const keys = neededKeys(view);
   const archive = {
     ...before,
+    ...(isAging && { unreportedSince: unreportedSince ?? formatTime(view.nowMs) }),
     ...(keys.length === 0 ? {} : { keys }),
     ...(baseMs === 0 ? {} : { lastBaseTime: formatTime(baseMs) }),
     ...(verifiedMs === 0 ? {} : { lastVerifiedBaseTime: formatTime(verifiedMs) }),

@@ -110,7 +110,9 @@ function begin(situation: Situation, backup: EtcdBackup): BackupStep | undefined
     );
   }
   const available = findCondition(cluster.status?.conditions, 'Available');
-  if (available?.status !== 'True' || (cluster.status?.endpoints ?? []).length === 0) {
+  // A cluster that the operator cannot observe may well serve, and needs its backups.
+  const mayServe = available?.status === 'True' || available?.reason === 'ReadFailed';
+  if (!mayServe || (cluster.status?.endpoints ?? []).length === 0) {
     const message = available?.message ?? 'the EtcdCluster has not started';
     return report(situation, backup, 'ClusterUnavailable', message);
   }

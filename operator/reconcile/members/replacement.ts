@@ -66,6 +66,7 @@ export function recreateBrokenPod(view: ClusterView): Step | undefined {
 export function replaceUnhealthy(view: ClusterView): Step | undefined {
   // Whether the others have a quorum is known from a live member list only.
   if (view.list === undefined || view.clusterId === undefined) return undefined;
+  if (view.observed.joinObstacle !== undefined) return waitForUnhealthy(view);
   const candidates = stayingVoters(view).filter((member) => isReplaceable(view, member));
   const [victim] = candidates.sort((a, b) => rank(a) - rank(b));
   if (victim === undefined) return waitForUnhealthy(view);
@@ -128,6 +129,11 @@ function waitForUnhealthy(view: ClusterView): Step | undefined {
   }
   const failed = sick.find((member) => hasFailedRoll(view, member));
   if (failed !== undefined) return haltRoll(view, failed);
+  const { joinObstacle } = view.observed;
+  if (joinObstacle !== undefined) {
+    const message = `not replacing ${names}, since a new member could not join: ${joinObstacle}`;
+    return { actions: [], reason: 'ReplacementCannotJoin', message, isMoving: false };
+  }
   return {
     actions: [],
     reason: 'WaitingForHealth',

@@ -11,7 +11,7 @@ import { imageToRecord } from '../backups/upgrade-backup.ts';
 import { failingWith } from '../rollout/failed-roll.ts';
 import { withoutFutureTimes } from '../view/future-times.ts';
 import { isVouched } from '../view/identity.ts';
-import { REPLAY_LOOK_MS } from '../view/limits.ts';
+import { RECOVERY_MS_MIN, REPLAY_LOOK_MS } from '../view/limits.ts';
 import { containerKey, isWaiting } from '../view/pod-problems.ts';
 import { type ClusterView, isJoining, isLeaving, type MemberView } from '../view/view.ts';
 
@@ -141,9 +141,15 @@ function unhealthySinceOf(view: ClusterView, member: MemberView): Sickness {
   if (view.list === undefined) return before;
   if (listed === undefined || member.phase === 'Joining') return {};
   const sinceMs = parseTime(unhealthySince);
-  return sinceMs === undefined || hasProgressed(view, member, sinceMs)
+  return sinceMs === undefined || hasProgressed(view, member, sinceMs) || isShutOut(view, sinceMs)
     ? unhealthyFromNow(view, member)
     : before;
+}
+
+/** What keeps a new member out may be what ails this one, which needs time once that is over. */
+function isShutOut({ observed, spec, nowMs }: ClusterView, sinceMs: number): boolean {
+  const marginMs = Math.min(RECOVERY_MS_MIN, spec.unhealthyAfterMs / 2);
+  return observed.joinObstacle !== undefined && nowMs - sinceMs >= spec.unhealthyAfterMs - marginMs;
 }
 
 /** Replaying a long log may take any amount of time, as long as it makes progress. */

@@ -9,7 +9,7 @@ import type { Condition } from '../../api/meta.ts';
 import { formatTime, parseTime } from '../../api/time.ts';
 import { type Action, normal, warning } from '../../model/action.ts';
 import { growthErrors, lastErrors } from '../view/failures.ts';
-import { WAIT_REMINDER_MS, WAIT_REPORT_MS } from '../view/limits.ts';
+import { CONDITION_AGE_MS_MAX, WAIT_REMINDER_MS, WAIT_REPORT_MS } from '../view/limits.ts';
 import { withSymptom } from '../view/pod-problems.ts';
 import type { ClusterView } from '../view/view.ts';
 
@@ -98,7 +98,7 @@ function leftoversOf(view: ClusterView): readonly string[] {
   });
 }
 
-/** The status of a cluster whose objects cannot be read: unchanged except for Progressing. */
+/** The status of a cluster whose objects cannot be read. Its conditions soon turn Unknown. */
 export function unobservedStatus(
   { metadata, status = {} }: EtcdCluster,
   message: string,
@@ -107,6 +107,10 @@ export function unobservedStatus(
   const { conditions = [] } = status;
   const draft = { type: 'Progressing', status: 'False', reason: 'ReadFailed', message } as const;
   const at = { generation: metadata.generation ?? 0, nowMs };
+  const waiting = status.waiting ?? { since: formatTime(nowMs) };
   const others = conditions.filter(({ type }) => type !== draft.type);
-  return { ...status, conditions: [...others, ...mergeConditions(conditions, [draft], at)] };
+  const unknown = others.map(({ type }) => ({ ...draft, type, status: 'Unknown' as const }));
+  const isOld = nowMs - (parseTime(waiting.since) ?? 0) >= CONDITION_AGE_MS_MAX;
+  const kept = isOld ? mergeConditions(conditions, unknown, at) : others;
+  return { ...status, waiting, conditions: [...kept, ...mergeConditions(conditions, [draft], at)] };
 }

@@ -107,7 +107,7 @@ function problemWith({ user, cluster, all }: KnownUser): Verdict | undefined {
     return { reason: 'AuthNotEnabled', message: `EtcdCluster ${name} has authentication disabled` };
   }
   const authenticated = findCondition(cluster.status?.conditions, 'Authenticated');
-  if (authenticated?.status === 'True') return undefined;
+  if (authenticated?.status === 'True' || authenticated?.reason === 'ReadFailed') return undefined;
   const message = authenticated?.message ?? 'it has not started';
   return { reason: 'ClusterUnavailable', message: `EtcdCluster ${name}: ${message}` };
 }

@@ -184,3 +184,9 @@ export const JOIN_ROOM_FACTOR = 3;
 export const HASH_BYTES_PER_SECOND: number = 25 * 1024 ** 2;
 /** A pause of writes up to this is like a change of leader, and is below etcd's shortest lease. */
 export const HASH_PAUSE_MS_MAX = 1_000;
+
+/** What an unhealthy member gets to reconnect and turn ready once new members could join again. */
+export const RECOVERY_MS_MIN = 120_000;
+
+/** A condition outlasts a late response or two, but no more than the status may be old. */
+export const CONDITION_AGE_MS_MAX = 30_000;

@@ -167,6 +167,8 @@ export const RESOLVE_RETRY_MS = 1_000;
 /** Pause after a peer's name did not resolve, doubled each time. A restarted Pod waits that out. */
 export const LOOKUP_PAUSE_MS_MIN = 100;
 export const LOOKUP_PAUSE_MS_MAX = 2_000;
+/** How long such a failure is reported. With a search list, the next lookup can take a minute. */
+export const LOOKUP_FAILING_MS = 120_000;
 /** Unresolved names that are remembered: more than a cluster has peer URLs. */
 export const FAILED_LOOKUPS_MAX = 256;
 

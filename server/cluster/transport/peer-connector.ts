@@ -31,6 +31,8 @@ const AGENT_OPTIONS = {
 } as const;
 
 export class PeerConnector {
+  /** When DNS last left a lookup unanswered. */
+  lookupFailedMs: number = Number.NEGATIVE_INFINITY;
   readonly #tls: PeerTls | undefined;
   readonly #from: Pick<TcpSocketConnectOpts, 'localAddress' | 'family' | 'lookup'>;
   readonly #plain: HttpAgent;
@@ -45,7 +47,9 @@ export class PeerConnector {
     this.#tls = tls;
     this.#from = {
       ...(localAddress !== undefined && { localAddress, family: isIP(localAddress) }),
-      lookup: lookupWithBackoff(clock),
+      lookup: lookupWithBackoff(clock, () => {
+        this.lookupFailedMs = clock.monotonicMs();
+      }),
     };
     this.#plain = new HttpAgent(AGENT_OPTIONS);
     // node:tls does not verify host names when it resumes a session.

@@ -13,7 +13,11 @@ interface Failure {
   readonly untilMs: number;
 }
 
-export function lookupWithBackoff(clock: Pick<Clock, 'monotonicMs'>): LookupFunction {
+/** `onUnanswered` is called when DNS fails, as opposed to not knowing a name. */
+export function lookupWithBackoff(
+  clock: Pick<Clock, 'monotonicMs'>,
+  onUnanswered?: () => void,
+): LookupFunction {
   const failures = new Map<string, Failure>();
   const running = new Map<string, Parameters<LookupFunction>[2][]>();
   return (host, options, done) => {
@@ -30,6 +34,7 @@ export function lookupWithBackoff(clock: Pick<Clock, 'monotonicMs'>): LookupFunc
       running.delete(key);
       failures.delete(key);
       if (error !== null) {
+        if (error.code === 'EAI_AGAIN') onUnanswered?.();
         if (failures.size >= FAILED_LOOKUPS_MAX) failures.clear();
         const pauseMs = last
           ? Math.min(2 * last.pauseMs, LOOKUP_PAUSE_MS_MAX)

@@ -12,7 +12,7 @@ import { parsePeerUrls } from '../peer-urls.ts';
 import { EntryBlocks } from './entry-blocks.ts';
 import { Inbox } from './inbox.ts';
 import { LeaseRenewals } from './lease-renewals.ts';
-import { DEFAULT_TIMING, REMOTES_MAX } from './limits.ts';
+import { DEFAULT_TIMING, LOOKUP_FAILING_MS, REMOTES_MAX } from './limits.ts';
 import { NO_MEMBER } from './message-codec.ts';
 import { messageName } from './message-name.ts';
 import { Peer } from './peer.ts';
@@ -78,6 +78,13 @@ export class PeerTransport {
     this.snapshots = options.snapshots;
     this.renewals = new LeaseRenewals(this.context.connector, clock);
     this.#metrics = new TransportMetrics(options.metrics, localId);
+    const failing = options.metrics.gauge(
+      'etcd_network_peer_lookups_failing',
+      '1 if DNS has left the lookup of a peer unanswered in the last two minutes.',
+    );
+    options.metrics.beforePrint(() =>
+      failing.set(Number(clock.monotonicMs() - this.connector.lookupFailedMs < LOOKUP_FAILING_MS)),
+    );
     this.#sender = new SnapshotSender(options.snapshots);
   }
 

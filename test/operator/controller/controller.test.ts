@@ -9,6 +9,7 @@ import { findCondition } from '../../../operator/api/conditions.ts';
 import { Controller } from '../../../operator/controller/controller.ts';
 import type { KubePort, MemberPort } from '../../../operator/controller/ports.ts';
 import { endpointsOf, type RoundResult } from '../../../operator/controller/round.ts';
+import { RoundLoop } from '../../../operator/controller/round-loop.ts';
 import type { Action } from '../../../operator/model/action.ts';
 import { perform } from '../../operator-sim/executor.ts';
 import { settle } from '../../operator-sim/history.ts';
@@ -108,7 +109,10 @@ class Bench {
       },
       hashKv: () => Promise.resolve(0),
       memberList: async () => world.observe(0)?.memberList ?? { kind: 'unknown', message: '' },
-      silentReport: async () => ({}),
+      connectAnew: async () => {
+        if (this.broken.has('dns')) throw new Error('lookup: server misbehaving');
+      },
+      silentReport: async ({ name }) => ({ hasFailingLookups: this.broken.has(`dns ${name}`) }),
       alarms: async () => {
         this.alarmQuestions += 1;
         return world.observe(0)?.alarms;
@@ -335,4 +339,88 @@ it('objects that cannot be read are in the status and in an event', async () => 
   const progress = findCondition(bench.world.api.cluster?.status?.conditions, 'Progressing');
   expect(progress).toMatchObject({ reason: 'ReadFailed', message: 'pods is forbidden' });
   expect(bench.events).toContain('ReadFailed');
+});
+
+async function settled(): Promise<Bench> {
+  const bench = new Bench(3);
+  settle(bench.world, []);
+  await bench.clock.pass(bench.world.nowMs - bench.clock.nowMs());
+  bench.controller.enqueue(KEY);
+  await bench.pass(1);
+  return bench;
+}
+
+function conditionOf({ world }: Bench, type: string) {
+  return findCondition(world.api.cluster?.status?.conditions, type);
+}
+
+it('conditions that cannot be refreshed turn Unknown, and come back', async () => {
+  const bench = await settled();
+  bench.broken.add('complete');
+  bench.controller.enqueue(KEY);
+  await bench.pass(10);
+  expect(conditionOf(bench, 'Ready')?.status).toBe('True');
+  await bench.pass(50);
+  expect(conditionOf(bench, 'Ready')).toMatchObject({ status: 'Unknown', reason: 'ReadFailed' });
+  bench.broken.clear();
+  await bench.pass(25);
+  expect(conditionOf(bench, 'Ready')?.status).toBe('True');
+});
+
+it.each([
+  ['the operator', () => ['dns'], 'server misbehaving'],
+  ['the members', (names) => names.map((name) => `dns ${name}`), 'DNS does not answer'],
+])('a member keeps its volume while DNS fails for %s', async (_, faultsOf, cause) => {
+  const bench = await settled();
+  const { api, held } = bench.world;
+  const names = [...api.members.keys()];
+  for (const fault of faultsOf(names)) bench.broken.add(fault);
+  held.set(names[1], { restartCount: 3, ready: false, waitingReason: 'CrashLoopBackOff' });
+  bench.world.stopProcess(names[1]);
+  await bench.pass(700);
+  expect(conditionOf(bench, 'Progressing')).toMatchObject({
+    reason: 'ReplacementCannotJoin',
+    message: expect.stringContaining(cause),
+  });
+  // It gets time to come back, but no more than that.
+  bench.broken.clear();
+  await bench.pass(90);
+  expect(api.members.get(names[1])?.status?.phase).toBe('Voter');
+  expect(api.claims.has(`data-${names[1]}`)).toBe(true);
+  await bench.pass(400);
+  expect(api.members.has(names[1])).toBe(false);
+});
+
+it('a member that alone has no DNS is replaced', async () => {
+  const bench = await settled();
+  const [, name] = bench.world.api.members.keys();
+  bench.broken.add(`dns ${name}`);
+  bench.world.held.set(name, { restartCount: 3, ready: false, waitingReason: 'CrashLoopBackOff' });
+  bench.world.stopProcess(name);
+  await bench.pass(450);
+  expect(bench.world.api.members.has(name)).toBe(false);
+});
+
+it('clusters whose members are silent leave the workers to the others', async () => {
+  const clock = new StepClock(0);
+  const done: string[] = [];
+  const options = {
+    clock,
+    log: { info: () => undefined, error: () => undefined },
+    random: () => 0,
+  };
+  const loop = new RoundLoop({ ...options, concurrency: 2 }, async ({ name }, signals) => {
+    const waited = new Promise((resolve) => clock.after(4000, () => resolve(undefined)));
+    if (name.startsWith('silent')) await signals.awaitMembers(waited);
+    // A slow API server keeps its limit.
+    if (name.startsWith('writing')) await waited;
+    done.push(name);
+    return { kind: 'gone' };
+  });
+  const names = ['silent1', 'silent2', 'silent3', 'well', 'writing1', 'writing2', 'last'];
+  for (const name of names) loop.enqueue({ namespace: 'db', name });
+  for (let i = 0; i < 10; i++) await clock.pass(100);
+  expect(done).toEqual(['well']);
+  for (let i = 0; i < 100; i++) await clock.pass(100);
+  expect(done.toSorted()).toEqual(names.toSorted());
 });

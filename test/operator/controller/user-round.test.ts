@@ -69,7 +69,7 @@ beforeAll(async () => {
     clock,
     looked: new Map<string, Look>(),
   };
-  const signals = { stopping: stop.signal, ending: stop.signal };
+  const signals = { stopping: stop.signal, ending: stop.signal, awaitMembers: (asked) => asked };
   round = () => runUserRound(ports, KEY, signals);
   close = () => {
     members.close();

@@ -72,6 +72,27 @@ it('tells of an archive that falls behind, and of its return', () => {
   expect(cluster.tell(GOOD)).toEqual(['LogArchived', 'True', 'ArchiveCaughtUp']);
 });
 
+it('does not vouch for an archive of which it has not heard for half a minute', () => {
+  const cluster = new Teller();
+  cluster.tell(GOOD);
+  const later = (figures: Parameters<Teller['tell']>[0]) => {
+    cluster.world.pass(20_000);
+    return cluster.tell(figures)[1];
+  };
+  const told = [
+    GOOD,
+    'silent',
+    'silent',
+    GOOD,
+    'silent',
+    'silent',
+    'silent',
+    'silent',
+    GOOD,
+  ] as const;
+  expect(told.map(later).join(' ')).toBe('True True True True True True Unknown Unknown True');
+});
+
 it('reports each verified base, and one that fails', () => {
   const cluster = new Teller();
   expect(cluster.tell({ ...GOOD, verifiedMs: 0 })).toEqual(['ArchivePending', 'Unknown']);
@@ -84,6 +105,7 @@ it('reports each verified base, and one that fails', () => {
   expect(cluster.bases).toEqual({
     lastBaseTime: '1970-01-01T00:02:00Z',
     lastVerifiedBaseTime: '1970-01-01T00:01:00Z',
+    unreportedSince: formatTime(cluster.world.nowMs),
   });
   expect(cluster.tell({ ...next, verifiedMs: 120_000 })).toEqual([
     'LogArchived',
