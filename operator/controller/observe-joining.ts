@@ -39,6 +39,6 @@ export async function observeJoinObstacle(
   if (first?.status === 'rejected' && connected.every(({ status }) => status === 'rejected')) {
     return `new connections to healthy members fail (check DNS and network policies): ${messageOf(first.reason)}`;
   }
-  // One member alone may lack DNS because of its node, and a name that is gone may time out upstream.
+  // One member may lack DNS because of its node, and a name that is gone may time out upstream.
   return lacking.every(Boolean) ? 'DNS does not answer the members' : undefined;
 }

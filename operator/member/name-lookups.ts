@@ -1,6 +1,6 @@
 // Keeps names that time out from delaying the lookups of others. The system's resolver blocks one
 // of Node's few threads for as long as DNS is silent, and cannot be canceled. It therefore gets one
-// name at a time, and a name that has waited is asked of the DNS servers directly, without a thread.
+// name at a time, and a name that has waited is asked of DNS directly, without a thread.
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
