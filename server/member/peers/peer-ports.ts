@@ -145,21 +145,29 @@ async function openForSend(
 }
 
 /**
- * Retains the log after a sent snapshot until the member has reached the entries in memory, where
- * normal retention covers it, or has stopped advancing. etcd: releaseDelayAfterSnapshot, which
- * always waits a fixed time.
+ * Retains the log after a sent snapshot until the member has caught up, or has stopped advancing.
+ * It has caught up once it gets the entries that were committed a moment ago (Raft thesis 4.2.1).
+ * etcd: releaseDelayAfterSnapshot, which always waits a fixed time.
  */
-function releaseOnceFollowed({ raft, snapshots, host, storage }: MemberParts, id: bigint): void {
+function releaseOnceFollowed(parts: MemberParts, id: bigint): void {
+  const { raft, snapshots, host, storage, config } = parts;
   const readMs = storage.backend.sizeInUseBytes() / SNAPSHOT_READ_BYTES_PER_MS;
+  const roundMsMax = 2 * Math.max(config.electionTimeoutMs, SNAPSHOT_LOOK_MS);
+  let round = { index: raft.committed, startMs: host.clock.monotonicMs() };
   let endMs = 0;
   let lastMatch = -1;
   const cancel = host.scheduler.every(SNAPSHOT_LOOK_MS, () => {
+    const nowMs = host.clock.monotonicMs();
     const { state, match = 0 } = raft.status().members.find((member) => member.id === id) ?? {};
-    if (match > lastMatch) endMs = host.clock.monotonicMs() + SNAPSHOT_CATCH_UP_MS + readMs;
+    if (match > lastMatch) endMs = nowMs + SNAPSHOT_CATCH_UP_MS + readMs;
     lastMatch = match;
-    const isBehind = state === 'replicate' && match + 1 < raft.firstIndex;
-    const isWaiting = isBehind || state === 'snapshot' || state === 'probe';
-    if (isWaiting && host.clock.monotonicMs() < endMs) return;
+    let isWanted = raft.role === 'leader' && state !== undefined && nowMs < endMs;
+    if (state === 'replicate' && match >= round.index) {
+      // What was spilled to the disk goes with the release.
+      isWanted &&= nowMs - round.startMs > roundMsMax || match + 1 < raft.firstIndex;
+      round = { index: raft.committed, startMs: nowMs };
+    }
+    if (isWanted) return;
     cancel();
     snapshots.release();
   });
