@@ -6,6 +6,7 @@ import { expect } from '../support/failure.ts';
 import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../support/releases.ts';
 import { runSuite } from '../support/suite.ts';
 import { measure } from './measure.ts';
+import { NETWORK_PARTS, networkTable } from './network/parts.ts';
 import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
 import { combined, type Figures, markdownOf, type Row, summaryOf, worseCells } from './verdict.ts';
 
@@ -27,15 +28,19 @@ await runSuite({
   // Each lane has nine members: the servers of a row run at the same time, and share any noise.
   lanes: 2,
   shares: 4,
-  parts: ROWS.map(({ name, fault, role }) => ({
-    name,
-    groups: [fault.name],
-    run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
-  })),
+  parts: [
+    ...ROWS.map(({ name, fault, role }) => ({
+      name,
+      groups: [fault.name],
+      run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
+    })),
+    ...NETWORK_PARTS,
+  ],
   async around(_tally, runParts) {
     await runParts();
     const rows = ROWS.flatMap(({ name }) => results.get(name) ?? []);
-    printLine(`\n${markdownOf(rows, TRADE_OFFS)}`);
+    if (rows.length > 0) printLine(`\n${markdownOf(rows, TRADE_OFFS)}`);
+    printLine(networkTable());
   },
 });
 

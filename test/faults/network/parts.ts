@@ -1,0 +1,101 @@
+// The network table of the `faults` suite: each row runs on this build, the previous release and Go
+// etcd at the same time. A failure means that a bad network costs more here than there.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { tableLines } from '../../../bench/runner/markdown-table.ts';
+import { expect, Inconclusive, InvariantViolation } from '../../support/failure.ts';
+import { SERVER_BIN } from '../../support/paths.ts';
+import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../../support/releases.ts';
+import { mustRun } from '../../support/run.ts';
+import type { Part } from '../../support/suite.ts';
+import { TIED } from '../../support/tied.ts';
+import { FIGURES, type Figures, medians, meetsGoal, RULES, worseFigures } from './figures.ts';
+import { NETWORK_ROWS } from './table.ts';
+
+type Row = (typeof NETWORK_ROWS)[number];
+
+const PREVIOUS = EARLIER_RELEASES[EARLIER_RELEASES.length - 1];
+/** Elections are random, so a row that looks worse is judged by the median of this many runs. */
+const RUNS_MAX = process.argv.includes('--once') ? 1 : 3;
+const BUILD_TIMEOUT_MS = 900_000;
+const TRIAL_TIMEOUT_MS = 600_000;
+
+/** The figures of each row that has run: ours, the previous release's and Go etcd's. */
+const results = new Map<Row, readonly Figures[]>();
+
+export const NETWORK_PARTS: readonly Part[] = NETWORK_ROWS.map((row) => ({
+  name: row.name,
+  groups: ['network', row.fault.name],
+  // A row has twelve members.
+  isAlone: true,
+  run: (tally) => tally.run(row.name, () => compare(row)),
+}));
+
+/** Empty if no row has run. */
+export function networkTable(): string {
+  if (results.size === 0) return '';
+  const head = ['fault', 'on', ...FIGURES.map((figure) => RULES[figure].title)];
+  const rows = [...results].map(([{ fault, role }, all]) => [
+    ...[fault.title, role],
+    ...FIGURES.map((figure) => cellOf(all, figure)),
+  ]);
+  const lines = tableLines(
+    head.map(() => 'left'),
+    head,
+    rows,
+  );
+  return `\nEach cell shows this release / ${PREVIOUS} / Go etcd.\n\n${lines.join('\n')}`;
+}
+
+async function compare(row: Row): Promise<string> {
+  const { GO_ETCD, GO_LOAD } = process.env;
+  const build = join(import.meta.dirname, 'build-load.sh');
+  const load = GO_LOAD ?? (await mustRun(build, [], { timeoutMs: BUILD_TIMEOUT_MS })).trim();
+  const previous = join(await builtRelease(PREVIOUS), 'bin/etcd');
+  const servers = [SERVER_BIN, previous, GO_ETCD ?? (await debianEtcd())];
+  const runs: Figures[][] = [];
+  let problems: string[];
+  do {
+    const trials = servers.map((server) => runTrial(row, server, load));
+    await Promise.allSettled(trials);
+    runs.push(await Promise.all(trials));
+    const [ours, ...others] = servers.map((_, i) => medians(runs.map((run) => run[i])));
+    results.set(row, [ours, ...others]);
+    problems = worseFigures(ours, others).map((figure) => `worse: ${RULES[figure].title}`);
+    if (row.fault.cutsOff?.includes(row.role) && !meetsGoal(ours)) {
+      problems.push('Go clients have not left the member after five seconds');
+    }
+  } while (runs.length < RUNS_MAX && (problems.length > 0 || runs.length % 2 === 0));
+  const all = results.get(row);
+  const summary = [
+    ...FIGURES.map((figure) => `${RULES[figure].title} ${cellOf(all, figure)}`),
+    `after 5 s: failed (%) ${cellOf(all, 'settledFailed')}`,
+    `watch delay (s) ${cellOf(all, 'settledWatch')}`,
+  ].join(', ');
+  expect(problems.length === 0, [...problems, summary].join('\n'));
+  return summary;
+}
+
+async function runTrial({ name }: Row, server: string, load: string): Promise<Figures> {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-network-'));
+  const node = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'trial.ts')];
+  const [command, ...args] = [...TIED, 'unshare', '--net', '--mount', ...node];
+  const options = { timeoutMs: TRIAL_TIMEOUT_MS };
+  const outcome = JSON.parse(
+    await mustRun(command, [...args, folder, name, server, load], options),
+  );
+  if (outcome.error !== undefined) {
+    const Failure = outcome.kind === 'inconclusive' ? Inconclusive : InvariantViolation;
+    throw new Failure(`${server}: ${outcome.error}\ndata and logs are in ${folder}`);
+  }
+  // The members are killed as the trial ends, and may still write.
+  rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  return outcome;
+}
+
+function cellOf(all: readonly Figures[], figure: keyof Figures): string {
+  const hasTenths = /pause|watch|late|settled/.test(figure);
+  return all.map((figures) => Number(figures[figure]).toFixed(hasTenths ? 1 : 0)).join(' / ');
+}
