@@ -130,7 +130,13 @@ export class GenerationDirectory {
   /** Opens a complete generation that is not live. Throws StoreOpenError. */
   async reopen(number: number): Promise<Generation> {
     const directory = this.#pathOf(number);
-    if ((await inspectGeneration(directory)).kind !== 'whole') {
+    let verdict = await inspectGeneration(directory);
+    // RocksDB may have been compacting it when the power failed. No log may lack anything.
+    if (verdict.kind === 'early' && isOfManifest(verdict)) {
+      await this.#endEarly(directory, verdict);
+      verdict = await inspectGeneration(directory);
+    }
+    if (verdict.kind !== 'whole') {
       throw new StoreOpenError('unreadable', `the snapshot in ${directory} is missing or damaged`);
     }
     return this.openClone(directory);
@@ -209,7 +215,7 @@ export class GenerationDirectory {
     return live;
   }
 
-  /** Truncates RocksDB's logs to their usable part. The Raft log has the rest. */
+  /** Truncates RocksDB's logs and manifest to their usable part. The Raft log has the rest. */
   async #endEarly(directory: string, { reason, damaged, unusable }: EarlyEnd): Promise<void> {
     const folder = await makeAsideFolder(this.path);
     this.#logger.warn('the end of the store is lost; restoring it from the write-ahead log', {
@@ -349,6 +355,10 @@ async function readPointer(directory: string): Promise<ReturnType<typeof parsePo
   const pointer = parsePointer(text);
   if (pointer !== undefined) return pointer;
   throw new StoreOpenError('unreadable', `${file} is damaged: it does not name a generation`);
+}
+
+function isOfManifest({ damaged, unusable }: EarlyEnd): boolean {
+  return ![...damaged, ...unusable].some(({ name }) => name.endsWith('.log'));
 }
 
 function choiceOf(generations: readonly string[]): string {

@@ -64,9 +64,39 @@ export async function inspectGeneration(directory: string): Promise<GenerationVe
     return lost(`${manifestFile} was cut`);
   }
   const verdict = judgeLogs(manifest, logs, await readSyncedLogs(directory));
+  if (manifest.hasHole) return withHole(verdict, manifest, manifestFile, names);
   if (verdict.kind === 'lost') return lost(`${directory}: ${verdict.reason}`);
   if (verdict.kind === 'early') return verdict;
   return { ...verdict, lastWrites: new LastWrites(directory, logs, columnOf(manifest, 'meta')) };
+}
+
+/**
+ * RocksDB deletes what an edit makes obsolete only after it has synced the edit. If all is still
+ * there, the edits before the hole describe the whole database.
+ */
+function withHole(
+  verdict: LogsVerdict,
+  { tables, goodBytes }: Manifest,
+  file: string,
+  names: readonly string[],
+): GenerationVerdict {
+  const present = new Set(names);
+  if (verdict.kind === 'lost' || [...tables.values()].some(({ name }) => !present.has(name))) {
+    return lost(`${file}: damaged at byte ${goodBytes}`);
+  }
+  const name = path.basename(file);
+  const reason = `${name} has an unfinished edit at byte ${goodBytes}`;
+  const early = verdict.kind === 'early' ? verdict : { reason, damaged: [], unusable: [] };
+  // RocksDB would delete the tables of the edit. They are kept, in case the hole is damage.
+  const added = names.filter(
+    (one) => one.endsWith('.sst') && !tables.has(Number.parseInt(one, 10)),
+  );
+  return {
+    kind: 'early',
+    reason: early.reason,
+    damaged: [...early.damaged, { name, goodBytes }],
+    unusable: [...added.map((one) => ({ name: one })), ...early.unusable],
+  };
 }
 
 function lost(reason: string): GenerationVerdict {

@@ -1,9 +1,10 @@
-// Reads RocksDB's manifest to find the first log with unflushed writes. A manifest is a sequence of
-// edits, each a list of tagged fields. Unrelated fields are skipped.
+// Reads RocksDB's manifest to find its tables and the first log with unflushed writes. A manifest
+// is a sequence of edits, each a list of tagged fields. Unrelated fields are skipped.
 //
 // RocksDB: db/version_edit.h and version_edit.cc.
 
 import { utf8Text } from '../../../../lib/base/bytes.ts';
+import { mainOf } from '../../../../lib/base/revision-key.ts';
 import { MANIFEST_EDIT_BYTES_MAX } from '../limits.ts';
 import { Fields, FormatError } from './field-reader.ts';
 import { RecordLog } from './record-log.ts';
@@ -13,6 +14,18 @@ export interface ManifestColumn {
   /** The column's writes in earlier logs have been flushed to tables. */
   logNumber: number;
   hasTables: boolean;
+}
+
+export interface ManifestTable {
+  readonly name: string;
+  readonly number: number;
+  readonly level: number;
+  readonly columnId: number;
+  readonly sizeBytes: number;
+  /** The sequence number of its newest write. */
+  readonly lastSequence: number;
+  /** The revision of its largest key, if it is a table of revisions. */
+  readonly lastMain: number;
 }
 
 const Tag = {
@@ -45,13 +58,20 @@ interface Edit {
   logNumber: number | undefined;
   minLogNumber: number | undefined;
   lastSequence: number | undefined;
-  hasTable: boolean;
+  readonly added: Omit<ManifestTable, 'columnId'>[];
+  readonly deleted: number[];
 }
 
 export class Manifest {
   /** The manifest's file number, which increases like those of logs and tables. */
   readonly number: number;
   readonly columns: Map<number, ManifestColumn>;
+  /** The live tables by their numbers. */
+  readonly tables: Map<number, ManifestTable> = new Map();
+  /** Where the last valid edit ends. */
+  goodBytes = 0;
+  /** What follows there is an append of which only some sectors have reached the disk. */
+  hasHole = false;
   /** Sequence number of the newest write that is in a table. */
   tablesSequence: number;
   #minLogNumber: number;
@@ -74,7 +94,11 @@ export class Manifest {
       for (let edit = log.next(); edit !== undefined; edit = log.next()) {
         manifest.#apply(decodeEdit(edit));
       }
-      if (log.end === 'damaged') throw new FormatError(`damaged at byte ${log.goodBytes}`);
+      manifest.goodBytes = log.goodBytes;
+      manifest.hasHole = log.end === 'damaged' && log.hasEmptySector();
+      if (log.end === 'damaged' && !(manifest.hasHole && log.goodBytes > 0)) {
+        throw new FormatError(`damaged at byte ${log.goodBytes}`);
+      }
       if (log.goodBytes === 0) throw new FormatError('empty');
     } finally {
       log.close();
@@ -117,9 +141,12 @@ export class Manifest {
     }
     const column = this.columns.get(edit.columnId);
     if (column !== undefined) {
-      column.hasTables ||= edit.hasTable;
+      column.hasTables ||= edit.added.length > 0;
       column.logNumber = Math.max(column.logNumber, edit.logNumber ?? 0);
     }
+    for (const number of edit.deleted) this.tables.delete(number);
+    for (const table of edit.added)
+      this.tables.set(table.number, { ...table, columnId: edit.columnId });
     this.#minLogNumber = Math.max(this.#minLogNumber, edit.minLogNumber ?? 0);
     if (edit.logNumber !== undefined) this.#sequences.set(edit.logNumber, this.tablesSequence);
   }
@@ -134,7 +161,8 @@ function decodeEdit(bytes: Uint8Array): Edit {
     logNumber: undefined,
     minLogNumber: undefined,
     lastSequence: undefined,
-    hasTable: false,
+    added: [],
+    deleted: [],
   };
   while (!fields.isAtEnd) decodeField(fields.varint(), fields, edit);
   return edit;
@@ -161,8 +189,7 @@ function decodeField(tag: number, fields: Fields, edit: Edit): void {
       edit.isDropped = true;
       return;
     case Tag.newFile4:
-      edit.hasTable = true;
-      skipTable(fields);
+      edit.added.push(decodeTable(fields));
       return;
     case Tag.comparator:
       fields.bytes();
@@ -175,7 +202,7 @@ function decodeField(tag: number, fields: Fields, edit: Edit): void {
       return;
     case Tag.deletedFile:
       fields.varint();
-      fields.varint();
+      edit.deleted.push(fields.varint());
       return;
     case Tag.compactCursor:
       fields.varint();
@@ -191,9 +218,23 @@ function decodeField(tag: number, fields: Fields, edit: Edit): void {
  * Level, number, size, smallest and largest key, smallest and largest sequence number, then custom
  * fields.
  */
-function skipTable(fields: Fields): void {
-  for (let i = 0; i < 3; i++) fields.varint();
-  for (let i = 0; i < 2; i++) fields.bytes();
-  for (let i = 0; i < 2; i++) fields.varint();
+function decodeTable(fields: Fields): Omit<ManifestTable, 'columnId'> {
+  const [level, number, sizeBytes] = [fields.varint(), fields.varint(), fields.varint()];
+  fields.bytes();
+  const lastMain = mainOf(fields.bytes());
+  fields.varint();
+  const lastSequence = fields.varint();
   while (fields.varint() !== CUSTOM_END) fields.bytes();
+  const name = `${String(number).padStart(6, '0')}.sst`;
+  return { name, number, level, sizeBytes, lastSequence, lastMain };
+}
+
+/** An edit that removes a table from the database. */
+export function deletionOf({ columnId, level, number }: ManifestTable): Uint8Array {
+  const bytes: number[] = [];
+  for (let value of [Tag.columnFamily, columnId, Tag.deletedFile, level, number]) {
+    for (; value >= 0x80; value = Math.floor(value / 0x80)) bytes.push(0x80 + (value % 0x80));
+    bytes.push(value);
+  }
+  return Uint8Array.from(bytes);
 }

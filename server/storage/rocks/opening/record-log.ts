@@ -12,6 +12,8 @@ import { BOOK_READ_BYTES } from '../limits.ts';
 
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
+/** No disk writes less at once. */
+const SECTOR_BYTES_MIN = 512;
 const FULL = 1;
 const FIRST = 2;
 const MIDDLE = 3;
@@ -88,6 +90,18 @@ export class RecordLog {
     this.#position = offset;
   }
 
+  /** Whether what follows the last good record has only zeros in one of its sectors. */
+  hasEmptySector(): boolean {
+    const sector = Buffer.allocUnsafe(SECTOR_BYTES_MIN);
+    for (let at = this.goodBytes; at < this.sizeBytes; ) {
+      const part = sector.subarray(at % SECTOR_BYTES_MIN);
+      const count = readFully(this.#descriptor, part, at);
+      if (part.subarray(0, count).every((byte) => byte === 0)) return true;
+      at += part.length;
+    }
+    return false;
+  }
+
   close(): void {
     closeSync(this.#descriptor);
   }
@@ -150,6 +164,26 @@ export class RecordLog {
     }
     return true;
   }
+}
+
+/** The bytes that append a short record to a log of `sizeBytes`. */
+export function framed(record: Uint8Array, sizeBytes: number): Buffer {
+  const frame = (type: number, payload: Uint8Array): Buffer => {
+    const bytes = Buffer.concat([Buffer.alloc(HEADER_BYTES), payload]);
+    bytes.writeUInt16LE(payload.length, 4);
+    bytes[6] = type;
+    const crc = crc32c(0, bytes, 6, bytes.length);
+    bytes.writeUInt32LE((((crc >>> 15) | (crc << 17)) + CRC_DELTA) >>> 0);
+    return bytes;
+  };
+  const blockLeft = BLOCK_BYTES - (sizeBytes % BLOCK_BYTES);
+  const room = blockLeft - HEADER_BYTES;
+  if (room < 0) return Buffer.concat([Buffer.alloc(blockLeft), frame(FULL, record)]);
+  if (room >= record.length) return frame(FULL, record);
+  return Buffer.concat([
+    frame(FIRST, record.subarray(0, room)),
+    frame(LAST, record.subarray(room)),
+  ]);
 }
 
 /** A read buffer. Sharing it between logs saves the system from zeroing new memory. */

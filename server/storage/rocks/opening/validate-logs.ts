@@ -43,8 +43,8 @@ export type LogsVerdict =
   | {
       readonly kind: 'early';
       readonly reason: string;
-      readonly damaged: readonly LogSummary[];
-      readonly unusable: readonly LogSummary[];
+      readonly damaged: readonly Pick<LogSummary, 'name' | 'goodBytes'>[];
+      readonly unusable: readonly Pick<LogSummary, 'name'>[];
     }
   /** Writes are irrecoverably lost. */
   | { readonly kind: 'lost'; readonly reason: string };

@@ -2,7 +2,7 @@
 // removed. Method: a second open, files broken in several ways. A failure means a user would see a
 // native error or lose data.
 
-import { readdir, rm, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SILENT_LOGGER } from '../../../../lib/base/logger.ts';
@@ -22,6 +22,11 @@ async function closedStore(): Promise<string> {
   store.commit();
   await store.close();
   return directory;
+}
+
+async function manifestOf(directory: string): Promise<string> {
+  const name = await readFile(path.join(directory, GENERATION, 'CURRENT'), 'latin1');
+  return path.join(directory, GENERATION, name.trim());
 }
 
 describe('opening a store', () => {
@@ -65,6 +70,31 @@ describe('opening a store', () => {
       failure: 'unreadable',
       message: expect.stringContaining(`the store in ${directory} cannot be opened: `),
     });
+  });
+
+  it.each([
+    ['first', (rest: number) => [Buffer.alloc(rest), Buffer.alloc(90, 7)]],
+    ['second', (rest: number) => [Buffer.alloc(rest, 1), Buffer.alloc(300)]],
+  ])('whose last edit of the manifest lacks its %s sector', async (_, torn) => {
+    const directory = await closedStore();
+    const file = await manifestOf(directory);
+    await appendFile(file, Buffer.concat(torn(512 - ((await stat(file)).size % 512))));
+    const store = await openStore(directory);
+    expect(store.getRevision(2, 0, false)).toHaveLength(9);
+  });
+
+  it('whose manifest has a hole in an edit that took effect', async () => {
+    const directory = await closedStore();
+    // This opening moves the write to a table, and deletes its log.
+    const store = await openStore(directory);
+    store.putRevision(3, 0, false, new Uint8Array(9));
+    store.commit();
+    await store.close();
+    const file = await manifestOf(directory);
+    const edits = await readFile(file);
+    await writeFile(file, Buffer.concat([edits.fill(0, 100), Buffer.alloc(1024), Buffer.of(1)]));
+    await expect(open(directory)).rejects.toMatchObject({ failure: 'unreadable' });
+    expect((await readdir(path.dirname(file))).join()).toContain('.sst');
   });
 
   it('whose directory is a file', async () => {
