@@ -28,6 +28,7 @@ const BARE_CHANGES: Readonly<Record<string, string>> = {
   'server/storage/data-dir.ts': 'writeFile',
   'server/storage/log-spill.ts': 'open',
   'server/storage/rocks/opening/blank-block.ts': 'open',
+  'server/storage/rocks/opening/salvage-store.ts': 'truncate',
   'server/storage/rocks/opening/stopped-store.ts': 'symlink',
   'server/storage/rocks/transfer/links.ts': 'link',
   'server/storage/rocks/writeback/space-release.ts': 'open',

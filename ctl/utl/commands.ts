@@ -8,6 +8,7 @@ import type { FlagSet, FlagSpec } from '../../lib/command-line/flag-set.ts';
 import { logLine } from '../../lib/command-line/log-line.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
+import { dataPaths } from '../../server/storage/data-dir.ts';
 import {
   decryptionKeys,
   encryptionKeys,
@@ -26,6 +27,7 @@ import { saveStore } from './stopped-member.ts';
 
 const SAVE_FLAGS: readonly FlagSpec[] = [
   { name: 'data-dir', kind: 'text', initial: '', usage: 'data directory of the member' },
+  { name: 'wal-dir', kind: 'text', initial: '', usage: "the member's --wal-dir, if it has one" },
   ...RECIPIENT_FLAGS,
 ];
 
@@ -160,8 +162,9 @@ async function save(invocation: Invocation, command: 'save' | 'salvage'): Promis
   const dataDir = cleanPath(invocation.flags.text('data-dir'));
   if (dataDir === '')
     throw badArgs('--data-dir is required; of a running member: etcdctl snapshot save');
+  const paths = dataPaths(dataDir, cleanPath(invocation.flags.text('wal-dir')));
   await saveWithKeys(path, await encryptionKeys(invocation.flags), (file) =>
-    saveStore(dataDir, file, command === 'salvage'),
+    saveStore(paths, file, command === 'salvage'),
   );
   writeOut(`Snapshot saved at ${path}\n`);
 }

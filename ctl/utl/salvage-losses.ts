@@ -55,8 +55,8 @@ export class Losses {
   }
 
   /** To be called after the last record. Returns the newest revision if all of it is lost. */
-  end(): number | undefined {
-    const newest = this.#directory?.last?.lastMain ?? 0;
+  end(damagedRevisionMax: number): number | undefined {
+    const newest = Math.max(this.#directory?.last?.lastMain ?? 0, damagedRevisionMax);
     const { main } = this.#last;
     // The damage may be in a revision's own bytes, so only one that follows on is believed.
     const named = this.#records.reduce((end, one) => (one.main === end + 1 ? one.main : end), main);
@@ -92,13 +92,14 @@ export class Losses {
       if (!spans(entry, last.main, last.sub)) skipped.push(entry);
       return true;
     });
-    const [first, final] = [skipped[0], skipped.at(-1)];
+    const ends = skipped.flatMap(({ firstMain, lastMain }) => [firstMain, lastMain]);
+    // The directory's newest pages are not stored, so it may know only a part of the gap.
     const from = Math.max(last.main + 1, this.#compacted + 1);
     const isWhole = main === last.main ? sub === last.sub + 1 : sub === 0;
-    if (first !== undefined && final !== undefined)
-      this.#ranges.push([first.firstMain, final.lastMain]);
-    else if (main > this.#compacted && !isWhole) this.#ranges.push([Math.min(from, main), main]);
-    else if (main > from) this.#ranges.push([from, main - 1]);
+    if (main > this.#compacted && !isWhole) ends.push(Math.min(from, main), main);
+    else if (main > from) ends.push(from, main - 1);
+    ends.sort((a, b) => a - b);
+    if (ends.length > 0) this.#ranges.push([ends[0] ?? 0, ends.at(-1) ?? 0]);
   }
 }
 

@@ -1,10 +1,10 @@
-// Exports a stopped member's store to a snapshot file, even if the member cannot start. The data
-// directory is not modified.
+// Exports a stopped member's store and the rest of its log to a snapshot file, even if the member
+// cannot start. The data directory is not modified.
 
 import { createReadStream, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { utf8Bytes } from '../../lib/base/bytes.ts';
+import { utf8Bytes, utf8Text } from '../../lib/base/bytes.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
@@ -12,7 +12,7 @@ import { logLine } from '../../lib/command-line/log-line.ts';
 import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { indexOf, readDatabaseFacts } from '../../server/storage/bbolt/database-facts.ts';
 import { appendHash, hasHash } from '../../server/storage/bbolt/snapshot-file.ts';
-import { dataPaths } from '../../server/storage/data-dir.ts';
+import { type DataPaths, dataPaths } from '../../server/storage/data-dir.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { exportSnapshot } from '../../server/storage/rocks/bulk/snapshot-file.ts';
 import { isSalvageable, StoreOpenError } from '../../server/storage/rocks/errors.ts';
@@ -20,6 +20,16 @@ import { holdsWrites } from '../../server/storage/rocks/generations/generation-d
 import { openStoppedStore } from '../../server/storage/rocks/opening/stopped-store.ts';
 import type { RocksBackend } from '../../server/storage/rocks/rocks-backend.ts';
 import { openPartFile } from '../part-file.ts';
+import {
+  applyLogTail,
+  exportWithLogTail,
+  hasWrites,
+  type LogTail,
+  readLogTail,
+  storedIn,
+  type Target,
+  warnOfUnusedLog,
+} from './log-tail.ts';
 import { MetaKey } from './revision-record.ts';
 import { salvageInto } from './salvage.ts';
 
@@ -56,39 +66,64 @@ export async function withDatabaseOf<Result>(
   dataDir: string,
   use: (file: string) => Promise<Result>,
 ): Promise<Result> {
-  const database = await maybeBbolt(dataDir);
-  if (database !== undefined) return use(database);
-  const temporary = mkdtempSync(join(tmpdir(), 'etcdutl-'));
+  const scratch = mkdtempSync(join(tmpdir(), 'etcdutl-'));
   try {
-    const file = join(temporary, 'db');
-    await exportStore(dataDir, file);
-    addHash(file);
+    const target = { scratch, file: join(scratch, 'db') };
+    const { file } = await readMember(dataPaths(dataDir), target);
+    if (file === target.file) addHash(file);
     return await use(file);
   } finally {
-    rmSync(temporary, { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 
 /** Writes a stopped member's data to `file` and appends its hash. Throws ExitError. */
-export async function saveStore(dataDir: string, file: string, isSalvage = false): Promise<void> {
+export async function saveStore(paths: DataPaths, file: string, isSalvage: boolean): Promise<void> {
   const part = await openPartFile(file, Exit.error);
+  await part.handle.close();
+  const scratch = mkdtempSync(join(dirname(resolve(file)), 'etcd-store-'));
   try {
-    await part.handle.close();
-    const database = await maybeBbolt(dataDir);
-    if (database === undefined) await exportStore(dataDir, part.path, isSalvage);
-    else await writeScratchFile(part.path, createReadStream(database));
+    const target = { scratch, file: part.path };
+    if (isSalvage && (await maybeBbolt(paths.dataDir)) === undefined) {
+      await explained(paths, () => salvageInto(paths, target), '');
+    } else {
+      const read = await readMember(paths, target);
+      if (read.file !== part.path) await writeScratchFile(part.path, createReadStream(read.file));
+    }
     addHash(part.path);
     await publishFile(part.path, file);
   } finally {
-    rmSync(part.path, { force: true });
+    for (const path of [part.path, scratch]) rmSync(path, { recursive: true, force: true });
   }
+}
+
+export interface ReadMember {
+  /** The target, or the member's own bbolt database if that has everything. */
+  readonly file: string;
+  readonly tail: LogTail;
+}
+
+/** Reads all that a stopped member has, ours or a Go etcd, as one database. Throws ExitError. */
+export async function readMember(paths: DataPaths, target: Target): Promise<ReadMember> {
+  const database = await maybeBbolt(paths.dataDir);
+  if (database === undefined) {
+    const advice = '; etcdutl snapshot salvage saves what is readable';
+    const tail = await explained(paths, () => exportStore(paths, target), advice);
+    return { file: target.file, tail };
+  }
+  const stored = storedIn(database);
+  const tail = readLogTail(paths.wal, stored);
+  warnOfUnusedLog(tail, stored);
+  if (!hasWrites(tail)) return { file: database, tail };
+  await exportWithLogTail(database, tail, target);
+  return { file: target.file, tail };
 }
 
 /**
  * The database of a Go etcd or of a restore, if that is what a member would start from: the
  * store is empty, or older.
  */
-export async function maybeBbolt(dataDir: string): Promise<string | undefined> {
+async function maybeBbolt(dataDir: string): Promise<string | undefined> {
   const { bbolt, rocks } = dataPaths(dataDir);
   if (!isFile(bbolt)) return undefined;
   // Treat a damaged store as non-empty, so that reading it reports the damage.
@@ -107,44 +142,42 @@ async function isNewerThanStore(bbolt: string, directory: string): Promise<boole
   }
 }
 
-async function exportStore(dataDir: string, file: string, isSalvage = false): Promise<void> {
-  const directory = dataPaths(dataDir).rocks;
-  if (!existsSync(directory)) {
+/** Words a failure to read the store. `advice` is added if a salvage may help. */
+async function explained<Result>(
+  { dataDir, rocks }: DataPaths,
+  read: () => Promise<Result>,
+  advice: string,
+): Promise<Result> {
+  if (!existsSync(rocks)) {
     throw new ExitError(Exit.error, `${dataDir} is not the data directory of a member`);
   }
-  const fields = { 'data-dir': dataDir };
   try {
-    await (isSalvage ? salvageInto(directory, file) : exportWhole(directory, file, fields));
+    return await read();
   } catch (cause) {
     const reason =
       cause instanceof StoreOpenError && cause.failure === 'locked'
         ? 'the member is running; use etcdctl snapshot save'
-        : messageOf(cause);
-    const mayHelp = !isSalvage && isSalvageable(cause);
-    const advice = mayHelp ? '; etcdutl snapshot salvage saves what is readable' : '';
-    throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}${advice}`, {
-      cause,
-    });
+        : `${messageOf(cause)}${isSalvageable(cause) ? advice : ''}`;
+    throw new ExitError(Exit.error, `cannot read the store of ${dataDir}: ${reason}`, { cause });
   }
-  logLine(
-    'warn',
-    'read the store alone; writes that are only in the write-ahead log are missing',
-    fields,
-  );
 }
 
-async function exportWhole(
-  directory: string,
-  file: string,
-  fields: { 'data-dir': string },
-): Promise<void> {
-  const { store, isNamed, close } = await openStoppedStore({
-    directory,
-    logger: SILENT_LOGGER,
-    temporaryDirectory: dirname(resolve(file)),
-  });
-  if (!isNamed) logLine('warn', 'CURRENT is missing or damaged; using the only database', fields);
-  await exportSnapshot(store, file, { inThread: false }).finally(close);
+async function exportStore(paths: DataPaths, { scratch, file }: Target): Promise<LogTail> {
+  const options = { directory: paths.rocks, logger: SILENT_LOGGER, temporaryDirectory: scratch };
+  const { store, isNamed, close } = await openStoppedStore(options);
+  try {
+    const fields = { 'data-dir': paths.dataDir };
+    if (!isNamed) logLine('warn', 'CURRENT is missing or damaged; using the only database', fields);
+    const memberIds = store.entries('members').map(([id]) => utf8Text(id));
+    const stored = { index: indexOf(store.get('meta', MetaKey.consistentIndex)), memberIds };
+    const tail = readLogTail(paths.wal, stored);
+    warnOfUnusedLog(tail, stored);
+    await applyLogTail(store, tail);
+    await exportSnapshot(store, file, { durable: false, inThread: false });
+    return tail;
+  } finally {
+    await close();
+  }
 }
 
 function addHash(path: string): void {

@@ -8,6 +8,8 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { hasCode } from './files.ts';
 
+type Content = string | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+
 /** Only the owner may read what clients stored. */
 const FILE_MODE = 0o600;
 
@@ -114,7 +116,7 @@ export async function publishFile(temporary: string, file: string): Promise<void
 /** A reader, or a power cut at any time, finds the old content or the new. */
 export async function replaceFile(
   file: string,
-  content: string | AsyncIterable<Uint8Array>,
+  content: Content,
   mode: number = FILE_MODE,
 ): Promise<void> {
   await writeScratchFile(`${file}.tmp`, content, mode);
@@ -148,7 +150,7 @@ export function removeSync(path: string): void {
 /** Not durable: for a file that no later process reads, or that `publishFile` gets next. */
 export function writeScratchFile(
   file: string,
-  content: string | AsyncIterable<Uint8Array>,
+  content: Content,
   mode: number = FILE_MODE,
 ): Promise<void> {
   if (typeof content === 'string') return writeFile(file, content, { mode });

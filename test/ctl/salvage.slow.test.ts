@@ -65,7 +65,7 @@ const contentOf = (folder: string) =>
 /** Resolves with the report and the keys that differ, all of which the report must cover. */
 async function salvage(damage: (dataDir: string) => void) {
   const dataDir = `${utl.directory}/${run++}`;
-  fs.cpSync(`${utl.directory}/whole/member/rocks`, `${dataDir}/member/rocks`, { recursive: true });
+  fs.cpSync(`${utl.directory}/whole/member`, `${dataDir}/member`, { recursive: true });
   damage(dataDir);
   const before = contentOf(dataDir);
   const saved = await utl.run(['snapshot', 'salvage', `${dataDir}.db`, `--data-dir=${dataDir}`]);
@@ -121,6 +121,35 @@ it('keeps the revision when the newest record is lost', async () => {
 it('warns when the small buckets are damaged', async () => {
   const { report, lost } = await salvage((at) => flipBit(at, /\.sst$/, 'consistent_index'));
   expect([report, lost]).toEqual([expect.stringContaining('lost: possibly leases, users'), []]);
+});
+
+const tablesOf = (dataDir: string) =>
+  fs
+    .readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.sst'))
+    .map((name) => `${dataDir}/${name}`);
+
+const HARMS = {
+  missing: (file: string) => fs.rmSync(file),
+  cut: (file: string) => fs.truncateSync(file, fs.statSync(file).size - 100),
+  'without a footer': (file: string) => {
+    const bytes = fs.readFileSync(file);
+    fs.writeFileSync(file, bytes.fill(0, bytes.length - 100));
+  },
+};
+
+it.each(
+  Object.keys(HARMS).flatMap((harm) =>
+    ['FIRST-k20-', 'SECOND-k40-', 'LAST-last', 'consistent_index'].map((text) => [text, harm]),
+  ),
+)('saves the other tables when the one with %s is %s', async (text, harm) => {
+  const { report, lost, revision } = await salvage((at) =>
+    HARMS[harm](tablesOf(at).findLast((file) => fs.readFileSync(file).includes(text))),
+  );
+  expect(report).toMatch(/^damaged: \d+\.sst (is missing|has)/);
+  expect(revision).toBe(wanted.get('last').revision);
+  expect(lost.length).toBeLessThan(wanted.size - 1000);
+  expect(lost.length === 0).toBe(text === 'consistent_index');
 });
 
 it.each([1, 2, 3])('reports every loss of five flipped bits, under seed %i', async (seed) => {

@@ -73,7 +73,7 @@ export function damageOf(error: unknown): string | undefined {
   return (isInvalid || DAMAGE.test(message)) && !NOT_DAMAGE.test(message) ? message : undefined;
 }
 
-/** A salvage skips corrupt blocks. It cannot make up for a file that is missing or unreadable. */
+/** A salvage skips corrupt blocks and tables. It cannot do without the manifest. */
 export function isSalvageable(error: unknown): boolean {
   return damageOf(error)?.includes('Corruption') === true;
 }

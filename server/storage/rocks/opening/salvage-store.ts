@@ -1,18 +1,29 @@
 // Opens what is readable of a stopped member's store, without modifying its directory.
 
+import { rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
+import { utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { FLUSH_BYTES_MAX } from '../../../../lib/base/memory-budget.ts';
 import type { BlockDirectory } from '../../blocks/block-directory.ts';
 import { BackendView } from '../bulk/view.ts';
-import { StoreOpenError } from '../errors.ts';
+import { damageOf, StoreOpenError } from '../errors.ts';
 import { type ColumnName, Generation } from '../generations/generation.ts';
 import { VIEW_ROWS } from '../limits.ts';
 import { BlockLayout } from '../records/block-layout.ts';
 import { loadState } from '../records/stored-state.ts';
 import { type BlankedBlock, blankBlock } from './blank-block.ts';
-import { inspectGeneration } from './inspect-generation.ts';
+import {
+  type DroppedTable,
+  dropTable,
+  incompleteTables,
+  readManifest,
+  tableNamedIn,
+} from './drop-tables.ts';
+import { type GenerationVerdict, inspectGeneration } from './inspect-generation.ts';
+import type { Manifest, ManifestTable } from './manifest.ts';
 import { linkStore, type StoppedStoreOptions } from './stopped-store.ts';
 import { refuseNewerFormat } from './store-format.ts';
+import { SYNCED_FILE } from './synced-logs.ts';
 
 export interface SalvagedStore {
   /** Every row in it has passed its checksum. */
@@ -20,17 +31,32 @@ export interface SalvagedStore {
   /** The blocks that the store should have; undefined if that is not known. */
   readonly directory: BlockDirectory | undefined;
   readonly blanked: readonly BlankedBlock[];
+  readonly dropped: readonly DroppedTable[];
+  /** Some of the blanked blocks or dropped tables were of the small buckets, or of revisions. */
+  readonly lacksMeta: boolean;
+  readonly lacksRevisions: boolean;
+  /** The newest revision in a damaged table; 0 without one. */
+  readonly damagedRevisionMax: number;
+  /** The stored index is that of the newest stored write, so the Raft log can continue from it. */
+  readonly isIndexSure: boolean;
   /** What is wrong with RocksDB's log or manifest, so that the newest writes may be missing. */
   readonly logProblem: string | undefined;
   close(): Promise<void>;
 }
+
+interface Harm {
+  readonly blanked: BlankedBlock[];
+  readonly dropped: DroppedTable[];
+}
+
+const INDEX_KEY = utf8Bytes('consistent_index');
 
 /** Throws StoreOpenError while the member runs, and whatever RocksDB cannot be helped past. */
 export async function salvageStore(options: StoppedStoreOptions): Promise<SalvagedStore> {
   refuseNewerFormat(options.directory);
   const { temporary, name, remove } = await linkStore(path.resolve(options.directory), options);
   const copy = path.join(temporary, name);
-  const blanked: BlankedBlock[] = [];
+  const harm: Harm = { blanked: [], dropped: [] };
   let generation: Generation | undefined;
   const close = async (): Promise<void> => {
     await generation?.close();
@@ -38,8 +64,16 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
   };
   try {
     const verdict = await inspectGeneration(copy);
-    generation = await openReadable(copy, blanked);
-    const hasMeta = !blanked.some(({ isMeta }) => isMeta);
+    const rest = await trimLogs(copy);
+    if (rest.kind === 'lost' && /CURRENT|MANIFEST/.test(rest.reason)) {
+      throw new StoreOpenError('unreadable', rest.reason.replaceAll(temporary, options.directory));
+    }
+    const hasIndexInLog =
+      rest.kind === 'whole' ? rest.lastWrites.get('meta', INDEX_KEY) !== undefined : undefined;
+    const manifest = readManifest(copy);
+    generation = await openReadable(copy, harm);
+    const extent = extentOf(harm, manifest, hasIndexInLog);
+    const hasMeta = !extent.lacksMeta;
     // This also rolls back a transaction that was written in part.
     const state = await loadState(generation).catch((error: unknown) => {
       if (hasMeta || !(error instanceof StoreOpenError)) throw error;
@@ -50,7 +84,8 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
       directory: layout instanceof BlockLayout ? layout.directory : undefined,
       logProblem:
         'reason' in verdict ? verdict.reason.replaceAll(temporary, options.directory) : undefined,
-      blanked,
+      ...harm,
+      ...extent,
       close,
     };
   } catch (error) {
@@ -59,7 +94,46 @@ export async function salvageStore(options: StoppedStoreOptions): Promise<Salvag
   }
 }
 
-async function openReadable(directory: string, blanked: BlankedBlock[]): Promise<Generation> {
+/** Cuts RocksDB's logs and manifest back to their last consistent state, if they have one. */
+async function trimLogs(directory: string): Promise<GenerationVerdict> {
+  // A start refuses to lose what was synced. A salvage takes what is left.
+  await rm(path.join(directory, SYNCED_FILE), { force: true });
+  const verdict = await inspectGeneration(directory);
+  if (verdict.kind !== 'early') return verdict;
+  for (const { name, goodBytes } of verdict.damaged) {
+    await truncate(path.join(directory, name), goodBytes);
+  }
+  for (const { name } of verdict.unusable) await rm(path.join(directory, name));
+  return await inspectGeneration(directory);
+}
+
+/** `hasIndexInLog` is undefined if RocksDB's logs do not fit its tables. */
+function extentOf(
+  { blanked, dropped }: Harm,
+  { tables, columns }: Manifest,
+  hasIndexInLog: boolean | undefined,
+): Pick<SalvagedStore, 'lacksMeta' | 'lacksRevisions' | 'damagedRevisionMax' | 'isIndexSure'> {
+  const isMeta = ({ columnId }: ManifestTable): boolean => columns.get(columnId)?.name === 'meta';
+  const all = [...tables.values()];
+  const harmed = [...dropped, ...all.filter(({ name }) => blanked.some((b) => b.table === name))];
+  const revisions = harmed.filter((table) => !isMeta(table));
+  // The index is written with every batch, so the log or else the newest table has the last one.
+  const newest = all.filter(isMeta).sort((a, b) => b.lastSequence - a.lastSequence)[0];
+  const hasIndexInTable = !harmed.some(({ name }) => name === newest?.name);
+  return {
+    lacksMeta: harmed.some(isMeta) || blanked.some((block) => block.isMeta),
+    lacksRevisions: revisions.length > 0 || blanked.some((block) => !block.isMeta),
+    damagedRevisionMax: Math.max(0, ...revisions.map(({ lastMain }) => lastMain)),
+    isIndexSure: hasIndexInLog !== undefined && (hasIndexInLog || hasIndexInTable),
+  };
+}
+
+async function openReadable(directory: string, { blanked, dropped }: Harm): Promise<Generation> {
+  const drop = (table: DroppedTable): Promise<void> => {
+    dropped.push(table);
+    return dropTable(directory, table);
+  };
+  for (const table of incompleteTables(directory)) await drop(table);
   const readTo = new Map<ColumnName, Uint8Array>();
   for (;;) {
     let generation: Generation | undefined;
@@ -69,7 +143,10 @@ async function openReadable(directory: string, blanked: BlankedBlock[]): Promise
       return generation;
     } catch (error) {
       await generation?.close();
-      if (!blankBlock(directory, error, blanked)) throw error;
+      if (blankBlock(directory, error, blanked)) continue;
+      const table = tableNamedIn(directory, damageOf(error) ?? '');
+      if (table === undefined) throw error;
+      await drop(table);
     }
   }
 }

@@ -1,0 +1,115 @@
+// The tools that read a stopped member, on a directory whose store is behind its Raft log, as after
+// a power cut. A failure means that an acknowledged write is missing, and that nobody is told.
+
+import * as fs from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { TestCluster } from '../support/cluster.ts';
+import { flipBit } from '../support/faulty-disk.ts';
+import { Tool } from '../support/tool-process.ts';
+
+const LOGGED_WRITES = 50;
+
+let utl: Tool;
+let cluster: TestCluster;
+let wanted: { revision: number; hash: number };
+let copies = 0;
+
+beforeAll(async () => {
+  utl = await Tool.make('etcdutl');
+  cluster = await TestCluster.start({ size: 1 });
+  const member = cluster.member('a');
+  const rocks = `${member.dataDir}/member/rocks`;
+  for (const key of ['NEEDLE', 'other']) await member.client.kv.put(key, key.repeat(5000));
+  await member.stop();
+  await cluster.restart(member);
+  await member.stop();
+  fs.cpSync(rocks, `${cluster.root}/old`, { recursive: true });
+  await cluster.restart(member);
+  const { id } = await member.client.leases.grant(600);
+  for (let i = 0; i < LOGGED_WRITES; i++) await member.client.kv.put(`k${i}`, 'v', { lease: id });
+  const revision = await cluster.compareHashes();
+  wanted = { revision, hash: (await member.hashKv(revision)).hash };
+  await member.kill();
+  fs.rmSync(rocks, { recursive: true });
+  fs.renameSync(`${cluster.root}/old`, rocks);
+});
+
+afterAll(async () => {
+  await cluster.close();
+  utl.remove();
+});
+
+function copy(): string {
+  const dataDir = `${utl.directory}/${copies++}`;
+  fs.cpSync(cluster.member('a').dataDir, dataDir, { recursive: true });
+  return dataDir;
+}
+
+async function contentOf(path: string): Promise<typeof wanted> {
+  const { stdout, stderr } = await utl.run(['hashkv', path, '-w', 'json']);
+  expect(stdout, stderr).not.toBe('');
+  const { hash, hashRevision } = JSON.parse(stdout);
+  return { hash, revision: hashRevision };
+}
+
+const save = (command: string, dataDir: string, ...flags: string[]) =>
+  utl.run(['snapshot', command, `${dataDir}.db`, `--data-dir=${dataDir}`, ...flags]);
+
+it.each(['save', 'salvage'])('snapshot %s applies the log, wherever it is', async (command) => {
+  const dataDir = copy();
+  await save(command, dataDir);
+  expect(await contentOf(`${dataDir}.db`)).toEqual(wanted);
+
+  fs.renameSync(`${dataDir}/member/wal`, `${dataDir}.wal`);
+  const { status, stdout, stderr } = await save(command, dataDir);
+  expect([status, stdout + stderr]).toEqual([0, expect.stringContaining('there is no log in')]);
+  expect(stdout).not.toContain('no damage found\n');
+  expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision - LOGGED_WRITES);
+
+  await save(command, dataDir, `--wal-dir=${dataDir}.wal`);
+  expect(await contentOf(`${dataDir}.db`)).toEqual(wanted);
+  expect(fs.readdirSync(utl.directory).join()).not.toMatch(/etcd-store|\.part/);
+});
+
+it('hashkv and restore apply it too, also to the database of Go etcd', async () => {
+  const dataDir = copy();
+  await utl.run(['snapshot', 'restore', dataDir, `--data-dir=${dataDir}.restored`]);
+  expect(await contentOf(`${dataDir}.restored`)).toEqual(wanted);
+  expect((await utl.run(['swap-back', `--data-dir=${dataDir}`])).status).toBe(0);
+  expect(await contentOf(dataDir)).toEqual(wanted);
+});
+
+it('a salvage adds the log to a damaged store', async () => {
+  const dataDir = copy();
+  flipBit(dataDir, /\.sst$/, 'NEEDLENEEDLE');
+  const { stdout } = await save('salvage', dataDir);
+  expect(stdout).toContain('lost: put of "NEEDLE"');
+  expect(stdout).toMatch(new RegExp(`recovered: .* revisions 4 to ${wanted.revision}; one that`));
+  expect((await contentOf(`${dataDir}.db`)).revision).toBe(wanted.revision);
+});
+
+it("a salvage replaces the damaged end of the store's own log", async () => {
+  const dataDir = copy();
+  flipBit(dataDir, /\.log$/, 20);
+  expect((await save('salvage', dataDir)).stdout).toMatch(/^damaged: .*\nrecovered: /);
+  expect(await contentOf(`${dataDir}.db`)).toEqual(wanted);
+});
+
+it('names a damaged log, and the index after which writes are missing', async () => {
+  const dataDir = copy();
+  flipBit(dataDir, /\.wal$/, 'k25');
+  expect((await save('save', dataDir)).stderr).toMatch(/crc mismatch.*"missing-after-index":\d+/);
+  expect((await save('salvage', dataDir)).stdout).toMatch(
+    /^lost: .* from entry \d+ .*crc mismatch/m,
+  );
+});
+
+it("does not apply another member's log", async () => {
+  const dataDir = copy();
+  await TestCluster.run({ size: 1 }, async (other) => {
+    for (let i = 0; i < 20; i++) await other.anyClient().kv.put('foreign', '');
+    await other.member('a').stop();
+    const { stderr } = await save('save', dataDir, `--wal-dir=${other.root}/a/member/wal`);
+    expect(stderr).toContain('which the database does not know');
+  });
+});
