@@ -114,6 +114,18 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       },
     ],
   },
+  power: {
+    about: 'power cuts on ext4 and XFS, under members and tools; needs root',
+    run: 'power/run.ts',
+    page: 'power/README.md',
+    steps: [
+      { parts: [5], minutes: 15, env: `${SEEDED} POWER_CUTS=150` },
+      {
+        ...{ name: 'power-short', parts: 'always', minutes: 6, within: 'power' },
+        ...{ env: `${SEEDED} POWER_CUTS=10`, args: 'short' },
+      },
+    ],
+  },
   robustness: {
     about: 'the recorded history of a cluster under faults',
     run: 'robustness/robustness.ts',

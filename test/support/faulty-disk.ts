@@ -112,13 +112,13 @@ export class Volume {
 }
 
 /** Compiles a C file of this folder, once for each version of it. Returns the program. */
-export function compiled(name: string): string {
+export function compiled(name: string, flags: readonly string[] = []): string {
   const source = join(ROOT, `test/support/${name}.c`);
   const output = join(ROOT, `dist/test-tools/${name}-${fs.statSync(source).ctimeMs}`);
   if (fs.existsSync(output)) return output;
   fs.mkdirSync(dirname(output), { recursive: true });
   // Another test may be compiling or running it.
-  execFileSync('cc', ['-O', '-o', `${output}.${process.pid}`, source]);
+  execFileSync('cc', ['-O', '-o', `${output}.${process.pid}`, source, ...flags]);
   fs.renameSync(`${output}.${process.pid}`, output);
   return output;
 }
