@@ -1,5 +1,6 @@
 // Opens a database for reading: a snapshot, a copy of a member's database, or a stopped member's
 // data directory.
+
 import { statSync } from 'node:fs';
 import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { BboltReader } from '../../server/storage/bbolt/bbolt-reader.ts';
@@ -7,6 +8,7 @@ import { BboltError } from '../../server/storage/bbolt/page.ts';
 import type { DiskFile } from '../../server/storage/file-system.ts';
 import { NODE_FILE_SYSTEM } from '../../server/storage/node-file-system.ts';
 import { errorText } from '../failure.ts';
+import { PACKING_HEAD_BYTES, packingAdvice } from './packing.ts';
 import { dataDirOf, withDatabaseOf } from './stopped-member.ts';
 
 /**
@@ -39,7 +41,9 @@ function openReader(file: DiskFile): BboltReader {
     return new BboltReader(file);
   } catch (error) {
     if (!(error instanceof BboltError)) throw error;
-    throw new ExitError(Exit.error, 'invalid database', { cause: error });
+    const head = new Uint8Array(PACKING_HEAD_BYTES);
+    file.read(head, 0);
+    throw new ExitError(Exit.error, packingAdvice(head) ?? 'invalid database', { cause: error });
   }
 }
 
