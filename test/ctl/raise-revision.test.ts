@@ -28,7 +28,7 @@ it('a member goes on with its keys, leases and IDs, at a raised revision', async
   );
   const { id: lease } = await client.leases.grant(600);
   const { header: before } = await client.kv.put('a', 'A', { lease });
-  expect((await raise.run(['--bump-revision=1000'])).stderr).toContain('another process');
+  expect((await raise.run(['--bump-revision=1000'])).stderr).toContain('the member is running');
   await server.kill();
   expect((await raise.run([])).stderr).toContain('--bump-revision is required');
   expect((await raise.run(['--bump-revision=1000'])).stdout).toBe('{"revision":1002}\n');

@@ -5,7 +5,9 @@ import * as fs from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { TestCluster } from '../support/cluster.ts';
 import { flipBit } from '../support/faulty-disk.ts';
+import { mustRun } from '../support/run.ts';
 import { Tool } from '../support/tool-process.ts';
+import { retried } from '../support/until.ts';
 
 const LOGGED_WRITES = 50;
 
@@ -111,5 +113,50 @@ it("does not apply another member's log", async () => {
     await other.member('a').stop();
     const { stderr } = await save('save', dataDir, `--wal-dir=${other.root}/a/member/wal`);
     expect(stderr).toContain('which the database does not know');
+  });
+});
+
+it.each([
+  ['tar', 'tar -cf packed saved.db', 'tar -xf FILE'],
+  ['tar', 'tar -czf packed saved.db', 'tar -xf FILE'],
+  ['zip', String.raw`printf 'PK\3\4' | cat - saved.db > packed`, 'unzip FILE'],
+  ['zstd', String.raw`printf '\50\265\57\375' | cat - saved.db > packed`, 'zstd -dc FILE'],
+  ['xz', String.raw`printf '\3757zXZ\0' | cat - saved.db > packed`, 'xz -dc FILE'],
+])('names %s as the packing after %s', async (name, pack, unpack) => {
+  await utl.run(['snapshot', 'save', 'saved.db', `--data-dir=${copy()}`]);
+  await mustRun('sh', ['-c', pack], { cwd: utl.directory });
+  for (const command of [['status'], ['restore', '--data-dir=unpacked']]) {
+    const { status, stderr } = await utl.run(['snapshot', ...command, 'packed']);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(`with ${name}; .*${unpack}`)]);
+  }
+});
+
+it("a member ignores another history's database of the same index, even with its own ID", async () => {
+  await TestCluster.run({ size: 1 }, async (own) => {
+    const member = own.member('a');
+    for (const key of ['foreign', 'own']) {
+      await member.stop();
+      member.wipe();
+      await own.restart(member);
+      await member.whenLogged(/cluster version/);
+      await retried('a put', () => member.client.kv.put(key, ''));
+      await member.stop();
+      await utl.run(['snapshot', 'save', `${own.root}/${key}.db`, `--data-dir=${member.dataDir}`]);
+      if (key === 'foreign') await own.restart(member);
+    }
+    const [foreign, ownFile] = [`${own.root}/foreign.db`, `${own.root}/own.db`];
+    for (const [file, isTaken] of [
+      [foreign, false],
+      [ownFile, true],
+    ] as const) {
+      const dataDir = `${file}.etcd`;
+      fs.cpSync(member.dataDir, dataDir, { recursive: true });
+      fs.copyFileSync(file, `${dataDir}/member/snap/db`);
+      const process = await own.launch(member, [`--data-dir=${dataDir}`]);
+      await process.ready();
+      await member.stop();
+      expect(process.log.includes('took over the bbolt database')).toBe(isTaken);
+      expect(process.log.includes('ignoring a bbolt database')).toBe(!isTaken);
+    }
   });
 });

@@ -3,14 +3,21 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { equalBytes, utf8Bytes } from '../../../lib/base/bytes.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
+import { mainOf, subOf } from '../../../lib/base/revision-key.ts';
 import { moveSync } from '../../../lib/process/durable-files.ts';
+import { nextTurn } from '../../../lib/process/real-timers.ts';
 import { readPosition } from '../../node/entry-applier.ts';
+import { BboltReader } from '../../storage/bbolt/bbolt-reader.ts';
 import { readDatabaseFacts } from '../../storage/bbolt/database-facts.ts';
+import { BboltError } from '../../storage/bbolt/page.ts';
+import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { importSnapshot } from '../../storage/rocks/bulk/snapshot-file.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { FoundLog } from './raft-log.ts';
 
+const COMPARED_ROWS = 1000;
 const BYTES_PER_MEGABYTE = 1024 * 1024;
 
 /**
@@ -32,13 +39,45 @@ export async function adoptDatabase(
     await importSnapshot(backend, path);
     return true;
   }
-  // Nothing is applied before a takeover has ended.
-  if (readDatabaseFacts(path)?.index === index) return true;
+  // Nothing is applied before a takeover has ended. Another cluster's file may have the same index.
+  const facts = readDatabaseFacts(path);
+  const isOwn = facts?.memberIds.some((id) => backend.get('members', utf8Bytes(id)) !== undefined);
+  const mayBeCopy = facts?.index === index && (isOwn === true || facts.memberIds.length === 0);
+  if (mayBeCopy && (await isCopyOf(path, backend))) return true;
   logger.warn('ignoring a bbolt database: the member has its own data', {
     path,
     hint: 'use etcdutl snapshot restore to start from a snapshot',
   });
   return false;
+}
+
+/** Whether the store has the file's records. Membership is left out, since a takeover amends it. */
+async function isCopyOf(path: string, backend: RocksBackend): Promise<boolean> {
+  const file = NODE_FILE_SYSTEM.open(path, 'read');
+  try {
+    const reader = new BboltReader(file);
+    for (const bucket of ['lease', 'authUsers', 'authRoles'] as const) {
+      for (const [key, value] of reader.pairs(utf8Bytes(bucket))) {
+        if (!isEqual(backend.get(bucket, key), value)) return false;
+      }
+    }
+    for (const batch of reader.batches(utf8Bytes('key'), COMPARED_ROWS)) {
+      for (const [key, value] of batch) {
+        if (!isEqual(backend.getRevision(mainOf(key), subOf(key)), value)) return false;
+      }
+      await nextTurn();
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof BboltError) return false;
+    throw error;
+  } finally {
+    file.close();
+  }
+}
+
+function isEqual(stored: Uint8Array | undefined, value: Uint8Array): boolean {
+  return stored !== undefined && equalBytes(stored, value);
 }
 
 /**
