@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { cleanPath } from '../../lib/base/clean-path.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
+import { shownName } from '../../lib/base/password-request.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { badArgs, Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import { askSecret, readInput } from '../../lib/command-line/terminal.ts';
@@ -13,7 +14,12 @@ import { BCRYPT_COST_DEFAULT } from '../../server/config/limits.ts';
 import { loadBcrypt } from '../../server/identity/bcrypt.ts';
 import { PASSWORD_BYTES_MAX } from '../../server/identity/limits.ts';
 import { dataPaths } from '../../server/storage/data-dir.ts';
-import { writePasswordRequest } from '../../server/storage/password-request.ts';
+import {
+  passwordRequestPath,
+  writePasswordRequest,
+} from '../../server/storage/password-request.ts';
+
+const NAME_ONLY = '--user takes a name without a password, which is read from standard input';
 
 export const resetPasswordCommand: Command = {
   use: 'reset-password --data-dir {data dir}',
@@ -37,15 +43,28 @@ async function reset({ flags, args }: Invocation): Promise<void> {
   const paths = dataPaths(dataDir);
   if (!existsSync(paths.snap)) {
     const reason = 'is not the data directory of a member, or cannot be read';
-    throw new ExitError(Exit.error, `${dataDir} ${reason}`);
+    // The operator's volumes have the data directory in this folder.
+    const inside = existsSync(dataPaths(`${dataDir}/data`).snap) ? `; try ${dataDir}/data` : '';
+    throw new ExitError(Exit.error, `${dataDir} ${reason}${inside}`);
   }
-  const password = await readPassword(user);
+  // Other names may have a colon, as those from certificates do.
+  if (user.startsWith('root:')) throw badArgs(NAME_ONLY);
+  const password = await readPassword(shownName(user));
+  if (user.endsWith(`:${password}`)) throw badArgs(NAME_ONLY);
+  const isReplacing = existsSync(passwordRequestPath(paths));
   const bcrypt = await loadBcrypt();
   const hash = await bcrypt.hash(password, await bcrypt.genSalt(BCRYPT_COST_DEFAULT, 'a'));
   try {
     writePasswordRequest(paths, { user, hash, createdMs: Date.now() });
   } catch (cause) {
     throw new ExitError(Exit.error, `cannot write to ${dataDir}: ${messageOf(cause)}`, { cause });
+  }
+  if (isReplacing) writeOut('This replaces an earlier request, which has not been applied.\n');
+  if (user !== 'root') {
+    writeOut(
+      `The user ${JSON.stringify(shownName(user))} will get the role root, and is added if it is missing.\n` +
+        `To change only a password, delete ${passwordRequestPath(paths)} and use etcdctl user passwd.\n`,
+    );
   }
   writeOut('Restart this member within an hour. The password changes when it starts.\n');
 }

@@ -6,3 +6,8 @@ export interface PasswordRequest {
   readonly hash: string;
   readonly createdMs: number;
 }
+
+/** What follows a colon may be a password that was given as etcdctl takes it. */
+export function shownName(user: string): string {
+  return user.replace(/:.*/s, ':…');
+}

@@ -4,7 +4,7 @@
 import type { Clock } from '../../lib/base/clock.ts';
 import { isEtcdError } from '../../lib/base/errors.ts';
 import type { Logger } from '../../lib/base/logger.ts';
-import type { PasswordRequest } from '../../lib/base/password-request.ts';
+import { type PasswordRequest, shownName } from '../../lib/base/password-request.ts';
 import {
   encodeAuthUserAddRequest,
   encodeAuthUserChangePasswordRequest,
@@ -32,8 +32,12 @@ export async function resetPassword(
   try {
     const request = take();
     if (request === undefined) return;
+    const isGranted = !deps.auth.hasRole(request.user, ROOT);
     await apply(deps, request);
-    deps.logger.warn('reset a password from the data directory', { 'user-name': request.user });
+    deps.logger.warn('reset a password from the data directory', {
+      'user-name': shownName(request.user),
+      'granted-role-root': isGranted,
+    });
   } catch (error) {
     deps.logger.error('failed to reset a password; run etcdutl reset-password again', { error });
   }
@@ -44,8 +48,14 @@ async function apply(deps: ResetDeps, { user, hash, createdMs }: PasswordRequest
   if (Math.abs(clock.wallMs() - createdMs) > PASSWORD_REQUEST_MS_MAX) {
     throw new Error('the request is more than an hour old');
   }
+  const names = auth.userNames();
+  if (!names.includes(user) && names.includes(user.replace(/:.*/s, ''))) {
+    throw new Error(
+      `${shownName(user)} is an existing user and a password; give --user only a name`,
+    );
+  }
   if (auth.hasNoPassword(user)) {
-    throw new Error(`${user} was added with --no-password; name a new user with --user`);
+    throw new Error(`${shownName(user)} was added with --no-password; name a new user with --user`);
   }
   const fields = { name: user, password: '', hashedPassword: btoa(hash) };
   await propose(deps, () =>
