@@ -1,17 +1,17 @@
 // `etcdutl check-config`: prints a member's settings as it would use them, and fails on anything
-// that its start would refuse or warn of. It does not look at the data directory.
+// that its start would refuse or warn of. Of the data directory it asks only whether it has a log.
 import { shorten } from '../../lib/base/message-of.ts';
 import { escapeControls } from '../../lib/base/safe-text.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
 import type { EffectiveSetting } from '../../server/cli/effective-settings.ts';
-import { CONFIG_FILE_FLAG, loadMember } from './member-settings.ts';
+import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkConfigCommand: Command = {
-  use: 'check-config [--config-file {file}] [-- {flags of the member}]',
+  use: 'check-config [--config-file {file}] [--environment-file {file}] [-- {flags of the member}]',
   short: "Prints a member's settings with their sources, and fails on any warning",
-  flags: [CONFIG_FILE_FLAG],
+  flags: SETTINGS_FLAGS,
   run: checkConfig,
 };
 
@@ -20,13 +20,18 @@ async function checkConfig(invocation: Invocation): Promise<void> {
   const problems = [...findings];
   if (loaded !== undefined) {
     const { effectiveSettings } = await import('../../server/cli/effective-settings.ts');
-    const { inspectFiles } = await import('./dry-run.ts');
+    const { inspectSettings } = await import('./dry-run.ts');
     printSettings(effectiveSettings(loaded.config, loaded.settings));
-    problems.push(...(await inspectFiles(loaded.config)));
+    problems.push(...(await inspectSettings(loaded.config)));
   }
-  for (const { kind, text } of problems) writeOut(`${kind}: ${escapeControls(shorten(text))}\n`);
-  if (problems.length > 0) throw new SilentExit(Exit.error);
-  writeOut('The configuration is valid.\n');
+  // The files of all members are often checked on one machine.
+  const foreign = problems.find(({ text }) => text.endsWith('cannot assign requested address'));
+  for (const problem of problems) {
+    const kind = problem === foreign ? 'refused on this machine' : problem.kind;
+    writeOut(`${kind}: ${escapeControls(shorten(problem.text))}\n`);
+  }
+  if (problems.some((problem) => problem !== foreign)) throw new SilentExit(Exit.error);
+  writeOut(`The configuration is valid${foreign ? ' only on a machine with that address' : ''}.\n`);
 }
 
 function printSettings(settings: readonly EffectiveSetting[]): void {

@@ -3,13 +3,13 @@ import { shorten } from '../../lib/base/message-of.ts';
 import type { Command, Invocation } from '../../lib/command-line/command.ts';
 import { Exit, SilentExit } from '../../lib/command-line/exit-error.ts';
 import { writeOut } from '../../lib/process/output.ts';
-import { CONFIG_FILE_FLAG, loadMember } from './member-settings.ts';
+import { loadMember, SETTINGS_FLAGS } from './member-settings.ts';
 
 export const checkCommand: Command = {
-  use: 'check [--config-file {file}] [--data-dir {data dir}] [-- {flags of the member}]',
+  use: 'check [--config-file {file}] [--environment-file {file}] [--data-dir {data dir}] [-- {flags of the member}]',
   short: "Reports what starting on an etcd member's settings and data would change or refuse",
   flags: [
-    CONFIG_FILE_FLAG,
+    ...SETTINGS_FLAGS,
     {
       name: 'data-dir',
       kind: 'text',

@@ -1,11 +1,13 @@
 // Finds out what a start with this configuration would do to an existing data directory, and
 // whether it would be refused. It only reads, so the member that has the directory may be running.
-import { accessSync, constants, existsSync } from 'node:fs';
+
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { readKeys } from '../../lib/age/keys.ts';
 import { SILENT_LOGGER } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import { compareMinorVersions, minorVersion, SERVER_VERSION } from '../../lib/base/version.ts';
 import { freeBytesOf } from '../../lib/process/disk-space.ts';
+import { hasCode } from '../../lib/process/files.ts';
 import { PROCESS_SCHEDULER } from '../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../lib/process/system-clock.ts';
 import { readPemFile } from '../../lib/process/text-file.ts';
@@ -13,8 +15,10 @@ import { archiveKeyWarnings } from '../../server/archive/key-warnings.ts';
 import type { ServerConfig } from '../../server/config/config.ts';
 import { openTokens } from '../../server/identity/open-tokens.ts';
 import { parseRevokedSerials } from '../../server/listen/crl.ts';
+import { verifiedCluster } from '../../server/member/boot/bootstrap.ts';
 import { hasDatabase } from '../../server/member/boot/prepare-database.ts';
 import { type FoundLog, findLog } from '../../server/member/boot/raft-log.ts';
+import { readRootPassword } from '../../server/member/boot/root-password.ts';
 import { readAuditPolicy } from '../../server/member/services/open-audit.ts';
 import { checkCertificates } from '../../server/member/sockets/check-certificates.ts';
 import {
@@ -22,11 +26,13 @@ import {
   readDatabaseFacts,
 } from '../../server/storage/bbolt/database-facts.ts';
 import { type DataPaths, dataPaths, inspectDataDir } from '../../server/storage/data-dir.ts';
+import { readReplacement } from '../../server/storage/disk-records.ts';
 import { holdsWrites } from '../../server/storage/rocks/generations/generation-directory.ts';
 import { SnapDirectory } from '../../server/storage/snap/snap-directory.ts';
 import { Wal } from '../../server/storage/wal/wal.ts';
 import { parseImage } from '../../server/v2/image-reader.ts';
 import { V2Store } from '../../server/v2/store.ts';
+import { checkAddresses, checkLogFiles, checkPorts } from './start-checks.ts';
 
 export interface Finding {
   readonly kind: 'refused' | 'change' | 'warning' | 'info';
@@ -34,13 +40,17 @@ export interface Finding {
 }
 
 export async function dryRun(config: ServerConfig): Promise<readonly Finding[]> {
-  return [...(await inspectFiles(config)), ...(await orRefusal(() => inspectDirectory(config)))];
+  return [...(await inspectSettings(config)), ...(await orRefusal(() => inspectDirectory(config)))];
 }
 
-/** Reads the files that the settings name, with the code that a start uses. */
-export async function inspectFiles(config: ServerConfig): Promise<readonly Finding[]> {
+/** Checks the settings and the files that they name, with the code that a start uses. */
+export async function inspectSettings(config: ServerConfig): Promise<readonly Finding[]> {
   const { archive, audit, authToken, authTokenTtlSeconds, clientTls, peerTls } = config;
   const checks: (() => readonly string[] | Promise<readonly string[]>)[] = [
+    ...[checkPorts, checkLogFiles, checkFirstStart].map((check) => async () => {
+      await check(config);
+      return [];
+    }),
     () => checkCertificates(config),
     ...[clientTls, peerTls].map(({ crlFile }) => () => {
       if (crlFile !== '') parseRevokedSerials(readPemFile(crlFile));
@@ -60,7 +70,29 @@ export async function inspectFiles(config: ServerConfig): Promise<readonly Findi
   const findings = checks.map((check) =>
     orRefusal(async () => (await check()).map((text) => ({ kind: 'warning', text }))),
   );
-  return (await Promise.all(findings)).flat();
+  const found = (await Promise.all(findings)).flat();
+  // Listeners would report a bad certificate a second time.
+  if (found.some(({ kind }) => kind === 'refused')) return found;
+  return [...found, ...(await orRefusal(() => checkAddresses(config).then(() => [])))];
+}
+
+/** A member that has a log ignores these settings. */
+async function checkFirstStart(config: ServerConfig): Promise<void> {
+  const { dataDir, wal } = dataPaths(config.dataDir, config.walDir);
+  const { srvDomain, endpoints } = config.discovery;
+  if (mayHaveLog(wal) || config.forceNewCluster || readReplacement(dataDir) !== undefined) return;
+  if (config.rootPassword !== undefined) readRootPassword(config, config.rootPassword);
+  if (srvDomain === '' && endpoints.length === 0) await verifiedCluster(config);
+}
+
+/** Another user than the member's cannot look. */
+function mayHaveLog(wal: string): boolean {
+  try {
+    statSync(wal);
+    return Wal.exists(wal);
+  } catch (error) {
+    return hasCode(error, 'EACCES');
+  }
 }
 
 async function orRefusal(

@@ -1,16 +1,27 @@
 // Loads a member's settings for a check, from the same file, flags and variables as its start.
+
+import { statSync } from 'node:fs';
+import { messageOf } from '../../lib/base/message-of.ts';
 import type { Invocation } from '../../lib/command-line/command.ts';
+import { Exit, ExitError } from '../../lib/command-line/exit-error.ts';
 import type { FlagSpec } from '../../lib/command-line/flag-set.ts';
+import { readNamedFile } from '../../lib/process/files.ts';
 import type { LogNote } from '../../server/config/config-error.ts';
 import type { LoadOutcome } from '../../server/config/config-load.ts';
+import { CONFIG_FILE_BYTES_MAX } from '../../server/config/limits.ts';
 import type { Finding } from './dry-run.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
 
-export const CONFIG_FILE_FLAG: FlagSpec = {
-  name: 'config-file',
-  kind: 'text',
-  initial: '',
-  usage: 'configuration file of the member',
-};
+// Node.js takes --env-file for itself, wherever it stands.
+export const SETTINGS_FLAGS: readonly FlagSpec[] = [
+  { name: 'config-file', kind: 'text', initial: '', usage: 'configuration file of the member' },
+  {
+    name: 'environment-file',
+    kind: 'text',
+    initial: '',
+    usage: "the member's variables, as in /etc/default/etcd, in place of this shell's",
+  },
+];
 
 export interface LoadedMember {
   /** Undefined if the settings are refused. */
@@ -19,18 +30,55 @@ export interface LoadedMember {
 }
 
 export async function loadMember({ flags, args }: Invocation): Promise<LoadedMember> {
-  const file = flags.text(CONFIG_FILE_FLAG.name);
+  const file = flags.text('config-file');
   // A whole command line may be pasted, with the program in front.
   const given =
     /(?:^|\/)etcd$/.test(args[0] ?? '') && !args[0]?.startsWith('-') ? args.slice(1) : args;
   const { loadProcessConfig } = await import('../../server/cli/process-config.ts');
-  const outcome = loadProcessConfig([...(file ? [`--config-file=${file}`] : []), ...given]);
-  const findings = outcome.notes.flatMap(findingsOf);
+  const { variables, findings } = readEnvironment(flags.text('environment-file'));
+  const outcome = loadProcessConfig(
+    [...(file ? [`--config-file=${file}`] : []), ...given],
+    variables,
+  );
+  findings.push(...outcome.notes.flatMap(findingsOf));
   if (outcome.kind === 'run') return { loaded: outcome, findings };
+  const mistaken = [file, ...given].find(hasVariables);
+  if (mistaken !== undefined) {
+    const text = `${mistaken} is a file of variables: pass it with --environment-file`;
+    return { loaded: undefined, findings: [{ kind: 'refused', text }] };
+  }
   if (findings.some(({ kind }) => kind === 'refused')) return { loaded: undefined, findings };
   const [line = ''] = outcome.stderr.split('\nUsage:');
   const text = line || 'these flags start no member';
   return { loaded: undefined, findings: [...findings, { kind: 'refused', text }] };
+}
+
+function readEnvironment(path: string): { variables: NodeJS.ProcessEnv; findings: Finding[] } {
+  if (path === '') return { variables: process.env, findings: [] };
+  const { variables, ignoredLines } = parseEnvironmentFile(readSmallFile(path));
+  const findings = ignoredLines.map((line): Finding => {
+    const text = `systemd ignores line ${line} of ${path}: write NAME=value, without "export"`;
+    return { kind: 'warning', text };
+  });
+  return { variables, findings };
+}
+
+function hasVariables(path: string): boolean {
+  try {
+    return statSync(path).isFile() && /^(?:export )?ETCD_\w+=/m.test(readSmallFile(path));
+  } catch {
+    return false;
+  }
+}
+
+/** A byte order mark stays, because systemd does not skip it either. Throws ExitError. */
+function readSmallFile(path: string): string {
+  try {
+    if (statSync(path).size > CONFIG_FILE_BYTES_MAX) throw new Error(`${path} is too large`);
+    return readNamedFile(path).toString();
+  } catch (cause) {
+    throw new ExitError(Exit.error, messageOf(cause), { cause });
+  }
 }
 
 function findingsOf({ level, message, fields }: LogNote): readonly Finding[] {

@@ -9,10 +9,13 @@ import { versionText } from '../config/usage.ts';
 import { findDefaultHost } from './default-host.ts';
 
 /** `args`: the flags, without the name of the program. */
-export function loadProcessConfig(args: readonly string[]): LoadOutcome {
+export function loadProcessConfig(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv = process.env,
+): LoadOutcome {
   return loadConfig({
     args: ['etcd', ...args],
-    environment: process.env,
+    environment,
     versionText: versionText(process.platform, process.arch, process.versions.node),
     readFile: readConfigFile,
     defaultHost: findDefaultHost,

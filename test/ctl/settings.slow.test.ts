@@ -5,6 +5,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdClient } from '../../client/client.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { ROOT } from '../support/paths.ts';
+import { PROGRAMS } from '../support/programs.ts';
+import { run } from '../support/run.ts';
 import { PATIENT, ServerProcess } from '../support/server-process.ts';
 import { Tool } from '../support/tool-process.ts';
 import { until } from '../support/until.ts';
@@ -44,6 +48,53 @@ describe('check-config', () => {
     expect([status, stdout]).toEqual([1, expect.stringMatching(`refused: .*${cause}`)]);
   });
 
+  it.each<[string, (ports: string[]) => string[], string]>([
+    ['a name outside the cluster', () => ['--name=other'], 'local name'],
+    ["another member's URL", () => ['--name=b'], 'initial-advertise-peer-urls'],
+    ['one URL twice', ([, peer]) => [`--initial-cluster=a=${peer},b=${peer}`], 'duplicate url'],
+    ['one port for both sides', ([, peer]) => [`--listen-client-urls=${peer}`], 'same port'],
+    ['one port for metrics', ([client]) => [`--listen-metrics-urls=${client}`], 'same port'],
+    ['TLS without a key', ([url]) => [`--listen-client-urls=${url.replace('p:', 'ps:')}`], 'TLS'],
+    ['a log in a missing folder', () => ['--log-outputs=/missing/etcd.log'], '/missing'],
+    ['an audit log that is a folder', () => ['--audit-log-path=/'], 'is a directory'],
+  ])('refuses %s, as a start does', async (_, slip, cause) => {
+    const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
+    const [client, peer, other] = urls;
+    const good = [
+      ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
+      ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`],
+      `--initial-cluster=a=${peer},b=${other}`,
+    ];
+    expect((await check(good)).stdout).toContain('The configuration is valid.');
+    const flags = [...good, ...slip(urls), `--data-dir=${utl.directory}/${new URL(peer).port}`];
+    const { status, stdout } = await check(flags);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(`refused: .*${cause}`)]);
+    expect((await run(process.execPath, [PROGRAMS.etcd, '--name=a', ...flags])).code).toBe(1);
+  });
+
+  it('passes the settings of a running member, which ignores its initial cluster', async () => {
+    const member = await ServerProcess.start();
+    onTestFinished(() => member.remove());
+    const url = `http://${member.endpoint}`;
+    const urls = [`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`];
+    const stale = '--initial-cluster=other=http://127.0.0.1:1';
+    const { status, stdout } = await check([...urls, stale, `--data-dir=${member.dataDir}`]);
+    expect(status, stdout).toBe(0);
+  });
+
+  it("reads the environment file of the service, and not the shell's variables", async () => {
+    const file = join(ROOT, 'docs/systemd/etcd.env');
+    const env = { ETCD_NAME: 'shell' };
+    const { status, stdout } = await utl.run(['check-config', `--environment-file=${file}`], {
+      env,
+    });
+    expect(stdout).toMatch(/^name +variable +infra1$/m);
+    expect([status, stdout]).toEqual([0, expect.stringContaining('valid only on a machine with')]);
+    for (const slip of [`--config-file=${file}`, file]) {
+      expect((await utl.run(['check-config', slip])).stdout).toContain('with --environment-file');
+    }
+  });
+
   it('prints no password', async () => {
     const { stdout } = await check(['--discovery-user=u', '--discovery-password=SECRET']);
     expect(stdout).toMatch(/^discovery-password +flag/m);
@@ -65,6 +116,7 @@ describe('reset-password', () => {
       file: join(member.dataDir, 'member/PASSWORD'),
       reset: (stdin: string, ...flags: string[]) =>
         utl.run(['reset-password', `--data-dir=${member.dataDir}`, ...flags], { stdin }),
+      log: () => member.output,
       async restart(logged: string) {
         await member.restart();
         await until(logged, () => member.output.includes(logged));
@@ -105,6 +157,25 @@ describe('reset-password', () => {
     await reset('new', '--user=rescue');
     await restart(DONE);
     expect(await isRoot('rescue', 'new')).toBe(true);
+  });
+
+  it('takes no password in the name, and logs none', async () => {
+    const { file, reset, restart, isRoot, log } = await locked('kept');
+    for (const user of ['root:s3cret', 'root:other', 'admin:s3cret']) {
+      expect((await reset('s3cret', `--user=${user}`)).stderr).toContain('without a password');
+    }
+    expect(existsSync(file)).toBe(false);
+    await reset('new', '--user=system:s3cret');
+    await restart(DONE);
+    expect([await isRoot('system:s3cret', 'new'), log().includes('s3cret')]).toEqual([true, false]);
+  });
+
+  it('says that it grants the role root, and that it replaces a request', async () => {
+    const { reset } = await locked('kept');
+    expect((await reset('new')).stdout).not.toMatch(/role|replaces/);
+    expect((await reset('new', '--user=app')).stdout).toMatch(
+      /replaces.*"app" will get the role root/s,
+    );
   });
 
   it('refuses a bad password or directory, and leaves nothing', async () => {

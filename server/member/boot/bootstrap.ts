@@ -70,11 +70,17 @@ export async function foundCluster(given: ServerConfig, logger: Logger): Promise
   }
 }
 
+/** Checks the initial cluster of a member with an empty disk. It asks no other member. */
+export async function verifiedCluster(config: ServerConfig): Promise<InitialCluster> {
+  const resolve = async (host: string): Promise<string[]> =>
+    (await lookup(host, { all: true })).map(({ address }) => address);
+  if (config.initialClusterState === 'new') await verifyBootstrap(config, resolve);
+  else verifyJoinExisting(config);
+  return configuredCluster(config);
+}
+
 async function newCluster(config: ServerConfig, logger: Logger): Promise<FoundCluster> {
-  await verifyBootstrap(config, async (host) =>
-    (await lookup(host, { all: true })).map(({ address }) => address),
-  );
-  const cluster = configuredCluster(config);
+  const cluster = await verifiedCluster(config);
   const memberId = ownMember(config, cluster.members).id;
   const others = cluster.members.filter(({ id }) => id !== memberId);
   if (others.length > 0) await refuseSecondStart(config, memberId, others, logger);
@@ -106,8 +112,7 @@ async function refuseSecondStart(
 }
 
 async function existingCluster(config: ServerConfig, logger: Logger): Promise<FoundCluster> {
-  verifyJoinExisting(config);
-  const configured = configuredCluster(config).members;
+  const configured = (await verifiedCluster(config)).members;
   const self = ownMember(config, configured);
   const remoteUrls = configured
     .filter((member) => member !== self)

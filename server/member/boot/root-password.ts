@@ -13,7 +13,7 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../../lib/proto/payload-field.ts';
 import { ROOT } from '../../auth/auth-store.ts';
-import type { RootPassword } from '../../config/config.ts';
+import type { RootPassword, ServerConfig } from '../../config/config.ts';
 import { StartError } from '../../host/start-error.ts';
 import { createPasswords } from '../parts/call-access.ts';
 import type { Parts } from '../parts/member-parts.ts';
@@ -65,20 +65,32 @@ function nextCommand({ auth }: Member, hashedPassword: string): [PayloadFieldNum
   return [PayloadField.authUserAdd, encodeAuthUserAddRequest(user)];
 }
 
-async function hashOf({ config }: Member, { text, file }: RootPassword): Promise<string> {
+function hashOf({ config }: Member, given: RootPassword): Promise<string> {
+  const password = readRootPassword(config, given);
+  return new Promise((resolve, reject) => {
+    createPasswords(config).hash({ name: ROOT, finished: false }, password, (hash) =>
+      hash instanceof Error ? reject(refusal(given, hash)) : resolve(hash),
+    );
+  });
+}
+
+/** Throws StartError. */
+export function readRootPassword(config: ServerConfig, given: RootPassword): string {
   try {
     // Files, and Secrets made from them, usually end with a line break.
-    const password = (file === '' ? text : readTextFile(file)).replace(/[\r\n]+$/, '');
+    const password = (given.file === '' ? given.text : readTextFile(given.file)).replace(
+      /[\r\n]+$/,
+      '',
+    );
     if (password === '') throw new Error('the password is empty');
-    const passwords = createPasswords(config);
-    passwords.checkLength(password);
-    return await new Promise((resolve, reject) => {
-      passwords.hash({ name: ROOT, finished: false }, password, (hash) =>
-        hash instanceof Error ? reject(hash) : resolve(hash),
-      );
-    });
+    createPasswords(config).checkLength(password);
+    return password;
   } catch (cause) {
-    const variable = file === '' ? 'ETCD_ROOT_PASSWORD' : 'ETCD_ROOT_PASSWORD_FILE';
-    throw new StartError(`${variable}: ${messageOf(cause)}`, { cause });
+    throw refusal(given, cause);
   }
+}
+
+function refusal({ file }: RootPassword, cause: unknown): StartError {
+  const variable = file === '' ? 'ETCD_ROOT_PASSWORD' : 'ETCD_ROOT_PASSWORD_FILE';
+  return new StartError(`${variable}: ${messageOf(cause)}`, { cause });
 }
