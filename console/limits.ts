@@ -3,6 +3,9 @@
 /** Often enough to feel live, and to count seconds down. */
 export const POLL_MS = 1000;
 
+/** A poll that takes longer marks what is shown as old. The member waits 2 s twice for a peer. */
+export const POLL_OVERDUE_MS = 5000;
+
 /** The member records a point every five seconds. */
 export const METRICS_POLL_MS = 2500;
 

@@ -9,12 +9,12 @@ import { SignIn } from './sign-in.tsx';
 import { useApi } from './use-query.ts';
 
 function App() {
-  const { data, error, reload } = useApi('session', {}, POLL_MS);
+  const { data, error, oldSinceMs, reload } = useApi('session', {}, POLL_MS);
   const preferences = <Preferences onChange={draw} />;
   if (error instanceof SignInRequired) return <SignIn onDone={reload}>{preferences}</SignIn>;
   if (data === undefined) return <Problem error={error} />;
   return (
-    <Shell session={data} error={error}>
+    <Shell session={data} error={error} oldSinceMs={oldSinceMs}>
       {preferences}
     </Shell>
   );

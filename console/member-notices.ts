@@ -1,6 +1,6 @@
 // The banners about members: who is down or has a bad disk, and what is wrong with the archive.
 import type { Health, MemberRow } from '../server/console/api.ts';
-import { toleranceOf, troubleOf } from '../server/console/verdict.ts';
+import { blockageOf, toleranceOf, troubleOf } from '../server/console/verdict.ts';
 import { showMoment } from './format.ts';
 import { t } from './texts/language.ts';
 
@@ -12,21 +12,30 @@ export interface Notice {
   readonly step: string;
 }
 
-export function availability({ members, leaderlessSinceMs }: Health): Notice[] {
+export function availability(health: Health): Notice[] {
+  const { members, leaderlessSinceMs } = health;
   const { voters, healthy, needed, spare } = toleranceOf(members);
   const troubled = members.filter((member) => troubleOf(member) !== undefined);
   const lines = troubled.flatMap(troubleLine);
   const down = troubled.filter(({ role, outage }) => role !== 'learner' && outage).length;
   const reached = t.votersReached(voters - down, voters, needed);
-  if (leaderlessSinceMs !== undefined) {
-    const since = showMoment(leaderlessSinceMs);
-    const [title, step] =
-      voters - down < needed
-        ? [t.noQuorumSince(since), t.noQuorumStep]
-        : [t.noLeaderSince(since), t.noLeaderStep];
+  const hasBadDisk = troubled.some((member) => diskTrouble(member) !== '');
+  // Only the member that serves the page has no round trip.
+  const own = troubled.find(({ status }) => status && status.roundTripMs === undefined);
+  if (own !== undefined && diskTrouble(own) !== '') lines.push(t.ownDataStale(own.name));
+  const blockage = blockageOf(health);
+  if (blockage !== undefined) {
+    const since = leaderlessSinceMs === undefined ? undefined : showMoment(leaderlessSinceMs);
+    const title = {
+      noLeader: t.noLeaderSince(since ?? ''),
+      noQuorum: since === undefined ? t.noQuorumOfDisks : t.noQuorumSince(since),
+      unreached: t.quorumUnreached,
+      refused: t.allRefuse,
+    }[blockage];
+    const usual = blockage === 'noLeader' ? t.noLeaderStep : t.noQuorumStep;
+    const step = hasBadDisk && blockage !== 'noLeader' ? t.disksStep : usual;
     return [{ tone: 'bad', title, cause: [reached, ...lines].join('\n'), step }];
   }
-  const hasBadDisk = troubled.some((member) => diskTrouble(member) !== '');
   // A learner that has yet to start is no outage.
   if (healthy === voters && !hasBadDisk) return [];
   const onlyDown = healthy + down === voters && !hasBadDisk;

@@ -1,8 +1,10 @@
 // The frame around every view: navigation, the signed-in user, and the editing switch.
+
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Session } from '../server/console/api.ts';
-import { Banners } from './banners.tsx';
+import { Banner, Banners } from './banners.tsx';
+import { showMoment } from './format.ts';
 import { Brand, Problem } from './parts/display.tsx';
 import { Icon } from './parts/icon.tsx';
 import { forgetToken } from './requests.ts';
@@ -33,10 +35,11 @@ const VIEWS = [
 interface Props {
   readonly session: Session;
   readonly error: unknown;
+  readonly oldSinceMs: number | undefined;
   readonly children: ComponentChildren;
 }
 
-export function Shell({ session, error, children }: Props) {
+export function Shell({ session, error, oldSinceMs, children }: Props) {
   const { view, params } = useRoute();
   const [mayEdit, setMayEdit] = useState(false);
   const [current, View] = VIEWS.find(([name]) => name === view) ?? VIEWS[0];
@@ -81,7 +84,16 @@ export function Shell({ session, error, children }: Props) {
           )}
         </div>
         <Problem error={error} />
-        <Banners session={session} />
+        {oldSinceMs === undefined ? (
+          <Banners session={session} />
+        ) : (
+          <Banner
+            tone="bad"
+            title={t.noAnswerSince(showMoment(oldSinceMs))}
+            cause={t.noAnswerCause}
+            step={t.noAnswerStep}
+          />
+        )}
         <View params={params} session={session} mayEdit={mayEdit} />
       </main>
     </div>

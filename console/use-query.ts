@@ -1,12 +1,16 @@
 // Hooks for a component's requests: queries that reload when their inputs change, and form actions.
+
 import { useEffect, useState } from 'preact/hooks';
 import type { Api } from '../server/console/api.ts';
+import { POLL_OVERDUE_MS } from './limits.ts';
 import { ask } from './requests.ts';
 
 interface Outcome<Data> {
   /** Kept while the next response loads, and when a poll fails. */
   readonly data?: Data | undefined;
   readonly error?: unknown;
+  /** When `data` arrived, if later polls have failed or are overdue. */
+  readonly oldSinceMs?: number | undefined;
 }
 
 export interface Query<Data> extends Outcome<Data> {
@@ -30,13 +34,21 @@ export function useQuery<Data>(
     const controller = new AbortController();
     const { signal } = controller;
     let data: Data | undefined;
+    let oldSinceMs: number | undefined;
+    const markOld = (): void => {
+      if (!signal.aborted && data !== undefined) setOutcome((last) => ({ ...last, oldSinceMs }));
+    };
     const run = async (): Promise<void> => {
+      // A hung member neither answers nor fails.
+      const overdue = setTimeout(markOld, POLL_OVERDUE_MS);
       try {
         data = await load(signal);
+        oldSinceMs = Date.now();
         if (!signal.aborted) setOutcome({ id, data });
       } catch (error) {
-        if (!signal.aborted) setOutcome({ id, data, error });
+        if (!signal.aborted) setOutcome({ id, data, error, oldSinceMs });
       }
+      clearTimeout(overdue);
       // A hidden tab gets no frames.
       if (pauseMs !== undefined) setTimeout(() => requestAnimationFrame(start), pauseMs);
     };

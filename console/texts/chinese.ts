@@ -49,6 +49,16 @@ export const CHINESE: typeof ENGLISH = {
     '启动无法连接的成员，或修复到其对等端口的网络。仅当多数成员永久丢失时，才停止其余成员，并用 `--force-new-cluster` 将 Raft 索引最高的成员启动一次。只有所有成员的数据都丢失时，才从备份恢复。',
   noLeaderSince: (time) => `自 ${time} 起没有领导者：写入会失败，显示的数据可能已过时`,
   noLeaderStep: '选举需要几秒钟。如果持续如此，请在成员日志中查找磁盘过慢或对等连接失败的记录。',
+  noQuorumOfDisks: '没有多数派：能够保存写入的成员太少，写入会失败',
+  quorumUnreached: '无法连接多数派：除非领导者能连接更多成员，否则写入会失败',
+  allRefuse: '没有成员的磁盘是健康的：写入会失败',
+  disksStep:
+    '启动已停止的成员，并检查上面列出的磁盘。不要重启健康的成员。多数派能够保存写入后，写入即可恢复。',
+  ownDataStale: (name) => `本页面由 ${name} 提供，显示的数据可能已过时。`,
+  noAnswerSince: (time) => `自 ${time} 起没有响应：显示的内容均来自此前`,
+  noAnswerCause: '提供本页面的成员已停止、已挂起，或与你的网络不通。',
+  noAnswerStep: '打开其他成员的控制台。',
+  unknown: '未知',
   degraded: '部分成员无法连接',
   degradedStep: '在重启其他成员之前，先启动或替换这些成员。',
   unhealthy: '部分成员状态异常',
@@ -84,7 +94,7 @@ export const CHINESE: typeof ENGLISH = {
     '删除不需要的键，然后运行 `etcdctl compact REVISION` 和 `etcdctl defrag --cluster`；或调高 `--quota-backend-bytes`。',
   disarmStep: '最后运行 `etcdctl alarm disarm`。',
   noSignIn: '没有法定人数：无法登录',
-  noSignInCause: '本成员没有领导者，而 etcd 只有在多数成员同意时才签发令牌。',
+  noSignInCause: '本成员没有领导者或多数派，而 etcd 只有在多数成员同意时才签发令牌。',
   noSignInStep: '启动已停止的成员，或打开其他成员的控制台。本成员的日志会列出无法连接的成员。',
 
   // Search

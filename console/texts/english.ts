@@ -52,6 +52,16 @@ export const ENGLISH = {
     `No leader since ${time}: writes fail, and the data shown may be stale`,
   noLeaderStep:
     'An election takes a few seconds. If this persists, check the logs of the members for slow disks and failed peer connections.',
+  noQuorumOfDisks: 'No quorum: writes fail, because too few members can store them',
+  quorumUnreached: 'No quorum in reach: writes fail, unless the leader reaches more members',
+  allRefuse: 'No member has a healthy disk: writes fail',
+  disksStep:
+    'Start the members that are down, and check the disks named above. Do not restart a healthy member. Writes work again once a quorum can store them.',
+  ownDataStale: (name: string) => `This page comes from ${name}, so the data shown may be stale.`,
+  noAnswerSince: (time: string) => `No answer since ${time}: everything shown is from before then`,
+  noAnswerCause: 'The member that serves this page is down, hung or cut off from you.',
+  noAnswerStep: 'Open the console of another member.',
+  unknown: 'Unknown',
   degraded: 'Not all members are reachable',
   degradedStep: 'Start or replace them before you restart any other member.',
   unhealthy: 'Not all members are healthy',
@@ -94,7 +104,7 @@ export const ENGLISH = {
   disarmStep: 'Finally run `etcdctl alarm disarm`.',
   noSignIn: 'No quorum: signing in cannot work',
   noSignInCause:
-    'This member has no leader, and etcd issues a token only when a majority of the members agrees.',
+    'This member has no leader or no quorum, and etcd issues a token only when a majority of the members agrees.',
   noSignInStep:
     'Start the members that are down, or open the console of another member. The log of this member names the peers it cannot reach.',
 

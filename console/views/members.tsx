@@ -9,17 +9,23 @@ import { t } from '../texts/language.ts';
 import { useApi } from '../use-query.ts';
 
 export function Members() {
-  const { data, error } = useApi('members', {}, POLL_MS);
+  const { data, error, oldSinceMs } = useApi('members', {}, POLL_MS);
   if (data === undefined) return <Problem error={error} />;
   const { commitIndex } = data;
   const members = data.members.toSorted((a, b) => a.name.localeCompare(b.name));
   const leader = members.find(({ role }) => role === 'leader');
   const { spare, healthy, voters } = toleranceOf(members);
-  const facts = {
+  const isOld = oldSinceMs !== undefined;
+  const verdicts = {
     [t.spare]: spare === 0 && voters > 1 ? <span class="badge bad">0</span> : spare,
     [t.healthyVoters]: `${healthy} / ${voters}`,
     [t.reachable]: `${members.filter(({ status }) => status).length} / ${members.length}`,
     [t.leader]: leader?.name ?? <span class="badge bad">{t.none}</span>,
+  };
+  const facts = {
+    ...Object.fromEntries(
+      Object.entries(verdicts).map(([name, value]) => [name, isOld ? '–' : value]),
+    ),
     [t.term]: data.term,
     [t.commitIndex]: showNumber(commitIndex),
     [t.clusterId]: data.id,
@@ -39,6 +45,7 @@ export function Members() {
               member={member}
               commitIndex={commitIndex}
               hasLeader={leader !== undefined}
+              isOld={isOld}
             />
           ))}
         </Table>
@@ -51,10 +58,12 @@ function Member({
   member,
   commitIndex,
   hasLeader,
+  isOld,
 }: {
   member: MemberRow;
   commitIndex: number;
   hasLeader: boolean;
+  isOld: boolean;
 }) {
   const { id, name, role, status, outage, alarms, clientUrls } = member;
   const trouble = troubleOf(member) ?? (hasLeader ? undefined : 'noLeader');
@@ -89,8 +98,8 @@ function Member({
         )}
       </td>
       <td>
-        <span class={problems.length > 0 ? 'badge bad' : 'badge good'}>
-          {problems.join(', ') || t.noAlarms}
+        <span class={isOld ? 'badge' : `badge ${problems.length > 0 ? 'bad' : 'good'}`}>
+          {isOld ? t.unknown : problems.join(', ') || t.noAlarms}
         </span>
         {notes.length > 0 && (
           <p>

@@ -74,7 +74,7 @@ async function health(invocation: Invocation): Promise<void> {
     endpoints.map((endpoint) =>
       atEndpoint(settings, endpoint, async (client) => {
         // Listed in response order, as in etcd's etcdctl.
-        list.push(await healthOf(client, endpoint, timeout));
+        list.push(await healthOf(client, { endpoint, settings }, timeout));
       }),
     ),
   );
@@ -84,16 +84,14 @@ async function health(invocation: Invocation): Promise<void> {
 
 async function healthOf(
   client: EtcdClient,
-  endpoint: string,
+  { endpoint, settings }: { readonly endpoint: string; readonly settings: ClientSettings },
   timeout: { readonly timeoutMs: number },
 ): Promise<EndpointHealth> {
   const startMs = performance.now();
   const problem = await problemOf(() => client.kv.get('health', timeout));
   const took = tookSince(startMs);
   if (problem !== '') {
-    const isRefusing = problem === DEADLINE_EXCEEDED && (await refusesClients(client, endpoint));
-    const error = isRefusing ? `${problem}: ${REFUSES_CLIENTS}` : problem;
-    return { endpoint, health: false, took, error };
+    return { endpoint, health: false, took, error: await withCause(problem, endpoint, settings) };
   }
   const alarms = await alarmsOf(client, timeout);
   return { endpoint, health: alarms === '', took, error: alarms };
@@ -109,14 +107,44 @@ async function problemOf(ask: () => Promise<unknown>): Promise<string> {
   }
 }
 
-/**
- * A refused read or login is retried until its deadline, which hides the refusal. This call is not
- * retried and needs no login, and no member has the revision to hash.
- */
+/** A refused or waiting read or login ends with its deadline, which hides the cause. */
+async function withCause(
+  text: string,
+  endpoint: string,
+  settings: ClientSettings,
+): Promise<string> {
+  if (text !== DEADLINE_EXCEEDED) return text;
+  const [isRefusing, reason] = await Promise.all([
+    atEndpoint(settings, endpoint, (client) => refusesClients(client, endpoint)),
+    diskProblemAt(endpoint, settings),
+  ]);
+  if (isRefusing) return `${text}: ${REFUSES_CLIENTS}`;
+  return reason === undefined ? text : `${text}: ${reason}`;
+}
+
+/** This call is not retried and needs no login, and no member has the revision to hash. */
 async function refusesClients(client: EtcdClient, endpoint: string): Promise<boolean> {
   const options = { token: '', timeoutMs: REFUSAL_PROBE_MS };
   const ask = client.maintenance.hashKv(endpoint, Number.MAX_SAFE_INTEGER, options);
   return (await ask.then(() => '', errorText)).includes(OUT_OF_SERVICE);
+}
+
+/** A member that the cluster needs does not refuse clients. /health tells without a login. */
+async function diskProblemAt(
+  endpoint: string,
+  { tls }: ClientSettings,
+): Promise<string | undefined> {
+  const { V2Client } = await import('../v2/http-client.ts');
+  const limits = { timeoutMs: REFUSAL_PROBE_MS, totalTimeoutMs: REFUSAL_PROBE_MS };
+  const http = new V2Client([], { tls: tls ?? {}, credentials: undefined, ...limits });
+  const base = endpoint.includes('://') ? endpoint : `${tls ? 'https' : 'http'}://${endpoint}`;
+  try {
+    const url = new URL('/health?serializable=true', base);
+    const { body } = await http.askAt(url, { method: 'GET', path: '' }, REFUSAL_PROBE_MS);
+    return /the disk is stalled|the store is damaged/.exec(body)?.[0];
+  } catch {
+    return undefined;
+  }
 }
 
 /** The member's own words are those on which clients move to another one, and name no cause. */
@@ -177,7 +205,7 @@ async function askEach<Response>(
       const response = await atEndpoint(settings, endpoint, (client) => ask(client, endpoint));
       list.push({ endpoint, response });
     } catch (error) {
-      failure = refusalText(error);
+      failure = await withCause(refusalText(error), endpoint, settings);
       writeError(`Failed to get the ${what} of endpoint ${endpoint} (${failure})\n`);
     }
   }

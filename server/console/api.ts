@@ -42,6 +42,7 @@ export interface Health {
 
 /** The only data served without a token. /health on the client port reveals the same. */
 export interface SignInState {
+  /** False too if the leader has no quorum. */
   readonly hasLeader: boolean;
 }
 

@@ -1,6 +1,6 @@
 // Judges the members of a cluster, for the page. Pure.
 
-import type { MemberRow } from './api.ts';
+import type { Health, MemberRow } from './api.ts';
 
 export type Trouble = 'unreachable' | 'repairing' | 'damaged' | 'stalled' | 'badDisk' | 'noLeader';
 
@@ -29,4 +29,28 @@ export function toleranceOf(members: readonly MemberRow[]): Tolerance {
   const healthy = voters.filter((member) => troubleOf(member) === undefined).length;
   const needed = Math.floor(voters.length / 2) + 1;
   return { voters: voters.length, healthy, needed, spare: Math.max(0, healthy - needed) };
+}
+
+/**
+ * Why writes fail, if the members' states are the cause:
+ *   noLeader    this member has none, although enough voters answer
+ *   noQuorum    too few voters answer or can write to their logs
+ *   unreached   too few answer this member, but it has a leader, which may reach more
+ *   refused     every member that answers has a bad disk, and so refuses clients
+ */
+export type Blockage = 'noLeader' | 'noQuorum' | 'unreached' | 'refused';
+
+export function blockageOf({ members, leaderlessSinceMs }: Health): Blockage | undefined {
+  const voters = members.filter(({ role }) => role !== 'learner');
+  const reached = voters.filter(({ status }) => status !== undefined);
+  // A stalled member still answers heartbeats, so its leader stays. One with damage still votes.
+  const storing = reached.filter(
+    ({ status }) => !status?.report?.stalledMs && !status?.report?.isRepairing,
+  );
+  // The list is empty until the members have been asked for the first time.
+  const isShort = voters.length > 0 && storing.length < toleranceOf(members).needed;
+  if (leaderlessSinceMs !== undefined) return isShort ? 'noQuorum' : 'noLeader';
+  if (isShort) return storing.length === reached.length ? 'unreached' : 'noQuorum';
+  if (voters.length === 0) return undefined;
+  return reached.every(({ status }) => status?.isHealthy === false) ? 'refused' : undefined;
 }

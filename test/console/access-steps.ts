@@ -111,8 +111,15 @@ export const ACCESS_STEPS: Steps = {
     await open(page, 'Members');
     await members[2]?.kill();
     await page.getByRole('row', { name: /infra2.*Unreachable/ }).waitFor();
+    // A hung member neither answers nor refuses.
+    members[0]?.process.signal('SIGSTOP');
+    await page.getByText(/No answer since/).waitFor();
+    await page.getByRole('row', { name: /infra1.*Unknown/ }).waitFor();
+    members[0]?.process.signal('SIGCONT');
+    await page.getByText(/No answer since/).waitFor({ state: 'detached' });
     await members[0]?.stop();
     await see(page, 'The member cannot be reached.');
+    await page.getByText(/No answer since/).waitFor();
   },
 };
 

@@ -13,6 +13,7 @@ import { SAMPLE_INTERVAL_MS } from '../../console/limits.ts';
 import { Monitor } from '../../console/monitor.ts';
 import { askStatus } from '../../console/peer-status.ts';
 import { createRoutes } from '../../console/routes.ts';
+import { blockageOf } from '../../console/verdict.ts';
 import { listen } from '../../listen/listen.ts';
 import type { Listeners, ListenOptions } from '../../listen/types.ts';
 import type { LeaseAccess } from '../../node/lease-access.ts';
@@ -70,7 +71,7 @@ export async function openConsole(
     }),
     tenantOf: (user) => services.tenancy.admission.ofUser(user),
     clock: SYSTEM_CLOCK,
-    signInState: () => ({ hasLeader: hasLeader() }),
+    signInState: () => ({ hasLeader: hasLeader() && blockageOf(monitor.health()) !== 'noQuorum' }),
     gateway: gateway.handle.bind(gateway),
     metrics: services.metricsHttp,
     auth,
