@@ -81,6 +81,12 @@ export type SurveyResult =
   | { readonly hasPeers: boolean; readonly cluster: ClusterSurvey; readonly freeBytes: number }
   | { readonly problem: string };
 
+/** What reading all records has shown. A read error may pass, unlike a wrong checksum. */
+export type Review =
+  | { readonly kind: 'intact' }
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'unreadable' | 'corrupt'; readonly damage: string };
+
 type Effects = readonly RepairEffect[];
 
 const NOT_REPAIRED = 'the damaged store is not repaired';
@@ -93,6 +99,8 @@ export class RepairMachine {
   #advice = '';
   #review = { dueMs: 0, waitMs: 0 };
   #surveyCount = 0;
+  /** The last verdict was a read error. */
+  #mayPass = false;
   /** This start has found the recorded damage gone, and the member has not served since. */
   #wasCleared = false;
 
@@ -137,15 +145,16 @@ export class RepairMachine {
     ];
   }
 
-  /** `damage` is empty if all records were read, and undefined if the review could not tell. */
-  reviewed(damage: string | undefined, tookMs: number): Effects {
+  reviewed(review: Review, tookMs: number): Effects {
     const before = this.#state;
     if (before === 'ended') return [];
-    if (damage === '') return this.#clear();
+    if (review.kind === 'intact') return this.#clear();
+    if (review.kind !== 'unknown') this.#mayPass = review.kind === 'unreadable';
     const waitMs = this.#planReview(tookMs);
     if (before === 'waiting' && !this.#options.mayCopy) return this.#openDamaged();
     if (before !== 'suspect') return [{ kind: 'survey', delayMs: 0 }];
-    if (damage === undefined) return [{ kind: 'review', delayMs: waitMs }];
+    if (review.kind === 'unknown') return [{ kind: 'review', delayMs: waitMs }];
+    const { damage } = review;
     this.#enter('damaged');
     return [
       log('error', 'the store is damaged', { damage }),
@@ -221,8 +230,7 @@ export class RepairMachine {
       return [...this.#advise(plan.advice), ...(mayWait ? [this.#next()] : this.#openDamaged())];
     }
     // The first round only transfers leadership and lets calls in flight finish.
-    const mayPass = this.#record.damage.includes('Input/output error');
-    const isEarly = this.#surveyCount++ < (mayPass ? READ_ERROR_SURVEYS : 1);
+    const isEarly = this.#surveyCount++ < (this.#mayPass ? READ_ERROR_SURVEYS : 1);
     if (plan.kind !== 'repair') return [...this.#advise(plan.advice), this.#next()];
     if (isEarly) return [this.#next()];
     if (!canRestart) {

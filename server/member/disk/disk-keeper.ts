@@ -5,9 +5,14 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
 import { peerUrlsOf, surveyCluster } from '../../cluster/damage-survey.ts';
 import type { ServerConfig } from '../../config/config.ts';
-import type { RepairEffect, RepairMachine, SurveyResult } from '../../repair/repair-machine.ts';
+import type {
+  RepairEffect,
+  RepairMachine,
+  Review,
+  SurveyResult,
+} from '../../repair/repair-machine.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
-import { damageOf } from '../../storage/rocks/errors.ts';
+import { damageOf, isReadError } from '../../storage/rocks/errors.ts';
 import { CHECK_REST_PARTS } from '../../storage/scrub/limits.ts';
 import { Scrubber } from '../../storage/scrub/scrubber.ts';
 import type { WalMetadata } from '../../storage/wal/wal-messages.ts';
@@ -158,16 +163,17 @@ export class DiskKeeper {
     const startMs = host.clock.monotonicMs();
     const restParts = machine.state === 'suspect' ? 0 : CHECK_REST_PARTS;
     const reading = this.#running?.scrubber.readRecords(restParts).then(() => true);
-    const damage = await (reading ?? isUsable(this.#store)).then(
-      (isWhole) => (isWhole ? '' : undefined),
-      (error: unknown) => {
-        const found = damageOf(error);
-        if (found === undefined && !this.#isStopped)
-          logger.warn('failed to verify the store', { error });
-        return found;
+    const review = await (reading ?? isUsable(this.#store)).then(
+      (isWhole): Review => ({ kind: isWhole ? 'intact' : 'unknown' }),
+      (error: unknown): Review => {
+        const damage = damageOf(error);
+        if (damage !== undefined)
+          return { kind: isReadError(error) ? 'unreadable' : 'corrupt', damage };
+        if (!this.#isStopped) logger.warn('failed to verify the store', { error });
+        return { kind: 'unknown' };
       },
     );
-    return () => machine.reviewed(damage, host.clock.monotonicMs() - startMs);
+    return () => machine.reviewed(review, host.clock.monotonicMs() - startMs);
   }
 
   async #survey(): Promise<() => readonly RepairEffect[]> {

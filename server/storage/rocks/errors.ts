@@ -73,6 +73,11 @@ export function damageOf(error: unknown): string | undefined {
   return (isInvalid || DAMAGE.test(message)) && !NOT_DAMAGE.test(message) ? message : undefined;
 }
 
+/** The disk did not deliver the bytes, which says nothing of whether they are intact. */
+export function isReadError(error: unknown): boolean {
+  return damageOf(error)?.includes('Input/output error') === true;
+}
+
 /** A salvage skips corrupt blocks and tables. It cannot do without the manifest. */
 export function isSalvageable(error: unknown): boolean {
   return damageOf(error)?.includes('Corruption') === true;

@@ -18,6 +18,8 @@ const withPeers = (count: number) => ({
     peers: [1n, 2n].slice(0, count).map(peer),
   },
 });
+const INTACT = { kind: 'intact' } as const;
+const CORRUPT = { kind: 'corrupt', damage: 'bit' } as const;
 const RUNNING = { wasRunning: true, hasPeers: true };
 const kinds = (effects) => effects.map(({ kind }) => kind).filter((kind) => kind !== 'log');
 
@@ -33,24 +35,24 @@ function started(record = {}, options = {}) {
 it('records nothing of a read error that passes', () => {
   const { machine } = started();
   expect(kinds(machine.readFailed('EIO'))).toEqual(['review']);
-  expect([kinds(machine.reviewed('', 1)), machine.state]).toEqual([[], 'healthy']);
+  expect([kinds(machine.reviewed(INTACT, 1)), machine.state]).toEqual([[], 'healthy']);
 });
 
 it('votes until the others can spare it, and reviews its verdict meanwhile', () => {
   const { machine, time } = started();
   machine.readFailed('EIO');
-  expect(kinds(machine.reviewed('EIO', 1))).toEqual(['record', 'survey']);
+  expect(kinds(machine.reviewed(CORRUPT, 1))).toEqual(['record', 'survey']);
   expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'survey']);
   time.nowMs += 1000;
   expect(kinds(machine.surveyed(withPeers(1)))).toEqual(['handOver', 'review']);
-  machine.reviewed('EIO', 1);
+  machine.reviewed(CORRUPT, 1);
   expect(kinds(machine.surveyed(withPeers(2)))).toEqual(['handOver', 'record', 'restart']);
 });
 
 it('gives a read error ten seconds to pass before it leaves for a repair', () => {
   const { machine } = started();
   machine.readFailed('Input/output error');
-  machine.reviewed('Input/output error', 1);
+  machine.reviewed({ kind: 'unreadable', damage: 'any text' }, 1);
   let surveys = 0;
   while (!kinds(machine.surveyed(withPeers(2))).includes('restart')) surveys++;
   expect(surveys).toBe(20);
@@ -60,18 +62,18 @@ it('comes back as a voter after one crash, and repairs from one peer after a sec
   const first = started().machine;
   expect(kinds(first.crashed('bit', RUNNING))).toEqual(['record', 'restart']);
   const second = started(first.record).machine;
-  second.reviewed('bit', 1);
+  second.reviewed(CORRUPT, 1);
   expect([kinds(second.surveyed(withPeers(1))), second.state]).toEqual([['open'], 'damaged']);
   second.crashed('bit', RUNNING);
   const third = started(second.record).machine;
-  third.reviewed('bit', 1);
+  third.reviewed(CORRUPT, 1);
   expect(kinds(third.surveyed(withPeers(0)))).toEqual(['survey']);
   expect(kinds(third.surveyed(withPeers(1)))).toEqual(['record', 'copy']);
 });
 
 it('does not trust a review after which the start has failed again', () => {
   const { machine } = started({ damage: 'bit', isFatal: true });
-  expect(kinds(machine.reviewed('', 1))).toEqual(['record', 'open']);
+  expect(kinds(machine.reviewed(INTACT, 1))).toEqual(['record', 'open']);
   machine.crashed('bit', { wasRunning: false, hasPeers: true });
   expect(kinds(started(machine.record).first)).toEqual(['survey']);
 });
@@ -97,6 +99,70 @@ it.each([
   expect(kinds(started({}, options).machine.crashed('bit', { ...RUNNING, ...facts }))).toEqual([]);
 });
 
+function damaged(options = {}) {
+  const { machine } = started({}, options);
+  machine.readFailed('bit');
+  machine.reviewed(CORRUPT, 1);
+  return { machine };
+}
+
+it('runs one review at a time, and ignores what ends after the member', () => {
+  const { machine } = started();
+  machine.readFailed('bit');
+  expect(machine.readFailed('bit')).toEqual([]);
+  machine.crashed('bit', RUNNING);
+  expect([machine.reviewed(INTACT, 1), machine.record.damage]).toEqual([[], 'bit']);
+});
+
+it('marks the old store as unusable before a copy replaces it', () => {
+  const { machine } = started({ damage: 'bit' });
+  expect(() => machine.replacing()).toThrow('a store is replaced while waiting');
+  machine.surveyed(withPeers(2));
+  expect(machine.replacing()).toMatchObject([{ kind: 'record', record: { isFatal: true } }]);
+});
+
+it('lets calls finish before a planned restart, also when it is damaged again', () => {
+  const { machine } = damaged();
+  machine.surveyed(withPeers(1));
+  machine.reviewed(INTACT, 1);
+  machine.readFailed('bit');
+  machine.reviewed(CORRUPT, 1);
+  expect(kinds(machine.surveyed(withPeers(2)))).not.toContain('restart');
+  expect(machine.surveyed(withPeers(2)).at(-1)).toEqual({ kind: 'restart', isUrgent: false });
+});
+
+it('keeps its patience with a read error through a review that cannot tell', () => {
+  const { machine } = started();
+  machine.readFailed('EIO');
+  machine.reviewed({ kind: 'unreadable', damage: 'EIO' }, 1);
+  machine.reviewed({ kind: 'unknown' }, 1);
+  for (let i = 0; i < 5; i++)
+    expect(kinds(machine.surveyed(withPeers(2)))).not.toContain('restart');
+});
+
+it('keeps voting if it cannot restart, and records a crash for the next start', () => {
+  const { machine } = damaged({ canRestart: false });
+  for (let i = 0; i < 3; i++) machine.surveyed(withPeers(2));
+  expect([machine.state, machine.advice]).toEqual(['damaged', expect.stringMatching(/^restart/)]);
+  expect(kinds(machine.crashed('bit', RUNNING))).toEqual(['record']);
+});
+
+it('counts its own vote as lost only while its store is closed', () => {
+  const { machine } = started({ damage: 'bit', isFatal: true }, { canRestart: false });
+  machine.surveyed(withPeers(0));
+  for (let i = 0; i < 2; i++) machine.surveyed(withPeers(1));
+  expect([machine.state, machine.advice]).toEqual(['damaged', expect.stringMatching(/no quorum/)]);
+});
+
+it('comes back as a voter after a crash, even with no repair left for the day', () => {
+  const attemptsMs = [1, 2, 3, 4, 5].map((agoMs) => 1e9 - agoMs);
+  const { machine } = started({ attemptsMs });
+  expect(kinds(machine.crashed('bit', RUNNING))).toEqual(['record', 'restart']);
+  expect(kinds(started({ damage: 'bit', attemptsMs }).machine.surveyed(withPeers(2)))).toEqual([
+    'open',
+  ]);
+});
+
 it('refuses an input that does not fit its state', () => {
   expect(() => started().machine.copied(true)).toThrow('a copy ends while healthy');
 });
@@ -116,7 +182,7 @@ it('is healthy soon after the cause is gone, whatever came before', () => {
           ({ machine, time, first: effects } = started(machine.record, { canRestart }));
         else if (crashes === 0 && !['waiting', 'repairing'].includes(machine.state))
           effects = machine.crashed('bit', RUNNING);
-        else if (task?.kind === 'review') effects = machine.reviewed(isBad ? 'bit' : '', 1);
+        else if (task?.kind === 'review') effects = machine.reviewed(isBad ? CORRUPT : INTACT, 1);
         else if (task?.kind === 'survey') effects = machine.surveyed(withPeers(peers));
         else if (task?.kind === 'copy') effects = machine.copied(!isBad);
         else if (kinds(effects).includes('open')) effects = machine.resume();
