@@ -1,5 +1,5 @@
-// Recognizes a snapshot that is packed in a way that the tools do not read, such as the zip files of
-// k3s and Rancher, and words the command that unpacks it.
+// Recognizes a snapshot that is packed in a way that the tools do not read, such as the zip files
+// of k3s and Rancher, and words the command that unpacks it.
 
 interface Packing {
   readonly name: string;

@@ -1,4 +1,5 @@
-// The checks of a start that would open something, in a form that opens nothing of a running member.
+// The checks of a start that would open something, in a form that opens nothing of a running
+// member.
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { messageOf } from '../../lib/base/message-of.ts';

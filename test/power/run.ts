@@ -1,11 +1,12 @@
-// The suite of power cuts. POWER_CUTS sets the number of random cuts. See README.md.
+// The suite of power cuts. README.md has its parts and variables.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { Prng } from '../../lib/base/prng.ts';
 import { printLine } from '../../lib/process/output.ts';
 import { InvariantViolation, invariant } from '../support/failure.ts';
-import { FILE_SYSTEMS, type FileSystemName } from '../support/loop-disk.ts';
+import type { FileSystemName } from '../support/loop-disk.ts';
 import { seedOr } from '../support/seeds.ts';
 import { inLanes, runSuite } from '../support/suite.ts';
 import type { Tally } from '../support/tally.ts';
@@ -15,6 +16,7 @@ import { ROUNDS, type Round } from './rounds.ts';
 import { Site } from './site.ts';
 
 const CUTS = Number(process.env['POWER_CUTS'] ?? 100);
+const MEMBERS = ([1, 3] as const).find((size) => `${size}` === process.env['POWER_MEMBERS']);
 const SEED = seedOr(1);
 const LANES = 2;
 const BOTH = ['ext4', 'xfs'] as const;
@@ -70,18 +72,20 @@ async function missingSyncs(tally: Tally): Promise<void> {
 async function randomCuts(tally: Tally): Promise<void> {
   const counts = new Map<string, number>();
   let [seed, total] = [SEED, 0];
-  const kinds = Object.entries(ROUNDS);
+  const kinds = Object.entries(ROUNDS).filter(
+    ([, { size }]) => (size ?? MEMBERS) === (MEMBERS ?? size),
+  );
   const lane = async (): Promise<void> => {
     while (total < CUTS && tally.failed === 0) {
       const [name, round] = kinds[seed % kinds.length] as [string, Round];
-      const turn = Math.floor(seed / kinds.length);
-      const fileSystem = FILE_SYSTEMS[(seed + turn) % FILE_SYSTEMS.length] as FileSystemName;
+      const prng = new Prng(seed);
+      const fileSystem = prng.chance(0.5) ? 'xfs' : prng.chance(0.7) ? 'ext4' : 'ext4-writeback';
       const onCut = (scope: string): void => {
         counts.set(`${fileSystem}, ${scope}`, (counts.get(`${fileSystem}, ${scope}`) ?? 0) + 1);
         total++;
       };
-      const size = (seed + turn) % 2 === 0 ? 1 : 3;
-      const hasWalDisk = turn % 4 < 2;
+      const size = MEMBERS ?? (prng.chance(0.3) ? 3 : 1);
+      const hasWalDisk = prng.chance(0.5);
       const plan = { seed: seed++, size, hasWalDisk, fileSystem, onCut, ...round } as const;
       const title = `${name} with SEED=${plan.seed}: ${plan.size} on ${fileSystem}`;
       await tally.run(title, () => Site.run(plan, round.run));

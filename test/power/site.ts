@@ -1,4 +1,5 @@
-// A TestCluster whose members have loop disks, with the means to load it, cut its power and check it.
+// A TestCluster whose members have loop disks, with the means to load it, cut its power and check
+// it.
 
 import { join } from 'node:path';
 import type { EtcdClient } from '../../client/index.ts';
@@ -30,7 +31,7 @@ export interface SitePlan {
   readonly seed: number;
   readonly fileSystem: FileSystemName;
   readonly size: 1 | 3;
-  /** A disk for the Raft log. Its syncs then do not commit the other's journal, which hides faults. */
+  /** On a shared disk, the syncs of the Raft log commit the journal and so hide missing ones. */
   readonly hasWalDisk: boolean;
   readonly args?: readonly string[];
   readonly peerScheme?: 'https';
@@ -165,11 +166,11 @@ export class Site {
     return tripped;
   }
 
-  /** Starts the members that do not run. Resolves when they serve. */
+  /** Starts the members that do not run. Resolves when one of them serves. */
   async start(): Promise<void> {
     const stopped = this.cluster.members.filter(({ isRunning }) => !isRunning);
     const processes = await Promise.all(stopped.map((member) => this.cluster.launch(member)));
-    await Promise.race(processes.map((process) => process.ready()));
+    if (stopped.length > 0) await Promise.race(processes.map((process) => process.ready()));
   }
 
   /** Starts what is down, with no other help. Every member must then have all that it owes. */

@@ -1,5 +1,5 @@
-// A real file system on a loop image, whose power can be cut. Needs root, cc, e2fsprogs and xfsprogs.
-// Use it in a private mount namespace, so that no mount outlives the process.
+// A real file system on a loop image, whose power can be cut. Needs root, cc, e2fsprogs and
+// xfsprogs. Use it in a private mount namespace, so that no mount outlives the process.
 
 import fs from 'node:fs';
 import { basename } from 'node:path';
@@ -7,8 +7,8 @@ import { compiled } from './faulty-disk.ts';
 import { mustRun } from './run.ts';
 import { retried } from './until.ts';
 
-export const FILE_SYSTEMS = ['ext4', 'xfs', 'ext4-writeback'] as const;
-export type FileSystemName = (typeof FILE_SYSTEMS)[number];
+/** With `ext4-writeback`, the journal does not wait for the data of a file. */
+export type FileSystemName = 'ext4' | 'ext4-writeback' | 'xfs';
 
 /**
  * What reaches the disk beside what was synced. All but `nothing` commit the journal, and add no

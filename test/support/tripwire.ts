@@ -1,5 +1,6 @@
-// Stops a program at a chosen file operation, so that a power cut can hit exactly there, and removes
-// chosen syncs. Paths are matched with the extended patterns of fnmatch, in which * matches /.
+// Stops a program at a chosen file operation, so that a power cut can hit exactly there, and
+// removes chosen syncs. Paths are matched with the extended patterns of fnmatch, in which * matches
+// /.
 
 import fs from 'node:fs';
 import { compiled } from './faulty-disk.ts';

@@ -80,7 +80,7 @@ describe('opening a store', () => {
     const file = await manifestOf(directory);
     await appendFile(file, Buffer.concat(torn(512 - ((await stat(file)).size % 512))));
     const store = await openStore(directory);
-    expect(store.getRevision(2, 0, false)).toHaveLength(9);
+    expect(store.getRevision(2, 0)).toHaveLength(9);
   });
 
   it('whose manifest has a hole in an edit that took effect', async () => {
