@@ -93,7 +93,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     page: 'sim/README.md',
     needs: 'nothing',
     steps: [
-      ...['archive', 'quotas', 'priorities'].map((feature) => ({
+      ...['archive', 'quotas', 'users', 'priorities'].map((feature) => ({
         name: `sim-${feature}`,
         parts: [4],
         minutes: 3,

@@ -1,4 +1,4 @@
-// Owns one client's way to a member and back, and what all clients together know: what was
+// One client's way to a member and back, and what all clients together know: what was
 // acknowledged, so that later answers can be held against it.
 
 import { type EtcdError, isEtcdError } from '../../lib/base/errors.ts';
@@ -28,7 +28,22 @@ const APPLY_ERRORS: ReadonlySet<string> = new Set([
   'leaseExist',
   'keyNotFound',
   'quotaExceeded',
+  'userAlreadyExist',
+  'roleAlreadyExist',
+  'roleNotFound',
+  'roleNotGranted',
 ]);
+
+/** These must agree with the model too, but say nothing of the keys and leases of a request. */
+const ACCESS_ERRORS: ReadonlySet<string> = new Set([
+  'permissionDenied',
+  'authOldRevision',
+  'userEmpty',
+  'userNotFound',
+]);
+
+/** The writes that other users than root make. */
+const OF_USERS = ['put', 'delete', 'txn'];
 
 /**
  * Longer than any time-out of a member, pauses included: a request that is still open then hangs.
@@ -52,6 +67,8 @@ export class Clients {
   readonly leases: Set<bigint> = new Set();
   readonly counts: Map<string, number> = new Map();
   readonly #open: Set<Started> = new Set();
+  /** Without any, requests have no identity. */
+  users: readonly string[] = [];
   isStopped = false;
 
   constructor(world: SimWorld) {
@@ -142,8 +159,10 @@ export class Clients {
     this.call(
       what,
       machine,
-      ({ node }, reply) => {
-        const proposal = node.prepare(field, raw);
+      ({ node, auth }, reply) => {
+        const name = this.#userOf(what);
+        const identity = name === undefined ? undefined : { name, revision: auth.revision };
+        const proposal = node.prepare(field, raw, identity);
         const suffix = proposal.idSuffix;
         this.world.track(node.ids.high32(suffix), suffix >>> 0, {
           onCommitted: (outcome) => {
@@ -157,7 +176,7 @@ export class Clients {
           if (committed !== undefined || !isEtcdError(outcome) || !refusals.has(outcome.code))
             return this.#judge(what, outcome, committed, floor);
           this.count(`${what} ${outcome.code} before the log`);
-          return { kind: 'refused', code: outcome.code };
+          return refusedWith(outcome.code);
         };
         node.submit(proposal, { onOutcome: (outcome) => reply(() => done(judge(outcome))) });
       },
@@ -196,17 +215,26 @@ export class Clients {
 
   #judgeError(what: string, error: EtcdError, committed: ModelOutcome | undefined): WriteEnd {
     this.count(`${what} ${error.code}`);
-    if (!APPLY_ERRORS.has(error.code)) return { kind: 'unknown' };
+    if (!APPLY_ERRORS.has(error.code) && !ACCESS_ERRORS.has(error.code)) return { kind: 'unknown' };
     if (committed?.error !== error.code) {
       this.world.fail(
         `${what} was refused with ${error.code}, the log says ${committed?.error ?? 'done'}`,
         undefined,
       );
     }
-    return { kind: 'refused', code: error.code };
+    return refusedWith(error.code);
+  }
+
+  #userOf(what: string): string | undefined {
+    if (this.users.length === 0) return undefined;
+    return OF_USERS.includes(what) && this.prng.chance(0.5) ? pick(this.prng, this.users) : 'root';
   }
 
   #travelUs(): number {
     return this.prng.between(50, 800);
   }
+}
+
+function refusedWith(code: string): WriteEnd {
+  return ACCESS_ERRORS.has(code) ? { kind: 'unknown' } : { kind: 'refused', code };
 }

@@ -1,4 +1,4 @@
-// Owns clients that put, delete, compare, read and compact. Every answer is checked against the
+// Clients that put, delete, compare, read and compact. Every answer is checked against the
 // model: writes by the entry they became, reads by the revision they claim, and both by what was
 // acknowledged before they began.
 
@@ -155,10 +155,15 @@ export class KvWorkload {
       } else if (prng.chance(0.5)) {
         ops.push(createRequestOp({ requestDeleteRange: createDeleteRangeRequest({ key }) }));
       } else {
-        ops.push(createRequestOp({ requestRange: createRangeRequest({ key }) }));
+        const revision = this.#clients.world.scenario.asksEdgeRevisions ? this.#oldRevision() : 0;
+        ops.push(createRequestOp({ requestRange: createRangeRequest({ key, revision }) }));
       }
     }
     return ops;
+  }
+
+  #oldRevision(): number {
+    return Math.max(0, this.#clients.floorRevision - this.#clients.prng.below(60));
   }
 
   #compact(done: () => void): void {

@@ -1,4 +1,4 @@
-// Owns the command `npm run test:slow -- sim`: one seed or many, each run twice and compared, with a readable
+// The command `npm run test:slow -- sim`: one seed or many, each run twice and compared, with a readable
 // report of what failed.
 import { printLine } from '../../lib/process/output.ts';
 import { scriptOptions } from '../../lib/process/script-options.ts';
@@ -25,6 +25,7 @@ const USAGE = `Runs clusters with simulated machines, network and disks, one per
   --mild              only one or two mild faults at a time (default: a quarter of the seeds)
   --archive           members archive their log, and it is restored after every change
   --quotas            prefixes have quotas, which change all the time
+  --users             authentication is on, and permissions change all the time
   --priorities        members have leader priorities
   --mutant NAME       put in a deliberate error (mutants.ts)
   --verbose, --logs   print each step, or the logs of the members
@@ -47,6 +48,7 @@ async function main(): Promise<number> {
     mild: { type: 'boolean' },
     archive: { type: 'boolean' },
     quotas: { type: 'boolean' },
+    users: { type: 'boolean' },
     priorities: { type: 'boolean' },
     mutant: { type: 'string' },
   });
@@ -67,6 +69,7 @@ async function main(): Promise<number> {
       mild: values.mild,
       archive: values.archive,
       quotas: values.quotas,
+      users: values.users,
       priorities: values.priorities,
     };
     const startUs = cpuUs();

@@ -13,8 +13,9 @@ import {
   type TxnRequest,
 } from '../../lib/proto/gen/rpc.ts';
 import type { PrefixQuota } from '../../lib/proto/gen/tenants.ts';
-import { decodeCommand } from '../../server/apply/command.ts';
+import { type Command, decodeCommand, readIdentity } from '../../server/apply/command.ts';
 import { type Entry, EntryType } from '../../server/raft/types.ts';
+import { AuthModel, Refusal } from './auth-model.ts';
 
 export interface ModelKv {
   readonly key: string;
@@ -58,9 +59,6 @@ export interface ModelOutcome {
   readonly revoked: bigint;
 }
 
-/** Thrown inside for what etcd refuses. */
-class Refusal extends Error {}
-
 /** One entry at work. */
 class Work {
   readonly revision: number;
@@ -75,7 +73,18 @@ class Work {
   }
 }
 
+/** What a member must have after an index of the log. */
+interface ModelState {
+  readonly revision: number;
+  readonly compactRevision: number;
+  readonly leases: number;
+  /** Keys that have a lease. */
+  readonly attached: number;
+  readonly auth: AuthModel;
+}
+
 export class Model {
+  auth: AuthModel = new AuthModel();
   readonly leases: Map<bigint, ModelLease> = new Map();
   /** Requests under way, with each refusal that would have been right since they began. */
   readonly open: Map<Uint8Array, Set<string>> = new Map();
@@ -85,15 +94,14 @@ export class Model {
   readonly #live: Map<string, ModelKv> = new Map();
   readonly #versions: Map<string, ModelVersion[]> = new Map();
   readonly #minTtlSeconds: number;
-  /** Revision, compact revision and number of leases after each index of the log. */
-  readonly #after: { revision: number; compactRevision: number; leases: number }[] = [];
+  readonly #after: ModelState[] = [];
   #revision = 1;
   #compactRevision = -1;
   #pending: ModelEvent[] = [];
 
   constructor(minTtlSeconds: number) {
     this.#minTtlSeconds = minTtlSeconds;
-    this.#after.push({ revision: 1, compactRevision: -1, leases: 0 });
+    this.#after.push({ revision: 1, compactRevision: -1, leases: 0, attached: 0, auth: this.auth });
   }
 
   get revision(): number {
@@ -109,7 +117,7 @@ export class Model {
   }
 
   /** What the numbers of a store that applied `index` must be. */
-  after(index: number): { revision: number; compactRevision: number; leases: number } | undefined {
+  after(index: number): ModelState | undefined {
     return this.#after[index];
   }
 
@@ -133,9 +141,11 @@ export class Model {
   /** A member may refuse a write without proposing it. Collects the errors that it may give. */
   follow(data: Uint8Array, refusals = new Set<string>()): Set<string> {
     this.open.set(data, refusals);
-    if (this.#quotas.size === 0) return refusals;
-    const { kind, request } = decodeCommand(data);
+    if (this.#quotas.size === 0 && !this.auth.isEnabled) return refusals;
+    const command = decodeCommand(data);
+    const { kind, request } = command;
     try {
+      this.#authorize(data, command);
       if (kind === 'put') this.#check([{ requestPut: request }]);
       if (kind === 'txn')
         this.#check(
@@ -168,14 +178,20 @@ export class Model {
       this.#pending = [];
     }
     for (const [data, refusals] of this.open) this.follow(data, refusals);
-    const { revision, compactRevision } = this;
-    this.#after.push({ revision, compactRevision, leases: this.leases.size });
+    const { revision, compactRevision, auth } = this;
+    const attached = [...this.leases.values()].reduce((sum, { keys }) => sum + keys.size, 0);
+    this.#after.push({ revision, compactRevision, leases: this.leases.size, attached, auth });
     const { changed, deleted, succeeded, previous, revoked } = work;
     return { index: entry.index, error, revision, changed, succeeded, deleted, previous, revoked };
   }
 
+  #authorize(data: Uint8Array, command: Command): void {
+    this.auth.check(readIdentity(data), command, (id) => [...(this.leases.get(id)?.keys ?? [])]);
+  }
+
   #command(data: Uint8Array, work: Work): void {
     const command = decodeCommand(data);
+    this.#authorize(data, command);
     switch (command.kind) {
       case 'put':
         this.#check([{ requestPut: command.request }]);
@@ -202,6 +218,7 @@ export class Model {
         this.#revoke(command.request.id, work);
         return;
       default:
+        this.auth = this.auth.after(command);
     }
   }
 

@@ -1,8 +1,9 @@
-// Owns deliberate errors in the server, to see the checkers fail: `npm run test:slow -- sim --mutant NAME`
+// Deliberate errors in the server, to see the checkers fail: `npm run test:slow -- sim --mutant NAME`
 // puts one in while the sources are loaded. A run that finds nothing then says that schedules or
 // checks are too weak.
 
 import { register } from 'node:module';
+import { ETCD_MUTANTS } from './etcd-mutants.ts';
 
 export interface Mutant {
   /** What is wrong with it. */
@@ -18,6 +19,7 @@ export interface Mutant {
 const MILD = ['--mild', '--members', '3'];
 
 export const MUTANTS: Readonly<Record<string, Mutant>> = {
+  ...ETCD_MUTANTS,
   'commit-old-terms': {
     what: 'a leader commits entries of older terms by counting who holds them (Raft paper, figure 8)',
     file: 'server/raft/replication.ts',
@@ -71,9 +73,37 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   'damage-is-final': {
     what: 'a verdict of damage is never reviewed',
     file: 'server/repair/repair-machine.ts',
-    from: 'if (damage === "") return this.#clear();',
-    to: 'if (damage === "" && before === "suspect") return this.#clear();',
+    from: 'if (review.kind === "intact") return this.#clear();',
+    to: 'if (review.kind === "intact" && before === "suspect") return this.#clear();',
     flags: MILD,
+  },
+  'repair-forgets-vote': {
+    what: 'a repair keeps the term of the member, but not its vote',
+    file: 'server/member/disk/repair-store.ts',
+    from: 'own.term >= term ? own :',
+    to: 'own.term >= term ? { ...own, vote: 0n } :',
+    flags: MILD,
+  },
+  'snapshot-detaches-keys': {
+    what: 'keys lose their lease when a snapshot is installed',
+    file: 'server/member/peers/snapshot-installer.ts',
+    from: 'lessor.attach(key, lease)',
+    to: 'undefined',
+    flags: ['--members', '3', '--ticks', '150'],
+  },
+  'progress-before-start': {
+    what: "a requested progress notification is below a watch's start",
+    file: 'server/mvcc/watch-stream.ts',
+    from: 'if (watcher.startRevision > this.#host.revision) return;',
+    to: '',
+    flags: ['--members', '3', '--ticks', '150'],
+  },
+  'snapshot-keeps-users': {
+    what: 'users and roles stay as they were when a snapshot is installed',
+    file: 'server/member/peers/snapshot-installer.ts',
+    from: 'auth.restore();',
+    to: '',
+    flags: ['--members', '3', '--ticks', '150', '--users'],
   },
   'archive-returning-leader': {
     what: 'a member that leads again goes on with the chain and the heads of its earlier term',

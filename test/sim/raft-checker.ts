@@ -1,4 +1,4 @@
-// Owns the safety of the consensus core as seen from outside: elections, logs and commits of all
+// Checks the safety of the consensus core as seen from outside: elections, logs and commits of all
 // members together, remembered across their lives. Raft paper, figure 3.
 
 import { equalBytes } from '../../lib/base/bytes.ts';
@@ -21,6 +21,8 @@ interface CommittedEntry {
   readonly seenInTerm: number;
 }
 
+const PROMISES: readonly number[] = [MessageType.voteResp, MessageType.appResp];
+
 export class RaftChecker {
   readonly #fail: (what: string) => void;
   readonly #onCommitted: (entry: Entry) => void;
@@ -29,6 +31,8 @@ export class RaftChecker {
   readonly #committed: CommittedEntry[] = [];
   readonly #leaders: Map<number, number> = new Map();
   readonly #votes: Map<string, bigint> = new Map();
+  /** The highest term in which each member has voted or acknowledged entries. */
+  readonly #promisedTerms: Map<bigint, number> = new Map();
 
   constructor(fail: (what: string) => void, onCommitted: (entry: Entry) => void) {
     this.#fail = fail;
@@ -68,9 +72,25 @@ export class RaftChecker {
 
   /** One vote per member and term, whatever it lived through. */
   sent(message: Message): void {
+    if (PROMISES.includes(message.type) && !message.reject) {
+      this.#promisedTerms.set(
+        message.from,
+        Math.max(message.term, this.#promisedTerms.get(message.from) ?? 0),
+      );
+    }
     if (message.type === MessageType.vote) this.#vote(message.from, message.term, message.from);
     else if (message.type === MessageType.voteResp && !message.reject) {
       this.#vote(message.from, message.term, message.to);
+    }
+  }
+
+  /** A member that forgets a vote hardly ever gets the chance to vote twice, so look at once. */
+  booted({ parts, machine }: SimProcess): void {
+    const { term, vote } = parts.storage.hardState;
+    const promised = this.#promisedTerms.get(machine.id) ?? 0;
+    if (term < promised) this.#fail(`m${machine.number} starts in term ${term}, after ${promised}`);
+    if ((this.#votes.get(`${machine.id}:${term}`) ?? vote) !== vote) {
+      this.#fail(`m${machine.number} has forgotten its vote in term ${term}`);
     }
   }
 

@@ -1,5 +1,5 @@
-// Owns what a seed means: the shape of the cluster, how its machines and network behave, how much
-// is asked of it. Every number that varies between runs is drawn here, so that a seed and its
+// Defines what a seed means: the shape of the cluster, how its machines and network behave, how
+// much is asked of it. Every number that varies between runs is drawn here, so that a seed and its
 // options are the whole story of a run.
 
 import { Prng } from '../../lib/base/prng.ts';
@@ -23,6 +23,8 @@ export interface SimOptions {
   readonly quotas?: boolean | undefined;
   /** Only one or two mild faults at a time, each for a whole trouble (mild-faults.ts). */
   readonly mild?: boolean | undefined;
+  /** Authentication is mostly on, and permissions change all the time (user-workload.ts). */
+  readonly users?: boolean | undefined;
   /** Members have leader priorities. */
   readonly priorities?: boolean | undefined;
 }
@@ -64,6 +66,8 @@ export interface Scenario {
   readonly watchers: number;
   readonly leaseClients: number;
   readonly compactions: boolean;
+  /** Watches begin in the future or at the compacted revision, and transactions read old ones. */
+  readonly asksEdgeRevisions: boolean;
   readonly membershipChanges: boolean;
   /** A lone entry is synced at once, without the loop going on meanwhile. */
   readonly syncsOnLoop: boolean;
@@ -147,6 +151,7 @@ function drawAny(options: SimOptions, prng: Prng): Scenario {
     watchers: prng.between(0, 5),
     leaseClients: prng.between(0, 3),
     compactions: prng.chance(0.7),
+    asksEdgeRevisions: options.ticks > 0 && options.seed % 2 === 0,
     membershipChanges: prng.chance(0.4),
     syncsOnLoop: prng.chance(0.5),
     commitIntervalMs: pick(prng, [100, 1000, 5]),

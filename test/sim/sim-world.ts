@@ -381,6 +381,7 @@ export class SimWorld implements SimHost {
   onBooted(process: SimProcess): void {
     const { parts, machine } = process;
     this.stats.bootCount++;
+    this.raftChecker.booted(process);
     this.trace.add(
       'booted',
       machine.number,

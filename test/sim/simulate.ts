@@ -1,4 +1,4 @@
-// Owns one run of a seed from start to verdict: trouble and calm in turns, clients all the while,
+// Runs one seed from start to verdict: trouble and calm in turns, clients all the while,
 // and after each trouble the proof that the cluster works again.
 
 import type { ArchiveChecker } from './archive-checker.ts';
@@ -14,6 +14,7 @@ import { startQuotas } from './quota-workload.ts';
 import { drawScenario, type Scenario, type SimOptions } from './scenario.ts';
 import { electionTimeoutMs } from './sim-process.ts';
 import { SimWorld } from './sim-world.ts';
+import { startUsers } from './user-workload.ts';
 import { WatchWorkload } from './watch-workload.ts';
 
 const SECOND_US = 1_000_000;
@@ -65,6 +66,7 @@ export async function simulate(options: SimOptions, hooks: SimHooks = {}): Promi
   const watches = new WatchWorkload(clients);
   new KvWorkload(clients).start();
   if (options.quotas === true) startQuotas(clients);
+  if (options.users === true) startUsers(clients);
   startPriorities(world);
   checkLeasesEnd(world);
   if (scenario.isMild) new OthersGoOn(clients).start();

@@ -1,4 +1,4 @@
-// Owns the comparison of the members' stores with the model and with each other.
+// Compares the members' stores with the model and with each other.
 
 import { isEtcdError } from '../../lib/base/errors.ts';
 import { decodeKeyValue, type KeyValue } from '../../lib/proto/gen/kv.ts';
@@ -8,6 +8,7 @@ import { type Model, type ModelKv, textOf } from './model.ts';
 import type { SimProcess } from './sim-process.ts';
 
 const RECORDS_PER_STEP = 1000;
+const NO_END = new Uint8Array();
 
 export class StoreChecker {
   readonly #fail: (what: string) => void;
@@ -25,7 +26,7 @@ export class StoreChecker {
   check(process: SimProcess): void {
     const { parts, seen, machine } = process;
     if (parts === undefined || !parts.store.isReady) return;
-    const { node, store, lessor } = parts;
+    const { node, store, lessor, auth } = parts;
     const index = node.appliedIndex;
     if (index === seen.applied) return;
     if (index < seen.applied) this.#fail(`applied index of m${machine.number} fell to ${index}`);
@@ -47,6 +48,16 @@ export class StoreChecker {
     if (lessor.count !== leases) {
       this.#fail(`m${machine.number} has ${lessor.count} leases instead of ${leases}`);
     }
+    if (lessor.attachedCount !== expected.attached) {
+      this.#fail(
+        `m${machine.number} has ${lessor.attachedCount} keys on leases instead of ${expected.attached}`,
+      );
+    }
+    if (auth.revision !== expected.auth.revision || auth.isEnabled !== expected.auth.isEnabled) {
+      this.#fail(
+        `m${machine.number} has auth revision ${auth.revision}, enabled: ${auth.isEnabled}`,
+      );
+    }
   }
 
   /** Every key the store holds now, against the model. */
@@ -56,8 +67,25 @@ export class StoreChecker {
     const { store } = parts;
     const request = createRangeRequest({ key: new Uint8Array(1), rangeEnd: new Uint8Array(1) });
     const result = machine.store.inspect(() => executeRange(store, request));
-    const problem = compareRows(result.kvs, this.#model.range('\0', '\0', store.revision));
+    const expected = this.#model.range('\0', '\0', store.revision);
+    const problem = compareRows(result.kvs, expected);
     if (problem !== undefined) this.#fail(`content of m${machine.number}: ${problem}`);
+    // A member that is installing a snapshot is between two states.
+    const state = this.#model.after(parts.node.appliedIndex);
+    if (state?.revision !== store.revision || state.auth.revision !== parts.auth.revision) return;
+    for (const { key: name, lease } of expected) {
+      const key = Buffer.from(name, 'latin1');
+      if (parts.lessor.leaseOf(key) !== lease)
+        this.#fail(`${name} has lost its lease on m${machine.number}`);
+      for (const user of state.auth.users.keys()) {
+        const rights = parts.auth.rightsOf(user);
+        for (const right of ['read', 'write'] as const) {
+          const may = rights !== undefined && (rights.isRoot || rights[right].covers(key, NO_END));
+          if (may === state.auth.may(user, right, key, NO_END)) continue;
+          this.#fail(`on m${machine.number}, ${user} may ${may ? '' : 'not '}${right} ${name}`);
+        }
+      }
+    }
   }
 
   /** The digest at the store's revision, against every other digest of the same history. */

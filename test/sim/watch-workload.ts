@@ -1,4 +1,4 @@
-// Owns clients that watch. The promise checked: whatever happens to members and connections, a
+// Clients that watch. The promise checked: whatever happens to members and connections, a
 // watcher sees every event of its range from where it began, each once, in order, all events of a
 // revision together.
 
@@ -59,6 +59,8 @@ class WatchClient {
   #wish: Wish;
   /** The first revision not seen yet; 0 before the first answer to a watch of what comes. */
   #next = 0;
+  /** The start revision of the current watch. */
+  #start = 0;
   #life = 0;
 
   constructor(clients: Clients, number: number) {
@@ -87,9 +89,13 @@ class WatchClient {
   // ---- connections
 
   #open(): void {
-    const { world } = this.#clients;
+    const { world, prng, isStopped } = this.#clients;
     const life = ++this.#life;
     const machine = this.#clients.anyMachine();
+    if (world.scenario.asksEdgeRevisions && !isStopped && prng.chance(0.5)) {
+      const { revision, compactRevision } = world.model;
+      this.#next = prng.chance(0.5) ? revision + prng.below(30) : Math.max(1, compactRevision);
+    }
     world.queue.after(200, () => {
       const { process } = machine;
       if (life !== this.#life) return;
@@ -124,6 +130,7 @@ class WatchClient {
   received(response: WatchResponse, life: number): boolean {
     if (life !== this.#life) return false;
     if (response.created) {
+      this.#start = this.#next;
       if (this.#next === 0) this.#next = response.revision + 1;
     } else if (response.canceled) {
       this.#canceled(response);
@@ -193,6 +200,14 @@ class WatchClient {
   }
 
   #sawProgress(revision: number): void {
+    // A client resumes after the last notification, and would then get events that it has seen.
+    if (revision < Math.max(this.#start, this.#next - 1)) {
+      const place = `from ${this.#start}, now at ${this.#next}`;
+      this.#clients.world.fail(
+        `watcher ${this.#number} ${place} is told of progress to ${revision}`,
+        undefined,
+      );
+    }
     const missed = this.#expected(revision);
     if (missed.length > 0) {
       this.#clients.world.fail(
@@ -222,8 +237,9 @@ class WatchClient {
 
   /** Now and then a client goes elsewhere, or wants something else. */
   #stays(): boolean {
-    const { prng } = this.#clients;
-    if (this.#clients.isStopped || prng.chance(0.995)) return true;
+    const { prng, world } = this.#clients;
+    if (this.#clients.isStopped || prng.chance(world.scenario.asksEdgeRevisions ? 0.95 : 0.995))
+      return true;
     if (prng.chance(0.5)) {
       this.#wish = this.#drawWish();
       this.#next = prng.chance(0.5) ? 0 : Math.max(1, this.#clients.floorRevision - prng.below(50));
