@@ -129,7 +129,7 @@ async function cutAndRecover(site: Site, moment: Parameters<Site['cut']>[1]): Pr
 
 /** The power often fails again while the victims start. */
 async function recoverUnderCuts(site: Site, victims: readonly Machine[]): Promise<void> {
-  while (site.prng.below(5) < 2) await cutStart(site, victims, 22);
+  while (site.prng.chance(0.6)) await cutStart(site, victims, 22);
   await site.recover();
 }
 

@@ -25,7 +25,8 @@ const FLAGS = [
 ];
 const WRITERS = 3;
 const RECOVERY_MS = 90_000;
-const TAKEN_FOR_DAMAGE = /^.*"msg":"[^"]*(?:damaged|repaired|diverged).*$/m;
+/** Cutting off an unsynced end of a log is normal, and is not among these. */
+const TAKEN_FOR_DAMAGE = /^.*"msg":"[^"]*(?:damaged|repair\w* the store|diverged).*$/m;
 
 export interface SitePlan {
   readonly seed: number;

@@ -38,7 +38,7 @@ export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'server/node/store-commits.ts',
     from: 'if (this.#entries.stagedCount > 0) this.commit();',
     to: 'if (false);',
-    flags: ANY,
+    tests: 'test/server/node/store-commits.test.ts',
   },
   'etcd-15220': {
     what: 'a requested progress notification overtakes events',
@@ -73,14 +73,14 @@ export const ETCD_MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'server/mvcc/restore-job.ts',
     from: 'this.#builder.revision, finished, scheduled, 1',
     to: 'this.#builder.revision, finished, 1',
-    flags: ANY,
+    tests: 'test/server/mvcc/compaction.test.ts',
   },
   'etcd-18055': {
     what: 'a second snapshot is installed while the first one still is',
     file: 'server/node/snapshot-installs.ts',
     from: 'if (this.#isInstalling) {',
     to: 'if (false) {',
-    flags: ['--mild', ...ANY],
+    tests: 'test/server/node/snapshot-installs.test.ts',
   },
   'etcd-18089': {
     what: 'a compaction at a deletion removes its event',

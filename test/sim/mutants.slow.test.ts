@@ -10,13 +10,24 @@ import { MUTANTS } from './mutants.ts';
 const MAIN = fileURLToPath(new URL('./main.ts', import.meta.url));
 const LOADER = new URL('../support/ts-loader.mjs', import.meta.url).href;
 
+const ALL = Object.entries(MUTANTS);
+const OF_SIMULATOR = ALL.filter(([, { tests }]) => tests === undefined);
+const OF_TESTS = ALL.filter(([, { tests }]) => tests !== undefined);
+
 describe('a deliberate error', () => {
-  it.each(Object.entries(MUTANTS))('%s is found', (name, { flags: runs = ['--plots'] }) => {
+  it.each(OF_SIMULATOR)('%s is found', (name, { flags: runs = ['--plots'] }) => {
     const flags = ['--seeds', '1-40', '--ticks', '600', ...runs, '--once', '--quiet', '--stop'];
     const args = ['--import', LOADER, MAIN, ...flags, '--mutant', name];
     const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     expect(stderr).toBe('');
     expect(stdout).toMatch(/^seed \d+ failed: /m);
     expect(status).toBe(1);
+  });
+
+  it.each(OF_TESTS)('%s fails a test', (name, { tests }) => {
+    const env = { PATH: process.env['PATH'], MUTANT: name, NO_COLOR: '1' };
+    const args = ['vitest', 'run', '--maxWorkers=1', '--bail=1', tests];
+    // A file that cannot be loaded, as when the text is gone, counts no failed test.
+    expect(spawnSync('npx', args, { encoding: 'utf8', env }).stdout).toMatch(/Tests +1 failed/);
   });
 });

@@ -14,6 +14,8 @@ export interface Mutant {
   readonly to: string;
   /** The runs that find it (default: --plots). */
   readonly flags?: readonly string[];
+  /** In place of the simulator, the tests below this path find it. */
+  readonly tests?: string;
 }
 
 const MILD = ['--mild', '--members', '3'];
@@ -135,11 +137,16 @@ export const MUTANTS: Readonly<Record<string, Mutant>> = {
   },
 };
 
+let isPutIn = false;
+
 /** Puts an error into what is loaded from now on. */
 export function putIn(name: string): void {
   const mutant = MUTANTS[name];
   if (mutant === undefined) {
     throw new Error(`no mutant ${name}; there are ${Object.keys(MUTANTS).join(' ')}`);
   }
+  // Test files share their process, and each of them asks.
+  if (isPutIn) return;
+  isPutIn = true;
   register('./mutant-hooks.mjs', import.meta.url, { data: mutant });
 }

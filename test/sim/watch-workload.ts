@@ -330,7 +330,10 @@ class Connection implements WatchSink, OpenCall {
       noPut: wish.noPut,
       noDelete: wish.noDelete,
     });
-    this.#cancelProgress = this.#process.scheduler.every(3000, () => {
+    // Just after its creation, a watcher is the most likely to be behind or ahead of the store.
+    const isEager = this.#clients.world.scenario.asksEdgeRevisions;
+    if (isEager) this.#stream.requestProgress();
+    this.#cancelProgress = this.#process.scheduler.every(isEager ? 300 : 3000, () => {
       this.#stream?.progressTick();
       if (this.#clients.prng.chance(0.2)) this.#stream?.requestProgress();
     });

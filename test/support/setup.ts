@@ -4,6 +4,10 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import { seedOr } from './seeds.ts';
 
+// test/sim/mutants.slow.test.ts runs other tests on a server with a deliberate error.
+const mutant = process.env['MUTANT'];
+if (mutant !== undefined) (await import('../sim/mutants.ts')).putIn(mutant);
+
 // Every property test gets the same seed, so that `npm test` cannot fail by chance.
 fc.configureGlobal({ seed: seedOr(1) });
 
