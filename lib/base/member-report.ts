@@ -22,7 +22,8 @@ export interface MemberReport {
   readonly lastRepairMs: number;
   readonly priority: number;
   readonly archiveProblem?: ArchiveProblem | undefined;
+  readonly isDiskNearlyFull?: boolean | undefined;
 }
 
-/** Among the errors of a member's status while its disk is the cause of NOSPACE. */
+/** Among the errors of a member's status while its disk is below the reserve. */
 export const DISK_NEARLY_FULL = 'etcdserver: the disk is nearly full';

@@ -53,6 +53,28 @@ export function systemReason(code: unknown): string | undefined {
   return typeof code === 'string' && Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
 }
 
+/** Linux' and macOS' number for EDQUOT, as Node reports it. It has no name for that error. */
+const QUOTA_ERRNOS: readonly unknown[] = [-122, -69];
+
+export function systemCodeOf(error: unknown): unknown {
+  if (!(error instanceof Error)) return undefined;
+  if ('errno' in error && QUOTA_ERRNOS.includes(error.errno)) return 'EDQUOT';
+  return 'code' in error ? error.code : undefined;
+}
+
+/**
+ * Whether the error or one of its causes is a full volume. ZFS and CephFS report that as EDQUOT.
+ * RocksDB and other threads give only the text, which macOS spells with "disc".
+ */
+export function isFullDisk(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const code = systemCodeOf(error);
+  if (code === 'ENOSPC' || code === 'EDQUOT') return true;
+  return (
+    /no space left on device|dis[kc] quota exceeded/i.test(error.message) || isFullDisk(error.cause)
+  );
+}
+
 /** The message of any thrown value. System errors take one line. */
 export function messageOf(error: unknown): string {
   // When all addresses of a host fail, the AggregateError has no message of its own.
@@ -60,7 +82,7 @@ export function messageOf(error: unknown): string {
     return error.errors.map(messageOf).join('; ');
   }
   if (!(error instanceof Error)) return String(error);
-  const code = 'code' in error ? error.code : undefined;
+  const code = systemCodeOf(error);
   const reason = systemReason(code);
   if (reason === undefined || !('syscall' in error)) return TLS_REASONS.get(code) ?? error.message;
   const call = String(error.syscall);

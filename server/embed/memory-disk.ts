@@ -60,6 +60,8 @@ function writersOf(wal: MemoryWal, scheduler: Scheduler): Pick<MemberStorage, 'w
       saveSnapshot: (_record, done = nothing) => scheduler.soon(done),
       releaseTo: nothing,
       purge: nothing,
+      purgeAll: () => true,
+      oldBytes: 0,
       close: (done) => done(),
     },
     snapshots: {

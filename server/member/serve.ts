@@ -27,11 +27,13 @@ import { createLeaseAccess } from './parts/member-leases.ts';
 import type { MemberParts } from './parts/member-parts.ts';
 import { handOver, outlastRemoval } from './peers/leaving.ts';
 import { createPeerPorts } from './peers/peer-ports.ts';
+import { unlessOut } from './peers/stepping-back.ts';
 
 /** A member with its network. */
 interface Built {
   readonly member: MemberParts;
   readonly links: MemberLinks;
+  readonly peers: MemberEdges['repairPeers'];
 }
 
 export class RunningServer {
@@ -137,8 +139,12 @@ export class RunningServer {
     const leases = createLeaseAccess(member, () => links.leader);
     const ports = createPeerPorts(member, leases, logging.logger('member/peers/peer-ports.ts'));
     const onRemoved = (): void => this.#onRemoved('known');
-    const links: MemberLinks = edges.connect(member, { ...ports, leases, onRemoved });
-    this.#built = { member, links };
+    const links: MemberLinks = edges.connect(member, {
+      ...unlessOut(ports, member.disk),
+      leases,
+      onRemoved,
+    });
+    this.#built = { member, links, peers: edges.repairPeers };
     await this.#declareStop(this.#built);
     host.onBuilt?.(member);
     return this.#built;
@@ -189,7 +195,7 @@ export class RunningServer {
   }
 
   /** Takes the member's place in the cluster. */
-  async #join({ member, links }: Built): Promise<void> {
+  async #join({ member, links, peers }: Built): Promise<void> {
     const { config, host, disk, duties } = member;
     const [life, logging] = [this.#life, this.#logging];
     await links.openPeers();
@@ -224,12 +230,14 @@ export class RunningServer {
     await this.#repeat('learners', () => startLearnerDuties(member, links.activeSinceMs, learners));
     const space = {
       logger: logging.logger('member/duties/space-duties.ts'),
-      activeSinceMs: links.activeSinceMs,
+      peers,
       onFatal: (error: unknown): void => this.#fail(error),
     };
     await this.#repeat('space', () => startSpaceDuties(member, space));
     await this.#repeat('v2 expiry', () => startV2Expiry(member));
     await new Promise<void>((published, reject) => {
+      // A member that has stepped back gets no quorum, and must still tell its status.
+      disk.onOutage(() => disk.space === 'out' && published());
       const start = (): void => duties.start(published);
       const close = (): void => duties.stop();
       life.start({ name: 'cluster duties', phase: 'duties', start, close }).catch(reject);
@@ -274,7 +282,10 @@ export class RunningServer {
   #network(): NetworkHooks {
     const built = (): Built => must(this.#built, 'the member is built');
     return {
-      send: (messages) => built().links.send(messages),
+      send: (messages) => {
+        const { member, links } = built();
+        if (member.disk.space !== 'out') links.send(messages);
+      },
       flush: () => built().links.flush(),
       activeSinceMs: (id) => built().links.activeSinceMs(id),
       promoteAtLeader: (...request) => built().links.promoteAtLeader(...request),

@@ -247,11 +247,5 @@ export const PASSWORD_RESET_TRIES = 3;
 /** A forgotten request must not change a password at some restart months later. */
 export const PASSWORD_REQUEST_MS_MAX = 3_600_000;
 
-/** NOSPACE clears below this share of the quota, so that the next few writes do not raise it. */
-export const QUOTA_CLEARED_SHARE = 0.95;
-
-/** The same for a disk, as a multiple of its reserve. */
-export const DISK_CLEARED_RATIO = 1.25;
-
 /** While entries are spilled, the log is cut in steps of a few megabytes, or milliseconds. */
 export const SPILLED_LOG_KEPT_SHARE: number = 15 / 16;

@@ -56,6 +56,11 @@ export class StallGuard {
     return this.state === 'healthy' ? 0 : this.#detector.waitMs;
   }
 
+  /** For a member that stops taking part, whose waiting requests would only time out. */
+  failRequests(): void {
+    this.#deps.failRequests(new EtcdError('timeout'));
+  }
+
   /** `isHeld`: a failpoint holds the log back, not the disk. */
   tick(isHeld: boolean): void {
     const { raft } = this.#deps;
@@ -93,14 +98,14 @@ export class StallGuard {
   }
 
   #onChange(before: StallState): void {
-    const { logger, failRequests } = this.#deps;
+    const { logger } = this.#deps;
     if (this.state === 'healthy') logger.info('the disk responds again');
     if (before === 'healthy') logger.warn('the disk is stalled', { took: `${this.stalledMs}ms` });
     if (this.state !== 'leftBehind') return;
     logger.error(
       'the cluster continues without this member; refusing clients until its disk responds',
     );
-    failRequests(new EtcdError('timeout'));
+    this.failRequests();
   }
 
   /** Backs off, because a load that slows down whoever leads would pass leadership around. */

@@ -21,7 +21,7 @@ export interface GateDeps {
   readonly hasLeader: () => boolean;
   readonly isLearner: () => boolean;
   /** Why the member's disk keeps it from serving, if it does. */
-  readonly outage?: () => 'stalled' | 'damaged' | undefined;
+  readonly outage?: () => 'stalled' | 'full' | 'damaged' | undefined;
   /** An extension: a learner also serves linearizable reads and watches. */
   readonly learnerServesReads: boolean;
   readonly registry: MetricRegistry;

@@ -5,7 +5,7 @@
 import * as fs from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Logger } from '../../lib/base/logger.ts';
-import { messageOf, systemReason } from '../../lib/base/message-of.ts';
+import { messageOf, systemCodeOf, systemReason } from '../../lib/base/message-of.ts';
 import { makeDirectoriesSync } from '../../lib/process/durable-files.ts';
 import { ownerAdvice } from '../../lib/process/files.ts';
 import { GENERATION_NAME } from './rocks/generations/pointer.ts';
@@ -159,7 +159,7 @@ function inspect(path: string, what: string): readonly fs.Dirent[] {
   try {
     return fs.readdirSync(path, { withFileTypes: true });
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return [];
+    if (systemCodeOf(error) === 'ENOENT') return [];
     throw inaccessible(what, path, error);
   }
 }
@@ -170,12 +170,8 @@ function inaccessible(what: string, path: string, error: unknown): DataDirError 
   return new DataDirError(message, { cause: error });
 }
 
-function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
-}
-
 function reasonOf(error: unknown, path: string): string {
-  const code = codeOf(error);
+  const code = systemCodeOf(error);
   // mkdir returns this when a file has the name.
   if (code === 'EEXIST') return `${path}: not a directory`;
   const reason = systemReason(code);

@@ -1,26 +1,74 @@
-// The disk space that a member must keep free, so that it can go on serving reads and deletes.
+// The disk space that a member must keep free, so that it can go on serving reads and deletes, and
+// the files that it keeps only for inspection.
 
+import { readdir, rm, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { type DiskSpace, diskSpaceOf } from '../../lib/process/disk-space.ts';
-import { RESERVE_DISK_PART, RESERVED_FLUSHES, RESERVED_SEGMENTS } from './limits.ts';
+import type { DataPaths } from './data-dir.ts';
+import {
+  RESERVE_DISK_PART,
+  RESERVED_FLUSHES,
+  RESERVED_SEGMENTS,
+  RESERVED_STEPS,
+  SEGMENT_BYTES_MIN,
+  SEGMENTS_PER_SMALL_DISK,
+} from './limits.ts';
+import { isCheckedBuild } from './rocks/generations/native-compaction.ts';
+import { diskBytesOf } from './rocks/generations/tuning.ts';
 import { COMPACTED_TABLES_MAX } from './rocks/limits.ts';
+import { ASIDE_DIRECTORY } from './rocks/opening/set-aside.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { SEGMENT_SIZE_BYTES } from './wal/limits.ts';
 
 type Room = { readonly freeBytes: number; readonly reserveBytes: number };
 
+export interface DataSpace {
+  /** `store` and `log` are one object if they are on one file system. */
+  disks(): Promise<{ readonly store: Room; readonly log: Room }>;
+  asideBytes(): Promise<number>;
+  dropAside(): Promise<void>;
+}
+
 const LOG_RESERVE_BYTES: number = RESERVED_SEGMENTS * SEGMENT_SIZE_BYTES;
 
-/** The disk of the store, and that of the log, which may be the same. */
-export async function diskRooms(store: RocksBackend, rocks: string, wal: string): Promise<Room[]> {
-  const [ofStore, ofLog] = await Promise.all([diskSpaceOf(rocks), diskSpaceOf(wal)]);
-  return [storeRoom(store, ofStore), roomOf(ofLog, LOG_RESERVE_BYTES)];
+export async function dataSpace(backend: RocksBackend, paths: DataPaths): Promise<DataSpace> {
+  const isShared = (await stat(paths.rocks)).dev === (await stat(paths.wal)).dev;
+  return {
+    disks: async () => {
+      const store = storeRoom(backend, await diskSpaceOf(paths.rocks));
+      const log = isShared ? store : roomOf(await diskSpaceOf(paths.wal), LOG_RESERVE_BYTES);
+      return { store, log };
+    },
+    asideBytes: async () => {
+      let sizeBytes = 0;
+      for (const file of await asideFiles(paths, isShared)) {
+        const found = await stat(file).catch(() => undefined);
+        // The scrubber sets a link aside, which takes no room while the store has the file.
+        if (found?.nlink === 1) sizeBytes += found.size;
+      }
+      return sizeBytes;
+    },
+    dropAside: async () => {
+      for (const file of await asideFiles(paths, isShared)) {
+        await rm(file, { recursive: true, force: true });
+      }
+    },
+  };
 }
 
 export function storeRoom({ liveGeneration }: RocksBackend, space: DiskSpace): Room {
-  const { flushBytes, state } = liveGeneration;
+  const { flushBytes, stepBytes, state } = liveGeneration;
   // RocksDB deletes the input of a compaction only after it has written the output.
-  const outputBytes = Math.min(COMPACTED_TABLES_MAX * flushBytes, state.tableBytes() / 2);
+  const outputBytes = isCheckedBuild()
+    ? Math.min(RESERVED_STEPS * stepBytes, state.tableBytes() / 2)
+    : Math.min(COMPACTED_TABLES_MAX * flushBytes, state.tableBytes() / 2);
   return roomOf(space, LOG_RESERVE_BYTES + RESERVED_FLUSHES * flushBytes + outputBytes);
+}
+
+/** Smaller on a small disk, since the log is freed by whole segments. */
+export function segmentBytesOn(directory: string): number {
+  const fittingBytes = Math.floor(diskBytesOf(resolve(directory)) / SEGMENTS_PER_SMALL_DISK);
+  return Math.min(SEGMENT_SIZE_BYTES, Math.max(SEGMENT_BYTES_MIN, fittingBytes || Infinity));
 }
 
 /** A file system that reports no size needs no reserve. */
@@ -29,4 +77,20 @@ function roomOf({ freeBytes, totalBytes }: DiskSpace, wantedBytes: number): Room
     freeBytes,
     reserveBytes: Math.ceil(Math.min(wantedBytes, RESERVE_DISK_PART * totalBytes)),
   };
+}
+
+/**
+ * Damaged files that the member has replaced by itself. A log that --force-new-cluster has set
+ * aside (`.wal.1.broken`) is not among them, since it may hold writes that exist nowhere else.
+ */
+async function asideFiles({ rocks, snap, wal }: DataPaths, hasLog: boolean): Promise<string[]> {
+  const list = async (directory: string, pattern: RegExp): Promise<string[]> =>
+    (await readdir(directory, { recursive: true }).catch(() => []))
+      .filter((name) => pattern.test(name))
+      .map((name) => `${directory}/${name}`);
+  return [
+    ...(await list(`${rocks}/${ASIDE_DIRECTORY}`, /./)),
+    ...(await list(snap, /\.snap\.broken$/)),
+    ...(hasLog ? await list(wal, /\.wal\.broken$/) : []),
+  ];
 }

@@ -60,8 +60,17 @@ export const SPILL_BYTES_MAX: number = 8 * 1024 * 1024 * 1024;
 /** Free disk space for the log: the next segment, and one more until the alarm takes effect. */
 export const RESERVED_SEGMENTS = 2;
 
-/** Free disk space for the store: a table, RocksDB's log for it, and filler to flush deletions. */
+/** Free disk space for the store: a table, RocksDB's log for it, and the log of the next. */
 export const RESERVED_FLUSHES = 3;
+
+/** And for the output of a compaction, whose first step merges two levels. */
+export const RESERVED_STEPS = 2;
+
+/** On a disk below 4 GB, the five segments that are kept then take a thirteenth of it. */
+export const SEGMENTS_PER_SMALL_DISK = 64;
+
+/** Each new segment costs three syncs, and a request may have 1.5 MiB. */
+export const SEGMENT_BYTES_MIN: number = 4_000_000;
 
 /** The most of a disk that is kept free, so that a small one stays usable. */
 export const RESERVE_DISK_PART: number = 1 / 4;

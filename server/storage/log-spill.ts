@@ -46,6 +46,10 @@ export class LogSpill implements SpilledLog {
     return (this.#chunks[0]?.previousIndex ?? Number.POSITIVE_INFINITY) + 1;
   }
 
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
   /** It leaves half of the room to the store, whose writes it repeats. */
   hasRoom(): boolean {
     return !this.#hasFailed && this.#sizeBytes < Math.min(SPILL_BYTES_MAX, this.#roomBytes());

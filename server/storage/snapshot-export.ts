@@ -24,6 +24,7 @@ import { PlaceQueue } from './place-queue.ts';
 import { exportSnapshot } from './rocks/bulk/snapshot-file.ts';
 import { SnapshotReader } from './rocks/bulk/snapshot-thread.ts';
 import { isWorthThread, streamThreadsMax } from './rocks/bulk/store-thread.ts';
+import { canRunThreads } from './rocks/bulk/thread-script.ts';
 import type { RocksBackend } from './rocks/rocks-backend.ts';
 import { LinkedFiles } from './rocks/transfer/linked-files.ts';
 
@@ -94,6 +95,7 @@ export class SnapshotExports {
   readonly #lanes: Readonly<Record<ExportLane, PlaceQueue>>;
   readonly #live: Set<LiveExport> = new Set();
   readonly #making: Set<MakingExport> = new Set();
+  #linked: readonly LinkedFiles[] = [];
   #isStopped = false;
 
   constructor(deps: SnapshotExportsDeps) {
@@ -136,7 +138,9 @@ export class SnapshotExports {
         store.sizeInUseBytes() >= LINKED_STORE_BYTES_MIN
           ? await LinkedFiles.open({ store, onView, signal: abort.signal }).catch(failed)
           : undefined;
-      return linked ?? this.#openStream('peer', path, abort, onView);
+      if (linked === undefined) return this.#openStream('peer', path, abort, onView);
+      this.#linked = [...this.#linked.filter(({ isClosed }) => !isClosed), linked];
+      return linked;
     });
   }
 
@@ -146,10 +150,15 @@ export class SnapshotExports {
     abort: AbortController,
     onView: () => void,
   ): Promise<ExportSource> {
-    const { store } = this.#deps;
-    const reader = isWorthThread(store.sizeInUseBytes())
-      ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
-      : undefined;
+    const { store, directory } = this.#deps;
+    const sizeBytes = store.sizeInUseBytes();
+    // A stream needs no disk, so it is worth a thread where the file would be refused.
+    const fits = async (): Promise<boolean> =>
+      (await this.#freeBytes(directory)) >= sizeBytes + EXPORT_FREE_BYTES_MIN;
+    const reader =
+      isWorthThread(sizeBytes) || (canRunThreads() && !(await fits()))
+        ? await SnapshotReader.open({ store, onView, signal: abort.signal }, lane === 'client')
+        : undefined;
     return reader ?? this.#openFile(path, abort, onView);
   }
 
@@ -162,6 +171,21 @@ export class SnapshotExports {
     this.#live.add(live);
     void whenOver.then(() => this.#live.delete(live));
     return { opened, abandon: () => abort.abort(new EtcdError('canceled')) };
+  }
+
+  /** The disk space of files that RocksDB has replaced, and that exports still read. */
+  async heldBytes(): Promise<number> {
+    if (this.#live.size === 0) return 0;
+    const { liveGeneration } = this.#deps.store;
+    let heldBytes = liveGeneration.state.pinnedBytes();
+    for (const linked of this.#linked.filter(({ isClosed }) => !isClosed))
+      heldBytes += await linked.heldBytes(liveGeneration.path);
+    return heldBytes;
+  }
+
+  /** Cancels all exports, so that their files are freed. */
+  yieldSpace(): void {
+    for (const { abort } of this.#live) abort.abort(new EtcdError('noSpaceForSnapshot'));
   }
 
   /** Cancels all exports and rejects new ones. Resolves once they are cleaned up. */

@@ -156,12 +156,9 @@ it.runIf(process.getuid?.() === 0)('serves reads and deletes on a nearly full di
     await cluster.restart(member);
     await member.client.kv.delete('key/', { prefix: true });
     await compact(member);
-    // A restarted member with just its reserve clears the alarm, and may raise it once more before
-    // the deleted data has left the disk.
-    await until('writes without an alarm', async () => {
-      await write(member, 20, noise);
-      return (await member.status()).errors.length === 0;
-    });
+    await until('the alarm ends', async () => (await alarms(member)) === 0);
+    await write(member, 20, noise);
+    expect(member.log.split('--- restart')[1]).not.toContain('raising alarm');
     expect([member.exits, await alarms(member)]).toEqual([[], 0]);
   });
 });

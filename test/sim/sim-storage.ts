@@ -89,6 +89,10 @@ function watchedLog(process: SimProcess, { wal, log }): MemberStorage['wal'] {
     saveSnapshot: (record, done) => wal.saveSnapshot(record, done),
     releaseTo: (index) => wal.releaseTo(index),
     purge: (count) => wal.purge(count),
+    purgeAll: () => wal.purgeAll(),
+    get oldBytes() {
+      return wal.oldBytes;
+    },
     close: (done) => wal.close(done),
   };
 }

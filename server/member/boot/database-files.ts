@@ -8,6 +8,7 @@ import { setTimeout } from '../../../lib/process/real-timers.ts';
 import { memoryVolumeBytes } from '../../host/memory-limit.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import { readPosition } from '../../node/entry-applier.ts';
+import { spareRoomBytes } from '../../node/space/plan-space.ts';
 import { storeRoom } from '../../storage/disk-room.ts';
 import { LogSpill } from '../../storage/log-spill.ts';
 import { ReceivedDatabases } from '../../storage/received-databases.ts';
@@ -42,8 +43,8 @@ export function databaseFiles(
     setTimeout(look, RECEIVED_LOOK_MS).unref();
   };
   return {
-    openExports: (told) =>
-      new SnapshotExports({ store, directory: snapshots.path, logger: told, freeBytes }),
+    openExports: (exportLogger) =>
+      new SnapshotExports({ store, directory: snapshots.path, logger: exportLogger, freeBytes }),
     receive: (body, index, mayRest, onSynced, builder) =>
       received
         .receive(body, index, mayRest, onSynced, builder)
@@ -64,9 +65,6 @@ export function openSpill(
   logger: Logger,
 ): LogSpill | undefined {
   if (memoryVolumeBytes(directory) > 0) return undefined;
-  const roomBytes = (): number => {
-    const { freeBytes, reserveBytes } = storeRoom(store, diskSpaceSync(directory));
-    return freeBytes - reserveBytes;
-  };
+  const roomBytes = (): number => spareRoomBytes(storeRoom(store, diskSpaceSync(directory)));
   return new LogSpill(`${directory}/tmp-spilled-log`, roomBytes, logger);
 }

@@ -7,13 +7,13 @@ import { existsSync } from 'node:fs';
 import { must } from '../../../lib/base/assert.ts';
 import type { StoreCompression } from '../../../lib/base/backend.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import { messageOf } from '../../../lib/base/message-of.ts';
+import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
 import { diskSpaceOf } from '../../../lib/process/disk-space.ts';
 import { StartError } from '../../host/start-error.ts';
 import { type IndexCheckpoint, readCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import { readPosition } from '../../node/entry-applier.ts';
 import { type DataPaths, dataPaths, inspectDataDir, makeDataDir } from '../../storage/data-dir.ts';
-import { diskRooms, storeRoom } from '../../storage/disk-room.ts';
+import { dataSpace, segmentBytesOn, storeRoom } from '../../storage/disk-room.ts';
 import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
 import { limitStoreThreads } from '../../storage/rocks/bulk/store-thread.ts';
 import { lockedError, StoreOpenError } from '../../storage/rocks/errors.ts';
@@ -109,9 +109,10 @@ const REPAIR =
   'member replace does both), or restore a snapshot (docs/operations.md, "A damaged data directory")';
 
 /** Opens or creates a member's storage. Throws StartError. */
-export async function openStorage(options: StorageOptions): Promise<OpenStorage> {
-  limitStoreThreads(options.threadCount ?? Infinity);
-  const paths = dataPaths(options.dataDir, options.walDir);
+export async function openStorage(given: StorageOptions): Promise<OpenStorage> {
+  limitStoreThreads(given.threadCount ?? Infinity);
+  const paths = dataPaths(given.dataDir, given.walDir);
+  const options = { ...given, wal: { segmentSizeBytes: segmentBytesOn(paths.wal), ...given.wal } };
   const snapshots = new SnapDirectory(paths.snap, {
     logger: options.logger,
     ...(options.snapMetrics === undefined ? {} : { metrics: options.snapMetrics }),
@@ -240,11 +241,6 @@ async function openStore(
   }
 }
 
-/** RocksDB has no error code for this. */
-function isFullDisk(error: unknown): boolean {
-  return error instanceof StoreOpenError && error.message.includes('No space left on device');
-}
-
 async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   const { paths, snapshots, backend, options } = disk;
   const { logger } = options;
@@ -263,16 +259,18 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
   };
   return {
     isTakenOver,
-    finishTakeover: (told) => finishTakeover(paths.member, told),
+    finishTakeover: (log) => finishTakeover(paths.member, log),
     upgrade: () => upgradeStore(backend, logger),
     files: { paths, backend, snapshots, wal: onDisk.wal },
     databases: databaseFiles(backend, snapshots, logger, spareBytes),
     spareBytes,
-    diskRooms: () => diskRooms(backend, paths.rocks, paths.wal),
+    space: await dataSpace(backend, paths),
     spill: openSpill(backend, paths.snap, logger),
     readBeforeSnapshot: (keptBytes) =>
       findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
-    ...{ backend, snapshots, position: readPosition(backend) },
+    backend,
+    snapshots,
+    position: readPosition(backend),
     ...onDisk,
   };
 }

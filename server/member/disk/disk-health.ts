@@ -1,9 +1,11 @@
 // The health of a member's disk, for the call gate, probes, status and metrics. It combines the
 // node's stalls, the state of the repair machine and the scrubber's findings.
 
+import { DISK_NEARLY_FULL } from '../../../lib/base/member-report.ts';
 import type { MetricRegistry } from '../../../lib/base/metrics.ts';
 import type { DiskStatusResponse, ScrubFinding } from '../../../lib/proto/gen/disk.ts';
 import type { DiskConfig } from '../../config/config-disk.ts';
+import type { SpaceState } from '../../node/space/plan-space.ts';
 import type { StallGuard } from '../../node/stall-guard.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { DiskPort } from '../../rpc/disk-service.ts';
@@ -43,8 +45,8 @@ export function registerRepairMetrics(
 export class DiskHealth implements DiskPort {
   /** Undefined for a member in memory. */
   checks: Scrubber | undefined = undefined;
-  /** The member wants NOSPACE for its disk; see space-duties.ts. */
-  isNearlyFull = false;
+  /** Set by space-duties.ts. */
+  space: SpaceState = 'room';
   readonly #stalls: StallGuard;
   readonly #repair: RepairMachine;
   readonly #config: DiskConfig;
@@ -66,6 +68,12 @@ export class DiskHealth implements DiskPort {
       'etcd_disk_stalled_seconds',
       'Duration of the current stall of the disk; 0 without one.',
       () => stalls.stalledMs / 1000,
+    );
+    gauge(
+      registry,
+      'etcd_disk_nearly_full',
+      '1 while the disk is below its reserve, and 2 while the member has stepped back for it.',
+      () => ['room', 'short', 'out'].indexOf(this.space),
     );
     gauge(
       registry,
@@ -91,15 +99,22 @@ export class DiskHealth implements DiskPort {
     return this.problem === undefined && this.#repair.state !== 'suspect';
   }
 
+  /** The store is or may be damaged. */
+  get isSuspect(): boolean {
+    return this.#repair.state !== 'healthy';
+  }
+
   /** Why the member refuses clients, if it does. */
-  get outage(): 'stalled' | 'damaged' | undefined {
+  get outage(): 'stalled' | 'full' | 'damaged' | undefined {
     if (this.#stalls.state === 'leftBehind') return 'stalled';
+    if (this.space === 'out') return 'full';
     return this.damage !== '' && this.#config.repair !== 'off' ? 'damaged' : undefined;
   }
 
   get problem(): string | undefined {
     if (this.#stalls.state !== 'healthy') return 'etcdserver: the disk is stalled';
-    return this.damage === '' ? undefined : DAMAGED;
+    if (this.damage !== '') return DAMAGED;
+    return this.space === 'out' ? DISK_NEARLY_FULL : undefined;
   }
 
   /**

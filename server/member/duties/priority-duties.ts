@@ -23,7 +23,8 @@ export function startPriorityDuties(member: Member): Cancel {
       .some(
         ({ alarm, memberId }) => alarm === AlarmType.corrupt && memberId === membership.localId,
       );
-    node.priority.look(disk.problem === undefined && !node.stalls.isSlow && !isCorrupt);
+    const isFit = disk.problem === undefined && disk.space === 'room' && !node.stalls.isSlow;
+    node.priority.look(isFit && !isCorrupt);
     node.wake();
   });
 }

@@ -156,3 +156,17 @@ export const ROOT_LOGIN_MS = 5000;
 
 /** How often a member that is written to looks at its disk. It fills 50 MB at most meanwhile. */
 export const SPACE_LOOK_MS = 200;
+
+/** The same where the free space is below this many reserves, which may be only 64 MB each. */
+export const HURRIED_SPACE_LOOK_MS = 25;
+export const HURRIED_SPACE_LEVEL = 2.5;
+
+/** Without writes, only other programs fill the disk. */
+export const IDLE_SPACE_LOOK_MS = 1000;
+
+/** A failed removal of deleted records, or a handover, disturbs others if it is repeated at once. */
+export const SPACE_RETRY_MS = 5000;
+
+/** At a lower rate of change, RocksDB takes minutes to fill a table and to begin a compaction. */
+export const QUIET_STORE_BYTES: number = 2 * 1024 * 1024;
+export const QUIET_STORE_MS = 10_000;

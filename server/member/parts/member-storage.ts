@@ -7,11 +7,11 @@ import type { Member } from '../../cluster/member.ts';
 import type { IndexCheckpoint } from '../../mvcc/checkpoint-reader.ts';
 import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
-import type { DiskRoom } from '../../node/space-keeper.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
 import type { SpilledLog } from '../../raft/spilled-log.ts';
 import type { Entry, HardState } from '../../raft/types.ts';
 import type { DataPaths } from '../../storage/data-dir.ts';
+import type { DataSpace } from '../../storage/disk-room.ts';
 import type { ViewedStore } from '../../storage/rocks/bulk/store-hash.ts';
 import type { RocksBackend } from '../../storage/rocks/rocks-backend.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
@@ -34,15 +34,16 @@ export interface MemberStorage {
     ViewedStore &
     Pick<RocksBackend, Upkeep> &
     Partial<Pick<RocksBackend, 'openReadCount' | 'garbage'>>;
-  readonly wal: LogWriter & Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'close'>;
+  readonly wal: LogWriter &
+    Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'purgeAll' | 'oldBytes' | 'close'>;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;
   /** Undefined for a member in memory. */
   readonly files?: StorageFiles;
-  diskRooms?(): Promise<readonly DiskRoom[]>;
+  readonly space?: DataSpace;
   /** The free disk space that temporary files may take. */
   spareBytes?(): Promise<number>;
-  readonly spill?: SpilledLog | undefined;
+  readonly spill?: (SpilledLog & { readonly sizeBytes: number }) | undefined;
   /** Budget of mvcc's cache of values, where the default does not fit. */
   readonly valueCacheBytes?: number;
   /** Returns the index checkpoint that was read with the store, on the first call only. */
@@ -76,7 +77,7 @@ export interface StorageFiles {
 }
 
 export type DatabaseExports = Pick<SnapshotExports, 'open' | 'stream' | 'stop'> &
-  Partial<Pick<SnapshotExports, 'files'>>;
+  Partial<Pick<SnapshotExports, 'files' | 'heldBytes' | 'yieldSpace'>>;
 
 /** Sends and receives the store as a bbolt database. `index` is the raft snapshot's. */
 export interface Databases {

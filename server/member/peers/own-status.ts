@@ -8,15 +8,25 @@ import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
 import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
 import type { PeerNodePort } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
+import type { SpaceState } from '../../node/space/plan-space.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { Parts } from '../parts/member-parts.ts';
 
-export type Reporting = Parts<'config' | 'storage' | 'alarms' | 'node' | 'disk' | 'archive'>;
+export type Reporting = Parts<
+  'config' | 'storage' | 'alarms' | 'raft' | 'node' | 'disk' | 'archive'
+>;
 
 const short = (text: string): string => text.slice(0, REPORTED_TEXT_LENGTH_MAX);
 
-export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> {
-  const { config, storage, alarms, node, disk, archive } = member;
+/** For duties/peer-spaces.ts. */
+interface SpaceStatus {
+  readonly space: SpaceState;
+  /** On the leader, the members that it hears from, in hexadecimal. */
+  readonly followerIds: readonly string[];
+}
+
+export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> & SpaceStatus {
+  const { config, storage, alarms, raft, node, disk, archive } = member;
   const { stalledMs, damage, advice, lastRepairMs } = disk.status();
   return {
     appliedIndex: node.appliedIndex,
@@ -28,10 +38,15 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
       .list()
       .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
     isLeader: node.isLeader,
+    space: disk.space,
+    followerIds: raft
+      .status()
+      .members.flatMap(({ id, recentActive }) => (recentActive ? formatId(id) : [])),
     report: {
       ...{ stalledMs, damage: short(damage), advice: short(advice), lastRepairMs },
       ...{ hasLeader: node.leader !== 0n, isRepairing: false, priority: config.leaderPriority },
       archiveProblem: archive.problem(),
+      isDiskNearlyFull: disk.space !== 'room',
     },
   };
 }

@@ -145,8 +145,9 @@ function statusOf(member: Member): ReturnType<MaintenancePort['status']> {
   const errors = alarms
     .list()
     .map(({ memberId, alarm }) => `memberID:${memberId} alarm:${alarmName(alarm)} `);
-  if (member.disk.problem !== undefined) errors.push(member.disk.problem);
-  if (member.disk.isNearlyFull) errors.push(DISK_NEARLY_FULL);
+  const { problem, space } = member.disk;
+  if (problem !== undefined) errors.push(problem);
+  if (space !== 'room' && problem !== DISK_NEARLY_FULL) errors.push(DISK_NEARLY_FULL);
   if (view.leader === 0n) errors.unshift('etcdserver: no leader');
   return {
     version: SERVER_VERSION,

@@ -322,6 +322,17 @@ export class Wal {
     });
   }
 
+  /** About what the segments before the current one take. */
+  get oldBytes(): number {
+    return (this.#segments.length - 1) * this.#segmentSizeBytes;
+  }
+
+  /** Deletes all released segments. False if an old one is still needed. */
+  purgeAll(): boolean {
+    this.purge(1);
+    return this.#neededSequence === this.#segments.at(-1)?.sequence;
+  }
+
   /**
    * Makes everything written durable, then closes the files and calls `done`. Nothing may be
    * appended after. When the last sync fails, `onFatal` is called instead.

@@ -8,6 +8,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
+import { isFullDisk } from '../../../../lib/base/message-of.ts';
 import { replaceFile, syncDirectory } from '../../../../lib/process/durable-files.ts';
 import { codeOf } from '../errors.ts';
 
@@ -53,7 +54,7 @@ export class SyncedLogsFile {
     try {
       await replaceFile(this.#file, contentOf(this.#logs));
     } catch (error) {
-      if (codeOf(error) !== 'ENOSPC' && codeOf(error) !== 'EDQUOT') throw error;
+      if (!isFullDisk(error)) throw error;
       // The previous file is a valid lower bound, so a full disk need not fail a completed sync.
       await syncDirectory(path.dirname(this.#file));
     }

@@ -1,7 +1,7 @@
 // Reads the captured files of the live generation as one stream, for a peer.
 
 import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { EXPORT_PIECE_BYTES } from '../../limits.ts';
 import type { ViewOptions } from '../bulk/snapshot-thread.ts';
@@ -11,12 +11,15 @@ import { linkFiles } from './links.ts';
 export class LinkedFiles {
   readonly totalBytes: number;
   readonly #directory: string;
+  readonly #files: readonly SentFile[];
   readonly #pieces: AsyncGenerator<Uint8Array, void, void>;
   #rest: Uint8Array = EMPTY_BYTES;
+  #isClosed = false;
 
   private constructor(directory: string, files: readonly SentFile[]) {
     this.totalBytes = streamBytesOf(files);
     this.#directory = directory;
+    this.#files = files;
     this.#pieces = sendFiles(directory, files, EXPORT_PIECE_BYTES);
   }
 
@@ -57,7 +60,21 @@ export class LinkedFiles {
     return piece;
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** The size of the files that the generation in a directory no longer has. */
+  async heldBytes(liveDirectory: string): Promise<number> {
+    const live = new Set(await readdir(liveDirectory));
+    return this.#files.reduce(
+      (sum, { name, sizeBytes }) => (live.has(name) ? sum : sum + sizeBytes),
+      0,
+    );
+  }
+
   async close(): Promise<void> {
+    this.#isClosed = true;
     await this.#pieces.return();
     await rm(this.#directory, { recursive: true, force: true });
   }

@@ -1,0 +1,26 @@
+// The thresholds of plan-space.ts. A level is the free space of a disk in multiples of its reserve.
+
+/** Dropping and reclaiming begin here, so that they are done before any write is refused. */
+export const DISK_TIGHT_LEVEL = 1.5;
+
+/** A member has room again from here on, so that the next few writes do not end that. */
+export const DISK_CLEARED_LEVEL = 1.25;
+
+/** What is left here is enough to remove deleted records. */
+export const DISK_OUT_LEVEL = 0.5;
+
+/** A member does not begin to catch up with less, since that would end it. */
+export const DISK_LAST_LEVEL: number = 1 / 8;
+
+/** NOSPACE clears below this share of the quota, so that the next few writes do not raise it. */
+export const QUOTA_CLEARED_SHARE = 0.95;
+
+/** Less than this part of the reserve is not worth ending a transfer or rewriting tables. */
+export const WORTHWHILE_RESERVE_PART: number = 1 / 8;
+
+/** The same for garbage on a disk that is already short. */
+export const SHORT_GARBAGE_PART: number = 1 / 64;
+
+/** On a disk with room, a removal then writes at most eight times what it frees. */
+export const IDLE_GARBAGE_PART: number = 1 / 8;
+export const IDLE_GARBAGE_BYTES_MIN: number = 32 * 1024 * 1024;

@@ -1,0 +1,203 @@
+// The one decision about disk space and the NOSPACE alarm. As a disk fills, a member retreats in
+// this order, at these multiples of its reserve:
+//
+//   1.5   It drops what is only kept for convenience, and then removes deleted records.
+//   1     It is short of space: it says so, and hands over the leadership.
+//   0.5   It steps back: to Raft and to clients it is down, until it has room again.
+//
+// A member steps back only if the voters with room are a quorum. Otherwise it stays, and raises
+// NOSPACE. The last two steps and the clearing of alarms need --quota-mode in-use. A write that
+// exceeds the quota raises the alarm in every mode (../no-space-alarm.ts).
+
+import {
+  DISK_CLEARED_LEVEL,
+  DISK_LAST_LEVEL,
+  DISK_OUT_LEVEL,
+  DISK_TIGHT_LEVEL,
+  IDLE_GARBAGE_BYTES_MIN,
+  IDLE_GARBAGE_PART,
+  QUOTA_CLEARED_SHARE,
+  SHORT_GARBAGE_PART,
+  WORTHWHILE_RESERVE_PART,
+} from './limits.ts';
+
+export interface DiskRoom {
+  readonly freeBytes: number;
+  /** What the member needs to go on with reads, deletes and compactions. */
+  readonly reserveBytes: number;
+}
+
+/** The disk of the store and that of the Raft log, which may be the same. */
+export type Disks = Readonly<Record<'store' | 'log', DiskRoom>>;
+
+/** Old segments of the log; log and files that are held for a peer or a backup; files set aside. */
+export type Spare = 'log' | 'held' | 'aside';
+
+/** A member that is `short` still serves. One that is `out` has stepped back. */
+export type SpaceState = 'room' | 'short' | 'out';
+
+export interface PeerSpace {
+  readonly id: bigint;
+  readonly isVoter: boolean;
+  /** `absent`: down or ill. `unknown`: it has been asked only just now. */
+  readonly state: SpaceState | 'absent' | 'unknown';
+  /** About what a copy of its store takes; Infinity if that is not known. */
+  readonly storeBytes: number;
+}
+
+export interface SpaceFacts {
+  /** --quota-mode is in-use. */
+  readonly isGuarded: boolean;
+  readonly disks: Disks;
+  readonly spareBytes: Readonly<Record<Spare, number>>;
+  /** Deleted records, and the free space that their removal needs. */
+  readonly garbageBytes: number;
+  reclaimNeedsBytes(): number;
+  /** `blocked`: a compaction is still deleting, or the last attempt has failed just now. */
+  readonly reclaiming: 'idle' | 'running' | 'blocked';
+  /** Little has been written or deleted for a while, so RocksDB will not free space by itself. */
+  readonly isQuiet: boolean;
+  readonly inUseBytes: number;
+  /** As in PeerSpace. */
+  readonly storeBytes: number;
+  /** Negative: none. */
+  readonly quotaBytes: number;
+  readonly localId: bigint;
+  readonly role: 'leader' | 'voter' | 'learner';
+  /** The state of the last plan. */
+  readonly state: SpaceState;
+  /** The members that have raised NOSPACE. */
+  readonly alarmedIds: readonly bigint[];
+  readonly peers: readonly PeerSpace[];
+}
+
+export type AlarmStep =
+  | { readonly kind: 'raise' }
+  | { readonly kind: 'clear'; readonly memberId: bigint };
+
+export interface SpacePlan {
+  readonly drop: readonly Spare[];
+  readonly reclaims: boolean;
+  readonly state: SpaceState;
+  /** The voters that should lead instead of this member. */
+  readonly successors: readonly bigint[];
+  readonly alarm: AlarmStep | undefined;
+}
+
+export function planSpace(facts: SpaceFacts): SpacePlan {
+  const drop = dropped(facts);
+  const isWorthIt = isWorthReclaiming(facts);
+  // Tables that a peer still reads would stay beside their replacements.
+  const reclaims = isWorthIt && facts.reclaiming === 'idle' && !drop.includes('held');
+  const retreat = { drop, reclaims, successors: [] };
+  if (!facts.isGuarded) return { ...retreat, state: 'room', alarm: undefined };
+  const garbageBytes = isWorthIt || facts.reclaiming === 'running' ? facts.garbageBytes : 0;
+  const comingBytes = drop.reduce((sum, spare) => sum + facts.spareBytes[spare], garbageBytes);
+  if (!isShort(facts, comingBytes)) return { ...retreat, state: 'room', alarm: cleared(facts) };
+  const level = levelOf(facts.disks);
+  if (facts.role === 'learner' || isQuorum(facts, ['room'])) {
+    const successors = facts.role === 'leader' ? voters(facts, ['room']) : [];
+    const state = !isAlarmed(facts) && mustStepBack(facts) ? 'out' : 'short';
+    return { ...retreat, state, successors, alarm: cleared(facts) };
+  }
+  if (isQuorum(facts, ['room', 'unknown'])) {
+    return { ...retreat, state: facts.state === 'out' ? 'out' : 'short', alarm: undefined };
+  }
+  // Catching up would fill the disk, and reads and deletes go on without this member.
+  if (facts.state === 'out' && level < DISK_LAST_LEVEL && isQuorum(facts, ['room', 'short'])) {
+    return { ...retreat, state: 'out', alarm: undefined };
+  }
+  const alarm = isAlarmed(facts) ? cleared(facts, false) : level < 1 ? RAISE : undefined;
+  return { ...retreat, state: 'short', alarm };
+}
+
+const RAISE: AlarmStep = { kind: 'raise' };
+
+/** The free space of the fuller disk, in multiples of its reserve. */
+export function levelOf({ store, log }: Disks, moreBytes: number = 0): number {
+  return Math.min(diskLevel(store, moreBytes), diskLevel(log, moreBytes));
+}
+
+/** What may be kept for convenience without being dropped again. */
+export function spareRoomBytes({ freeBytes, reserveBytes }: DiskRoom): number {
+  return freeBytes - DISK_TIGHT_LEVEL * reserveBytes;
+}
+
+export function diskLevel({ freeBytes, reserveBytes }: DiskRoom, moreBytes: number = 0): number {
+  return reserveBytes === 0 ? Infinity : (freeBytes + moreBytes) / reserveBytes;
+}
+
+function dropped({ disks: { store, log }, spareBytes }: SpaceFacts): Spare[] {
+  const drop: Spare[] = spareRoomBytes(log) < 0 && spareBytes.log > 0 ? ['log'] : [];
+  // Somebody would miss the others, so they go only if the log is not enough.
+  let missingBytes = -spareRoomBytes(store) - (store === log ? spareBytes.log : 0);
+  for (const spare of ['held', 'aside'] as const) {
+    if (missingBytes <= 0 || spareBytes[spare] < WORTHWHILE_RESERVE_PART * store.reserveBytes) {
+      continue;
+    }
+    drop.push(spare);
+    missingBytes -= spareBytes[spare];
+  }
+  return drop;
+}
+
+/** A removal may rewrite the whole store, so it takes more garbage the less it is needed. */
+function isWorthReclaiming(facts: SpaceFacts): boolean {
+  const { store } = facts.disks;
+  const fitsIn = (roomBytes: number): boolean => facts.reclaimNeedsBytes() <= roomBytes;
+  if (spareRoomBytes(store) >= 0) {
+    const leastBytes = Math.max(IDLE_GARBAGE_BYTES_MIN, IDLE_GARBAGE_PART * facts.inUseBytes);
+    const roomBytes = store.reserveBytes === 0 ? Infinity : store.freeBytes - store.reserveBytes;
+    return facts.isQuiet && facts.garbageBytes >= leastBytes && fitsIn(roomBytes);
+  }
+  const isUrgent = facts.state !== 'room' || diskLevel(store) < 1;
+  const part = isUrgent ? SHORT_GARBAGE_PART : WORTHWHILE_RESERVE_PART;
+  return facts.garbageBytes >= part * store.reserveBytes && fitsIn(store.freeBytes);
+}
+
+/** `comingBytes`: what the first steps of the retreat are about to free. */
+function isShort(facts: SpaceFacts, comingBytes: number): boolean {
+  const level = levelOf(facts.disks);
+  // The alarm outlasts a restart, and so the margin does.
+  if (facts.state !== 'room' || isAlarmed(facts)) return level < DISK_CLEARED_LEVEL;
+  return level < DISK_OUT_LEVEL || levelOf(facts.disks, comingBytes) < 1;
+}
+
+function mustStepBack({ disks, state, storeBytes, peers }: SpaceFacts): boolean {
+  const level = levelOf(disks);
+  // A member that has stepped back misses the deletions too, so it asks what they have left.
+  const copyBytes = Math.min(...peers.map((peer) => peer.storeBytes));
+  const wouldFit = diskLevel(disks.store, storeBytes - copyBytes) >= DISK_CLEARED_LEVEL;
+  if (!wouldFit) return level < (state === 'out' ? 1 : DISK_OUT_LEVEL);
+  // A receiver of a snapshot takes at most half of the free space.
+  const hasRoomForCopy = level >= 1 || 2 * copyBytes <= disks.store.freeBytes;
+  return level < DISK_LAST_LEVEL || (state === 'out' && !hasRoomForCopy);
+}
+
+function cleared(facts: SpaceFacts, mayClearOwn: boolean = true): AlarmStep | undefined {
+  const { alarmedIds, localId, quotaBytes, peers, role } = facts;
+  if (quotaBytes >= 0 && facts.inUseBytes > QUOTA_CLEARED_SHARE * quotaBytes) return undefined;
+  // Such a member cannot clear its alarm, and raises it again if it returns without room.
+  const isGone = (id: bigint): boolean =>
+    ['absent', 'out'].includes(peers.find((peer) => peer.id === id)?.state ?? 'absent');
+  const memberId = alarmedIds.find((id) =>
+    id === localId ? mayClearOwn : role === 'leader' && isGone(id),
+  );
+  return memberId === undefined ? undefined : { kind: 'clear', memberId };
+}
+
+function isAlarmed({ alarmedIds, localId }: SpaceFacts): boolean {
+  return alarmedIds.includes(localId);
+}
+
+function voters({ peers }: SpaceFacts, states: readonly PeerSpace['state'][]): bigint[] {
+  return peers
+    .filter(({ isVoter, state }) => isVoter && states.includes(state))
+    .map(({ id }) => id);
+}
+
+/** Whether the other voters in those states are a quorum without this one. */
+function isQuorum(facts: SpaceFacts, states: readonly PeerSpace['state'][]): boolean {
+  const voterCount = 1 + facts.peers.filter(({ isVoter }) => isVoter).length;
+  return 2 * voters(facts, states).length > voterCount;
+}

@@ -1,0 +1,124 @@
+// Goal: a member whose disk fills retreats in one order, stops nobody who could go on, and returns
+// by itself. Method: one change at a time to a member with room, whose reserve is 100. A failure
+// means a cluster that refuses writes without need or for ever, or a disk that fills.
+
+import { describe, expect, it } from 'vitest';
+import { planSpace } from '../../../server/node/space/plan-space.ts';
+
+function free(freeBytes) {
+  const store = { freeBytes, reserveBytes: 100 };
+  return { disks: { store, log: store } };
+}
+const peers = (...states) => ({
+  peers: states.map((state, i) => ({ id: BigInt(i + 2), isVoter: true, state, storeBytes: 500 })),
+});
+const spare = (bytes) => ({ spareBytes: { log: 0, held: 0, aside: 0, ...bytes } });
+const ROOMY = {
+  ...free(1000),
+  ...spare({}),
+  isGuarded: true,
+  garbageBytes: 0,
+  reclaimNeedsBytes: () => 30,
+  reclaiming: 'idle',
+  isQuiet: false,
+  inUseBytes: 500,
+  storeBytes: 500,
+  quotaBytes: 1000,
+  localId: 1n,
+  role: 'voter',
+  state: 'room',
+  alarmedIds: [],
+  peers: [],
+};
+const own = { alarmedIds: [1n] };
+const leader = { role: 'leader' };
+const out = { state: 'out' };
+const others = peers('room', 'room');
+const shrunk = (storeBytes) => ({ peers: others.peers.map((peer) => ({ ...peer, storeBytes })) });
+
+function planned(changes) {
+  const { drop, reclaims, state, successors, alarm } = planSpace(
+    Object.assign({}, ROOMY, ...changes),
+  );
+  const steps = [...drop, reclaims && 'reclaim', state !== 'room' && state];
+  steps.push(successors.length > 0 && `to ${successors}`, alarm?.kind, alarm?.memberId);
+  return steps.filter(Boolean).join(' ');
+}
+
+const check = (_, changes, expected) => expect(planned(changes)).toBe(expected);
+
+describe('what is dropped', () => {
+  const all = spare({ log: 20, held: 20, aside: 20 });
+  const garbage = { garbageBytes: 20 };
+  const large = { garbageBytes: 2 ** 25 };
+  const logDisk = { disks: { store: free(1000).disks.store, log: free(90).disks.log } };
+  it.each([
+    ['room', [all, garbage], ''],
+    ['old segments that are enough', [free(140), all], 'log'],
+    ['more that is missing', [free(120), all], 'log held'],
+    ['still more', [free(101), all], 'log held aside'],
+    ['little that is held', [free(101), spare({ held: 5 })], ''],
+    ["etcd's quota mode", [free(10), all, { isGuarded: false }], 'log held aside'],
+    ["the log's own disk", [logDisk, all, garbage], 'log'],
+    ['garbage', [free(140), garbage], 'reclaim'],
+    ['garbage that a peer would keep', [free(140), garbage, spare({ held: 20 })], 'held'],
+    ['garbage during a compaction', [free(140), garbage, { reclaiming: 'blocked' }], ''],
+    ['no room to remove it', [free(20), garbage], 'short raise'],
+    ['little garbage', [free(140), { garbageBytes: 5 }], ''],
+    ['the same below the reserve', [free(90), { garbageBytes: 5 }], 'reclaim short raise'],
+    ['much garbage and writers', [large], ''],
+    ['much garbage and none', [large, { isQuiet: true }], 'reclaim'],
+    ['the same in a large store', [large, { isQuiet: true, inUseBytes: 2 ** 30 }], ''],
+    ['a retreat that will be enough', [free(90), garbage], 'reclaim'],
+    [
+      'one that is too slow',
+      [free(49), { garbageBytes: 90, reclaiming: 'running' }],
+      'short raise',
+    ],
+  ])('with %s', check);
+});
+
+describe('a member alone', () => {
+  it.each([
+    ['a disk at its reserve', [free(100)], ''],
+    ['a full disk', [free(99)], 'short raise'],
+    ['no room at all', [free(0), own, { state: 'short' }], 'short'],
+    ['little more than the reserve after a restart', [free(120), own], 'short'],
+    ['the same after a disarm', [free(120), { state: 'short' }], 'short'],
+    ['room again', [free(125), own, { state: 'short' }], 'clear 1'],
+    ['a quota that is nearly used', [{ inUseBytes: 960 }, own], ''],
+    ['no quota', [{ inUseBytes: 960, quotaBytes: -1 }, own], 'clear 1'],
+    ["etcd's quota mode", [own, { isGuarded: false }], ''],
+  ])('with %s', check);
+});
+
+describe('a member of a cluster', () => {
+  it.each([
+    ['others that have room', [free(99), others], 'short'],
+    ['the leadership', [free(99), others, leader], 'short to 2,3'],
+    ['half of its reserve', [free(49), others], 'out'],
+    ['a little more since', [free(99), others, out], 'out'],
+    ['its reserve again', [free(100), others, out], 'short'],
+    ['room again', [free(125), others, out], ''],
+    ['a cluster whose data would fit now', [free(49), shrunk(20), out], 'short'],
+    ['the same without room for the copy', [free(49), shrunk(30), out], 'out'],
+    ['an alarm that is not needed any more', [free(49), others, own], 'short clear 1'],
+    ['another full member', [free(99), peers('room', 'short')], 'short raise'],
+    ['a dead member', [free(49), peers('room', 'absent'), out], 'short raise'],
+    ['the same and no room at all', [free(5), peers('room', 'absent'), out], 'short raise'],
+    ['no room, and two that serve', [free(5), peers('room', 'short'), out], 'out'],
+    ['no answer yet', [free(49), peers('room', 'unknown')], 'short'],
+    ['one other voter', [free(49), peers('room')], 'short raise'],
+    ['two full members of five', [free(49), peers('room', 'room', 'room', 'out')], 'out'],
+    ['no vote', [free(49), peers('short'), { role: 'learner' }], 'out'],
+    ['the alarm of a member that runs', [leader, peers('short'), { alarmedIds: [2n] }], ''],
+    ['that of one that is down', [leader, peers('absent'), { alarmedIds: [2n] }], 'clear 2'],
+    ['that of one that was removed', [leader, { alarmedIds: [9n] }], 'clear 9'],
+    ['the same on a follower', [{ alarmedIds: [9n] }], ''],
+  ])('with %s', check);
+
+  it('counts no learner for the quorum', () => {
+    const learner = { id: 9n, isVoter: false, state: 'room', storeBytes: 500 };
+    expect(planned([free(99), { peers: [...peers('room').peers, learner] }])).toBe('short raise');
+  });
+});
