@@ -73,6 +73,7 @@ describe.runIf(process.getuid?.() === 0)('full disks', () => {
       for (let i = 0; i < 30; i++) await leader.client.kv.put('small', 'value');
       await compact(leader);
       await until('room', async () => (await errorsOf(full)).length === 0);
+      await full.client.kv.put('after', 'the compaction', PATIENT);
       await cluster.compareHashes();
     }));
 

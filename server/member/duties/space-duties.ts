@@ -147,7 +147,7 @@ class SpaceDuties {
   }
 
   #facts(disks: Disks, spareBytes: SpaceFacts['spareBytes']): SpaceFacts {
-    const { config, storage, alarms, membership, node, disk, store } = this.#member;
+    const { config, storage, alarms, membership, raft, node, disk, store } = this.#member;
     const inUseBytes = storage.backend.sizeInUseBytes();
     const garbageBytes = storage.backend.garbage?.sizeBytes ?? 0;
     const changedBytes =
@@ -174,6 +174,7 @@ class SpaceDuties {
       state: disk.space,
       alarmedIds: alarms.list(AlarmType.nospace).map(({ memberId }) => memberId),
       peers: this.#others().map((peer) => this.#peers.of(peer)),
+      leader: this.#peers.leader(raft.lastIndex),
     };
   }
 

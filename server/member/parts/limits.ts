@@ -164,7 +164,7 @@ export const HURRIED_SPACE_LEVEL = 2.5;
 /** Without writes, only other programs fill the disk. */
 export const IDLE_SPACE_LOOK_MS = 1000;
 
-/** A failed removal of deleted records, or a handover, disturbs others if it is repeated at once. */
+/** A failed removal of deleted records or handover disturbs others if it is repeated at once. */
 export const SPACE_RETRY_MS = 5000;
 
 /** At a lower rate of change, RocksDB takes minutes to fill a table and to begin a compaction. */

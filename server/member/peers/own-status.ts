@@ -8,6 +8,7 @@ import { REPORTED_TEXT_LENGTH_MAX } from '../../cluster/transport/limits.ts';
 import { STATUS_PATH } from '../../cluster/transport/member-routes.ts';
 import type { PeerNodePort } from '../../cluster/transport/types.ts';
 import type { ServerConfig } from '../../config/config.ts';
+import { type Backlog, backlogOf } from '../../node/space/backlog.ts';
 import type { SpaceState } from '../../node/space/plan-space.ts';
 import type { RepairMachine } from '../../repair/repair-machine.ts';
 import type { Parts } from '../parts/member-parts.ts';
@@ -23,6 +24,7 @@ interface SpaceStatus {
   readonly space: SpaceState;
   /** On the leader, the members that it hears from, in hexadecimal. */
   readonly followerIds: readonly string[];
+  readonly backlog: Backlog;
 }
 
 export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']> & SpaceStatus {
@@ -39,6 +41,7 @@ export function ownStatus(member: Reporting): ReturnType<PeerNodePort['status']>
       .flatMap(({ alarm, memberId }) => (alarm === AlarmType.corrupt ? formatId(memberId) : [])),
     isLeader: node.isLeader,
     space: disk.space,
+    backlog: node.isLeader ? backlogOf(storage.log) : [],
     followerIds: raft
       .status()
       .members.flatMap(({ id, recentActive }) => (recentActive ? formatId(id) : [])),

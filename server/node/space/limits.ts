@@ -12,6 +12,9 @@ export const DISK_OUT_LEVEL = 0.5;
 /** A member does not begin to catch up with less, since that would end it. */
 export const DISK_LAST_LEVEL: number = 1 / 8;
 
+/** The first row of a leader's table of its log: less than this is no concern for any disk. */
+export const BACKLOG_BYTES_MIN = 4096;
+
 /** NOSPACE clears below this share of the quota, so that the next few writes do not raise it. */
 export const QUOTA_CLEARED_SHARE = 0.95;
 

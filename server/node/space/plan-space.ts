@@ -41,8 +41,6 @@ export interface PeerSpace {
   readonly isVoter: boolean;
   /** `absent`: down or ill. `unknown`: it has been asked only just now. */
   readonly state: SpaceState | 'absent' | 'unknown';
-  /** About what a copy of its store takes; Infinity if that is not known. */
-  readonly storeBytes: number;
 }
 
 export interface SpaceFacts {
@@ -58,7 +56,7 @@ export interface SpaceFacts {
   /** Little has been written or deleted for a while, so RocksDB will not free space by itself. */
   readonly isQuiet: boolean;
   readonly inUseBytes: number;
-  /** As in PeerSpace. */
+  /** About what this member's store takes on the disk. */
   readonly storeBytes: number;
   /** Negative: none. */
   readonly quotaBytes: number;
@@ -69,6 +67,8 @@ export interface SpaceFacts {
   /** The members that have raised NOSPACE. */
   readonly alarmedIds: readonly bigint[];
   readonly peers: readonly PeerSpace[];
+  /** The same for the leader's store, and what it would send this member now. Undefined: unknown. */
+  readonly leader: { readonly storeBytes: number; readonly catchUpBytes: number } | undefined;
 }
 
 export type AlarmStep =
@@ -104,7 +104,7 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
     return { ...retreat, state: facts.state === 'out' ? 'out' : 'short', alarm: undefined };
   }
   // Catching up would fill the disk, and reads and deletes go on without this member.
-  if (facts.state === 'out' && level < DISK_LAST_LEVEL && isQuorum(facts, ['room', 'short'])) {
+  if (facts.state === 'out' && !canCatchUp(facts) && isQuorum(facts, ['room', 'short'])) {
     return { ...retreat, state: 'out', alarm: undefined };
   }
   const alarm = isAlarmed(facts) ? cleared(facts, false) : level < 1 ? RAISE : undefined;
@@ -163,15 +163,20 @@ function isShort(facts: SpaceFacts, comingBytes: number): boolean {
   return level < DISK_OUT_LEVEL || levelOf(facts.disks, comingBytes) < 1;
 }
 
-function mustStepBack({ disks, state, storeBytes, peers }: SpaceFacts): boolean {
+function mustStepBack(facts: SpaceFacts): boolean {
+  const { disks, state, storeBytes, leader } = facts;
   const level = levelOf(disks);
   // A member that has stepped back misses the deletions too, so it asks what they have left.
-  const copyBytes = Math.min(...peers.map((peer) => peer.storeBytes));
-  const wouldFit = diskLevel(disks.store, storeBytes - copyBytes) >= DISK_CLEARED_LEVEL;
-  if (!wouldFit) return level < (state === 'out' ? 1 : DISK_OUT_LEVEL);
-  // A receiver of a snapshot takes at most half of the free space.
-  const hasRoomForCopy = level >= 1 || 2 * copyBytes <= disks.store.freeBytes;
-  return level < DISK_LAST_LEVEL || (state === 'out' && !hasRoomForCopy);
+  const shrinkBytes = storeBytes - (leader?.storeBytes ?? Infinity);
+  const wouldFit = diskLevel(disks.store, shrinkBytes) >= DISK_CLEARED_LEVEL;
+  if (state === 'out') return level < 1 && !(wouldFit && canCatchUp(facts));
+  return level < (wouldFit ? DISK_LAST_LEVEL : DISK_OUT_LEVEL);
+}
+
+/** Entries go to the log and to the store, and a snapshot may take half of the free space. */
+function canCatchUp({ disks, leader }: SpaceFacts): boolean {
+  const freeBytes = Math.min(disks.store.freeBytes, disks.log.freeBytes);
+  return levelOf(disks) >= DISK_LAST_LEVEL && 2 * (leader?.catchUpBytes ?? Infinity) <= freeBytes;
 }
 
 function cleared(facts: SpaceFacts, mayClearOwn: boolean = true): AlarmStep | undefined {

@@ -3,6 +3,7 @@
 // means a cluster that refuses writes without need or for ever, or a disk that fills.
 
 import { describe, expect, it } from 'vitest';
+import { backlogOf, bytesAfter } from '../../../server/node/space/backlog.ts';
 import { planSpace } from '../../../server/node/space/plan-space.ts';
 
 function free(freeBytes) {
@@ -10,7 +11,7 @@ function free(freeBytes) {
   return { disks: { store, log: store } };
 }
 const peers = (...states) => ({
-  peers: states.map((state, i) => ({ id: BigInt(i + 2), isVoter: true, state, storeBytes: 500 })),
+  peers: states.map((state, i) => ({ id: BigInt(i + 2), isVoter: true, state })),
 });
 const spare = (bytes) => ({ spareBytes: { log: 0, held: 0, aside: 0, ...bytes } });
 const ROOMY = {
@@ -29,12 +30,13 @@ const ROOMY = {
   state: 'room',
   alarmedIds: [],
   peers: [],
+  leader: { storeBytes: 500, catchUpBytes: 10 },
 };
 const own = { alarmedIds: [1n] };
 const leader = { role: 'leader' };
 const out = { state: 'out' };
 const others = peers('room', 'room');
-const shrunk = (storeBytes) => ({ peers: others.peers.map((peer) => ({ ...peer, storeBytes })) });
+const shrunk = (catchUpBytes) => ({ ...others, leader: { storeBytes: 20, catchUpBytes } });
 
 function planned(changes) {
   const { drop, reclaims, state, successors, alarm } = planSpace(
@@ -101,12 +103,13 @@ describe('a member of a cluster', () => {
     ['its reserve again', [free(100), others, out], 'short'],
     ['room again', [free(125), others, out], ''],
     ['a cluster whose data would fit now', [free(49), shrunk(20), out], 'short'],
-    ['the same without room for the copy', [free(49), shrunk(30), out], 'out'],
+    ['the same without room to catch up', [free(49), shrunk(30), out], 'out'],
     ['an alarm that is not needed any more', [free(49), others, own], 'short clear 1'],
     ['another full member', [free(99), peers('room', 'short')], 'short raise'],
     ['a dead member', [free(49), peers('room', 'absent'), out], 'short raise'],
     ['the same and no room at all', [free(5), peers('room', 'absent'), out], 'short raise'],
     ['no room, and two that serve', [free(5), peers('room', 'short'), out], 'out'],
+    ['a small gap, and two that serve', [free(49), peers('room', 'short'), out], 'short raise'],
     ['no answer yet', [free(49), peers('room', 'unknown')], 'short'],
     ['one other voter', [free(49), peers('room')], 'short raise'],
     ['two full members of five', [free(49), peers('room', 'room', 'room', 'out')], 'out'],
@@ -118,7 +121,18 @@ describe('a member of a cluster', () => {
   ])('with %s', check);
 
   it('counts no learner for the quorum', () => {
-    const learner = { id: 9n, isVoter: false, state: 'room', storeBytes: 500 };
+    const learner = { id: 9n, isVoter: false, state: 'room' };
     expect(planned([free(99), { peers: [...peers('room').peers, learner] }])).toBe('short raise');
   });
+});
+
+it('tells a member at least the size of what it lacks, and at most twice that', () => {
+  const sizeOf = (index) => (index > 900 && index <= 950 ? 100_000 : 100);
+  const entry = (index) => ({ data: { length: sizeOf(index) } });
+  const backlog = backlogOf({ firstIndex: 11, lastIndex: 1000, entry });
+  expect([backlog.length < 12, bytesAfter(backlog, 9)]).toEqual([true, undefined]);
+  for (let index = 1000, lacking = 0; index >= 10; lacking += sizeOf(index--)) {
+    expect(bytesAfter(backlog, index)).toBeGreaterThanOrEqual(lacking);
+    expect(bytesAfter(backlog, index)).toBeLessThanOrEqual(Math.max(2 * lacking, 4096));
+  }
 });

@@ -1,0 +1,33 @@
+// Tells a member that has stepped back how much the leader would send it, in a few numbers.
+
+import type { Entry } from '../../raft/types.ts';
+import { BACKLOG_BYTES_MIN } from './limits.ts';
+
+/** The size of the entries from an index on. Indexes descend, and sizes at least double. */
+export type Backlog = readonly (readonly [index: number, sizeBytes: number])[];
+
+interface Log {
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  entry(index: number): Entry;
+}
+
+export function backlogOf(log: Log): Backlog {
+  const rows: [number, number][] = [];
+  let sizeBytes = 0;
+  let limitBytes = BACKLOG_BYTES_MIN;
+  for (let index = log.lastIndex; index >= log.firstIndex; index--) {
+    const { length } = log.entry(index).data;
+    if (sizeBytes + length > limitBytes) {
+      rows.push([index + 1, sizeBytes]);
+      limitBytes = 2 * (sizeBytes + length);
+    }
+    sizeBytes += length;
+  }
+  return [...rows, [log.firstIndex, sizeBytes]];
+}
+
+/** At most twice too much. Undefined if the member would get a snapshot. */
+export function bytesAfter(backlog: Backlog, lastIndex: number): number | undefined {
+  return backlog.find(([index]) => index <= lastIndex + 1)?.[1];
+}
