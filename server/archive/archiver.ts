@@ -1,7 +1,7 @@
 // Ships the log to the archive. In each interval the leader writes the newly committed entries,
 // then the head. The next leader continues from the head, or starts a new chain if it cannot.
 // Archiving never blocks requests: a failed write is retried in the next interval, and entries that
-// overflow the buffer are lost to the archive, but not to the cluster.
+// the Raft log has dropped meanwhile are lost to the archive, but not to the cluster.
 
 import { assert } from '../../lib/base/assert.ts';
 import type { ArchiveProblem } from '../../lib/base/member-report.ts';
@@ -270,14 +270,15 @@ export class Archiver {
     const { bucket, writer, recent, metrics } = this.#deps;
     const { keySet } = writer;
     for (const segment of recent.segmentsAfter(chain.last.index)) {
-      const { after, bytes, lastMs: timeMs } = segment;
+      const { after, lastMs: timeMs } = segment;
       const last = keySet === undefined ? segment.last : segment.publicLast;
-      if (after.index > chain.last.index) {
+      const isNext = after.index <= chain.last.index;
+      const bytes = isNext ? await recent.bytesOf(segment) : undefined;
+      if (bytes === undefined) {
         // The missing entries were dropped because the archive was unwritable for too long.
         chain.isClosed = true;
-        throw new Error(
-          `entries ${chain.last.index + 1} to ${after.index} are lost to the archive`,
-        );
+        const lostIndex = isNext ? last.index : after.index;
+        throw new Error(`entries ${chain.last.index + 1} to ${lostIndex} are lost to the archive`);
       }
       assert(last.index > chain.last.index, `the segment up to ${last.index} extends no chain`);
       const firstIndex = after.index + 1;

@@ -8,15 +8,15 @@ export const SEGMENT_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
  * Buffer for committed entries awaiting archival: 40 s at 5,000 puts of 300 bytes a second, or ten
- * minutes of a busy Kubernetes. On overflow the oldest are dropped and a new chain starts.
+ * minutes of a busy Kubernetes. What overflows is read from the Raft log again.
  */
 export const RECENT_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/**
- * Entries from before its raft snapshot that a member reads at a start, in case that all members
- * were killed before those were archived: 10 s at 5,000 puts of 300 bytes a second.
- */
-export const BEFORE_SNAPSHOT_BYTES: number = 16 * 1024 * 1024;
+/** The memory of a segment that has given up its bytes, beside its commit times. */
+export const OUTLINE_BYTES = 600;
+
+/** Entries that are read before the archive's last one, to find the command that identifies it. */
+export const REACH_BACK_ENTRIES = 1000;
 
 /**
  * A base is due when the log since the last one reaches the database size, and at least this size.
@@ -63,6 +63,9 @@ export const DAMAGED_FILES_MAX = 32;
 
 /** Crashes whose lost times a head remembers, 50 bytes each: ten a day for a week. */
 export const UNDATED_RANGES_MAX = 70;
+
+/** Ended chains that a head remembers, 70 bytes each. Each is an outage or a restore. */
+export const CHAIN_ENDS_MAX = 32;
 
 /** How often the archive is listed for gaps and expired files: retention is counted in days. */
 export const RETENTION_CHECK_MS: number = 10 * 60 * 1000;

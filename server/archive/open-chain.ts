@@ -9,7 +9,7 @@ import { formatId } from '../cluster/member.ts';
 import { SegmentError } from './archive-error.ts';
 import type { ChainBases } from './base-keeper.ts';
 import { namesOf } from './bucket-bytes.ts';
-import { UNDATED_RANGES_MAX } from './limits.ts';
+import { CHAIN_ENDS_MAX, UNDATED_RANGES_MAX } from './limits.ts';
 import { fetchSegment } from './log-reader.ts';
 import {
   chainName,
@@ -26,6 +26,7 @@ import type { Heads } from './read-head.ts';
 import type { RecentLog } from './recent-log.ts';
 import {
   ARCHIVE_FORMAT,
+  type ChainEnd,
   COMPRESSED_FORMAT,
   ENCRYPTED_FORMAT,
   type Head,
@@ -35,7 +36,7 @@ import {
 import { redact } from './redact.ts';
 
 /** The chain that this member writes during one term. */
-export interface OpenChain extends ChainBases, Pick<Head, 'format' | 'keySet'> {
+export interface OpenChain extends ChainBases, Pick<Head, 'format' | 'keySet' | 'ends'> {
   readonly term: number;
   readonly epoch: number;
   /** Heads attempted in this epoch. */
@@ -97,12 +98,12 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
     const hasBase = hasEpoch(head) || head.baseMs > 0;
     // From that base on, a restore needs only the new keys.
     const isBaseDue = head.isBaseDue === true || head.keySet !== keySet;
-    return { ...head, ...open, hasBase, isBaseDue, undated: undatedAfter(head, order) };
+    return { ...head, ...open, hasBase, isBaseDue, undated: await undatedAfter(head, order) };
   }
   const { names: pending, record } = await readPending(order.bucket, order.writer);
   const isNewer = record !== undefined && record.chain > (head?.chain ?? '');
   if (isNewer && record.keySet === keySet && (await isOwn(record, order))) {
-    const undated = undatedAfter(record, order);
+    const undated = await undatedAfter(record, order);
     const inherited = { format: Math.max(format, record.format ?? 0), isInherited: true };
     return { ...record, ...open, ...inherited, pending, undated, hasBase: false };
   }
@@ -116,24 +117,46 @@ export async function openChain(order: TakeOver): Promise<OpenChain | undefined>
   const chain = chainName(Math.max(nowMs, ...earlier));
   const bases = { baseMs: 0, logBytes: 0, unverified: '', verifiedMs: 0 };
   const { damaged = [], undated = [] } = head ?? {};
-  return { chain, ...bases, damaged, undated, ...open, pending, last, hasBase: false };
+  return {
+    chain,
+    ...bases,
+    damaged,
+    undated,
+    ends: endsAfter(head),
+    ...open,
+    pending,
+    last,
+    hasBase: false,
+  };
+}
+
+/** A new chain replaces the only head that says how long the old one was complete. */
+function endsAfter(head: Head | undefined): readonly ChainEnd[] {
+  if (head === undefined) return [];
+  const { ends = [], chain, last, completeMs } = head;
+  return [...ends, { chain, index: last.index, completeMs }].slice(-CHAIN_ENDS_MAX);
 }
 
 /** A restore of a time between the last head and this start could lack acknowledged writes. */
-function undatedAfter(head: Head, { recent, start, term }: TakeOver): readonly TimeRange[] {
+async function undatedAfter(
+  head: Head,
+  { recent, start, term }: TakeOver,
+): Promise<readonly TimeRange[]> {
   const { undated = [], completeMs, last } = head;
-  const isLost = completeMs < start.timeMs && recent.hasWrite(last.index, start.index, term);
+  const isLost =
+    completeMs < start.timeMs && (await recent.hasWrite(last.index, start.index, term));
   if (!isLost) return undated;
   return [...undated, { fromMs: completeMs, untilMs: start.timeMs }].slice(-UNDATED_RANGES_MAX);
 }
 
 /** Whether the head's chain belongs to this member's history and can be continued. */
 async function isOwn(head: Head, order: TakeOver): Promise<boolean> {
-  const { bucket, writer, recent, forkIndex } = order;
+  const { bucket, writer, recent, forkIndex, start } = order;
   const isFork = forkIndex !== undefined;
   // Members that were left behind may still write to a chain from before the fork.
   if (isFork && head.last.index <= forkIndex) return false;
-  if (!recent.has(head.last, isFork)) return false;
+  await recent.reachBack(head.last.index, start.timeMs);
+  if (!(await recent.has(head.last, isFork))) return false;
   // Segments without a head may belong to a discarded log tail. They normally follow the head
   // directly, and listing the whole chain would delay the first round by seconds.
   const next = isFork ? undefined : head.last.index + 1;
@@ -142,7 +165,7 @@ async function isOwn(head: Head, order: TakeOver): Promise<boolean> {
   for (const name of listed?.segments ?? []) {
     if (name.last.index <= head.last.index) continue;
     const crc = segmentEndOf(name.name)?.crc ?? (await lastCrc(bucket, name));
-    if (crc === undefined || !recent.has({ ...name.last, crc })) return false;
+    if (crc === undefined || !(await recent.has({ ...name.last, crc }))) return false;
   }
   return true;
 }

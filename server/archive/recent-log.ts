@@ -1,16 +1,29 @@
 // Buffers committed entries until they are archived. Every member does this, so that a new leader
-// can continue where the last one stopped. Entries are held as encoded segments in bounded memory.
-// If the archive lags too far, the oldest are dropped and the chain ends.
+// can continue where the last one stopped. Entries are held as encoded segments in bounded memory,
+// and beyond that in the Raft log on the disk. Once that has lost them too, the chain ends.
 
-import { assert } from '../../lib/base/assert.ts';
+import { assert, at } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Entry } from '../raft/types.ts';
 import { isCommand, isMarked, isWrite, publicCrc } from './entry-mark.ts';
-import { CLOCK_STEP_MS_MAX, RECENT_BYTES_MAX, SEGMENT_BYTES_MAX } from './limits.ts';
+import {
+  type Crcs,
+  encodeAgain,
+  type KeptSegment,
+  keptBytesOf,
+  type StoredLog,
+  undamaged,
+} from './kept-segment.ts';
+import {
+  CLOCK_STEP_MS_MAX,
+  REACH_BACK_ENTRIES,
+  RECENT_BYTES_MAX,
+  SEGMENT_BYTES_MAX,
+} from './limits.ts';
 import type { LogPosition } from './names.ts';
 import type { Digest, EntryMark } from './records.ts';
 import { redact } from './redact.ts';
-import { type LeaseSettings, readSegment, type Segment, SegmentWriter } from './segment.ts';
+import { type LeaseSettings, readSegment, SegmentWriter } from './segment.ts';
 
 export interface RecentLogLimits {
   readonly segmentBytesMax: number;
@@ -26,24 +39,20 @@ export function recentLogLimits(totalBytesMax: number): RecentLogLimits {
   return { totalBytesMax, segmentBytesMax: (SEGMENT_BYTES_MAX * totalBytesMax) / RECENT_BYTES_MAX };
 }
 
-/** The marks of a command without and with encryption, or zeros if it is unknown. */
-type Crcs = readonly [ofData: number, ofRequest: number];
-
-export interface KeptSegment extends Segment {
-  /** `last` for an encrypted archive. */
-  readonly publicLast: EntryMark;
-  /** Of the last command before the segment. */
-  readonly commandCrcsBefore: Crcs;
-}
-
 export class RecentLog {
   /** Called when a segment has filled before its time. */
   onFullSegment: (() => void) | undefined = undefined;
   readonly #leases: LeaseSettings;
   readonly #limits: RecentLogLimits;
+  readonly #stored: StoredLog | undefined;
+  /** The last entry that was not added at the start, until earlier ones are looked for. */
+  #startIndex: number | undefined;
+  #neededIndex = 0;
   /** Finished, ascending without gaps. The last one stays until there is another. */
   #segments: KeptSegment[] = [];
   #segmentBytes = 0;
+  /** The part of that which is of segments without bytes. */
+  #outlineBytes = 0;
   #open: SegmentWriter | undefined = undefined;
   #last: Entry | undefined = undefined;
   #lastIndex: number;
@@ -57,7 +66,14 @@ export class RecentLog {
   #commandCrcs: Crcs = [0, 0];
 
   /** `after`: the last entry that will not be added. */
-  constructor(after: LogPosition, leases: LeaseSettings, limits: RecentLogLimits = LIMITS) {
+  constructor(
+    after: LogPosition,
+    leases: LeaseSettings,
+    limits: RecentLogLimits = LIMITS,
+    stored?: StoredLog,
+  ) {
+    this.#stored = stored;
+    this.#startIndex = after.index;
     this.#leases = leases;
     this.#limits = limits;
     this.#lastIndex = after.index;
@@ -73,6 +89,11 @@ export class RecentLog {
     return this.#limits.segmentBytesMax;
   }
 
+  /** The Raft log should keep its entries from here on. */
+  get neededIndex(): number {
+    return this.#neededIndex;
+  }
+
   /** The last entry that was added. */
   get lastPosition(): LogPosition {
     return { index: this.#lastIndex, term: this.#lastTerm };
@@ -80,7 +101,7 @@ export class RecentLog {
 
   /**
    * Appends entries committed at `timeMs`. A gap, as after a snapshot from the leader, discards the
-   * buffer. The first entries may also start before the position given to the constructor.
+   * buffer.
    */
   add(entries: readonly Entry[], timeMs: number): void {
     this.#setTime(timeMs);
@@ -121,9 +142,41 @@ export class RecentLog {
     const publicLast = { ...last, crc: publicCrc(this.#last), commandCrc: this.#commandCrcs[1] };
     const endIndex = this.lastFinished?.index ?? segment.after.index;
     assert(segment.after.index === endIndex, `a gap in the recent log after entry ${endIndex}`);
-    this.#segments.push({ ...segment, last, publicLast, commandCrcsBefore });
+    this.#segments.push({ ...segment, last, publicLast, commandCrcsBefore, digests });
     this.#segmentBytes += segment.bytes.length;
-    while (this.#segmentBytes > this.#limits.totalBytesMax) this.#dropFirst();
+    this.#trim();
+  }
+
+  /**
+   * Looks in the Raft log for the entries from `index` to those that this process began with. Their
+   * commit times are lost, so they get `timeMs`.
+   */
+  async reachBack(index: number, timeMs: number): Promise<void> {
+    const [first] = this.#segments;
+    if (this.#stored === undefined || first === undefined) return;
+    if (first.after.index !== this.#startIndex || index > first.after.index) return;
+    const { segmentBytesMax } = this.#limits;
+    const limits = { segmentBytesMax, totalBytesMax: 2 * segmentBytesMax };
+    const earlier = new RecentLog({ index: 0, term: 0 }, this.#leases, limits, this.#stored);
+    const fromIndex = Math.max(1, index - REACH_BACK_ENTRIES);
+    for await (const entries of undamaged(this.#stored.read(fromIndex, first.after))) {
+      earlier.add(entries, timeMs);
+    }
+    earlier.finishSegment([]);
+    this.#startIndex = undefined;
+    if (earlier.lastFinished?.index !== first.after.index || this.#segments[0] !== first) return;
+    this.#segments.unshift(...earlier.#segments);
+    this.#segmentBytes += earlier.#segmentBytes;
+    this.#outlineBytes += earlier.#outlineBytes;
+    this.#trim();
+  }
+
+  /** Undefined if the Raft log has lost them. The segment and all before it are then dropped. */
+  async bytesOf(segment: KeptSegment): Promise<Uint8Array | undefined> {
+    const stored = this.#stored;
+    const bytes = segment.bytes ?? (stored && (await encodeAgain(segment, this.#leases, stored)));
+    while (bytes === undefined && this.#segments.includes(segment)) this.#dropFirst();
+    return bytes;
   }
 
   /** The last entry of the last finished segment. */
@@ -141,10 +194,10 @@ export class RecentLog {
    * leader calls it once. An entry without a command is identified by the preceding command; if
    * that is unknown, it matches unless `needsProof`.
    */
-  has(mark: EntryMark, needsProof: boolean = false): boolean {
+  async has(mark: EntryMark, needsProof: boolean = false): Promise<boolean> {
     const segment = this.#segments.find(({ last }) => last.index >= mark.index);
     if (segment === undefined || segment.after.index >= mark.index) return false;
-    const entries = entriesOf(segment).slice(0, mark.index - segment.after.index);
+    const entries = (await this.#entriesOf(segment)).slice(0, mark.index - segment.after.index);
     if (!isMarked(entries.at(-1), mark)) return false;
     const command = entries.findLast(isCommand);
     if (command?.index === mark.index) return true;
@@ -154,12 +207,14 @@ export class RecentLog {
   }
 
   /** Whether there is a write of a term before `term` after one index and up to another. */
-  hasWrite(afterIndex: number, lastIndex: number, term: number): boolean {
+  async hasWrite(afterIndex: number, lastIndex: number, term: number): Promise<boolean> {
     const isMeant = (entry: Entry): boolean =>
       entry.index > afterIndex && entry.index <= lastIndex && entry.term < term && isWrite(entry);
-    return this.segmentsAfter(afterIndex).some(
-      (segment) => segment.after.index < lastIndex && entriesOf(segment).some(isMeant),
-    );
+    for (const segment of this.segmentsAfter(afterIndex)) {
+      if (segment.after.index >= lastIndex) break;
+      if ((await this.#entriesOf(segment)).some(isMeant)) return true;
+    }
+    return false;
   }
 
   /** The finished segments that have something after `index`. */
@@ -169,9 +224,8 @@ export class RecentLog {
 
   /** Everything up to `index` is in the archive. That entry itself stays, for `has`. */
   release(index: number): void {
-    while (this.#segments.length > 1 && (this.#segments[0] as Segment).last.index < index) {
-      this.#dropFirst();
-    }
+    this.#neededIndex = Math.max(this.#neededIndex, Math.min(index, this.#startIndex ?? 0));
+    while (this.#segments.length > 1 && at(this.#segments, 0).last.index < index) this.#dropFirst();
   }
 
   /**
@@ -189,6 +243,8 @@ export class RecentLog {
     this.#commandCrcs = [0, 0];
     this.#segments = [];
     this.#segmentBytes = 0;
+    this.#outlineBytes = 0;
+    this.#neededIndex = index;
     this.#open = undefined;
     this.#lastIndex = index - 1;
     this.#lastTerm = 0;
@@ -198,16 +254,38 @@ export class RecentLog {
     return new SegmentWriter({ index: this.#lastIndex, term: this.#lastTerm }, this.#leases);
   }
 
+  async #entriesOf(segment: KeptSegment): Promise<readonly Entry[]> {
+    const { after, last } = segment;
+    const bytes = await this.bytesOf(segment);
+    const name = { name: 'recent log', firstIndex: after.index + 1, last };
+    return bytes === undefined ? [] : readSegment(bytes, name).entries;
+  }
+
+  #trim(): void {
+    const { totalBytesMax } = this.#limits;
+    while (this.#segmentBytes > totalBytesMax) {
+      const segment = this.#segments.find(({ bytes }) => bytes !== undefined);
+      const mayStay = this.#stored !== undefined && 2 * this.#outlineBytes <= totalBytesMax;
+      if (segment === undefined || !mayStay) this.#dropFirst();
+      else {
+        this.#segmentBytes -= keptBytesOf(segment);
+        segment.bytes = undefined;
+        this.#segmentBytes += keptBytesOf(segment);
+        this.#outlineBytes += keptBytesOf(segment);
+      }
+    }
+  }
+
   #dropFirst(): void {
-    this.#segmentBytes -= this.#segments.shift()?.bytes.length ?? 0;
+    const first = at(this.#segments, 0);
+    this.#segments.shift();
+    this.#segmentBytes -= keptBytesOf(first);
+    if (first.bytes === undefined) this.#outlineBytes -= keptBytesOf(first);
+    this.#neededIndex = Math.max(this.#neededIndex, first.last.index + 1);
     assert(this.#segments.length > 0 || this.#segmentBytes === 0, 'an empty recent log has bytes');
   }
 }
 
 function crcsOf(command: Entry): Crcs {
   return [crc32c(0, command.data), publicCrc(command)];
-}
-
-function entriesOf({ after, last, bytes }: Segment): readonly Entry[] {
-  return readSegment(bytes, { name: 'recent log', firstIndex: after.index + 1, last }).entries;
 }

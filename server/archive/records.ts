@@ -45,6 +45,13 @@ export interface TimeRange {
   readonly untilMs: number;
 }
 
+/** What the last head of a chain has said. */
+export interface ChainEnd {
+  readonly chain: string;
+  readonly index: number;
+  readonly completeMs: number;
+}
+
 /** Written anew after every round of the leader. */
 export interface Head {
   readonly format?: number;
@@ -72,6 +79,8 @@ export interface Head {
   readonly damaged?: readonly string[];
   /** Periods with writes whose commit times were lost in a restart. */
   readonly undated?: readonly TimeRange[];
+  /** Of earlier chains. Releases before 0.4.0 ignore this. */
+  readonly ends?: readonly ChainEnd[];
 }
 
 /** Heads of format 2 are not ordered by epoch, and may precede the first base. */
@@ -108,6 +117,7 @@ export function encodeHead(head: Head): Uint8Array {
     baseDue: head.isBaseDue ?? false,
     damaged: head.damaged ?? [],
     undated: head.undated ?? [],
+    ends: head.ends ?? [],
   });
 }
 
@@ -131,6 +141,7 @@ export function decodeHead(bytes: Uint8Array, name: string): Head {
     isBaseDue: fields['baseDue'] === true,
     damaged: listOf(fields, 'damaged').map((each) => readString(each, 'damaged')),
     undated: listOf(fields, 'undated').map((each) => rangeOf(readObject(each))),
+    ends: listOf(fields, 'ends').map((each) => endOf(readObject(each))),
   }));
 }
 
@@ -194,6 +205,11 @@ function listOf(fields: Fields, name: string): readonly unknown[] {
   const list = fields[name] ?? [];
   if (Array.isArray(list)) return list;
   throw new JsonFormatError(`${name} is not a list`);
+}
+
+function endOf(fields: Fields): ChainEnd {
+  const chain = readString(fields['chain'], 'chain');
+  return { chain, index: integerOf(fields, 'index'), completeMs: integerOf(fields, 'completeMs') };
 }
 
 function rangeOf(fields: Fields): TimeRange {

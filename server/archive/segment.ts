@@ -45,6 +45,8 @@ export interface Segment {
   readonly last: EntryMark;
   /** When the last entry was committed. */
   readonly lastMs: number;
+  /** In turn: the index of an entry, and the commit time of the entries from there on. */
+  readonly times: Float64Array;
   readonly bytes: Uint8Array;
 }
 
@@ -52,6 +54,7 @@ export interface Segment {
 export class SegmentWriter {
   readonly #encoder: RecordEncoder = new RecordEncoder(0);
   readonly #after: LogPosition;
+  readonly #times: number[] = [];
   #timeMs = 0;
 
   constructor(after: LogPosition, leases: LeaseSettings) {
@@ -67,7 +70,7 @@ export class SegmentWriter {
   }
 
   add(entry: Entry, timeMs: number): void {
-    if (timeMs !== this.#timeMs) this.#addTime(timeMs);
+    if (timeMs !== this.#timeMs || this.#times.length === 0) this.#addTime(entry.index, timeMs);
     this.#encoder.addEntry(entry);
   }
 
@@ -80,10 +83,17 @@ export class SegmentWriter {
     // A copy: the encoder's buffer has room for more.
     const bytes = new Uint8Array(this.#encoder.bytes.subarray(0, this.#encoder.length));
     const mark = { index: last.index, term: last.term, crc: crc32c(0, last.data) };
-    return { after: this.#after, last: mark, lastMs: this.#timeMs, bytes };
+    return {
+      after: this.#after,
+      last: mark,
+      lastMs: this.#timeMs,
+      times: Float64Array.from(this.#times),
+      bytes,
+    };
   }
 
-  #addTime(timeMs: number): void {
+  #addTime(index: number, timeMs: number): void {
+    this.#times.push(index, timeMs);
     this.#timeMs = timeMs;
     const data = new Uint8Array(sizeUint64(timeMs));
     writeUint64(timeMs, data, 0);

@@ -36,10 +36,11 @@ export async function findStretches(
     const reachesHead = head?.chain === chain && run.reached >= head.last.index;
     const timesMs = own.map(({ base }) => base.timeMs);
     const lastMs = await endOfRun(bucket, run);
+    const end = head?.ends?.findLast((each) => each.chain === chain && each.index <= run.reached);
     // The head has the newest reading of a clock; bases may be from before it was set back.
     const untilMs = reachesHead
       ? Math.max(head.completeMs, run.reached > head.last.index ? lastMs : 0, timesMs.at(-1) ?? 0)
-      : Math.max(lastMs, ...timesMs);
+      : Math.max(lastMs, end?.completeMs ?? 0, ...timesMs);
     stretches.push({ chain, bases: own, run, reachesHead, fromMs: Math.min(...timesMs), untilMs });
   }
   return stretches;

@@ -60,8 +60,9 @@ function writersOf(wal: MemoryWal, scheduler: Scheduler): Pick<MemberStorage, 'w
       saveSnapshot: (_record, done = nothing) => scheduler.soon(done),
       releaseTo: nothing,
       purge: nothing,
-      purgeAll: () => true,
-      oldBytes: 0,
+      purgeOld: nothing,
+      oldBytes: { spare: 0, kept: 0 },
+      needsOld: false,
       close: (done) => done(),
     },
     snapshots: {

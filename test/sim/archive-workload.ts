@@ -13,6 +13,8 @@ import { BASE_AGE_MS_MAX, BASE_RETRY_MS } from '../../server/archive/limits.ts';
 import { createArchiveMetrics } from '../../server/archive/metrics.ts';
 import { keySetFor } from '../../server/archive/names.ts';
 import { RecentLog } from '../../server/archive/recent-log.ts';
+import { dataPaths } from '../../server/storage/data-dir.ts';
+import { CommittedReader } from '../../server/storage/wal/read-committed.ts';
 import { ArchiveChecker } from './archive-checker.ts';
 import { BaseShelf } from './base-shelf.ts';
 import { pick } from './scenario.ts';
@@ -134,11 +136,15 @@ export class ArchiveWorkload {
     };
     const { log, position } = parts.storage;
     const [before, totalBytesMax] = [log.firstIndex - 1, pick(prng, MEMORY_BYTES)];
+    const pause = () => new Promise<void>((resolve) => process.scheduler.soon(resolve));
+    const stored = new CommittedReader(machine.files, dataPaths(machine.config.dataDir).wal, pause);
     const recent = new RecentLog(
       { index: before, term: log.term(before) },
       { minTtlSeconds: minTtlSeconds(world.scenario), keepsCheckpoints: false },
       { segmentBytesMax: Math.min(totalBytesMax / 4, 8000), totalBytesMax },
+      prng.chance(0.7) ? stored : undefined,
     );
+    if (prng.chance(0.7)) parts.storage.wal.keepFrom(() => recent.neededIndex);
     if (position.index > before)
       recent.add(log.slice(before + 1, position.index + 1), clock.wallMs());
     this.#recents.set(machine, recent);

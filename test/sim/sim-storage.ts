@@ -89,7 +89,11 @@ function watchedLog(process: SimProcess, { wal, log }): MemberStorage['wal'] {
     saveSnapshot: (record, done) => wal.saveSnapshot(record, done),
     releaseTo: (index) => wal.releaseTo(index),
     purge: (count) => wal.purge(count),
-    purgeAll: () => wal.purgeAll(),
+    purgeOld: (keptBytes) => wal.purgeOld(keptBytes),
+    keepFrom: (index) => wal.keepFrom(index),
+    get needsOld() {
+      return wal.needsOld;
+    },
     get oldBytes() {
       return wal.oldBytes;
     },

@@ -42,7 +42,7 @@ import {
   maybeDefragment,
   ownDatabaseIndex,
 } from './prepare-database.ts';
-import { type FoundLog, findBeforeSnapshot, findLog } from './raft-log.ts';
+import { type FoundLog, findLog } from './raft-log.ts';
 import { upgradeStore } from './store-upgrade.ts';
 
 /** A member's open and locked storage, and the state read from it. */
@@ -266,8 +266,6 @@ async function resume(found: Found, disk: Disk): Promise<OpenStorage> {
     spareBytes,
     space: await dataSpace(backend, paths),
     spill: openSpill(backend, paths.snap, logger),
-    readBeforeSnapshot: (keptBytes) =>
-      findBeforeSnapshot(paths.wal, onDisk.snapshotIndex, keptBytes, logger),
     backend,
     snapshots,
     position: readPosition(backend),

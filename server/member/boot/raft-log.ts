@@ -3,10 +3,8 @@
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import type { ConfState, Entry } from '../../raft/types.ts';
-import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import type { ConfState } from '../../raft/types.ts';
 import type { SnapDirectory } from '../../storage/snap/snap-directory.ts';
-import { readBefore } from '../../storage/wal/read-before.ts';
 import {
   type LogContents,
   type LogStart,
@@ -30,21 +28,6 @@ export interface FoundLog {
 /** The log is on the file system of `snapshots`. Throws WalError when it is damaged. */
 export function findLog(directory: string, snapshots: SnapDirectory, logger: Logger): FoundLog {
   return fromNewestFile(directory, snapshots, logger) ?? searchLog(directory, snapshots, logger);
-}
-
-/** Like `readBefore`, but returns no entries on damage, because a member can serve without them. */
-export function findBeforeSnapshot(
-  directory: string,
-  index: number,
-  keptBytes: number,
-  logger: Logger,
-): readonly Entry[] {
-  try {
-    return readBefore(NODE_FILE_SYSTEM, directory, index, keptBytes);
-  } catch (error) {
-    logger.warn('failed to read the write-ahead log before the newest snapshot', { error });
-    return [];
-  }
 }
 
 /**

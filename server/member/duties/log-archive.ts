@@ -9,16 +9,13 @@ import type { Logger } from '../../../lib/base/logger.ts';
 import { withEncryption } from '../../../lib/bucket/encrypted-bucket.ts';
 import { openBucket } from '../../../lib/bucket/open-bucket.ts';
 import { freeBytesOf } from '../../../lib/process/disk-space.ts';
+import { nextTurn } from '../../../lib/process/real-timers.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { SYSTEM_CLOCK } from '../../../lib/process/system-clock.ts';
 import { type ArchivedMember, Archiver } from '../../archive/archiver.ts';
 import type { BaseSource } from '../../archive/base-writer.ts';
 import { archiveKeyWarnings, canVerify } from '../../archive/key-warnings.ts';
-import {
-  BEFORE_SNAPSHOT_BYTES,
-  SURVEY_FILES_MAX,
-  SURVEYED_FILE_BYTES,
-} from '../../archive/limits.ts';
+import { SURVEY_FILES_MAX, SURVEYED_FILE_BYTES } from '../../archive/limits.ts';
 import { createArchiveMetrics } from '../../archive/metrics.ts';
 import { keySetFor } from '../../archive/names.ts';
 import { packBase } from '../../archive/packed-base.ts';
@@ -27,6 +24,8 @@ import { RecentLog, recentLogLimits } from '../../archive/recent-log.ts';
 import type { Digest } from '../../archive/records.ts';
 import type { ArchiveConfig, ServerConfig } from '../../config/config.ts';
 import { dataPaths } from '../../storage/data-dir.ts';
+import { NODE_FILE_SYSTEM } from '../../storage/node-file-system.ts';
+import { CommittedReader } from '../../storage/wal/read-committed.ts';
 import type { Parts } from '../parts/member-parts.ts';
 import type { MemberStorage } from '../parts/member-storage.ts';
 import { findMemoryBudget, memoryBesideFiles } from '../parts/memory-limit.ts';
@@ -36,27 +35,24 @@ type Member = Parts<
 >;
 
 /**
- * Creates the archive's buffer and fills it with the entries applied before this start. It includes
- * some from before the raft snapshot, where the archive may end. Their commit times are lost, so
- * they get the current time.
+ * Creates the archive's buffer and fills it with the entries applied since the Raft snapshot. Their
+ * commit times are lost, so they get the current time.
  */
 export function openRecentLog(
   config: ServerConfig,
-  storage: Pick<MemberStorage, 'log' | 'position' | 'readBeforeSnapshot'>,
+  storage: Pick<MemberStorage, 'log' | 'position' | 'files'>,
   minTtlSeconds: number,
 ): RecentLog {
-  const { log, position } = storage;
+  const { log, position, files } = storage;
   const { archiveBytes } = findMemoryBudget(config);
   const before = log.firstIndex - 1;
   const recent = new RecentLog(
     { index: before, term: log.term(before) },
     { minTtlSeconds, keepsCheckpoints: config.features.leaseCheckpointPersist },
     recentLogLimits(Math.max(archiveBytes, 4 * config.maxRequestBytes)),
+    files && new CommittedReader(NODE_FILE_SYSTEM, files.paths.wal, nextTurn),
   );
-  recent.add(
-    storage.readBeforeSnapshot?.(Math.min(BEFORE_SNAPSHOT_BYTES, archiveBytes / 2)) ?? [],
-    SYSTEM_CLOCK.wallMs(),
-  );
+  files?.wal.keepFrom(() => recent.neededIndex);
   if (position.index > before) {
     recent.add(log.slice(log.firstIndex, position.index + 1), SYSTEM_CLOCK.wallMs());
   }

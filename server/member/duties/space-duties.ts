@@ -50,7 +50,7 @@ export interface SpaceHooks {
 }
 
 const NO_DISK = { freeBytes: 0, reserveBytes: 0 };
-const NO_SPARES = { log: 0, held: 0, aside: 0 };
+const NO_SPARES = { log: 0, held: 0, aside: 0, archive: 0 };
 
 export function startSpaceDuties(member: Member, hooks: SpaceHooks): Cancel {
   if (member.config.quotaMode !== 'in-use' && member.storage.space === undefined) return nothing;
@@ -138,9 +138,11 @@ class SpaceDuties {
 
   async #spareBytes(): Promise<Record<Spare, number>> {
     const { storage, config, exports } = this.#member;
+    // With --max-wals=0 the user keeps the whole log.
+    const { spare = 0, kept = 0 } = config.maxWalFiles === 0 ? {} : storage.wal.oldBytes;
     return {
-      // With --max-wals=0 the user keeps the whole log.
-      log: config.maxWalFiles === 0 ? 0 : storage.wal.oldBytes,
+      log: spare,
+      archive: kept,
       held: (storage.spill?.sizeBytes ?? 0) + ((await exports.heldBytes?.()) ?? 0),
       aside: (await storage.space?.asideBytes()) ?? 0,
     };
@@ -192,8 +194,10 @@ class SpaceDuties {
   #drop(spare: Spare, sizeBytes: number, isWritten: boolean): void {
     const { storage, snapshots, exports, disk } = this.#member;
     const { logger } = this.#hooks;
-    if (spare === 'log') {
-      if (storage.wal.purgeAll()) return;
+    if (spare === 'log' || spare === 'archive') {
+      // The archive loses one segment at a time, since it may be about to take the others.
+      storage.wal.purgeOld(spare === 'log' ? Infinity : sizeBytes - 1);
+      if (!storage.wal.needsOld) return;
       // The rest is released by a Raft snapshot, which needs an entry. This one changes nothing.
       snapshots.saveSoon();
       if (!isWritten && disk.space !== 'out') this.#propose(AlarmAction.get, 0n);

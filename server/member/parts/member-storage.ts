@@ -9,7 +9,7 @@ import type { IndexBuilder } from '../../mvcc/index-builder.ts';
 import type { LogWriter } from '../../node/ready-loop.ts';
 import type { MemoryLog } from '../../raft/memory-log.ts';
 import type { SpilledLog } from '../../raft/spilled-log.ts';
-import type { Entry, HardState } from '../../raft/types.ts';
+import type { HardState } from '../../raft/types.ts';
 import type { DataPaths } from '../../storage/data-dir.ts';
 import type { DataSpace } from '../../storage/disk-room.ts';
 import type { ViewedStore } from '../../storage/rocks/bulk/store-hash.ts';
@@ -35,7 +35,10 @@ export interface MemberStorage {
     Pick<RocksBackend, Upkeep> &
     Partial<Pick<RocksBackend, 'openReadCount' | 'garbage'>>;
   readonly wal: LogWriter &
-    Pick<Wal, 'saveSnapshot' | 'releaseTo' | 'purge' | 'purgeAll' | 'oldBytes' | 'close'>;
+    Pick<
+      Wal,
+      'saveSnapshot' | 'releaseTo' | 'purge' | 'purgeOld' | 'oldBytes' | 'needsOld' | 'close'
+    >;
   readonly snapshots: Pick<SnapDirectory, 'save' | 'purge'>;
   readonly databases: Databases;
   /** Undefined for a member in memory. */
@@ -60,8 +63,6 @@ export interface MemberStorage {
   readonly snapshotIndex: number;
   /** That snapshot's data field, or empty without a snapshot. */
   readonly snapshotData: Uint8Array;
-  /** The entries that led to that snapshot, where a disk still has them; see `readBefore`. */
-  readBeforeSnapshot?(keptBytes: number): readonly Entry[];
   /** The last entry applied to the store. */
   readonly position: { readonly index: number; readonly term: number };
   /** The members of the cluster being joined, used until the log provides them. */

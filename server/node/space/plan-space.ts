@@ -30,8 +30,11 @@ export interface DiskRoom {
 /** The disk of the store and that of the Raft log, which may be the same. */
 export type Disks = Readonly<Record<'store' | 'log', DiskRoom>>;
 
-/** Old segments of the log; log and files that are held for a peer or a backup; files set aside. */
-export type Spare = 'log' | 'held' | 'aside';
+/**
+ * Old segments of the Raft log; log and files that are held for a peer or a backup; files that were
+ * set aside; segments that the archive has not taken yet.
+ */
+export type Spare = 'log' | 'held' | 'aside' | 'archive';
 
 /** A member that is `short` still serves. One that is `out` has stepped back. */
 export type SpaceState = 'room' | 'short' | 'out';
@@ -67,7 +70,7 @@ export interface SpaceFacts {
   /** The members that have raised NOSPACE. */
   readonly alarmedIds: readonly bigint[];
   readonly peers: readonly PeerSpace[];
-  /** The same for the leader's store, and what it would send this member now. Undefined: unknown. */
+  /** The same for the leader's store, and what it would send this member now, if that is known. */
   readonly leader: { readonly storeBytes: number; readonly catchUpBytes: number } | undefined;
 }
 
@@ -127,18 +130,19 @@ export function diskLevel({ freeBytes, reserveBytes }: DiskRoom, moreBytes: numb
   return reserveBytes === 0 ? Infinity : (freeBytes + moreBytes) / reserveBytes;
 }
 
-function dropped({ disks: { store, log }, spareBytes }: SpaceFacts): Spare[] {
-  const drop: Spare[] = spareRoomBytes(log) < 0 && spareBytes.log > 0 ? ['log'] : [];
-  // Somebody would miss the others, so they go only if the log is not enough.
-  let missingBytes = -spareRoomBytes(store) - (store === log ? spareBytes.log : 0);
-  for (const spare of ['held', 'aside'] as const) {
-    if (missingBytes <= 0 || spareBytes[spare] < WORTHWHILE_RESERVE_PART * store.reserveBytes) {
-      continue;
-    }
-    drop.push(spare);
-    missingBytes -= spareBytes[spare];
-  }
-  return drop;
+/** In the order in which they would be missed, until enough is free. */
+function dropped({ disks, spareBytes }: SpaceFacts): Spare[] {
+  const freedBytes: Map<DiskRoom, number> = new Map();
+  return (['log', 'held', 'aside', 'archive'] as const).filter((spare) => {
+    const disk = spare === 'log' || spare === 'archive' ? disks.log : disks.store;
+    const freed = freedBytes.get(disk) ?? 0;
+    const leastBytes = spare === 'log' ? 1 : WORTHWHILE_RESERVE_PART * disk.reserveBytes;
+    // A gap in the archive is worse than a disk that is merely tight.
+    const level = spare === 'archive' ? DISK_CLEARED_LEVEL : DISK_TIGHT_LEVEL;
+    if (diskLevel(disk, freed) >= level || spareBytes[spare] < leastBytes) return false;
+    freedBytes.set(disk, freed + spareBytes[spare]);
+    return true;
+  });
 }
 
 /** A removal may rewrite the whole store, so it takes more garbage the less it is needed. */

@@ -16,6 +16,7 @@ import {
   AVERAGED_WRITES,
   BULK_WRITE_BYTES,
   FILL_LEAD_BYTES,
+  KEPT_LOG_BYTES_MAX,
   SEGMENT_SIZE_BYTES,
   SLOW_SYNC_MS,
   WRITE_BYTES_MAX,
@@ -25,6 +26,7 @@ import { RecordEncoder, RecordType } from './record-encoder.ts';
 import { repairLog } from './repair-log.ts';
 import { freeReserveNames, removeReserve } from './reserve-names.ts';
 import { Segment } from './segment.ts';
+import { SegmentList } from './segment-list.ts';
 import { listSegments, type SegmentName, segmentName } from './segment-name.ts';
 import { SyncPace } from './sync-pace.ts';
 import { type DurableDone, SyncQueue } from './sync-queue.ts';
@@ -101,10 +103,7 @@ export class Wal {
   readonly #pace = new SyncPace();
   readonly #filler: ZeroFiller | undefined;
   readonly #directoryFile: DiskFile;
-  /**
-   * Segments with their final names, ascending. The last is the current one, except during a cut.
-   */
-  readonly #segments: SegmentName[];
+  readonly #segments: SegmentList;
   #current: Segment;
   /** The preallocated next segment, if started. */
   #prepared: Segment | undefined = undefined;
@@ -112,7 +111,6 @@ export class Wal {
   readonly #reserveNames: readonly [string, string];
   #reserveCount = 0;
   #cut: Cut | undefined = undefined;
-  #neededSequence: number;
   #hardState: HardState | undefined;
   /** A commit index that waits to be written with the next record; see append. */
   #deferredState: HardState | undefined = undefined;
@@ -120,7 +118,6 @@ export class Wal {
   /** Moving average of the write size. Zero filling pays off only for small writes. */
   #typicalWriteBytes = 0;
   #syncStartMs = 0;
-  #isPurging = false;
   #isCutWanted = false;
   #isClosed = false;
   #failure: Error | undefined = undefined;
@@ -138,11 +135,10 @@ export class Wal {
     this.#filler = this.#makeFiller();
     this.#directoryFile = this.#fileSystem.open(directory, 'directory');
     this.#reserveNames = freeReserveNames(this.#fileSystem, directory);
-    this.#segments = position.segments;
-    const last = must(position.segments.at(-1), 'segment to continue');
-    const file = this.#fileSystem.open(`${directory}/${last.name}`, 'write');
+    const place = { fileSystem: this.#fileSystem, directory, logger: this.#logger };
+    this.#segments = new SegmentList(place, position.segments, position.neededSequence);
+    const file = this.#fileSystem.open(`${directory}/${this.#segments.last.name}`, 'write');
     this.#current = new Segment(file, this.#segmentSizeBytes, position.offset);
-    this.#neededSequence = position.neededSequence;
     this.#hardState = position.hardState;
     this.#lastIndex = position.lastIndex;
     this.#filler?.wake();
@@ -208,7 +204,7 @@ export class Wal {
 
   /** Names of the segments, ascending; for tests and metrics. */
   get segmentNames(): string[] {
-    return this.#segments.map((segment) => segment.name);
+    return this.#segments.names;
   }
 
   /**
@@ -270,10 +266,7 @@ export class Wal {
    * below it. Their applied effects must already be durable.
    */
   releaseTo(index: number): void {
-    const keep = this.#segments.findLast((segment) => segment.firstIndex < index);
-    if (keep !== undefined && keep.sequence > this.#neededSequence) {
-      this.#neededSequence = keep.sequence;
-    }
+    this.#segments.releaseTo(index);
   }
 
   /** How much of the last named segment is written. */
@@ -288,15 +281,13 @@ export class Wal {
    */
   retire(name: string): boolean {
     const count = this.segmentNames.indexOf(name) + 1;
-    this.#isCutWanted = count === this.#segments.length && this.#cut === undefined;
-    const sequence = this.#segments[count - 1]?.sequence ?? -1;
-    if (sequence >= this.#neededSequence || this.#isPurging) return false;
-    // Oldest first: a crash must not leave a gap.
-    for (const old of this.segmentNames.slice(0, count)) {
-      this.#fileSystem.rename(`${this.#directory}/${old}`, `${this.#directory}/${old}.broken`);
-      this.#segments.shift();
-    }
-    return true;
+    this.#isCutWanted = name === this.#segments.last.name && this.#cut === undefined;
+    return this.#segments.retire(count);
+  }
+
+  /** From now on `purge` spares the entries from that index on, up to KEPT_LOG_BYTES_MAX. */
+  keepFrom(index: () => number): void {
+    this.#segments.keptIndex = index;
   }
 
   /**
@@ -304,33 +295,24 @@ export class Wal {
    * all.
    */
   purge(segmentCountMax: number): void {
-    if (segmentCountMax <= 0 || this.#isPurging) return;
-    if (this.#isClosed || this.#failure !== undefined) return;
-    const oldest = this.#segments[0];
-    if (oldest === undefined || this.#segments.length <= segmentCountMax) return;
-    if (oldest.sequence >= this.#neededSequence) return;
-    const path = `${this.#directory}/${oldest.name}`;
-    assert(this.#segments.length > 1, 'purge of the last WAL segment');
-    this.#isPurging = true;
-    this.#segments.shift();
-    this.#fileSystem.removeLater(path, (error) => {
-      this.#isPurging = false;
-      if (error === undefined) {
-        this.#logger.info('purged', { path });
-        this.purge(segmentCountMax);
-      } else this.#logger.warn('failed to purge', { path, error });
-    });
+    if (segmentCountMax <= 0) return;
+    this.#segments.purge(segmentCountMax, KEPT_LOG_BYTES_MAX / this.#segmentSizeBytes);
   }
 
-  /** About what the segments before the current one take. */
-  get oldBytes(): number {
-    return (this.#segments.length - 1) * this.#segmentSizeBytes;
+  /** About what the segments before the current one take: those for `keepFrom`, and the others. */
+  get oldBytes(): { readonly spare: number; readonly kept: number } {
+    const { spare, kept } = this.#segments.oldCounts;
+    return { spare: spare * this.#segmentSizeBytes, kept: kept * this.#segmentSizeBytes };
   }
 
-  /** Deletes all released segments. False if an old one is still needed. */
-  purgeAll(): boolean {
-    this.purge(1);
-    return this.#neededSequence === this.#segments.at(-1)?.sequence;
+  /** Deletes all released segments, or all but `keptBytes` of those that are kept. */
+  purgeOld(keptBytes: number): void {
+    this.#segments.purge(1, 1 + Math.floor(keptBytes / this.#segmentSizeBytes));
+  }
+
+  /** A segment before the current one has not been released. */
+  get needsOld(): boolean {
+    return this.#segments.needsOld;
   }
 
   /**
@@ -344,6 +326,7 @@ export class Wal {
       done();
     };
     this.#filler?.stop();
+    this.#segments.stop();
     if (this.#failure !== undefined) {
       this.#isClosed = true;
       finish();
@@ -427,8 +410,7 @@ export class Wal {
     assert(this.#encoder.length === 0, 'a WAL cut leaves records of the full segment unwritten');
     this.#isCutWanted = false;
     const full = this.#current;
-    const last = must(this.#segments.at(-1), 'current segment');
-    const name = segmentName(last.sequence + 1, this.#lastIndex + 1);
+    const name = segmentName(this.#segments.last.sequence + 1, this.#lastIndex + 1);
     const next = this.#prepared ?? this.#attempt(() => this.#makeTemporary());
     if (next === undefined) return false;
     this.#prepared = undefined;
@@ -491,7 +473,7 @@ export class Wal {
   }
 
   #syncCut(cut: Cut): void {
-    const { sequence } = must(this.#segments.at(-1), 'full segment');
+    const { sequence } = this.#segments.last;
     assert(cut.name.sequence === sequence + 1, `WAL segment ${cut.name.name} follows ${sequence}`);
     this.#sync(this.#current.file, () => {
       const path = `${this.#directory}/${cut.name.name}`;
@@ -500,7 +482,7 @@ export class Wal {
       this.#sync(this.#directoryFile, () => {
         cut.full.file.close();
         this.#cut = undefined;
-        this.#segments.push(cut.name);
+        this.#segments.add(cut.name);
         this.#logger.info('created a new WAL segment', { path });
         this.#finishSync();
       });
@@ -539,6 +521,7 @@ export class Wal {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.#failure = error;
     this.#queue.stop();
+    this.#segments.stop();
     this.#filler?.stop();
     this.#logger.fatal('failed to write to the WAL', { error, path: this.#directory });
     this.#options.onFatal(error);

@@ -47,6 +47,7 @@ interface WorldOptions {
   readonly recipients?: readonly string[];
   readonly verifies?: boolean;
   readonly limits?: RecentLogLimits;
+  readonly hasRaftLog?: boolean;
 }
 
 export class ArchiveWorld {
@@ -60,6 +61,8 @@ export class ArchiveWorld {
   /** For restores and verifications. */
   identities: readonly string[] = [];
   log: Entry[] = [];
+  /** The members' Raft logs have lost the entries up to this one. */
+  purgedIndex = 0;
   members: Member[] = [];
   readonly #options: WorldOptions;
   readonly #shelf: BaseShelf = new BaseShelf();
@@ -155,6 +158,7 @@ export class ArchiveWorld {
         remembers ? { index: 0, term: 0 } : last,
         LEASES,
         this.#options.limits,
+        this.#options.hasRaftLog ? { read: (from, to) => this.#read(from, to.index) } : undefined,
       );
       if (remembers) recent.add(this.log, this.nowMs);
       return this.#member(number, recent, isFork);
@@ -173,6 +177,10 @@ export class ArchiveWorld {
 
   restore(target: ReplayTarget = { kind: 'end' }): Promise<string> {
     return replayTo(this.source, target, async ({ replay }) => stateOf(replay));
+  }
+
+  async *#read(fromIndex: number, lastIndex: number) {
+    yield this.log.slice(Math.max(fromIndex - 1, this.purgedIndex), lastIndex);
   }
 
   #member(number: number, recent: RecentLog, isFork: boolean): Member {

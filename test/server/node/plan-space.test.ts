@@ -13,7 +13,7 @@ function free(freeBytes) {
 const peers = (...states) => ({
   peers: states.map((state, i) => ({ id: BigInt(i + 2), isVoter: true, state })),
 });
-const spare = (bytes) => ({ spareBytes: { log: 0, held: 0, aside: 0, ...bytes } });
+const spare = (bytes) => ({ spareBytes: { log: 0, held: 0, aside: 0, archive: 0, ...bytes } });
 const ROOMY = {
   ...free(1000),
   ...spare({}),
@@ -59,6 +59,8 @@ describe('what is dropped', () => {
     ['old segments that are enough', [free(140), all], 'log'],
     ['more that is missing', [free(120), all], 'log held'],
     ['still more', [free(101), all], 'log held aside'],
+    ['a lagging archive', [free(130), spare({ archive: 90 })], ''],
+    ['the same near the reserve', [free(120), spare({ archive: 90 })], 'archive'],
     ['little that is held', [free(101), spare({ held: 5 })], ''],
     ["etcd's quota mode", [free(10), all, { isGuarded: false }], 'log held aside'],
     ["the log's own disk", [logDisk, all, garbage], 'log'],

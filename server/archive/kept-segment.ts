@@ -1,0 +1,67 @@
+// A segment that waits to be archived. When memory runs short, it gives up its bytes, and is
+// encoded again from the Raft log on the disk. That lacks only commit times and digests.
+
+import { assert, at } from '../../lib/base/assert.ts';
+import { crc32c } from '../../lib/base/crc32c.ts';
+import type { Entry } from '../raft/types.ts';
+import { WalError } from '../storage/wal/wal-error.ts';
+import { OUTLINE_BYTES } from './limits.ts';
+import type { LogPosition } from './names.ts';
+import type { Digest, EntryMark } from './records.ts';
+import { redact } from './redact.ts';
+import { type LeaseSettings, type Segment, SegmentWriter } from './segment.ts';
+
+/** The marks of a command without and with encryption, or zeros if it is unknown. */
+export type Crcs = readonly [ofData: number, ofRequest: number];
+
+export interface KeptSegment extends Omit<Segment, 'bytes'> {
+  /** Undefined once they have been given up. */
+  bytes: Uint8Array | undefined;
+  readonly digests: readonly Digest[];
+  /** `last` for an encrypted archive. */
+  readonly publicLast: EntryMark;
+  /** Of the last command before the segment. */
+  readonly commandCrcsBefore: Crcs;
+}
+
+/** The Raft log on the disk; see CommittedReader. */
+export interface StoredLog {
+  read(fromIndex: number, last: LogPosition): AsyncIterable<readonly Entry[]>;
+}
+
+/** The memory that a segment takes. */
+export function keptBytesOf({ bytes, times }: KeptSegment): number {
+  return bytes?.length ?? OUTLINE_BYTES + times.byteLength;
+}
+
+/** Undefined if the log has lost some of its entries. Throws if it cannot be read just now. */
+export async function encodeAgain(
+  { after, last, times, digests }: KeptSegment,
+  leases: LeaseSettings,
+  log: StoredLog,
+): Promise<Uint8Array | undefined> {
+  const writer = new SegmentWriter(after, leases);
+  let newest: Entry | undefined;
+  let time = 0;
+  for await (const entries of undamaged(log.read(after.index + 1, last))) {
+    for (const entry of entries) {
+      if (entry.index !== (newest?.index ?? after.index) + 1) return undefined;
+      if (times[time + 2] === entry.index) time += 2;
+      newest = redact(entry);
+      writer.add(newest, at(times, time + 1));
+    }
+  }
+  if (newest?.index !== last.index) return undefined;
+  assert(crc32c(0, newest.data) === last.crc, `entry ${last.index} has changed in the Raft log`);
+  for (const digest of digests) writer.addDigest(digest);
+  return writer.finish(newest).bytes;
+}
+
+/** Ends at damage, which is the scrubber's to report. */
+export async function* undamaged<T>(batches: AsyncIterable<T>): AsyncGenerator<T> {
+  try {
+    yield* batches;
+  } catch (error) {
+    if (!(error instanceof WalError)) throw error;
+  }
+}
