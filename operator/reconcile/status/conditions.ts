@@ -126,8 +126,11 @@ function readyCondition(
     !members.some((member) => isJoining(member) || (isLeaving(member) && member.listed));
   const alarm = view.observed.alarms?.[0]?.type;
   if (isWhole && alarm !== undefined) {
-    const reason = alarm === 'NOSPACE' ? 'DatabaseQuotaExceeded' : 'CorruptMembers';
-    const message = `writes are refused: the alarm ${alarm} is raised`;
+    const full = alarm === 'NOSPACE' ? members.filter(hasShortDisk).map(({ name }) => name) : [];
+    const why = full.length === 0 ? '' : `; nearly full volumes: ${full.join(', ')}`;
+    const noSpace = full.length === 0 ? 'DatabaseQuotaExceeded' : 'VolumeFull';
+    const reason = alarm === 'NOSPACE' ? noSpace : 'CorruptMembers';
+    const message = `writes are refused: the alarm ${alarm} is raised${why}`;
     return { type: 'Ready', status: 'False', reason, message };
   }
   if (isWhole && isDone) {

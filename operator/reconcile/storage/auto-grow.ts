@@ -103,9 +103,8 @@ function roomDue(view: ClusterView): GrowthStep | undefined {
   };
   // An exit from before the last expansion says nothing about the volume of today.
   const sinceMs = parseTime(cluster.status?.grown?.since) ?? Number.NEGATIVE_INFINITY;
-  const isFull =
-    nowMs - sinceMs >= GROWTH_MS_MAX &&
-    members.some((member) => hasFullVolume(member) || hasShortDisk(member));
+  const hasExited = nowMs - sinceMs >= GROWTH_MS_MAX && members.some(hasFullVolume);
+  const isFull = hasExited || members.some(hasShortDisk);
   const isExpanded = members.every((member) => capacityOf(member) >= size);
   if (size >= limit || !isExpanded || !(isFull || members.some(isTight))) return undefined;
   return { kind: 'volumes', bytes: Math.min(size * GROWTH_FACTOR, limit) };

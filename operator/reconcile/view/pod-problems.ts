@@ -149,7 +149,7 @@ export function hasFullVolume({ pod, isPodReady, answer, object }: MemberView): 
   return waitingReason !== undefined || failingMs - (parseTime(endedAt) ?? 0) < RESTART_MS_MAX;
 }
 
-/** The member still serves reads and deletes, under NOSPACE. */
+/** The member reports that itself. It may have raised NOSPACE or stepped back. */
 export function hasShortDisk({ answer }: MemberView): boolean {
   return answer?.isDiskNearlyFull === true;
 }

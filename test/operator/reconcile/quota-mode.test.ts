@@ -59,6 +59,19 @@ it.each([
   const { status, actions } = plan({ ...seen, alarms }, world.nowMs);
   const done = actions.map(({ kind, work }) => work?.kind ?? kind);
   expect(findCondition(status.conditions, 'Degraded').reason).toBe(reason);
+  expect(findCondition(status.conditions, 'Ready').reason).toBe(reason);
   expect(done.filter((kind) => /compact|disarm/.test(kind))).toEqual(kinds);
   expect(status.grown?.size).toBe(size);
+});
+
+it.each([
+  ['16Gi', '32Gi'],
+  ['8Gi', '16Gi'],
+])('right after a growth, a full volume of %s makes the size %s', (storage, size) => {
+  const world = settled({ storage: { size: '8Gi', autoGrow: { limit: '64Gi' } } });
+  const seen = structuredClone(world.observe(0));
+  seen.cluster.status.grown = { size: '16Gi', since: new Date(world.nowMs).toISOString() };
+  for (const answer of seen.statuses.values()) answer.isDiskNearlyFull = true;
+  for (const claim of seen.claims) claim.status.capacity = { storage };
+  expect(plan(seen, world.nowMs).status.grown.size).toBe(size);
 });
