@@ -8,8 +8,8 @@ import { fateOf } from './setting-fates.ts';
 
 export const JWT_FOLDER = '/etc/etcd-jwt';
 
-export function optionsOf(drafting: Drafting): Json {
-  const { settings } = drafting;
+export function optionsOf(drafting: Drafting, volumeSize: string): Json {
+  const { settings, notes } = drafting;
   const known = (flag: string): string | undefined =>
     settings.isUnknown(flag) ? undefined : settings.get(flag);
   const number = (flag: string): number | undefined =>
@@ -17,8 +17,14 @@ export function optionsOf(drafting: Drafting): Json {
   const milliseconds = (flag: string): string | undefined => number(flag)?.toString().concat('ms');
   const retention = known('auto-compaction-retention');
   const level = known('log-level')?.replace(/^(panic|fatal)$/, 'error');
+  const hasNoQuota = Number(known('quota-backend-bytes')) < 0;
+  if (hasNoQuota) {
+    notes.push(
+      `The source has no quota, but an EtcdCluster needs one. It is set to the size of the volumes, ${volumeSize}; raise both if the database may grow beyond that.`,
+    );
+  }
   return {
-    quotaBackendBytes: number('quota-backend-bytes')?.toString(),
+    quotaBackendBytes: hasNoQuota ? volumeSize : number('quota-backend-bytes')?.toString(),
     autoCompactionMode: retention && (known('auto-compaction-mode') ?? 'periodic'),
     autoCompactionRetention: retention,
     heartbeatInterval: milliseconds('heartbeat-interval'),

@@ -41,7 +41,7 @@ export function draftCluster(request: DraftRequest): Draft {
     );
   const endpoints = endpointsOf(drafting);
   const services = servicesOf(drafting);
-  const options = optionsOf(drafting);
+  const options = optionsOf(drafting, claimOf(drafting).size);
   const tls = tlsOf(drafting, services);
   const policies = policiesOf(drafting);
   const keys = copies.has(`${name}-jwt`) && {
@@ -135,12 +135,19 @@ function authOf({ name, settings, rootSecret, copies }: Drafting): Json | undefi
   return { enabled: true, rootSecretRef: { name: `${name}-root` } };
 }
 
-function storageOf({ statefulSet, settings, notes }: Drafting): Json {
+/** The claim template of the data directory, and its size. */
+function claimOf({ statefulSet, settings }: Drafting): { claim: Json | undefined; size: string } {
   const claims = listAt(recordAt(statefulSet, 'spec'), 'volumeClaimTemplates');
   const volume = settings.mountAt(settings.get('data-dir') ?? '')?.['name'];
   const claim = claims.find((each) => recordAt(each, 'metadata')['name'] === volume) ?? claims[0];
   const size =
     textAt(recordAt(claim, 'spec', 'resources', 'requests'), 'storage') ?? DEFAULTS.storageSize;
+  return { claim, size };
+}
+
+function storageOf(drafting: Drafting): Json {
+  const { settings, notes } = drafting;
+  const { claim, size } = claimOf(drafting);
   if (claim === undefined) {
     notes.push(
       'The source has no volume claim template, and each new member gets a claim. For data that is deleted with its Pod, set spec.storage.medium to EmptyDir.',

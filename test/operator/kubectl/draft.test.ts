@@ -296,3 +296,9 @@ it('extends the NetworkPolicies that restrict the source or its clients, and no 
   // One for the whole namespace applies to the new members already.
   expect(specsFor({ podSelector: {}, policyTypes })).toHaveLength(2);
 });
+
+it('gives a source without a quota the largest that fits, and says so', () => {
+  const { spec, text } = draft({ env: env({ ETCD_QUOTA_BACKEND_BYTES: '-1' }) });
+  expect([spec.options?.quotaBackendBytes, spec.storage?.size]).toEqual(['8Gi', '8Gi']);
+  expect(text).toContain('The source has no quota');
+});
