@@ -13,3 +13,24 @@ export async function checkRoom(directory: string, bytes: number): Promise<void>
   const [free, needed] = [humanSize(freeBytes), humanSize(bytes)];
   throw new ExitError(Exit.io, `${directory} has ${free} free, and ${needed} are needed`);
 }
+
+/**
+ * Passes on what is being unpacked into a directory, whose size shows only at its end. Throws
+ * ExitError as soon as `ratio` times that size would not fit.
+ */
+export async function* withinRoom(
+  directory: string,
+  ratio: number,
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const freeBytes = await freeBytesOf(directory);
+  let sizeBytes = 0;
+  for await (const chunk of chunks) {
+    sizeBytes += chunk.length;
+    if (ratio * sizeBytes > freeBytes) {
+      const message = `${directory} has ${humanSize(freeBytes)} free, and the unpacked snapshot needs more`;
+      throw new ExitError(Exit.io, message);
+    }
+    yield chunk;
+  }
+}

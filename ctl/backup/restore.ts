@@ -30,7 +30,7 @@ import { replayArchive } from '../utl/archive-replay.ts';
 import type { RestorePlan } from '../utl/restore-plan.ts';
 import type { Admin } from '../utl/restored-admin.ts';
 import { restoreMade, restoreSnapshot } from '../utl/snapshot-restore.ts';
-import { checkRoom } from './disk-room.ts';
+import { checkRoom, withinRoom } from './disk-room.ts';
 import { RESTORE_ROOM_RATIO } from './limits.ts';
 import { readSaved } from './saved-database.ts';
 import { claimVolume, ownerOf, releaseVolume } from './volume-owner.ts';
@@ -126,10 +126,6 @@ async function restore(order: RestoreOrder, dataDir: string): Promise<void> {
       ...order,
       keys: envelope && order.keys,
     });
-    // A compressed backup shows its size only now.
-    const plainBytes = (await stat(snapshotPath)).size;
-    checkQuota(name, plainBytes, quotaBytes);
-    if (plainBytes > sizeBytes) await checkRoom(directory, plainBytes * (RESTORE_ROOM_RATIO - 1));
     const options = { snapshotPath, dataDir, walDir: '', skipHashCheck: false, revisionBump };
     await restoreSnapshot({ ...options, admin: order.admin }, plan);
   } finally {
@@ -163,11 +159,29 @@ interface Fetched {
   readonly name: string;
   readonly sizeBytes: number;
   readonly sha256: string;
+  readonly directory: string;
+  readonly quotaBytes: number;
+}
+
+/** A compressed backup shows its size only while it is unpacked. */
+async function* withinQuota(
+  { name, quotaBytes }: Pick<Fetched, 'name' | 'quotaBytes'>,
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  let sizeBytes = 0;
+  for await (const chunk of chunks) {
+    sizeBytes += chunk.length;
+    if (quotaBytes > 0 && sizeBytes > quotaBytes) {
+      const message = `${name} unpacks to more than the quota of the member, ${humanSize(quotaBytes)}`;
+      throw new ExitError(Exit.error, message);
+    }
+    yield chunk;
+  }
 }
 
 async function fetchFile(
   content: Readable,
-  { path, name, keys, ...wanted }: Fetched,
+  { path, name, keys, directory, quotaBytes, ...wanted }: Fetched,
 ): Promise<void> {
   const hash = createHash('sha256');
   const progress = new Progress('fetching backup', 'bytes');
@@ -181,7 +195,8 @@ async function fetchFile(
   };
   try {
     const plain = keys === undefined ? hashed(content) : decrypt(name, hashed(content), keys);
-    await writeScratchFile(path, gunzipped(name, plain));
+    const unpacked = withinQuota({ name, quotaBytes }, gunzipped(name, plain));
+    await writeScratchFile(path, withinRoom(directory, RESTORE_ROOM_RATIO, unpacked));
   } finally {
     progress.end();
   }

@@ -13,7 +13,7 @@ import { Exit } from '../../lib/command-line/exit-error.ts';
 import { publishFile, writeScratchFile } from '../../lib/process/durable-files.ts';
 import { gunzipped, isGzip } from '../../lib/process/gzip.ts';
 import { dispatchPendingSignals, ENDING_SIGNALS } from '../../lib/process/pending-signals.ts';
-import { checkRoom } from '../backup/disk-room.ts';
+import { checkRoom, withinRoom } from '../backup/disk-room.ts';
 import { openPartFile } from '../part-file.ts';
 
 /** False also for a path that cannot be read, which its reader reports in etcd's words. */
@@ -38,7 +38,7 @@ export async function unwrapInto(directory: string, path: string, keys: Keys): P
   const isSealed = await isEncrypted(path);
   const stored = createReadStream(path);
   const plain = gunzipped(path, isSealed ? decrypt(path, stored, keys) : stored);
-  await writeScratchFile(file, plain);
+  await writeScratchFile(file, withinRoom(directory, 1, plain));
   return file;
 }
 

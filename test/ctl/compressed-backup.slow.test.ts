@@ -2,10 +2,11 @@
 // encryption, and gzip opens them. Method: the programs, and a member that is restarted with other
 // settings. A failure means a backup that its owner cannot restore.
 
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { withinRoom } from '../../ctl/backup/disk-room.ts';
 import { newKeyPair } from '../support/age-keys.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { Pods } from '../support/pods.ts';
@@ -126,4 +127,28 @@ it('refuses a cut file, and one above the quota, and leaves nothing', async () =
     expect(stderr).not.toContain('    at ');
   }
   expect(readdirSync(utl.directory)).toEqual(before);
+});
+
+it('stops unpacking at the quota, before it has read the end of the file', async () => {
+  writeFileSync(pathOf('endless'), gzipSync(Buffer.alloc(64e6)).subarray(0, -9));
+  const args = [
+    'restore',
+    'endless',
+    BUCKET,
+    `--directory=${pathOf('no')}`,
+    '--quota-bytes=8000000',
+  ];
+  const { status, stderr } = await backup.run(args, { env });
+  expect([status, stderr]).toEqual([1, expect.stringContaining('unpacks to more than the quota')]);
+});
+
+it('stops unpacking where the disk ends', async () => {
+  const { bavail, bsize } = statfsSync(utl.directory);
+  const chunks = Array.from({ length: 8 }, () => ({ length: (bavail * bsize) / 5 }));
+  let count = 0;
+  const unpack = async () => {
+    for await (const _ of withinRoom(utl.directory, 2, chunks)) count++;
+  };
+  await expect(unpack()).rejects.toThrow('the unpacked snapshot needs more');
+  expect(count).toBe(2);
 });
