@@ -70,6 +70,8 @@ export const FAILPOINTS: {
   readonly compactAfterSetFinishedCompact: Failpoint;
   readonly defragBeforeCopy: Failpoint;
   readonly beforeSendWatchResponse: Failpoint;
+  readonly transferAfterFiles: Failpoint;
+  readonly transferAfterVerify: Failpoint;
   readonly repairAfterDownload: Failpoint;
   readonly repairBeforeSnapshot: Failpoint;
   readonly repairAfterSnapshot: Failpoint;
@@ -105,6 +107,9 @@ export const FAILPOINTS: {
   compactAfterSetFinishedCompact: new Failpoint('compactAfterSetFinishedCompact'),
   defragBeforeCopy: new Failpoint('defragBeforeCopy'),
   beforeSendWatchResponse: new Failpoint('beforeSendWatchResponse'),
+  // A member has written the files of a peer's store, and has verified them.
+  transferAfterFiles: new Failpoint('transferAfterFiles'),
+  transferAfterVerify: new Failpoint('transferAfterVerify'),
   // The steps of a repair, in order; etcd has none.
   repairAfterDownload: new Failpoint('repairAfterDownload'),
   repairBeforeSnapshot: new Failpoint('repairBeforeSnapshot'),

@@ -1,7 +1,7 @@
 // Rows that stay in the store until they are sent. Their size is measured first, because gRPC sends
 // a message's length before its bytes.
 
-import { at } from '../../lib/base/assert.ts';
+import { assert, at } from '../../lib/base/assert.ts';
 import { sizeUint32 } from '../../lib/proto/writer.ts';
 import type { RevisionColumns } from '../mvcc/revision-columns.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
@@ -93,6 +93,10 @@ function loadBatch(
   const batch: Uint8Array[] = [];
   if (form === 'key') loadKeys(store, columns, from, to, batch);
   else store.loadSome(columns, from, to, batch);
+  assert(
+    batch.length > 0 && batch.length <= to - from,
+    'a batch has some of its rows, and no more',
+  );
   return form === 'withoutValue' ? batch.map(withoutValue) : batch;
 }
 

@@ -4,7 +4,7 @@
 // are gone, as they would be without it.
 
 import { close, openSync, readSync, rmSync, writeSync } from 'node:fs';
-import { at, must } from '../../lib/base/assert.ts';
+import { assert, at, must } from '../../lib/base/assert.ts';
 import { crc32c } from '../../lib/base/crc32c.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { noteBuffers } from '../../lib/process/garbage.ts';
@@ -57,6 +57,9 @@ export class LogSpill implements SpilledLog {
 
   add(previousTerm: number, entries: readonly Entry[]): void {
     if (entries[0] === undefined) return;
+    const lastIndex = entries[0].index + entries.length - 1;
+    assert(entries.at(-1)?.index === lastIndex, 'spilled entries are consecutive');
+    assert(previousTerm <= entries[0].term, 'the terms of spilled entries ascend');
     if (entries[0].index !== this.#lastIndex + 1) this.clear();
     try {
       for (let from = 0, to = 0; from < entries.length; from = to) {

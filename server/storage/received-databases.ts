@@ -4,6 +4,7 @@
 import { rm } from 'node:fs/promises';
 import type { Backend } from '../../lib/base/backend.ts';
 import { concatBytes } from '../../lib/base/bytes.ts';
+import { FAILPOINTS } from '../../lib/base/failpoint.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { Progress } from '../../lib/base/progress.ts';
 import { PAGE_BYTES } from './bbolt/limits.ts';
@@ -110,6 +111,7 @@ export class ReceivedDatabases<Sink extends RecordSink> {
     let filledMs = 0;
     const write = async (directory: string, signal: AbortSignal): Promise<void> => {
       sizeBytes = await receiveFiles(body, directory, signal);
+      await FAILPOINTS.transferAfterFiles.passed();
     };
     const verify = async (received: Generation): Promise<void> => {
       const progress = new Progress(performance.now());
@@ -123,6 +125,7 @@ export class ReceivedDatabases<Sink extends RecordSink> {
           if (report !== undefined) logger.info('verifying the received store', report);
         },
       });
+      await FAILPOINTS.transferAfterVerify.passed();
       filledMs = performance.now();
     };
     return { generation: await this.#store.replacer.adopt(write, verify), sizeBytes, filledMs };

@@ -71,6 +71,23 @@ it('compresses Pods, sends them as files, and can be rolled back', () =>
     expect((await earlier.client.kv.get('key/', { prefix: true, limit: 3 })).kvs).toHaveLength(3);
   }));
 
+it('joins although it is killed at each step of a transfer of files', () =>
+  TestCluster.run({ size: 1 }, async (cluster) => {
+    const first = cluster.member('a');
+    await write(first, 280, noise);
+    for (const point of ['transferAfterFiles', 'transferAfterVerify']) {
+      const env = { GOFAIL_FAILPOINTS: `${point}=panic` };
+      const learner = await cluster.create({ name: point, hasFailpoints: true, env });
+      await expect(cluster.join(learner, true)).rejects.toThrow(point);
+      env.GOFAIL_FAILPOINTS = '';
+      await cluster.launchJoined(learner, [first]);
+      await cluster.compareHashes();
+      await until('the unfinished copy is gone', () => generations(learner).length === 1);
+      await first.client.cluster.memberRemove((await learner.status()).header.memberId);
+      await cluster.remove(learner);
+    }
+  }));
+
 it('repairs a damaged store from the files of a peer', () =>
   TestCluster.run({ size: 3, args: ['--store-compression=on'] }, async (cluster) => {
     const [leader, follower] = await cluster.leaderFirst();

@@ -8,6 +8,7 @@
 
 import { open, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { assert } from '../../../../lib/base/assert.ts';
 import { EMPTY_BYTES, equalBytes, utf8Bytes } from '../../../../lib/base/bytes.ts';
 import { syncDirectory } from '../../../../lib/process/durable-files.ts';
 import { RECEIVED_SYNC_BYTES } from '../../limits.ts';
@@ -66,6 +67,7 @@ export async function* sendFiles(
 }
 
 function headOf(name: string, sizeBytes: number): Uint8Array {
+  assert(name.length <= NAME_BYTES, `the name ${name} would be cut off`);
   const head = Buffer.alloc(HEAD_BYTES);
   head.write(name, 0, NAME_BYTES, 'latin1');
   head.writeBigUInt64BE(BigInt(sizeBytes), NAME_BYTES);

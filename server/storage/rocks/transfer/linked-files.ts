@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { readdir, rm } from 'node:fs/promises';
+import { assert } from '../../../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../../../lib/base/bytes.ts';
 import { EXPORT_PIECE_BYTES } from '../../limits.ts';
 import type { ViewOptions } from '../bulk/snapshot-thread.ts';
@@ -14,6 +15,7 @@ export class LinkedFiles {
   readonly #files: readonly SentFile[];
   readonly #pieces: AsyncGenerator<Uint8Array, void, void>;
   #rest: Uint8Array = EMPTY_BYTES;
+  #readBytes = 0;
   #isClosed = false;
 
   private constructor(directory: string, files: readonly SentFile[]) {
@@ -57,6 +59,12 @@ export class LinkedFiles {
     if (this.#rest.length === 0) this.#rest = (await this.#pieces.next()).value ?? EMPTY_BYTES;
     const piece = this.#rest.subarray(0, sizeBytes);
     this.#rest = this.#rest.subarray(piece.length);
+    this.#readBytes += piece.length;
+    const isAsAnnounced =
+      piece.length > 0
+        ? this.#readBytes <= this.totalBytes
+        : this.#isClosed || this.#readBytes === this.totalBytes;
+    assert(isAsAnnounced, `${this.#readBytes} bytes were sent of ${this.totalBytes}`);
     return piece;
   }
 

@@ -5,6 +5,7 @@
 import { createReadStream, linkSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { link, readdir } from 'node:fs/promises';
 import path from 'node:path';
+import { assert } from '../../../../lib/base/assert.ts';
 import { replaceFile } from '../../../../lib/process/durable-files.ts';
 import { nextTurn } from '../../../../lib/process/real-timers.ts';
 import { codeOf } from '../errors.ts';
@@ -27,6 +28,8 @@ export async function linkFiles(from: string, to: string, capture: Capture): Pro
     await capture.whenCommitted();
     const files = links.capture();
     if (files === undefined) continue;
+    const has = (start: string): boolean => files.some(({ name }) => name.startsWith(start));
+    assert(has('CURRENT') && has('MANIFEST'), 'the captured files are a database');
     capture.onView();
     return files;
   }
