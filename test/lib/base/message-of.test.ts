@@ -3,9 +3,10 @@
 // to guess.
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { constants } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, it } from 'vitest';
-import { messageOf } from '../../../lib/base/message-of.ts';
+import { isFullDisk, messageOf } from '../../../lib/base/message-of.ts';
 import { createSelfSigned } from '../../../server/listen/self-signed.ts';
 
 function thrownBy(act: () => unknown): string {
@@ -20,6 +21,20 @@ function thrownBy(act: () => unknown): string {
 function failureOf(emitter: Server | Socket): Promise<string> {
   return new Promise((resolve) => emitter.once('error', (error) => resolve(messageOf(error))));
 }
+
+it('knows a full volume by its number, its code, or the text of RocksDB', () => {
+  // As Node makes an error for which libuv has no name.
+  const fields = { errno: -constants.errno.EDQUOT, code: 'UNKNOWN', syscall: 'write' };
+  const quota = Object.assign(new Error('UNKNOWN: unknown error, write'), fields);
+  expect(messageOf(quota)).toBe('write: disk quota exceeded');
+  const full = [
+    new Error('the store cannot be opened', { cause: quota }),
+    Object.assign(new Error(''), { code: 'ENOSPC' }),
+    new Error('IO error: While appending to file: 000012.sst: Disk quota exceeded'),
+  ];
+  const others = [new Error('etcdserver: quota exceeded'), new Error('Input/output error')];
+  expect([...full, ...others].filter(isFullDisk)).toEqual(full);
+});
 
 describe('a failure', () => {
   it('of a file names call, paths and reason', () => {
