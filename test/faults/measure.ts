@@ -28,6 +28,7 @@ export function measure(kind: Kind, fault: Fault, role: string): Promise<Figures
     ...{ size: 3, kind, hasFaultyDisk: true, isSupervised: true },
     ...(fault.needs === 'network' ? { network } : {}),
     ...(fault.needs === 'volume' ? VOLUME : {}),
+    ...fault.cluster,
   };
   return TestCluster.run(options, async (cluster) => {
     if (fault.needs === 'cold data') await fillColdData(cluster);

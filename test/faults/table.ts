@@ -4,6 +4,7 @@ import type { ClusterOptions } from '../support/cluster.ts';
 import type { TestMember } from '../support/cluster-member.ts';
 import type { Link, PeerNetwork } from '../support/peer-network.ts';
 import { delay } from '../support/until.ts';
+import { FULL_DISKS } from './full-disks.ts';
 import type { TradeOff } from './verdict.ts';
 
 export interface Scene {
@@ -22,6 +23,8 @@ export interface Fault {
   readonly title: string;
   readonly start: (scene: Scene) => unknown;
   readonly needs?: 'network' | 'volume' | 'cold data';
+  /** Further options of the cluster. */
+  readonly cluster?: ClusterOptions;
   /** All members have it, so one row is enough. */
   readonly isOnAll?: true;
 }
@@ -64,6 +67,7 @@ export const FAULTS: readonly Fault[] = [
     needs: 'volume',
     start: ({ target }) => target.volume.leaveFree(0),
   },
+  ...FULL_DISKS,
   { name: 'starved', title: 'runs 0.1 s in 0.6 s', start: (scene) => starve(scene, 500, 100) },
   { name: 'frozen', title: 'runs 0.5 s in 4 s', start: (scene) => starve(scene, 3500, 500) },
   {
