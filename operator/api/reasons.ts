@@ -167,7 +167,7 @@ export const CONDITION_REASONS = {
   OutOfMemory:
     'A member was killed for exceeding its memory limit. Raise resources.limits.memory; replacing would not help.',
   VolumeFull:
-    'A member exits, or has raised NOSPACE, because its volume is full. Raise storage.size, or delete keys and compact.',
+    'The volume of a member is full: it has stepped back, raised NOSPACE or exited. Raise storage.size, or delete keys and compact.',
   VolumeNotShrunk:
     'storage.size is less than a new volume needs for the database of this member: volumes stay as they are. Raise storage.size, or compact and defragment.',
   VolumeNotGrown:

@@ -114,7 +114,12 @@ const MEMBER: readonly FlagRow[] = [
     '',
     'URLs to listen on for HTTP only; --listen-client-urls then serve gRPC only.',
   ],
-  ['max-wals', 'uint', '5', 'Maximum number of WAL files to retain (0: unlimited).'],
+  [
+    'max-wals',
+    'uint',
+    '5',
+    'Maximum number of WAL files to retain (0: unlimited). Fewer stay on a nearly full disk, and more for an archive that lags.',
+  ],
   [
     'max-snapshots',
     'uint',
@@ -581,7 +586,7 @@ const FEATURES: readonly FlagRow[] = [
     'quota-mode',
     'string',
     'size',
-    "What counts toward the quota: 'size' (also compacted history, until a defragmentation) or 'in-use' (only data in use; NOSPACE is also raised for a nearly full disk, and clears by itself).",
+    "What counts toward the quota: 'size' (also compacted history, until a defragmentation) or 'in-use' (only data in use; NOSPACE clears by itself, and a member with a nearly full disk steps back or raises it).",
   ],
   [
     'store-compression',

@@ -3,6 +3,7 @@
 import type { Procedure } from '../site.ts';
 import { BACKUPS } from './backups.ts';
 import { ENCRYPTION } from './encryption.ts';
+import { ERASURE } from './erasure.ts';
 import { FIRST_STEPS } from './first-steps.ts';
 import { MIGRATIONS } from './migrations.ts';
 import { REPAIRS } from './repairs.ts';
@@ -13,6 +14,7 @@ import { USERS } from './users.ts';
 export const PROCEDURES: readonly Procedure[] = [
   ...BACKUPS,
   ENCRYPTION,
+  ERASURE,
   ...UPGRADES,
   ...MIGRATIONS,
   ...REPAIRS,
