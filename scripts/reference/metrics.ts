@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdClient } from '../../client/client.ts';
+import { MetricRegistry } from '../../lib/base/metrics.ts';
+import { createArchiveMetrics } from '../../server/archive/metrics.ts';
 import { startServer } from '../../server/embed/start-server.ts';
 import { describeMetrics } from '../crd/metrics-page.ts';
 import { entry, page } from './markdown.ts';
@@ -15,10 +17,19 @@ operator has [its own](../operator/metrics.md). These appear with the first even
 Those of users, quotas, the audit log and the archive exist while these features are in use.`;
 
 export async function metricsPage(): Promise<string> {
-  const lines = describeMetrics(await scrape()).map(({ name, type, help }) =>
-    entry(name, [type], help),
-  );
+  const lines = [await scrape(), archiveMetrics()]
+    .flatMap((text) => describeMetrics(text))
+    .map(({ name, type, help }) => entry(name, [type], help));
   return page('Metrics of a member', INTRODUCTION, ['', ...new Set(lines.sort())]);
+}
+
+/** Some exist only once the leader has surveyed an encrypted archive. */
+function archiveMetrics(): string {
+  const registry = new MetricRegistry();
+  const metrics = createArchiveMetrics(registry);
+  metrics.showRanges([{ fromMs: 0, untilMs: 0 }]);
+  metrics.showKeys([{ recipients: [], untilMs: 0 }]);
+  return registry.print();
 }
 
 async function scrape(): Promise<string> {
