@@ -3,9 +3,8 @@
 // sink that records what it is sent. A failure means: official clients would hang, give up, or miss
 // events.
 
-import { describe, expect, it, vi } from 'vitest';
-import { EMPTY_BYTES, utf8Bytes, utf8Text } from '../../../lib/base/bytes.ts';
-import { KeyValueReader, storedKey } from '../../../server/mvcc/key-value.ts';
+import { describe, expect, it } from 'vitest';
+import { EMPTY_BYTES, utf8Bytes } from '../../../lib/base/bytes.ts';
 import {
   HELD_EVENTS_BYTES_MAX,
   HELD_WATCHERS_MIN,
@@ -15,71 +14,10 @@ import {
   WATCHER_BYTES,
 } from '../../../server/mvcc/limits.ts';
 import type { MvccStore } from '../../../server/mvcc/store.ts';
-import type {
-  WatchCreateRequest,
-  WatchResponse,
-  WatchSink,
-} from '../../../server/mvcc/watch-types.ts';
+import type { WatchResponse, WatchSink } from '../../../server/mvcc/watch-types.ts';
 import { MemoryBackend } from '../../support/memory-backend.ts';
 import { compact, openStore, plain, put, remove } from '../../support/mvcc-harness.ts';
-
-class RecordingSink implements WatchSink {
-  sent: WatchResponse[] = [];
-  capacity = Number.POSITIVE_INFINITY;
-
-  isFull(): boolean {
-    return this.sent.length >= this.capacity;
-  }
-
-  send(response: WatchResponse): void {
-    this.sent.push(response);
-  }
-
-  take(): WatchResponse[] {
-    const sent = this.sent;
-    this.sent = [];
-    return sent;
-  }
-
-  /** What was sent, one line each. */
-  lines(): string[] {
-    return this.take().map(show);
-  }
-}
-
-const reader = new KeyValueReader();
-
-function show(r: WatchResponse): string {
-  const parts = [`${r.watchId}@${r.revision}`];
-  if (r.created) parts.push('created');
-  if (r.canceled) parts.push('canceled');
-  if (r.compactRevision !== 0) parts.push(`compact ${r.compactRevision}`);
-  if (r.cancelReason !== '') parts.push(r.cancelReason);
-  for (const event of r.events) {
-    const key = utf8Text(storedKey(event.kv, reader));
-    parts.push(`${event.tombstone ? 'delete' : 'put'} ${key} ${event.modRevision}`);
-  }
-  return parts.join(' ');
-}
-
-function request(
-  key: string,
-  options: Partial<Omit<WatchCreateRequest, 'key' | 'rangeEnd'>> & { end?: string } = {},
-): WatchCreateRequest {
-  const { end = '', ...rest } = options;
-  return {
-    watchId: 0n,
-    startRevision: 0,
-    prevKv: false,
-    progressNotify: false,
-    fragment: false,
-    noPut: false,
-    noDelete: false,
-    ...rest,
-    key: utf8Bytes(key),
-    rangeEnd: utf8Bytes(end),
-  };
-}
+import { RecordingSink, request, show } from './watch-harness.ts';
 
 function open(capacity = Number.POSITIVE_INFINITY) {
   const store = openStore(new MemoryBackend());
@@ -589,50 +527,5 @@ describe('a transaction of many changes under many ranges', () => {
     for (const id of [0, RANGES - 1]) expect(seen(id)).toEqual([2, ...Array(CHANGES).fill(3), 4]);
     expect(seen(RANGES)).toEqual([2, 3, 4]);
     expect(store.stats.slowWatchers).toBe(0);
-  });
-});
-
-describe('a long revision under the watchers of one stream', () => {
-  const WATCHERS = 20;
-  const KEYS = 300;
-
-  /** The stream takes one response at a time. Returns the events with a previous value of each. */
-  function deleteAll(between: (store: MvccStore) => void) {
-    const backend = new MemoryBackend();
-    const store = openStore(backend, { loadedBytesMax: 1, streamedBytesMin: 1 });
-    const sink = new RecordingSink();
-    const stream = store.watchHub.open(sink);
-    for (let n = 10; n < 10 + WATCHERS; n++) {
-      for (let i = 0; i < KEYS; i++) put(store, `${n}/${i}`, 'v'.repeat(100 * n));
-    }
-    const startRevision = remove(store, '0', 'a') && store.revision;
-    for (let n = 10; n < 10 + WATCHERS; n++) {
-      stream.create(request(`${n}/`, { end: `${n}0`, prevKv: true, startRevision }));
-    }
-    sink.take();
-    sink.capacity = 1;
-    const scans = vi.spyOn(backend, 'scanRevisions');
-    const counts: number[] = [];
-    while (counts.length < WATCHERS) {
-      while (store.watchHub.step());
-      const [{ events, streamed }] = sink.take();
-      const all = streamed === undefined ? events : [...streamed.batches(streamed.whole)].flat();
-      expect(all).toHaveLength(KEYS);
-      counts.push(all.filter(({ prevKv }) => prevKv !== undefined).length);
-      if (counts.length === 1) between(store);
-      stream.drained();
-    }
-    return { counts, records: scans.mock.results.flatMap(({ value }) => value).length };
-  }
-
-  it('is measured once, however often the stream is full', () => {
-    const { counts, records } = deleteAll(() => undefined);
-    expect(counts).toEqual(Array(WATCHERS).fill(KEYS));
-    expect(records).toBeLessThan(4 * WATCHERS * KEYS);
-  });
-
-  it('is measured again after a compaction has taken its previous values', () => {
-    const { counts } = deleteAll((store) => compact(store, store.revision));
-    expect(counts).toEqual([KEYS, ...Array(WATCHERS - 1).fill(0)]);
   });
 });
