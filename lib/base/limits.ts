@@ -1,12 +1,34 @@
 // The limits that all folders share, each with its reason.
 
-/** Reads started in one batch. Each may immediately load a value of the maximum size. */
-export const ADMITTED_AT_ONCE_MAX = 32;
+/**
+ * A holder that frees its memory at once may exceed a pool's limit by this factor, so that it does
+ * not queue behind slow ones for each step.
+ */
+export const RESERVE_RATIO = 1.25;
+
+/** Only what cannot wait brings a pool to this many times its limit. */
+export const OVERDRAWN_RATIO = 2;
+
+/** Paces are counted in these ticks. */
+export const POOL_TICK_MS = 100;
 
 /**
- * The minimum charge for a read in progress, so that reads do not all start before any has rows.
+ * A client that reads less in 3 s is stalled. That outlasts a few lost packets, and leaves those
+ * who wait some of the 5 s that etcdctl gives a request.
  */
-export const READ_BYTES_COUNTED_MIN: number = 256 * 1024;
+export const RESPONSE_PACE = { bytes: 65_536, ticks: 30 } as const;
+
+/** An upload below about 1 MB/s would keep its claim for seconds. Losing it costs it nothing. */
+export const UPLOAD_PACE = { bytes: 262_144, ticks: 3 } as const;
+
+/** A response up to this size never waits, since waiting would take as much memory. */
+export const SMALL_RESPONSE_BYTES = 8000;
+
+/** One up to this size waits only if its connection or the pool is well over its limit. */
+export const MEDIUM_RESPONSE_BYTES: number = 64 * 1024;
+
+/** What a large read or response takes for one step: a batch of rows. */
+export const STEP_BYTES: number = 256 * 1024;
 
 /**
  * Bytes of one buffer that small byte strings share: large enough that its own cost spreads over

@@ -38,11 +38,11 @@ interface Shares {
   readonly raftLogBytes: number;
   /** More raft log, kept only while this or another member catches up. */
   readonly catchUpBytes: number;
-  /** gRPC requests that have arrived in part, or wait for their turn to be written. */
+  /** gRPC requests that have arrived in part, or wait for their turn. */
   readonly requestBytes: number;
   /** Writes that this member has accepted and not yet answered. Further ones wait. */
   readonly writeBytes: number;
-  /** Responses that clients have not read. Further reads wait. */
+  /** Responses that clients have not read, in queues and sockets. Further ones wait. */
   readonly unreadResponseBytes: number;
   /** Log that is not in the archive yet. */
   readonly archiveBytes: number;
@@ -69,8 +69,8 @@ interface Ceilings {
   readonly admittedRequestBytes: number;
   /** Bodies of HTTP requests that have arrived in part. */
   readonly httpRequestBytes: number;
-  /** Requests that wait for their user's turn. */
-  readonly queuedRequestBytes: number;
+  /** The rows of reads in progress. Further reads wait. */
+  readonly readBytes: number;
   /** Writes of any size and origin that are not yet applied. Further ones are refused. */
   readonly proposalBytes: number;
   /** On the leader, the same with the writes that followers have forwarded. */
@@ -107,7 +107,7 @@ export function memoryBudgetOf(limitBytes: number): MemoryBudget {
     builtResponseBytes: Math.min(4 * MIB, share(256)),
     admittedRequestBytes: share(32),
     httpRequestBytes: share(8),
-    queuedRequestBytes: share(8),
+    readBytes: share(32),
     proposalBytes: share(8),
     uncommittedBytes: 3 * share(16),
     inflightBytes: Math.min(256 * MIB, share(32)),

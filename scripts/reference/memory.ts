@@ -23,7 +23,10 @@ const USES: Readonly<Record<MemoryUse, Row>> = {
   catchUp: ['more log while a peer lags', 'the peer gets a snapshot'],
   requests: ['gRPC requests that are arriving or waiting', '`too many unfinished requests`'],
   writes: ['writes of 2 KiB or more in progress', 'further ones wait'],
-  responses: ['responses that clients have not read', 'further reads wait'],
+  responses: [
+    'responses that clients have not read',
+    'large ones wait, and stalled clients lose theirs',
+  ],
   archive: ['log that is not archived yet', 'the archive gets a gap'],
   upload: ['an upload of the archive', 'the upload waits'],
   audit: ['audit lines that are not yet written', 'as when their disk fails'],
@@ -34,7 +37,7 @@ const USES: Readonly<Record<MemoryUse, Row>> = {
 const CEILINGS = {
   admittedRequestBytes: ['requests over 64 KiB that may arrive at once', 'further ones wait'],
   httpRequestBytes: ['HTTP requests that are arriving', '`too many unfinished requests`'],
-  queuedRequestBytes: ["requests that wait for their user's turn", '`ResourceExhausted`'],
+  readBytes: ['the rows of reads in progress', 'further long reads wait'],
   proposalBytes: ['writes of any size that are not yet applied', '`too many requests`'],
   uncommittedBytes: ['the same on the leader, with forwarded ones', 'a timeout'],
   inflightBytes: ['log on its way to each peer', 'the leader waits'],

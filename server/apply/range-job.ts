@@ -46,8 +46,6 @@ import { TopRows } from './top-rows.ts';
 export class RangeJob {
   /** The oldest revision that it reads. */
   readonly revision: number;
-  /** A larger response is streamed. A transaction lowers it by the size of its earlier ranges. */
-  loadedBytesMax: number;
   readonly #store: MvccStore;
   readonly #request: RangeRequest;
   readonly #columns: RevisionColumns;
@@ -70,6 +68,8 @@ export class RangeJob {
   /** The rows of one step, in response order. */
   #piece: RevisionColumns | undefined = undefined;
   #loadedBytes = 0;
+  /** A larger response is streamed. It only falls, since rows may have been dropped. */
+  #loadedBytesMax: number;
 
   /** `now` overrides the store's current revision. Throws compacted or futureRev. */
   constructor(store: MvccStore, request: RangeRequest, now?: RangeNow) {
@@ -79,7 +79,7 @@ export class RangeJob {
     this.#cursor = beginRangeSelect(store, request, this.#columns, { now });
     this.#now = now ?? { revision: this.#columns.storeRevision };
     this.revision = this.#columns.readRevision;
-    this.loadedBytesMax = store.streamedBytesMin;
+    this.#loadedBytesMax = store.streamedBytesMin;
     const keyForm = request.sortTarget === SortTarget.value ? 'withoutValue' : 'key';
     this.#form = request.keysOnly ? keyForm : 'whole';
     this.#meter = new RowMeter(store, this.#form);
@@ -98,8 +98,12 @@ export class RangeJob {
     return this.#loadedBytes + (this.#values?.heldBytes ?? 0) + rowBytes;
   }
 
-  /** Returns the result once complete. Throws compacted or responseTooLarge, which ends the job. */
-  step(): RangeResult | undefined {
+  /**
+   * Returns the result once complete, streamed if it exceeds `spareBytes`. Throws compacted or
+   * responseTooLarge, which ends the job.
+   */
+  step(spareBytes: number = Infinity): RangeResult | undefined {
+    this.#loadedBytesMax = Math.min(this.#loadedBytesMax, Math.max(0, spareBytes));
     switch (this.#phase) {
       case 'select':
         return this.#select();
@@ -126,7 +130,7 @@ export class RangeJob {
   }
 
   get #isStreamed(): boolean {
-    return this.#meter.sizeBytes > this.loadedBytesMax;
+    return this.#meter.sizeBytes > this.#loadedBytesMax;
   }
 
   /** How many of the rows in the columns belong to the response. */

@@ -89,13 +89,13 @@ export class ResponseJob {
    * Returns the response once it is complete. Throws responseTooLarge or timeout; the transaction
    * stays applied in both cases.
    */
-  step(): ApplyResult | undefined {
+  step(spareBytes: number = Infinity): ApplyResult | undefined {
     const range = this.#ranges[this.#next];
     if (range === undefined) return this.#response;
     const text = textOf(range);
     let known = this.#known.get(text);
     if (known === undefined) {
-      known = this.#read(range);
+      known = this.#read(range, spareBytes);
       if (known === undefined) return undefined;
       if (!(known.kvs instanceof StreamedRows)) this.#loadedBytes += sizeRows(known.kvs);
       this.#known.set(text, known);
@@ -112,11 +112,10 @@ export class ResponseJob {
     this.#job = undefined;
   }
 
-  #read({ request, place }: LateRange): RangeResult | undefined {
+  #read({ request, place }: LateRange, spareBytes: number): RangeResult | undefined {
     try {
       this.#job ??= new RangeJob(this.#store, request, this.#placeAfterAll(place));
-      this.#job.loadedBytesMax = Math.max(0, this.#store.streamedBytesMin - this.#loadedBytes);
-      return this.#job.step();
+      return this.#job.step(Math.min(this.#store.streamedBytesMin, spareBytes) - this.#loadedBytes);
     } catch (error) {
       // "Compacted" would say that nothing was written.
       if (isEtcdError(error) && error.code === 'compacted') throw new EtcdError('timeout');

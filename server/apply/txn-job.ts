@@ -51,13 +51,14 @@ export class TxnJob {
   }
 
   /** Returns the result once complete. Throws the errors of RangeJob and of the constructor. */
-  step(): TxnResult | undefined {
+  step(spareBytes: number = Infinity): TxnResult | undefined {
     if (this.#branch === undefined) {
       this.#decide();
       return undefined;
     }
     const { succeeded, ranges } = this.#branch;
-    if (this.#responses.length < ranges.length) this.#read(ranges[this.#responses.length]);
+    if (this.#responses.length < ranges.length)
+      this.#read(ranges[this.#responses.length], spareBytes);
     if (this.#responses.length < ranges.length) return undefined;
     return { kind: 'txn', revision: this.#revision, succeeded, responses: this.#responses };
   }
@@ -104,13 +105,12 @@ export class TxnJob {
     this.#branch = { succeeded, ranges };
   }
 
-  #read(range: RangeJob | undefined): void {
+  #read(range: RangeJob | undefined, spareBytes: number): void {
     if (range === undefined) {
       this.#responses.push({ kind: 'empty' });
       return;
     }
-    range.loadedBytesMax = Math.max(0, this.#store.streamedBytesMin - this.#sizeBytes);
-    const result = range.step();
+    const result = range.step(Math.min(this.#store.streamedBytesMin, spareBytes) - this.#sizeBytes);
     checkResponseSize(this.#sizeBytes + range.sizeBytes);
     if (result === undefined) return;
     this.#sizeBytes += range.sizeBytes;

@@ -50,7 +50,8 @@ function unloadRows(store: MvccStore, rows: Rows): Rows {
   if (revision === Number.POSITIVE_INFINITY) return rows;
   // A small row may be a view of a large buffer.
   const parts = rows.map((row, i) => places[i] ?? new Uint8Array(row));
-  const facts = { length: rows.length, sizeBytes: sizeRows(rows), revision, heldBytes: 0 };
+  const heldBytes = sizeRows(rows.filter((_, i) => places[i] === undefined));
+  const facts = { length: rows.length, sizeBytes: sizeRows(rows), revision, heldBytes };
   return new StreamedRows(store, facts, reloader(store, parts));
 }
 

@@ -172,7 +172,7 @@ const MEMBER: readonly FlagRow[] = [
     'max-pending-response-bytes',
     'uint',
     '268435456',
-    'Memory for responses that clients have not read yet; further large reads wait (0: no limit).',
+    'Memory for responses that clients have not read yet; further large ones wait (0: no limit).',
   ],
   // Not in etcd.
   [

@@ -72,7 +72,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
       spread: options.spread,
     };
     const queuedBytesMax = options.queuedBytesMax ?? limits.CONNECTION_QUEUE_BYTES_MAX;
-    this.#sender = new Sender(this, queuedBytesMax, options.budget);
+    this.#sender = new Sender(this, queuedBytesMax, options.responses);
     this.#reader = new FrameReader(this, limits.RECEIVED_PAYLOAD_BYTES_MAX);
     this.#streams = new StreamTable(this, this.#sender, events, this.#options);
   }
@@ -167,11 +167,10 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
     this.#end(ErrorCode.cancel, 'the socket is gone', false);
   }
 
-  /** Call about once a second. Refills the budgets and times out silent peers. */
+  /** Call about once a second. Refills the budgets and ends a drain that is not answered. */
   tick(): void {
     this.#tickCount++;
     this.#streams.tick();
-    this.#sender.tick();
     this.#controlBudget.earn(limits.CONTROL_EARNED_PER_TICK);
     this.#resetBudget.earn(limits.RESET_EARNED_PER_TICK);
     if (
@@ -255,7 +254,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
   }
 
   onExcess(stream: Stream, reason: string, isHoarding: boolean): void {
-    this.#events.onDropped?.(stream.id, reason, stream.heldBytes);
+    this.#events.onDropped?.(stream.id, reason, stream.queuedBytes);
     this.#streams.drop(stream);
     if (isHoarding) this.spendReset(limits.HOARDED_RESPONSE_PRICE);
   }
@@ -395,6 +394,7 @@ export class ServerConnection implements FrameSink, SenderOwner, ConnectionCore 
       this.#sender.frames.goAway(this.#streams.lastServedStreamId, errorCode, reason);
       this.#sender.wrote();
     }
+    this.#sender.close();
     this.#streams.abortAll(errorCode);
     if (tells) this.#events.onClose(errorCode, reason);
   }

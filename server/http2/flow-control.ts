@@ -34,11 +34,6 @@ export class ReceiveWindow {
     return increment;
   }
 
-  /** Undoes `giveBack`. Bytes that were already announced are deducted from later ones. */
-  takeBack(sizeBytes: number): void {
-    this.#owed -= sizeBytes;
-  }
-
   /** Releases bytes. Returns the increment to announce now, or 0 to wait for more. */
   giveBack(sizeBytes: number): number {
     this.#owed += sizeBytes;

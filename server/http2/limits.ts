@@ -91,16 +91,6 @@ export const OUTPUT_BYTES_MAX: number = 16 << 20;
 export const CONNECTION_QUEUE_BYTES_MAX: number = 256 << 20;
 
 /**
- * Ticks without progress before a complete response is dropped. It outlasts brief network outages.
- * The shorter limit applies while other reads are waiting for memory.
- */
-export const STALLED_TICKS_MAX = 60;
-export const STALLED_TICKS_WANTED_MAX = 10;
-
-/** Ticks without progress after which a connection counts as not reading: at least a second. */
-export const STUCK_TICKS = 2;
-
-/**
  * Payload pieces from this size on are handed out as they are; below, copying is cheaper than one
  * more write.
  */
@@ -177,8 +167,8 @@ export const HPACK_INTEGER_MAX: number = 1 << 24;
 export const BORROWED_BODY_BYTES_MAX = 2048;
 
 /**
- * When a connection's unfinished messages could send this much without being asked, new streams get
- * only the narrow window until all are finished. It admits small requests whole, and the most
+ * When a connection's unhandled messages could send this much without being asked, new streams get
+ * only the narrow window until all are handled. It admits small requests whole, and the most
  * streams of one connection then hold 20 MB.
  */
 export const UNFINISHED_BYTES_MAX: number = 4 << 20;
@@ -189,13 +179,3 @@ export const NARROW_WINDOW_BYTES = 2048;
  * use before it has seen any settings.
  */
 export const FIRST_WINDOW_BYTES = 65_535;
-
-/** Admitted requests that one connection may be sending: as much as its receive window. */
-export const CONNECTION_UPLOAD_BYTES: number = 4 * 1024 * 1024;
-
-/**
- * Deadline ticks after which an admitted request no longer makes others wait: 0.2 s without a byte,
- * which is more than a round trip, or 2 s in all.
- */
-export const UPLOAD_IDLE_TICKS_MAX = 10;
-export const UPLOAD_TICKS_MAX = 100;

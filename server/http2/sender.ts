@@ -2,13 +2,12 @@
 // the windows and output buffer allow. Otherwise the body is queued on its stream, and ready
 // streams are served round-robin, one frame at a time.
 
-import { broken } from '../../lib/base/assert.ts';
+import { broken, must } from '../../lib/base/assert.ts';
 import { EMPTY_BYTES } from '../../lib/base/bytes.ts';
-import { type ConnectionBudget, ResponseBudget } from '../../lib/base/response-budget.ts';
+import { Hold, type Holder, MemoryPool } from '../../lib/base/memory-pool.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
-  copyBytes,
   copyRange,
   DEFAULT_PAYLOAD_BYTES_MAX,
   DEFAULT_WINDOW_BYTES,
@@ -22,15 +21,13 @@ import {
   PUMPED_FRAMES_MAX,
   SENT_PAYLOAD_BYTES_MAX,
   SERVING_FRAME_BYTES_MIN,
-  STALLED_TICKS_MAX,
-  STALLED_TICKS_WANTED_MAX,
   STREAM_QUEUE_HIGH_BYTES,
   STREAM_QUEUE_LOW_BYTES,
-  STUCK_TICKS,
   ZERO_COPY_BYTES_MIN,
 } from './limits.ts';
-import type { Stream, StreamSender } from './stream.ts';
-import type { HeaderField } from './types.ts';
+import { type QueueHost, SendQueue } from './send-queue.ts';
+import { Body, type Stream, type StreamSender } from './stream.ts';
+import type { ConnectionOptions, HeaderField } from './types.ts';
 import { stopWaiting, WaitingList } from './waiting-list.ts';
 
 export interface SenderOwner {
@@ -47,24 +44,23 @@ export interface SenderOwner {
   onExcess(stream: Stream, reason: string, isHoarding: boolean): void;
 }
 
-/** For connections without a memory budget. */
-const NO_LIMIT = new ResponseBudget(Number.POSITIVE_INFINITY);
+type Responses = NonNullable<ConnectionOptions['responses']>;
 
-export class Sender implements StreamSender {
+export class Sender implements StreamSender, QueueHost {
   /** For control frames. Call `wrote` afterwards. */
   readonly frames: FrameWriter = new FrameWriter();
   /** HEADERS and DATA frames framed so far. */
   responseFrameCount = 0;
   /** The same count without frames cut short by a tiny window. These earn control budget. */
   servingFrameCount = 0;
+  dequeuedBytes = 0;
   readonly #owner: SenderOwner;
   readonly #encoder: HpackEncoder = new HpackEncoder();
   readonly #queuedBytesMax: number;
-  readonly #budget: ConnectionBudget;
+  readonly #responses: Responses;
+  /** The output, from when queues add to it until it is empty. Undefined once closed. */
+  #outputHold: Hold | undefined;
   #queuedBytes = 0;
-  #tickCount = 0;
-  /** The tick at which queued bytes were last framed, or the first were queued. */
-  #movedTick = 0;
   #window: number = DEFAULT_WINDOW_BYTES;
   #payloadBytesMax: number = DEFAULT_PAYLOAD_BYTES_MAX;
   #initialStreamWindow: number = DEFAULT_WINDOW_BYTES;
@@ -80,14 +76,14 @@ export class Sender implements StreamSender {
   #isPumping = false;
   #isSignalled = false;
 
-  constructor(
-    owner: SenderOwner,
-    queuedBytesMax: number,
-    budget: ConnectionBudget = NO_LIMIT.open(),
-  ) {
+  constructor(owner: SenderOwner, queuedBytesMax: number, responses: Responses | undefined) {
     this.#owner = owner;
     this.#queuedBytesMax = queuedBytesMax;
-    this.#budget = budget;
+    this.#responses = responses ?? {
+      pool: new MemoryPool({ limitBytes: Infinity, yields: 'never', soon: () => undefined }),
+      client: { owner: undefined },
+    };
+    this.#outputHold = this.openHold();
   }
 
   /** Body bytes waiting in all queues. */
@@ -151,9 +147,8 @@ export class Sender implements StreamSender {
   }
 
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void {
-    if (stream.closed || stream.endQueued) return;
-    if (stream.headersSent) broken(`stream ${stream.id}: response headers sent twice`);
-    stream.headersSent = true;
+    if (isOver(stream)) return;
+    stream.advance(Body.open);
     this.#writeHeaders(stream, fields, endStream);
     this.wrote();
     if (endStream && !stream.closed) this.#endLocal(stream);
@@ -164,8 +159,7 @@ export class Sender implements StreamSender {
   }
 
   sendPrefixed(stream: Stream, prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean {
-    if (stream.closed || stream.endQueued) return true;
-    if (!stream.headersSent) broken(`stream ${stream.id}: body sent before the headers`);
+    if (!takesBody(stream)) return true;
     const sizeBytes = prefix.length + bytes.length;
     if (sizeBytes === 0 && !endStream) return true;
     if (this.#fitsNow(stream, sizeBytes)) {
@@ -174,36 +168,26 @@ export class Sender implements StreamSender {
       if (endStream && !stream.closed) this.#endLocal(stream);
       return true;
     }
-    if (prefix.length > 0) this.#enqueue(stream, copyRange(prefix, 0, prefix.length));
-    if (bytes.length > 0) this.#enqueue(stream, bytes);
-    if (stream.closed) return true;
-    stream.endQueued = endStream;
-    return this.#sendQueued(stream);
+    if (this.#isHoarding(bytes.length)) {
+      this.#owner.onExcess(stream, 'too many unread responses', true);
+      return true;
+    }
+    if (endStream) stream.advance(Body.ending);
+    this.#enqueue(stream, [copyRange(prefix, 0, prefix.length), bytes]);
+    const { pool, client } = this.#responses;
+    return mayGoOn(stream, pool.hasRoom(client) ? STREAM_QUEUE_HIGH_BYTES : 0);
   }
 
-  sendParts(stream: Stream, parts: readonly Uint8Array[], isLast: boolean): boolean {
-    if (stream.closed || stream.endQueued) return true;
-    stream.isFed = !isLast;
-    for (let i = 0; i < parts.length; i++) this.#push(stream, parts[i] as Uint8Array);
-    return this.#sendQueued(stream);
-  }
-
-  /** Returns false if the stream's owner must wait for `onDrain`. */
-  #sendQueued(stream: Stream): boolean {
-    this.#makeReady(stream);
-    this.pump();
-    if (stream.closed || stream.queuedBytes === 0) return true;
-    if (stream.queuedBytes <= STREAM_QUEUE_HIGH_BYTES && !this.#budget.isFull) return true;
-    stream.wantsDrain = true;
-    return false;
+  sendParts(stream: Stream, parts: readonly Uint8Array[]): boolean {
+    if (takesBody(stream)) this.#enqueue(stream, parts);
+    return mayGoOn(stream, 0);
   }
 
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void {
-    if (stream.closed || stream.endQueued) return;
-    if (!stream.headersSent) broken(`stream ${stream.id}: trailers sent before the headers`);
-    if (stream.queuedBytes > 0) {
-      stream.endQueued = true;
-      stream.trailers = fields;
+    if (!takesBody(stream)) return;
+    if (stream.queue !== undefined && stream.queuedBytes > 0) {
+      stream.advance(Body.ending);
+      stream.queue.trailers = fields;
       return;
     }
     this.#writeHeaders(stream, fields, true);
@@ -218,7 +202,7 @@ export class Sender implements StreamSender {
     bytes: Uint8Array,
     trailers: readonly HeaderField[],
   ): void {
-    if (stream.closed || stream.endQueued) return;
+    if (isOver(stream)) return;
     const sizeBytes = prefix.length + bytes.length;
     if (!this.#fitsNow(stream, sizeBytes)) {
       const kept = bytes.length > BORROWED_BODY_BYTES_MAX ? bytes : copyToSlab(bytes);
@@ -227,8 +211,7 @@ export class Sender implements StreamSender {
       this.sendTrailers(stream, trailers);
       return;
     }
-    if (stream.headersSent) broken(`stream ${stream.id}: response headers sent twice`);
-    stream.headersSent = true;
+    stream.advance(Body.open);
     this.#writeHeaders(stream, headers, false);
     if (sizeBytes > 0) this.#writeData(stream, prefix, bytes, sizeBytes, false);
     this.#writeHeaders(stream, trailers, true);
@@ -236,53 +219,31 @@ export class Sender implements StreamSender {
     if (!stream.closed) this.#endLocal(stream);
   }
 
-  sendFrom(
-    stream: Stream,
-    headers: readonly HeaderField[],
-    prefix: Uint8Array,
-    pieces: Iterator<Uint8Array, void>,
-    sizeBytes: number,
-    trailers: readonly HeaderField[],
-  ): void {
-    if (stream.closed || stream.endQueued) return;
-    this.sendHeaders(stream, headers, false);
-    this.#enqueue(stream, copyRange(prefix, 0, prefix.length));
-    if (stream.closed) return;
-    this.#hold(stream, sizeBytes);
-    stream.pieces = pieces;
-    stream.endQueued = true;
-    stream.trailers = trailers;
-    this.#makeReady(stream);
-    this.pump();
-  }
-
   /** Discards a closed stream's queue. */
   forget(stream: Stream): void {
+    if (stream.queue === undefined) return;
     this.#stopWaiting(stream);
     this.#queuedBytes -= stream.queuedBytes;
-    stream.queuedBytes = 0;
-    if (stream.heldBytes > 0) this.#hold(stream, -stream.heldBytes);
+    stream.queue.hold.resize(0);
     stream.queue = undefined;
-    stream.pieces = undefined;
-    stream.trailers = undefined;
-    stream.wantsDrain = false;
   }
 
-  /**
-   * Called once a second. Drops complete responses that the peer has not read for a long time,
-   * sooner if other reads need the memory. A streamed message holds little, so it is dropped only
-   * then. Ongoing streams are bounded by their owners.
-   */
-  tick(): void {
-    this.#tickCount++;
-    if (this.#queuedBytes === 0) return;
-    const { isInTheWay } = this.#budget;
-    const ticksMax = isInTheWay ? STALLED_TICKS_WANTED_MAX : STALLED_TICKS_MAX;
-    const since = this.#tickCount - ticksMax;
-    const isStalled = (stream: Stream): boolean =>
-      (stream.endQueued || (stream.isFed && isInTheWay)) && stream.movedTick <= since;
-    const stalled = [...this.#ready.filter(isStalled), ...this.#blocked.filter(isStalled)];
-    for (const stream of stalled) this.#owner.onExcess(stream, 'the client stopped reading', false);
+  windowOf(stream: Stream): number {
+    return this.#initialStreamWindow + stream.sendCredit;
+  }
+
+  /** The rest of the output is written or lost within a second. */
+  close(): void {
+    this.#outputHold?.resize(0);
+    this.#outputHold = undefined;
+  }
+
+  openHold(holder?: Holder): Hold {
+    return new Hold(this.#responses.pool, this.#responses.client, holder);
+  }
+
+  onStalled(stream: Stream): void {
+    this.#owner.onExcess(stream, 'the client stopped reading', false);
   }
 
   /** To be called after frames were written: asks for the output to be taken, once. */
@@ -303,6 +264,7 @@ export class Sender implements StreamSender {
     this.#isSignalled = false;
     if (!this.#ready.isEmpty) this.pump();
     if (output.pendingBytes > 0) this.wrote();
+    if (this.#outputHold?.sizeBytes) this.#outputHold.resize(output.pendingBytes);
     return bytes;
   }
 
@@ -319,10 +281,11 @@ export class Sender implements StreamSender {
       if (stream === undefined || (this.#window <= 0 && stream.queuedBytes > 0)) break;
       this.#stopWaiting(stream);
       // The peer may have shrunk the window since the stream became ready.
-      if (stream.queuedBytes > 0 && this.#windowOf(stream) <= 0) this.#makeReady(stream);
+      if (stream.queuedBytes > 0 && this.windowOf(stream) <= 0) this.#makeReady(stream);
       else this.#writeQueued(stream);
     }
     this.#isPumping = false;
+    this.#outputHold?.resize(output.pendingBytes);
   }
 
   #fitsNow(stream: Stream, sizeBytes: number): boolean {
@@ -357,71 +320,31 @@ export class Sender implements StreamSender {
   }
 
   #endLocal(stream: Stream): void {
-    stream.localEnded = true;
-    stream.endQueued = true;
+    stream.advance(Body.ended);
     this.#owner.onLocalEnd(stream);
   }
 
-  #enqueue(stream: Stream, bytes: Uint8Array): void {
-    // Only bytes already queued count, so a single response may exceed the limits.
-    if (this.#queuedBytes > this.#queuedBytesMax) {
-      this.#owner.onExcess(stream, 'too many unread responses on the connection', true);
-    } else if (
-      bytes.length >= ZERO_COPY_BYTES_MIN &&
-      this.#budget.isOverfull &&
-      this.#isHoarding()
-    ) {
-      this.#owner.onExcess(stream, 'too many unread responses', true);
-    }
-    if (!stream.closed) this.#push(stream, bytes);
+  /** Only bytes already queued count, so a single response may exceed the limits. */
+  #isHoarding(sizeBytes: number): boolean {
+    const { pool, client } = this.#responses;
+    if (this.#queuedBytes > this.#queuedBytesMax) return true;
+    if (sizeBytes < ZERO_COPY_BYTES_MIN || !pool.isOverdrawn) return false;
+    return 2 * pool.bytesOf(client) >= pool.limitBytes;
   }
 
-  /** A client that reads its responses does not lose one for what others leave unread. */
-  #isHoarding(): boolean {
-    const isStuck = this.#queuedBytes > 0 && this.#tickCount - this.#movedTick >= STUCK_TICKS;
-    return isStuck || this.#budget.isOverShare;
-  }
-
-  #push(stream: Stream, bytes: Uint8Array): void {
-    if (this.#queuedBytes === 0) this.#movedTick = this.#tickCount;
-    if (stream.queue === undefined) {
-      stream.queue = [];
-      stream.movedTick = this.#tickCount;
-    }
-    stream.queue.push(bytes);
-    stream.queuedBytes += bytes.length;
-    this.#queuedBytes += bytes.length;
-    this.#hold(stream, bytes.length);
-  }
-
-  #hold(stream: Stream, sizeBytes: number): void {
-    stream.heldBytes += sizeBytes;
-    this.#budget.hold(sizeBytes);
-  }
-
-  /** Keeps more than a frame in the queue until the pieces end, so that the last
-   * frame is known. */
-  #refill(stream: Stream, pieces: Iterator<Uint8Array, void>): void {
-    while (stream.queuedBytes <= this.#payloadBytesMax) {
-      const { value } = pieces.next();
-      if (value === undefined) {
-        stream.pieces = undefined;
-        return;
-      }
-      // Counted with all pieces already.
-      this.#hold(stream, -value.length);
-      this.#push(stream, value);
-    }
-  }
-
-  #windowOf(stream: Stream): number {
-    return this.#initialStreamWindow + stream.sendCredit;
+  #enqueue(stream: Stream, parts: readonly Uint8Array[]): void {
+    stream.queue ??= new SendQueue(this, stream);
+    this.#queuedBytes -= stream.queuedBytes;
+    stream.queue.push(parts);
+    this.#queuedBytes += stream.queuedBytes;
+    this.#makeReady(stream);
+    this.pump();
   }
 
   /** Puts a stream with pending output on the ready or blocked list. */
   #makeReady(stream: Stream): void {
-    if (stream.closed || (stream.queuedBytes === 0 && !stream.endQueued)) return;
-    const isBlocked = stream.queuedBytes > 0 && this.#windowOf(stream) <= 0;
+    if (stream.closed || (stream.queuedBytes === 0 && stream.body !== Body.ending)) return;
+    const isBlocked = stream.queuedBytes > 0 && this.windowOf(stream) <= 0;
     if (stream.nextWaiting !== undefined) {
       // A ready stream keeps its position even if it just lost its window.
       if (isBlocked || stream.blockedRound !== this.#blockedRound) return;
@@ -446,22 +369,23 @@ export class Sender implements StreamSender {
 
   /** Writes the next frame of a stream's queue, then ends or requeues the stream. */
   #writeQueued(stream: Stream): void {
-    if (stream.pieces !== undefined) this.#refill(stream, stream.pieces);
+    const queue = must(stream.queue, 'a stream that is ready has a queue');
     const sizeBytes = Math.min(
-      stream.queuedBytes,
-      Math.max(this.#windowOf(stream), 0),
+      queue.sizeBytes,
+      Math.max(this.windowOf(stream), 0),
       this.#window,
       this.#payloadBytesMax,
     );
-    const isLast = sizeBytes === stream.queuedBytes && stream.endQueued;
-    const endStream = isLast && stream.trailers === undefined;
+    const isLast = sizeBytes === queue.sizeBytes && stream.body === Body.ending;
     this.responseFrameCount++;
     if (isLast || sizeBytes >= SERVING_FRAME_BYTES_MIN) this.servingFrameCount++;
-    this.frames.dataHeader(stream.id, sizeBytes, endStream);
-    this.#moveQueued(stream, sizeBytes);
+    this.frames.dataHeader(stream.id, sizeBytes, isLast && queue.trailers === undefined);
+    queue.moveTo(this.frames.output, sizeBytes);
+    this.#queuedBytes -= sizeBytes;
+    this.dequeuedBytes += sizeBytes;
     stream.sendCredit -= sizeBytes;
     this.#window -= sizeBytes;
-    if (isLast && stream.trailers !== undefined) this.#writeHeaders(stream, stream.trailers, true);
+    if (isLast && queue.trailers !== undefined) this.#writeHeaders(stream, queue.trailers, true);
     this.wrote();
     if (stream.closed) return;
     if (isLast) {
@@ -469,51 +393,26 @@ export class Sender implements StreamSender {
       return;
     }
     this.#makeReady(stream);
-    if (stream.wantsDrain && stream.queuedBytes <= STREAM_QUEUE_LOW_BYTES) {
-      stream.wantsDrain = false;
+    if (queue.wantsDrain && queue.sizeBytes <= STREAM_QUEUE_LOW_BYTES) {
+      queue.wantsDrain = false;
       stream.events?.onDrain();
     }
   }
+}
 
-  /**
-   * Moves bytes from the front of a queue into the output: short pieces by copying, long ones as
-   * they are.
-   */
-  #moveQueued(stream: Stream, sizeBytes: number): void {
-    const output = this.frames.output;
-    const queue = stream.queue ?? [];
-    let rest = sizeBytes;
-    while (rest > 0) {
-      const bytes = queue[stream.queueIndex] as Uint8Array;
-      const from = stream.queueOffset;
-      const count = Math.min(bytes.length - from, rest);
-      const part = count === bytes.length ? bytes : bytes.subarray(from, from + count);
-      if (count >= ZERO_COPY_BYTES_MIN) {
-        output.append(part);
-      } else {
-        output.reserve(count);
-        output.at = copyBytes(output.slab, output.at, part, count);
-      }
-      rest -= count;
-      stream.queueOffset = from + count;
-      if (stream.queueOffset === bytes.length) {
-        this.#hold(stream, -bytes.length);
-        // No longer counted, so it must not stay in memory until the queue is moved.
-        queue[stream.queueIndex++] = EMPTY_BYTES;
-        stream.queueOffset = 0;
-      }
-    }
-    stream.queuedBytes -= sizeBytes;
-    stream.movedTick = this.#tickCount;
-    this.#movedTick = this.#tickCount;
-    this.#queuedBytes -= sizeBytes;
-    if (stream.queueIndex === queue.length) {
-      stream.queue = undefined;
-      stream.queueIndex = 0;
-    } else if (stream.queueIndex >= 64 && 2 * stream.queueIndex >= queue.length) {
-      // Compacting when half of the queue is consumed takes amortized constant time.
-      queue.splice(0, stream.queueIndex);
-      stream.queueIndex = 0;
-    }
-  }
+function isOver(stream: Stream): boolean {
+  return stream.closed || stream.body >= Body.ending;
+}
+
+function takesBody(stream: Stream): boolean {
+  if (isOver(stream)) return false;
+  if (stream.body === Body.unsent) broken(`stream ${stream.id}: body sent before the headers`);
+  return true;
+}
+
+/** Returns false if the stream's owner must wait for `onDrain`. */
+function mayGoOn({ queue }: Stream, queuedBytesMax: number): boolean {
+  if (queue === undefined || queue.sizeBytes <= queuedBytesMax) return true;
+  queue.wantsDrain = true;
+  return false;
 }

@@ -156,16 +156,11 @@ export class StreamTable implements StreamKeeper {
     if (increment > 0) this.#sendWindowUpdate(stream.id, increment);
   }
 
-  withhold(stream: Stream, sizeBytes: number): void {
-    if (stream.closed) return;
-    stream.unconsumedBytes += sizeBytes;
-    this.#window.takeBack(sizeBytes);
-  }
-
   beginMessage(stream: Stream, sizeBytes: number): boolean {
     if (stream.closed) return false;
     const { streamWindowBytes } = this.#options;
     stream.isFrozen = sizeBytes > (this.#isNarrow ? NARROW_WINDOW_BYTES : streamWindowBytes);
+    this.#unfinishedBytes -= stream.unfinishedBytes;
     stream.unfinishedBytes = Math.min(sizeBytes, streamWindowBytes);
     this.#unfinishedBytes += stream.unfinishedBytes;
     if (!this.#isNarrow && this.#unfinishedBytes >= UNFINISHED_BYTES_MAX) this.#narrow();

@@ -9,7 +9,9 @@
 // Half closed (local) does not exist here: a server that has answered has no use for the rest of
 // the request.
 
+import { broken } from '../../lib/base/assert.ts';
 import { ReceiveWindow } from './flow-control.ts';
+import type { SendQueue } from './send-queue.ts';
 import type { HeaderField, ServerStream, StreamEvents } from './types.ts';
 import type { WaitingLink } from './waiting-list.ts';
 
@@ -18,7 +20,7 @@ export interface StreamSender {
   sendHeaders(stream: Stream, fields: readonly HeaderField[], endStream: boolean): void;
   sendData(stream: Stream, bytes: Uint8Array, endStream: boolean): boolean;
   sendPrefixed(stream: Stream, prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
-  sendParts(stream: Stream, parts: readonly Uint8Array[], isLast: boolean): boolean;
+  sendParts(stream: Stream, parts: readonly Uint8Array[]): boolean;
   sendTrailers(stream: Stream, fields: readonly HeaderField[]): void;
   sendUnary(
     stream: Stream,
@@ -27,20 +29,11 @@ export interface StreamSender {
     bytes: Uint8Array,
     trailers: readonly HeaderField[],
   ): void;
-  sendFrom(
-    stream: Stream,
-    headers: readonly HeaderField[],
-    prefix: Uint8Array,
-    pieces: Iterator<Uint8Array, void>,
-    sizeBytes: number,
-    trailers: readonly HeaderField[],
-  ): void;
 }
 
 /** The part of the connection that tracks received data and open streams. */
 export interface StreamKeeper {
   consumed(stream: Stream, sizeBytes: number): void;
-  withhold(stream: Stream, sizeBytes: number): void;
   beginMessage(stream: Stream, sizeBytes: number): boolean;
   endMessage(stream: Stream): void;
   growWindow(stream: Stream, sizeBytes: number): void;
@@ -54,10 +47,13 @@ export interface StreamOptions {
   readonly openedTick: number;
 }
 
+/** Where a response is. It only moves forward. An `ending` one ends after its queue. */
+export const Body = { unsent: 0, open: 1, ending: 2, ended: 3 } as const;
+type BodyState = (typeof Body)[keyof typeof Body];
+
 export class Stream implements ServerStream {
   readonly id: number;
   closed = false;
-  queuedBytes = 0;
 
   /** Undefined until `onRequest` returns. */
   events: StreamEvents | undefined = undefined;
@@ -78,32 +74,14 @@ export class Stream implements ServerStream {
   readonly openedTick: number;
 
   // Sending.
-  headersSent = false;
-  localEnded = false;
+  #body: BodyState = Body.unsent;
   /**
    * Bytes granted minus bytes sent. The window is this plus the connection's initial window, so
    * changing the latter touches no stream.
    */
   sendCredit = 0;
-  queue: Uint8Array[] | undefined = undefined;
-  /** Produces the rest of the body after the queue. */
-  pieces: Iterator<Uint8Array, void> | undefined = undefined;
-  /** Memory held for this stream: pieces not yet fully sent, and pieces not yet produced. */
-  heldBytes = 0;
-  /** The tick at which the queue was created or last made progress. */
-  movedTick = 0;
-  /** Place of the first byte in the queue that is not framed yet. */
-  queueIndex = 0;
-  queueOffset = 0;
-  /**
-   * Nothing may be queued any more: the stream ends after the queue, with trailers if there are
-   * some.
-   */
-  endQueued = false;
-  trailers: readonly HeaderField[] | undefined = undefined;
-  wantsDrain = false;
-  /** More parts of a message follow the queue. */
-  isFed = false;
+  /** Undefined until flow control first holds bytes back. */
+  queue: SendQueue | undefined = undefined;
   /** Links of the Sender's lists: streams that can send, and those that wait for their window. */
   previousWaiting: WaitingLink | undefined = undefined;
   nextWaiting: WaitingLink | undefined = undefined;
@@ -129,12 +107,24 @@ export class Stream implements ServerStream {
     this.#keeper = keeper;
   }
 
-  consumed(sizeBytes: number): void {
-    this.#keeper.consumed(this, sizeBytes);
+  get body(): BodyState {
+    return this.#body;
   }
 
-  withhold(sizeBytes: number): void {
-    this.#keeper.withhold(this, sizeBytes);
+  get queuedBytes(): number {
+    return this.queue === undefined ? 0 : this.queue.sizeBytes;
+  }
+
+  /** Only the headers open a body, and nothing else can come first. */
+  advance(body: BodyState): void {
+    if (body <= this.#body || (body === Body.open) !== (this.#body === Body.unsent)) {
+      broken(`stream ${this.id}: its response cannot go from state ${this.#body} to ${body}`);
+    }
+    this.#body = body;
+  }
+
+  consumed(sizeBytes: number): void {
+    this.#keeper.consumed(this, sizeBytes);
   }
 
   beginMessage(sizeBytes: number): boolean {
@@ -162,8 +152,8 @@ export class Stream implements ServerStream {
     return this.#sender.sendPrefixed(this, prefix, bytes, endStream);
   }
 
-  sendParts(parts: readonly Uint8Array[], isLast: boolean): boolean {
-    return this.#sender.sendParts(this, parts, isLast);
+  sendParts(parts: readonly Uint8Array[]): boolean {
+    return this.#sender.sendParts(this, parts);
   }
 
   sendTrailers(fields: readonly HeaderField[]): void {
@@ -177,16 +167,6 @@ export class Stream implements ServerStream {
     trailers: readonly HeaderField[],
   ): void {
     this.#sender.sendUnary(this, headers, prefix, bytes, trailers);
-  }
-
-  sendFrom(
-    headers: readonly HeaderField[],
-    prefix: Uint8Array,
-    pieces: Iterator<Uint8Array, void>,
-    sizeBytes: number,
-    trailers: readonly HeaderField[],
-  ): void {
-    this.#sender.sendFrom(this, headers, prefix, pieces, sizeBytes, trailers);
   }
 
   reset(errorCode: number): void {

@@ -1,7 +1,7 @@
 // The interfaces between the HTTP/2 engine, the socket layer and gRPC. The engine is synchronous
 // and does no I/O: it consumes bytes and produces events and bytes.
 
-import type { ConnectionBudget } from '../../lib/base/response-budget.ts';
+import type { Client, MemoryPool } from '../../lib/base/memory-pool.ts';
 
 /** Decoded request headers. Immutable, because requests with identical blocks share one object. */
 export interface RequestHead {
@@ -65,14 +65,12 @@ export interface ServerStream {
   readonly queuedBytes: number;
   /** Gives `sizeBytes` of receive window back to the peer, on the stream and the connection. */
   consumed(sizeBytes: number): void;
-  /** Takes back the connection's window for bytes that were consumed, until they are so again. */
-  withhold(sizeBytes: number): void;
   /**
    * A message of `sizeBytes` has arrived in part. Returns true if the rest needs `growWindow`, and
    * until then consumed bytes open only the connection's window.
    */
   beginMessage(sizeBytes: number): boolean;
-  /** That message is complete. */
+  /** That message is handled, or no longer needed. */
   endMessage(): void;
   /** Lets the peer send `sizeBytes` in all without waiting. */
   growWindow(sizeBytes: number): void;
@@ -91,9 +89,9 @@ export interface ServerStream {
   sendPrefixed(prefix: Uint8Array, bytes: Uint8Array, endStream: boolean): boolean;
   /**
    * Like sendData for the next parts of a message that is produced while it is sent. They share
-   * frames. The caller has checked the budget, so they are not dropped for lack of it.
+   * frames, and are not dropped for lack of memory. Returns false if any of them has to wait.
    */
-  sendParts(parts: readonly Uint8Array[], isLast: boolean): boolean;
+  sendParts(parts: readonly Uint8Array[]): boolean;
   /** Ends the response with trailers, after all queued data. */
   sendTrailers(fields: readonly HeaderField[]): void;
   /**
@@ -105,17 +103,6 @@ export interface ServerStream {
     headers: readonly HeaderField[],
     prefix: Uint8Array,
     bytes: Uint8Array,
-    trailers: readonly HeaderField[],
-  ): void;
-  /**
-   * Like sendUnary, for a body of `sizeBytes` whose pieces are produced as the peer reads. A
-   * yielded piece must not be modified.
-   */
-  sendFrom(
-    headers: readonly HeaderField[],
-    prefix: Uint8Array,
-    pieces: Iterator<Uint8Array, void>,
-    sizeBytes: number,
     trailers: readonly HeaderField[],
   ): void;
   reset(errorCode: number): void;
@@ -160,6 +147,6 @@ export interface ConnectionOptions {
   readonly queuedBytesMax?: number;
   /** For NumberMap: keeps clients from choosing stream ids that are slow to look up. */
   readonly spread?: number;
-  /** This connection's share of the server-wide response memory budget. */
-  readonly budget?: ConnectionBudget;
+  /** Where queued responses are counted, and for whom. */
+  readonly responses?: { readonly pool: MemoryPool; readonly client: Client };
 }

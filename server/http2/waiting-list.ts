@@ -30,14 +30,6 @@ export class WaitingList<T extends WaitingLink> implements WaitingLink {
     this.previousWaiting = stream;
   }
 
-  filter(isWanted: (stream: T) => boolean): T[] {
-    const found: T[] = [];
-    for (let link = this.nextWaiting; link !== this; link = link.nextWaiting as WaitingLink) {
-      if (isWanted(link as T)) found.push(link as T);
-    }
-    return found;
-  }
-
   /** Moves all streams of another list to the end of this one. */
   pushAll(other: WaitingList<T>): void {
     if (other.isEmpty) return;

@@ -2,12 +2,11 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { BodyBudget } from '../../lib/base/body-budget.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Logger } from '../../lib/base/logger.ts';
+import type { UploadPools } from '../http2/upload.ts';
 import type { GrpcPeer } from '../rpc/grpc/types.ts';
 import { verifiedName } from './client-certificate.ts';
-import type { HttpUploads } from './http-uploads.ts';
 import { printAddress } from './listen-url.ts';
 import type { SocketPump } from './socket-pump.ts';
 import type { ListenHandlers } from './types.ts';
@@ -18,8 +17,8 @@ export interface ConnectionContext {
   readonly clock: Clock;
   readonly pump: SocketPump;
   readonly httpBodyBytesMax: number;
-  readonly bodies: BodyBudget;
-  readonly uploads: HttpUploads;
+  /** For the bodies of HTTP requests. */
+  readonly pools: UploadPools;
 }
 
 /** The peer of one connection, as both the gRPC and the HTTP side see it. */

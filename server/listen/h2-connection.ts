@@ -3,6 +3,7 @@
 
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { Hold, type Holder } from '../../lib/base/memory-pool.ts';
 import { SPREAD } from '../../lib/base/number-map.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
 import { ServerConnection } from '../http2/connection.ts';
@@ -19,19 +20,26 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { GrpcSession } from '../rpc/grpc/grpc-session.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { H2HttpExchange } from './h2-http-exchange.ts';
-import { LINGER_MS, LONE_WRITE_BYTES_MIN, SOCKET_BUFFER_BYTES } from './limits.ts';
+import {
+  KERNEL_UNSENT_BYTES,
+  LINGER_MS,
+  LONE_WRITE_BYTES_MIN,
+  SOCKET_BUFFER_BYTES,
+} from './limits.ts';
 import type { PumpedConnection } from './socket-pump.ts';
 import type { ServedConnection } from './types.ts';
 
 /** Near enough to the constant to spread consecutive ids as well. */
 const SECRET_SPREAD: number = SPREAD + 2 * randomInt(1 << 20);
 
-export class H2Connection implements ConnectionEvents, PumpedConnection, ServedConnection {
+export class H2Connection implements ConnectionEvents, PumpedConnection, ServedConnection, Holder {
   readonly #context: ConnectionContext;
   readonly #socket: Socket;
   readonly #identity: PeerIdentity;
   readonly #engine: ServerConnection;
   readonly #session: GrpcSession;
+  /** What a socket holds that is full. */
+  readonly #unsent: Hold;
   /** The last classified head. Repeated heads are the same object. */
   #lastHead: RequestHead | undefined = undefined;
   #lastIsGrpc = false;
@@ -50,19 +58,22 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     this.#context = context;
     this.#socket = socket;
     this.#identity = identity;
-    const budget = grpc.budget.open();
+    const responses = { pool: grpc.memory.responses, client: { owner: undefined } };
+    this.#unsent = new Hold(responses.pool, responses.client, this);
     this.#engine = new ServerConnection(this, {
       ...grpc.connectionOptions,
-      budget,
+      responses,
       spread: SECRET_SPREAD,
     });
-    this.#session = grpc.openSession(identity, this.#engine, budget);
+    this.#session = grpc.openSession(identity, this.#engine, responses.client);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => {
       this.#blocked = false;
+      this.#unsent.resize(0);
       context.pump.resume(this);
     });
     socket.on('close', () => {
+      this.#unsent.resize(0);
       this.#engine.disconnected();
       this.#session.close();
     });
@@ -81,6 +92,24 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   /** Once a second. */
   tick(): void {
     this.#engine.tick();
+    // A socket is often full for a moment. The kernel's buffer is full only if that lasts.
+    if (this.#unsent.idleTicks > 1) this.#countUnsent(KERNEL_UNSENT_BYTES);
+  }
+
+  /** Its progress is that the socket drains, which releases the hold. */
+  takeMovedBytes(): number {
+    return 0;
+  }
+
+  /** A client that reads nothing would not see a GOAWAY either. */
+  onYield(): void {
+    this.#context.logger.warn('closed a client connection', {
+      'remote-addr': this.#identity.remoteAddress,
+      reason: 'the client stopped reading',
+    });
+    this.#socket.destroy();
+    this.#unsent.resize(0);
+    this.#engine.disconnected();
   }
 
   onRequest(stream: ServerStream, head: RequestHead, endStream: boolean): StreamEvents {
@@ -128,7 +157,7 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
     }
     this.#flushing = false;
     this.#reuseOutput();
-    this.#session.onSent();
+    this.#countUnsent(0);
     if (this.#heldBack && engine.outputBytes <= OUTPUT_HIGH_BYTES) {
       this.#heldBack = false;
       this.#socket.resume();
@@ -158,6 +187,11 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
       this.#heldBack = true;
       this.#socket.pause();
     }
+  }
+
+  #countUnsent(kernelBytes: number): void {
+    if (!this.#blocked || this.#socket.destroyed) return;
+    this.#unsent.resize(this.#socket.writableLength + kernelBytes);
   }
 
   // A plain socket has mostly written when `write` returns, a TLS socket a moment later.
@@ -191,7 +225,8 @@ export class H2Connection implements ConnectionEvents, PumpedConnection, ServedC
   }
 
   #openExchange(stream: ServerStream, head: RequestHead, endStream: boolean): StreamEvents {
-    const exchange = new H2HttpExchange(this.#context, this.#identity, stream, head);
+    const peer = { identity: this.#identity, client: this.#session.client };
+    const exchange = new H2HttpExchange(this.#context, peer, stream, head);
     if (endStream) exchange.onEnd();
     return exchange;
   }

@@ -1,9 +1,9 @@
 // Serves a non-gRPC request over HTTP/2 (/health, /version, the JSON gateway): buffers the body up
 // to the limit, calls the handler and sends the response.
 
-import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
+import type { Client } from '../../lib/base/memory-pool.ts';
 import type { HttpExchange, HttpResponse, HttpSink, HttpStreamBody } from '../http/types.ts';
 import { STREAM_WINDOW_BYTES } from '../http2/limits.ts';
 import {
@@ -13,6 +13,7 @@ import {
   type ServerStream,
   type StreamEvents,
 } from '../http2/types.ts';
+import { Upload } from '../http2/upload.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import {
   askHandler,
@@ -20,10 +21,10 @@ import {
   buildHttpRequest,
   EVICTED,
   hasNoBody,
+  isLargeBody,
   isStreamBody,
   TOO_LARGE,
 } from './http-message.ts';
-import type { HttpUpload } from './http-uploads.ts';
 
 /** Fields that HTTP/2 forbids in a response (RFC 9113 section 8.2.2) or that are ours to set. */
 const DROPPED_FIELDS: ReadonlySet<string> = new Set([
@@ -41,8 +42,8 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   readonly #stream: ServerStream;
   readonly #head: RequestHead;
   readonly #body: ByteQueue = new ByteQueue();
-  readonly #held: HeldBody;
-  #upload: HttpUpload | undefined = undefined;
+  readonly #client: Client;
+  readonly #upload: Upload;
   #asked = false;
   #answered = false;
   #gone = false;
@@ -51,16 +52,17 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
 
   constructor(
     context: ConnectionContext,
-    identity: PeerIdentity,
+    { identity, client }: { readonly identity: PeerIdentity; readonly client: Client },
     stream: ServerStream,
     head: RequestHead,
   ) {
     this.#context = context;
     this.#identity = identity;
+    this.#client = client;
     this.#stream = stream;
     this.#head = head;
     const owner = addressOwner(identity.remoteAddress);
-    this.#held = new HeldBody(context.bodies, owner, () => this.#refuse(EVICTED));
+    this.#upload = new Upload(context.pools, owner, () => this.#refuse(EVICTED));
   }
 
   onData(bytes: Uint8Array, endStream: boolean): void {
@@ -73,34 +75,29 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
     this.#body.push(bytes);
     if (endStream) this.onEnd();
     else {
-      this.#held.resize(this.#body.sizeBytes);
+      this.#upload.hold(this.#body.sizeBytes, bytes.length);
       this.#pace();
     }
   }
 
   /** A body that is announced as large gets the rest of its window when it has its turn. */
   #pace(): void {
-    this.#upload?.onBytes();
-    if (this.#upload !== undefined || this.#asked) return;
+    if (this.#upload.hasClaim || this.#asked) return;
     const stream = this.#stream;
-    const { uploads } = this.#context;
-    const announced = this.#head.fields.find(([name]) => name === 'content-length')?.[1];
-    if (!uploads.isLarge(announced, 0)) {
+    const { httpBodyBytesMax } = this.#context;
+    const sizeBytes = Number(this.#head.fields.find(([name]) => name === 'content-length')?.[1]);
+    if (!isLargeBody(sizeBytes, httpBodyBytesMax)) {
       stream.growWindow(STREAM_WINDOW_BYTES);
       return;
     }
-    stream.beginMessage(Number(announced));
-    this.#upload = uploads.open({
-      connection: this.#identity,
-      owner: this.#held.owner,
-      announced,
-      onAdmitted: () => stream.growWindow(this.#context.httpBodyBytesMax),
-    });
+    stream.beginMessage(sizeBytes);
+    const open = (): void => stream.growWindow(httpBodyBytesMax);
+    if (this.#upload.claim(this.#client, sizeBytes, open)) open();
   }
 
   #refuse(response: HttpResponse): void {
     this.#body.clear();
-    this.#held.resize(0);
+    this.#upload.release();
     this.#asked = true;
     this.#respond(response);
   }
@@ -108,8 +105,8 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   onEnd(): void {
     if (this.#asked) return;
     this.#asked = true;
-    this.#held.resize(0);
-    if (this.#upload !== undefined) this.#stream.endMessage();
+    this.#upload.release();
+    this.#stream.endMessage();
     const http = this.#context.handlers.http;
     if (http === undefined) return;
     const parts = {
@@ -124,8 +121,7 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   onAborted(): void {
-    this.#upload?.close();
-    this.#held.resize(0);
+    this.#upload.release();
     this.#gone = true;
     if (this.#answered) this.#streamBody?.onAborted();
     else this.onGone?.();
@@ -152,7 +148,6 @@ export class H2HttpExchange implements StreamEvents, HttpSink, HttpExchange {
   }
 
   #respond(response: HttpResponse): void {
-    this.#upload?.close();
     if (this.#answered || this.#gone) return;
     this.#answered = true;
     const fields: HeaderField[] = [[':status', String(response.status)]];

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { AssertionError } from '../../lib/base/assert.ts';
-import { BODY_EVICTED } from '../../lib/base/body-budget.ts';
+import { BODY_EVICTED } from '../../lib/base/client-memory.ts';
 import type { Logger } from '../../lib/base/logger.ts';
 import { messageOf } from '../../lib/base/message-of.ts';
 import type {
@@ -12,6 +12,7 @@ import type {
   HttpResponse,
   HttpStreamBody,
 } from '../http/types.ts';
+import { FIRST_WINDOW_BYTES } from '../http2/limits.ts';
 import type { PeerIdentity } from './connection-context.ts';
 
 export interface RequestParts {
@@ -76,6 +77,11 @@ export function nodeHeaders(request: IncomingMessage): Record<string, string> {
     if (value !== undefined) headers[name] = Array.isArray(value) ? value.join(', ') : value;
   }
   return headers;
+}
+
+/** Whether a body has to claim memory. One that is announced as too large is refused without. */
+export function isLargeBody(sizeBytes: number, bodyBytesMax: number): boolean {
+  return sizeBytes >= FIRST_WINDOW_BYTES && sizeBytes <= bodyBytesMax;
 }
 
 /** True for a body of unknown length. */

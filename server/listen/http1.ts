@@ -2,7 +2,6 @@
 // the sniffer and calls the common HTTP handler.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
 import type {
@@ -12,6 +11,7 @@ import type {
   HttpSink,
   HttpStreamBody,
 } from '../http/types.ts';
+import { Upload } from '../http2/upload.ts';
 import { type ConnectionContext, identifyPeer } from './connection-context.ts';
 import {
   askHandler,
@@ -19,11 +19,11 @@ import {
   buildHttpRequest,
   EVICTED,
   hasNoBody,
+  isLargeBody,
   isStreamBody,
   nodeHeaders,
   TOO_LARGE,
 } from './http-message.ts';
-import type { HttpUpload } from './http-uploads.ts';
 import {
   HTTP1_HEADERS_TIMEOUT_MS,
   HTTP1_KEEP_ALIVE_TIMEOUT_MS,
@@ -68,8 +68,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #body: ByteQueue = new ByteQueue();
-  readonly #held: HeldBody;
-  #upload: HttpUpload | undefined = undefined;
+  readonly #upload: Upload;
   #answered = false;
   #streamBody: HttpStreamBody | undefined = undefined;
   onGone: (() => void) | undefined = undefined;
@@ -87,7 +86,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
     const owner = addressOwner(
       printAddress(request.socket.remoteAddress, request.socket.remotePort),
     );
-    this.#held = new HeldBody(context.bodies, owner, () => this.#refuse(EVICTED));
+    this.#upload = new Upload(context.pools, owner, () => this.#refuse(EVICTED));
   }
 
   start(): void {
@@ -95,7 +94,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
     this.#request.on('end', () => this.#askInTurn());
     // An aborted request needs no response.
     this.#request.on('error', () => {
-      this.#upload?.close();
+      this.#upload.release();
       this.#response.destroy();
     });
     this.#response.on('close', () => this.#closed());
@@ -118,7 +117,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
     if (this.#answered) return;
     if (this.#body.sizeBytes + chunk.length <= this.#context.httpBodyBytesMax) {
       this.#body.push(chunk);
-      this.#held.resize(this.#body.sizeBytes);
+      this.#upload.hold(this.#body.sizeBytes, chunk.length);
       this.#pace();
     } else {
       this.#refuse(TOO_LARGE);
@@ -127,22 +126,17 @@ class Http1Exchange implements HttpSink, HttpExchange {
 
   /** Stops reading a large body until it has its turn. */
   #pace(): void {
-    this.#upload?.onBytes();
-    if (this.#upload !== undefined || this.#answered) return;
-    const { uploads } = this.#context;
+    if (this.#upload.hasClaim || this.#answered) return;
+    const { httpBodyBytesMax } = this.#context;
     const announced = this.#request.headers['content-length'];
-    if (!uploads.isLarge(announced, this.#body.sizeBytes)) return;
-    this.#request.pause();
-    this.#upload = uploads.open({
-      connection: this.#request.socket,
-      owner: this.#held.owner,
-      announced,
-      onAdmitted: () => this.#request.resume(),
-    });
+    if (!isLargeBody(Number(announced ?? this.#body.sizeBytes), httpBodyBytesMax)) return;
+    const sizeBytes = Number(announced ?? httpBodyBytesMax);
+    const resume = (): void => void this.#request.resume();
+    if (!this.#upload.claim({ owner: undefined }, sizeBytes, resume)) this.#request.pause();
   }
 
   #refuse(response: HttpResponse): void {
-    this.#held.resize(0);
+    this.#upload.release();
     this.#body.clear();
     this.#response.setHeader('connection', 'close');
     this.#respond(response);
@@ -167,13 +161,12 @@ class Http1Exchange implements HttpSink, HttpExchange {
       body: this.#body.view(),
     };
     this.#body.clear();
-    this.#held.resize(0);
+    this.#upload.release();
     const request = buildHttpRequest(parts, identifyPeer(this.#request.socket), this);
     askHandler(this.#handler, request, this.#context.logger, (response) => this.#respond(response));
   }
 
   #respond(response: HttpResponse): void {
-    this.#upload?.close();
     if (this.#answered || this.#response.destroyed) return;
     this.#answered = true;
     for (const [name, value] of Object.entries(response.headers)) {
@@ -194,8 +187,7 @@ class Http1Exchange implements HttpSink, HttpExchange {
   }
 
   #closed(): void {
-    this.#upload?.close();
-    this.#held.resize(0);
+    this.#upload.release();
     if (this.#response.writableFinished) return;
     if (this.#answered) this.#streamBody?.onAborted();
     else this.onGone?.();

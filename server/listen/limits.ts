@@ -97,3 +97,9 @@ export const RESUMED_WRITES_MAX = 16;
 
 /** Unfinished HTTP bodies of all connections: 16 of the largest. Buffers take up to twice that. */
 export const HTTP_BODIES_BYTES_MAX: number = 64 * 1024 * 1024;
+
+/**
+ * What the kernel takes for a client beyond the bytes in flight. By default that is up to 4 MiB for
+ * each client that has stopped reading, and under cgroup v2 it counts against the memory limit.
+ */
+export const KERNEL_UNSENT_BYTES: number = 128 * 1024;

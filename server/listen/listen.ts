@@ -5,14 +5,14 @@ import { lookup } from 'node:dns/promises';
 import { unlinkSync } from 'node:fs';
 import type { Server as NodeHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
-import { BodyBudget } from '../../lib/base/body-budget.ts';
-import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
+import { ClientMemory } from '../../lib/base/client-memory.ts';
+import { clearTimeout, setImmediate, setTimeout } from '../../lib/process/real-timers.ts';
 import { untilSharedTickMs } from '../../lib/process/scheduler.ts';
+import { limitUnsentBytes } from '../../lib/process/unsent-limit.ts';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionMetrics } from './connection-metrics.ts';
 import { type SniffOptions, sniffConnection } from './connection-sniffer.ts';
-import { HttpUploads } from './http-uploads.ts';
 import { createHttp1Server, prepareFedServer } from './http1.ts';
 import {
   CONNECTION_TICK_MS,
@@ -20,6 +20,7 @@ import {
   FIRST_BYTES_TIMEOUT_MS,
   HTTP_BODIES_BYTES_MAX,
   HTTP_BODY_BYTES_MAX,
+  KERNEL_UNSENT_BYTES,
   LISTEN_BACKLOG,
   SERVER_OPTIONS,
   TICK_MS,
@@ -72,6 +73,9 @@ class ListenerGroup implements Listeners {
   readonly #sniff: SniffOptions;
   readonly #http1: NodeHttpServer | undefined;
   readonly #metrics: ConnectionMetrics | undefined;
+  readonly #calls: GrpcServer | undefined;
+  /** For HTTP bodies, whose users are not known before they are whole. */
+  readonly #memory: ClientMemory;
   readonly #servers: Server[] = [];
   /** All accepted connections. The value is set once the protocol is known. */
   readonly #connections: Map<Socket, ServedConnection | undefined> = new Map();
@@ -90,13 +94,19 @@ class ListenerGroup implements Listeners {
       Math.min(HTTP_BODIES_BYTES_MAX, options.httpBodiesBytesMax ?? Infinity),
       options.httpBodyBytesMax ?? 0,
     );
+    this.#calls = handlers.grpc ?? handlers.calls;
+    // Half is left for the first bytes of bodies that wait, and for slow ones.
+    const uploads = Math.max(1, bodiesBytesMax / 2 - httpBodyBytesMax);
+    this.#memory = new ClientMemory({ requests: bodiesBytesMax, uploads }, setImmediate);
     this.#context = {
       handlers,
       logger: options.logger,
       clock: options.clock,
       pump: new SocketPump(),
-      bodies: new BodyBudget(bodiesBytesMax),
-      uploads: new HttpUploads(bodiesBytesMax, httpBodyBytesMax),
+      pools: {
+        requests: this.#memory.requests,
+        uploads: (this.#calls?.memory ?? this.#memory).uploads,
+      },
       httpBodyBytesMax,
     };
     this.#http1 = handlers.nodeHttp ?? this.#createHttp1();
@@ -129,6 +139,7 @@ class ListenerGroup implements Listeners {
         : this.#createPlain();
     server.on('connection', (socket) => this.#options.onAccepted?.(socket));
     await bind(server, target, this.#options.tcpPlace);
+    if (this.#calls !== undefined) limitUnsentBytes(server, KERNEL_UNSENT_BYTES);
     this.#servers.push(server);
     server.on('error', (error) => {
       this.#context.logger.error('listener failed', { error: error.message });
@@ -263,19 +274,20 @@ class ListenerGroup implements Listeners {
   }
 
   #startTimer(): void {
-    const grpc = this.#context.handlers.grpc;
-    if (grpc !== undefined && this.#timer === undefined) this.#planTick(grpc);
+    const { grpc, http } = this.#context.handlers;
+    if ((grpc ?? http) !== undefined && this.#timer === undefined) this.#planTick();
   }
 
-  #planTick(grpc: GrpcServer): void {
-    const delayMs = grpc.isAwaitingTicks ? TICK_MS : untilSharedTickMs();
-    this.#timer = setTimeout(() => this.#tick(grpc), delayMs).unref();
+  #planTick(): void {
+    const delayMs = this.#calls?.isAwaitingTicks ? TICK_MS : untilSharedTickMs();
+    this.#timer = setTimeout(() => this.#tick(), delayMs).unref();
   }
 
-  #tick(grpc: GrpcServer): void {
-    this.#planTick(grpc);
-    grpc.tick();
+  #tick(): void {
+    this.#planTick();
+    this.#calls?.tick();
     const nowMs = this.#context.clock.monotonicMs();
+    this.#memory.tick(nowMs);
     if (nowMs - this.#tickedMs < CONNECTION_TICK_MS) return;
     this.#tickedMs = nowMs;
     for (const connection of this.#connections.values()) connection?.tick?.();

@@ -46,6 +46,8 @@ export interface ListenHandlers {
   /** HTTP/2 connections; its requests that are not gRPC go to `http`. */
   readonly grpc?: GrpcServer;
   readonly http?: HttpHandler;
+  /** The server that `http` makes its calls on, if that is not `grpc`. */
+  readonly calls?: GrpcServer | undefined;
   /** Takes HTTP/1.1 connections instead of `http`, for handlers that stream (the peer port). */
   readonly nodeHttp?: NodeHttpServer;
   /** A fast path for connections with many small requests (the peer port). */

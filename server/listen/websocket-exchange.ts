@@ -7,7 +7,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { HeldBody } from '../../lib/base/body-budget.ts';
 import { ByteQueue } from '../../lib/base/byte-queue.ts';
 import { addressOwner } from '../../lib/base/fair-share.ts';
 import { clearTimeout, setTimeout } from '../../lib/process/real-timers.ts';
@@ -20,6 +19,7 @@ import type {
   HttpSink,
   HttpStreamBody,
 } from '../http/types.ts';
+import { Upload } from '../http2/upload.ts';
 import type { ConnectionContext, PeerIdentity } from './connection-context.ts';
 import { askHandler, buildHttpRequest, isStreamBody, nodeHeaders } from './http-message.ts';
 import { HTTP1_REQUEST_TIMEOUT_MS } from './limits.ts';
@@ -86,11 +86,11 @@ export class WebSocketExchange implements HttpSink, HttpExchange, HttpBodyParts 
   #countUnfinished(): void {
     const { connection, identity } = this.#upgraded;
     const owner = addressOwner(identity.remoteAddress);
-    const held = new HeldBody(this.#context.bodies, owner, () => this.#socket.terminate());
-    connection.prependListener('data', (chunk: Buffer) =>
-      held.resize(held.sizeBytes + chunk.length),
+    const upload = new Upload(this.#context.pools, owner, () => this.#socket.terminate());
+    connection.prependListener('data', ({ length }: Buffer) =>
+      upload.hold(upload.heldBytes + length),
     );
-    for (const event of ['message', 'close']) this.#socket.on(event, () => held.resize(0));
+    for (const event of ['message', 'close']) this.#socket.on(event, () => upload.release());
   }
 
   #take(message: Buffer): void {

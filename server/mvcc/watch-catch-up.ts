@@ -10,6 +10,7 @@ import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource, wantsPrevious } from './event-batch.ts';
 import { KeyValueReader, storedKey } from './key-value.ts';
 import {
+  STREAMED_EVENT_BYTES,
   WATCH_SLICE_CANDIDATES,
   WATCH_SLICE_DELIVERIES,
   WATCH_SLICE_RECORDS,
@@ -45,7 +46,7 @@ export class WatchCatchUp {
   #round = 0;
   /** Read slice by slice, while all others wait. */
   #long: LongRevision | undefined = undefined;
-  /** Watchers that were blocked at the end of a long revision. It is not measured for them again. */
+  /** Watchers that were blocked at the end of a long revision, which is not measured again. */
   readonly #measured: Map<Watcher, StreamedEvents> = new Map();
   readonly #matched: RangePlace[] = [];
   /** The sub revision of each record in the batch. */
@@ -175,7 +176,8 @@ export class WatchCatchUp {
 
   /** `events` are the same as `streamed`, if they are in memory. */
   #sendLong(watcher: Watcher, streamed: StreamedEvents, events: WatchEvent[] | undefined): void {
-    this.#send(watcher, events ?? streamed, streamed.main);
+    const isStreamed = watcher.owner.isCrowded && streamed.whole.sizeBytes > STREAMED_EVENT_BYTES;
+    this.#send(watcher, isStreamed ? streamed : (events ?? streamed), streamed.main);
     if (watcher.state === 'blocked') this.#measured.set(watcher, streamed);
   }
 

@@ -7,6 +7,7 @@
 
 import { isFullScan, type RevisionRecord } from '../../lib/base/backend.ts';
 import { readFailureOf } from '../../lib/base/errors.ts';
+import { FairShare } from '../../lib/base/fair-share.ts';
 import { STORE_READ_BYTES } from '../../lib/base/limits.ts';
 import { EventBatch, eventsFrom, type WatchSource } from './event-batch.ts';
 import { HeldEvents, needsPrevious } from './held-events.ts';
@@ -14,11 +15,11 @@ import { KeyValueReader, storedKey } from './key-value.ts';
 import {
   HELD_WATCHERS_MIN,
   LARGE_VALUE_BYTES,
+  LONG_WATCHED_BYTES_MAX,
   NOTIFIED_PAIRS_MAX,
   RESUMPTION_RECORDS,
 } from './limits.ts';
 import type { PrepareEvents } from './long-revision.ts';
-import { WatchBudget } from './watch-budget.ts';
 import { type CatchUpHost, WatchCatchUp } from './watch-catch-up.ts';
 import { type StreamHost, WatchStream } from './watch-stream.ts';
 import type { WatchEvent, WatchSink } from './watch-types.ts';
@@ -41,7 +42,10 @@ export class WatchHub implements StreamHost, CatchUpHost {
   prepare: PrepareEvents | undefined = undefined;
   /** Events that would make a response this large start another fragment. */
   fragmentBytes: number = Number.POSITIVE_INFINITY;
-  readonly budget: WatchBudget;
+  /** Watchers live on V8's heap, and exhausting it kills the process. etcd has no such limit. */
+  readonly memory: FairShare;
+  /** Long keys also cost time: every change is compared with them. */
+  readonly longKeys: FairShare = new FairShare(LONG_WATCHED_BYTES_MAX);
   readonly #source: WatchSource;
   readonly #synced: WatcherGroup;
   readonly #batch: EventBatch;
@@ -60,7 +64,7 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   constructor(source: WatchSource, options: WatchOptions) {
     const { watchSeed = 0, watchBytesMax = Number.POSITIVE_INFINITY } = options;
-    this.budget = new WatchBudget(watchBytesMax);
+    this.memory = new FairShare(watchBytesMax);
     this.#synced = new WatcherGroup(watchSeed);
     this.#source = source;
     this.#batch = new EventBatch(source);
@@ -196,7 +200,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   start(watcher: Watcher): void {
     this.#source.stats.watchers++;
-    this.budget.take(watcher);
     if (watcher.minRevision > this.#source.revision && this.#source.isReady) {
       this.becomeSynced(watcher);
       return;
@@ -208,7 +211,6 @@ export class WatchHub implements StreamHost, CatchUpHost {
 
   stop(watcher: Watcher): void {
     this.#source.stats.watchers--;
-    this.budget.release(watcher);
     if (watcher.state === 'synced') {
       this.#synced.remove(watcher);
     } else {

@@ -3,13 +3,14 @@
 
 import { compareBytes } from '../../lib/base/bytes.ts';
 import { ERROR_TABLE } from '../../lib/base/errors.ts';
+import type { FairShare } from '../../lib/base/fair-share.ts';
 import {
   RESUMPTION_READS_MAX,
   SHORT_WATCHED_BYTES_MAX,
+  WATCHER_BYTES,
   WATCHERS_PER_STREAM_MAX,
 } from './limits.ts';
 import type { StreamedEvents } from './streamed-events.ts';
-import type { WatchBudget } from './watch-budget.ts';
 import {
   NO_WATCH_ID,
   type WatchCreateRequest,
@@ -26,7 +27,8 @@ export interface StreamHost {
   /** Some events up to that revision have not been sent to synced watchers yet. */
   readonly hasHeldEvents: boolean;
   readonly compactRevision: number;
-  readonly budget: WatchBudget;
+  readonly memory: FairShare;
+  readonly longKeys: FairShare;
   /** False only if that revision certainly changed none of the watcher's keys. */
   mayHaveChanged(watcher: Watcher, revision: number): boolean;
   start(watcher: Watcher): void;
@@ -93,7 +95,7 @@ export class WatchStream implements WatcherOwner {
       this.refuse('mvcc: too many watchers on the WatchStream');
       return;
     }
-    if (!this.#host.budget.fits(key.length + rangeEnd.length)) {
+    if (!this.#fits(key.length + rangeEnd.length)) {
       this.refuse('mvcc: not enough memory for another watcher');
       return;
     }
@@ -176,14 +178,17 @@ export class WatchStream implements WatcherOwner {
     if (this.#closed) return;
     this.#closed = true;
     for (const watcher of this.#watchers.values()) {
+      this.#countKey(watcher, -1);
       if (watcher.state !== 'gone') this.#host.stop(watcher);
     }
     this.#watchers.clear();
-    this.keyBytes = 0;
-    this.longKeyBytes = 0;
     this.#early = undefined;
     this.#blocked = [];
     this.#host.forget(this);
+  }
+
+  get isCrowded(): boolean {
+    return this.#sink.isCrowded === true;
   }
 
   isFull(events?: readonly WatchEvent[]): boolean {
@@ -247,10 +252,19 @@ export class WatchStream implements WatcherOwner {
     if (!this.#closed) this.#host.start(watcher);
   }
 
+  #fits(keyBytes: number): boolean {
+    const { memory, longKeys } = this.#host;
+    if (!memory.fits(undefined, WATCHER_BYTES + keyBytes)) return false;
+    return keyBytes <= SHORT_WATCHED_BYTES_MAX || longKeys.fits(undefined, keyBytes);
+  }
+
   #countKey({ key, end = '' }: Watcher, sign: number): void {
     const sizeBytes = key.length + end.length;
     this.keyBytes += sign * sizeBytes;
-    if (sizeBytes > SHORT_WATCHED_BYTES_MAX) this.longKeyBytes += sign * sizeBytes;
+    this.#host.memory.add(undefined, sign * (WATCHER_BYTES + sizeBytes));
+    if (sizeBytes <= SHORT_WATCHED_BYTES_MAX) return;
+    this.longKeyBytes += sign * sizeBytes;
+    this.#host.longKeys.add(undefined, sign * sizeBytes);
   }
 
   #chooseId(): bigint {

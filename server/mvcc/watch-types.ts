@@ -75,6 +75,8 @@ export interface WatchResponse {
  * stream.
  */
 export interface WatchSink {
+  /** True while it prefers streamed events to a copy of them all. */
+  readonly isCrowded?: boolean;
   /** True if too many responses are queued. `WatchStream.drained` signals the end of that. */
   isFull(events?: readonly WatchEvent[]): boolean;
   send(response: WatchResponse): void;

@@ -38,6 +38,7 @@ export interface WatcherPlace {
 export interface WatcherOwner {
   /** The number of synced watchers, maintained by the watchers' state setter. */
   syncedCount: number;
+  readonly isCrowded: boolean;
   /** True when the stream's sink takes no events now. */
   isFull(events?: readonly WatchEvent[]): boolean;
   sendEvents(watcher: Watcher, revision: number, events: readonly WatchEvent[]): void;

@@ -135,9 +135,6 @@ export const COMPACTED_PER_REVISION = 2;
 /** The longest slice of a compaction that is falling behind writes. A default batch takes 5 ms. */
 export const COMPACTION_SLICE_MS_MAX = 8;
 
-/** Retry interval for reads that are paused until clients consume buffered responses. */
-export const ROOM_RETRY_MS = 10;
-
 /**
  * Bytes handed to raft in one step, so that one WAL write and one Ready stay in the range of
  * megabytes.

@@ -3,15 +3,17 @@
 
 import { assert } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
+import type { Hold } from '../../lib/base/memory-pool.ts';
 import { NumberMap } from '../../lib/base/number-map.ts';
 import type { Command } from '../apply/command.ts';
 import type { ApplyOutcome } from '../apply/result.ts';
 import type { Identity } from '../auth/types.ts';
 import type { Entry } from '../raft/types.ts';
 import { PENDING_PROPOSALS_MAX } from './limits.ts';
+import type { ReadCaller } from './sliced-reads.ts';
 
 /** The call that a request came with. */
-export interface Caller {
+export interface Caller extends Pick<ReadCaller, 'spareBytes' | 'openRows'> {
   /** It was canceled, has timed out, or has lost its connection. */
   readonly finished: boolean;
 }
@@ -21,8 +23,6 @@ export interface ProposalListener {
   /** If this call ends before Raft accepts the proposal, the proposal is dropped. */
   readonly caller?: Caller | undefined;
   onOutcome(outcome: ApplyOutcome): void;
-  /** Accounts for the bytes read for a large response. Returns false if the read must pause. */
-  mayGrow?(gatheredBytes: number): boolean;
 }
 
 /** One request on its way through the log. */
@@ -64,8 +64,12 @@ export class Proposal {
     return this.settled;
   }
 
-  mayGrow(gatheredBytes: number): boolean {
-    return this.listener?.mayGrow?.(gatheredBytes) ?? true;
+  get spareBytes(): number | undefined {
+    return this.listener?.caller?.spareBytes;
+  }
+
+  openRows(): Hold | undefined {
+    return this.listener?.caller?.openRows?.();
   }
 }
 

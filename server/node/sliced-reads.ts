@@ -1,23 +1,28 @@
 // Runs reads that span several turns. They share one slice per turn, and users are served in
-// rotation. A read whose client has disconnected is dropped at its next slice.
+// rotation. A read whose client has disconnected is dropped at its next slice. A read waits
+// while the rows of others fill their pool, except for the oldest, since one has to finish first.
 
 import type { Clock } from '../../lib/base/clock.ts';
 import { EtcdError, readFailureOf } from '../../lib/base/errors.ts';
 import { FairQueue } from '../../lib/base/fair-queue.ts';
 import { type Owner, ROOT_OWNER } from '../../lib/base/fair-share.ts';
+import { SMALL_RESPONSE_BYTES, STEP_BYTES } from '../../lib/base/limits.ts';
+import type { Hold } from '../../lib/base/memory-pool.ts';
 import type { Scheduler } from '../../lib/process/scheduler.ts';
 import { USER_SLICE_MS } from '../apply/limits.ts';
 import type { RevisionPin } from '../mvcc/revision-pins.ts';
 import type { MvccStore } from '../mvcc/store.ts';
-import { BACKGROUND_SLICE_MS, ROOM_RETRY_MS } from './limits.ts';
+import { BACKGROUND_SLICE_MS } from './limits.ts';
 
 /** The call that requested a read. */
 export interface ReadCaller {
   /** True once the response is no longer needed. */
   readonly finished: boolean;
   readonly account?: { readonly owner: Owner } | undefined;
-  /** Accounts for the bytes read so far. Returns false if the read must pause. */
-  mayGrow?(gatheredBytes: number): boolean;
+  /** The largest response that may be loaded whole now. */
+  readonly spareBytes?: number | undefined;
+  /** Where a read counts its rows. */
+  openRows?(): Hold | undefined;
 }
 
 export type ReadDone<R> = (result: R | EtcdError) => void;
@@ -29,7 +34,7 @@ export interface ReadJob<R> {
   /** The oldest revision that it reads. It is pinned until the callback has returned. */
   readonly revision?: number;
   /** Returns the result once complete. Throws EtcdError. */
-  step(): R | undefined;
+  step(spareBytes?: number): R | undefined;
   /** Called once, on success or failure. */
   close(): void;
 }
@@ -41,6 +46,9 @@ class SlicedRead<R> {
   readonly #caller: ReadCaller | undefined;
   readonly #epoch: number;
   readonly #pin: RevisionPin | undefined;
+  readonly #hold: Hold | undefined;
+  #isAdmitted = false;
+  isWaiting = false;
 
   constructor(
     job: ReadJob<R>,
@@ -53,6 +61,7 @@ class SlicedRead<R> {
     this.#caller = caller;
     this.#epoch = store.epoch;
     this.#pin = job.revision === undefined ? undefined : store.pin(job.revision);
+    this.#hold = caller?.openRows?.();
   }
 
   get owner(): Owner {
@@ -65,30 +74,41 @@ class SlicedRead<R> {
       : USER_SLICE_MS;
   }
 
-  /** Accounts for the rows read so far, even if the read has just started. */
-  count(): boolean {
-    return this.#caller?.mayGrow?.(this.#job.heldBytes) ?? true;
-  }
-
   /**
-   * False while there is no room for more rows. An abandoned read always proceeds, so that it can
-   * end.
+   * Runs one slice. Returns true once the read has ended and its callback has run. If it `isWaiting`
+   * afterwards, `onRoom` will be called. Without `onRoom` it never waits.
    */
-  get mayGoOn(): boolean {
-    return this.#caller?.finished === true || this.count();
-  }
-
-  /** Runs one slice. Returns true once the read has ended and its callback has run. */
-  slice(store: MvccStore, clock: Clock): boolean {
-    const result = this.#advance(store, clock);
+  slice(store: MvccStore, clock: Clock, onRoom: (() => void) | undefined): boolean {
+    const result = this.#advance(store, clock, onRoom);
     if (result === undefined) return false;
+    this.#hold?.resize(0);
     this.#job.close();
     this.#done(result);
     this.#pin?.release();
     return true;
   }
 
-  #advance(store: MvccStore, clock: Clock): R | EtcdError | undefined {
+  /** Lets it take one step without asking. */
+  admit(): void {
+    this.isWaiting = false;
+    this.#isAdmitted = true;
+    this.#hold?.resize(this.#job.heldBytes + STEP_BYTES);
+  }
+
+  /** One that has few rows goes on, so that a short list never waits for long ones. */
+  #mayStep(onRoom: (() => void) | undefined): boolean {
+    const hold = this.#hold;
+    if (hold === undefined || onRoom === undefined || this.#isAdmitted) return true;
+    const { heldBytes } = this.#job;
+    if (heldBytes <= SMALL_RESPONSE_BYTES && !hold.pool.isOverdrawn) return true;
+    return hold.take(heldBytes + STEP_BYTES, onRoom);
+  }
+
+  #advance(
+    store: MvccStore,
+    clock: Clock,
+    onRoom: (() => void) | undefined,
+  ): R | EtcdError | undefined {
     if (this.#caller?.finished) return new EtcdError('canceled');
     // Rows found before the store was replaced are invalid.
     if (!store.isReady || store.epoch !== this.#epoch) return new EtcdError('timeout');
@@ -96,8 +116,12 @@ class SlicedRead<R> {
     const endMs = clock.monotonicMs() + this.sliceMs;
     try {
       do {
-        const result = this.#job.step();
+        this.isWaiting = !this.#mayStep(onRoom);
+        if (this.isWaiting) return undefined;
+        this.#isAdmitted = false;
+        const result = this.#job.step(this.#caller?.spareBytes);
         if (result !== undefined) return result;
+        this.#hold?.resize(this.#job.heldBytes);
       } while (clock.monotonicMs() < endMs);
       return undefined;
     } catch (error) {
@@ -107,15 +131,15 @@ class SlicedRead<R> {
 }
 
 /** The queue's view of a read, independent of its result type. */
-type Waiting = Pick<SlicedRead<unknown>, 'count' | 'mayGoOn' | 'slice' | 'owner' | 'sliceMs'>;
+type Waiting = Pick<SlicedRead<unknown>, 'admit' | 'isWaiting' | 'slice' | 'owner' | 'sliceMs'>;
 
 export class SlicedReads {
   readonly #store: MvccStore;
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #waiting: FairQueue<Waiting> = new FairQueue();
-  /** Reads without room for more rows. They take no turns until the next retry. */
-  #blocked: Waiting[] = [];
+  /** All unfinished reads, oldest first. */
+  readonly #reads: Set<Waiting> = new Set();
   #isTurnTaken = false;
 
   constructor(store: MvccStore, time: { readonly clock: Clock; readonly scheduler: Scheduler }) {
@@ -127,8 +151,8 @@ export class SlicedReads {
   /** Starts a read of the current state, immediately if this turn's slice is unused. */
   begin<R>(job: ReadJob<R>, done: ReadDone<R>, caller: ReadCaller | undefined): void {
     const read = new SlicedRead(job, done, caller, this.#store);
+    this.#reads.add(read);
     if (this.#isTurnTaken) {
-      read.count();
       this.#waiting.push(read.owner, read);
     } else {
       this.#takeTurn();
@@ -154,21 +178,20 @@ export class SlicedReads {
   }
 
   #slice(read: Waiting): void {
-    if (!read.mayGoOn) this.#block(read);
-    else if (!read.slice(this.#store, this.#clock)) this.#waiting.push(read.owner, read);
-  }
-
-  #block(read: Waiting): void {
-    if (this.#blocked.push(read) === 1) this.#scheduler.after(ROOM_RETRY_MS, () => this.#retry());
-  }
-
-  #retry(): void {
-    const blocked = this.#blocked;
-    this.#blocked = [];
-    for (const read of blocked) {
-      if (read.mayGoOn) this.#waiting.push(read.owner, read);
-      else this.#block(read);
+    const [oldest] = this.#reads;
+    const onRoom = read === oldest ? undefined : (): void => this.#resume(read);
+    if (!read.slice(this.#store, this.#clock, onRoom)) {
+      if (!read.isWaiting) this.#waiting.push(read.owner, read);
+      return;
     }
-    if (!this.#isTurnTaken) this.#onTurn();
+    this.#reads.delete(read);
+    const [next] = this.#reads;
+    if (next?.isWaiting) this.#resume(next);
+  }
+
+  #resume(read: Waiting): void {
+    read.admit();
+    this.#waiting.push(read.owner, read);
+    if (!this.#isTurnTaken) this.#takeTurn();
   }
 }

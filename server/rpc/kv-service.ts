@@ -3,11 +3,9 @@
 
 import { broken } from '../../lib/base/assert.ts';
 import { EtcdError } from '../../lib/base/errors.ts';
-import type { BudgetWaiter } from '../../lib/base/response-budget.ts';
 import { copyToSlab } from '../../lib/base/slab.ts';
 import { decodeRangeRequest, type RangeRequest, type TxnRequest } from '../../lib/proto/gen/rpc.ts';
 import { PayloadField, type PayloadFieldNumber } from '../../lib/proto/payload-field.ts';
-import { sizeRows } from '../../lib/proto/row-bytes.ts';
 import type { Command } from '../apply/command.ts';
 import type {
   ApplyOutcome,
@@ -48,7 +46,7 @@ import {
 } from './kv-checks.ts';
 import type { KvEncoders } from './kv-encoders.ts';
 import { statsOf } from './kv-stats.ts';
-import { SMALL_RESPONSE_BYTES, TXN_OPS_IN_ALL_MAX, UNBUDGETED_BYTES_MAX } from './limits.ts';
+import { TXN_OPS_IN_ALL_MAX } from './limits.ts';
 import { streamRange } from './range-stream.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith } from './status.ts';
@@ -137,6 +135,17 @@ const checkDeleteCommand = (command: Command): Refusal =>
 
 type WriteResult = Extract<ApplyResult, { kind: 'put' | 'deleteRange' | 'txn' }>;
 
+/** While much is unread, a large response leaves its values in the store until they are sent. */
+function fitted<R extends OpResult>(
+  reader: KvReader,
+  { spareBytes }: UnaryCall,
+  encoder: MessageEncoder<R>,
+  result: R,
+): R {
+  const fits = spareBytes === Infinity || encoder.sizeBytes(result) <= spareBytes;
+  return fits ? result : reader.unload(result);
+}
+
 /** A unary call that waits for its entry to be applied. */
 class ProposedCall<R extends WriteResult> implements ProposalListener, CallContent {
   readonly #call: UnaryCall;
@@ -164,21 +173,8 @@ class ProposedCall<R extends WriteResult> implements ProposalListener, CallConte
     }
     // The kind of an outcome follows from the payload that was proposed, so this is the encoder's
     // own type.
-    let result = outcome as R;
-    const hasValues = result.kind !== 'put' || result.prevKv !== undefined;
-    if (
-      hasValues &&
-      !this.#call.hasBudget &&
-      this.#encoder.sizeBytes(result) > UNBUDGETED_BYTES_MAX
-    ) {
-      result = this.#reader.unload(result);
-    }
-    this.#result = result;
-    this.#call.respond(this.#encoder, result);
-  }
-
-  mayGrow(gatheredBytes: number): boolean {
-    return this.#call.mayGrow(gatheredBytes);
+    this.#result = fitted(this.#reader, this.#call, this.#encoder, outcome as R);
+    this.#call.respond(this.#encoder, this.#result);
   }
 
   stats(): CallStats {
@@ -212,14 +208,13 @@ function propose<R extends WriteResult>(
   }
 }
 
-/** A range that waits for its read index and, if many responses are unread, for memory. */
-class RangeCall implements ReadListener, BudgetWaiter, CallContent {
+/** A range that waits for its read index. */
+class RangeCall implements ReadListener, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: RangeRequest;
   #result: RangeResult | undefined = undefined;
   #askedMs: number | undefined = undefined;
-  #hasBudget = false;
   /** The caller, while authentication is enabled. */
   #identity: Identity | undefined = undefined;
 
@@ -228,10 +223,6 @@ class RangeCall implements ReadListener, BudgetWaiter, CallContent {
     this.#call = call;
     this.#request = request;
     call.content = this;
-  }
-
-  get finished(): boolean {
-    return this.#call.finished;
   }
 
   onReadable(error: EtcdError | undefined, askedMs?: number): void {
@@ -244,26 +235,8 @@ class RangeCall implements ReadListener, BudgetWaiter, CallContent {
     failCall(this.#call, error);
   }
 
-  /** A single key is usually small, so it is read without waiting for memory. */
-  read(): void {
-    const { rangeEnd, countOnly } = this.#request;
-    if (rangeEnd.length === 0 || countOnly || this.#call.hasBudget) this.#read();
-    else this.#awaitBudget();
-  }
-
-  onBudget(): void {
-    this.#hasBudget = true;
-    this.#read();
-  }
-
-  /** Time spent waiting for the client to read is excluded from the range's duration. */
-  #awaitBudget(): void {
-    this.#askedMs = undefined;
-    this.#call.awaitBudget(this);
-  }
-
   /** Permissions are checked after the read index, so that earlier permission changes apply. */
-  #read(): void {
+  read(): void {
     const { access, reader } = this.#deps;
     if (access.rules.isEnabled) {
       const caller = rangeReaderOf(access, this.#call, this.#request);
@@ -283,26 +256,9 @@ class RangeCall implements ReadListener, BudgetWaiter, CallContent {
       failCall(this.#call, result);
       return;
     }
-    if (this.#isTooLarge(result)) {
-      // Discard the result and read it again once there is room.
-      this.#awaitBudget();
-      return;
-    }
-    this.#result = result;
-    this.#call.respond(this.#deps.encoders.range, result);
-  }
-
-  /**
-   * True for a single value that skipped the wait but turned out too large for the available
-   * memory.
-   */
-  #isTooLarge(result: RangeResult): boolean {
-    if (this.#hasBudget || this.#request.rangeEnd.length > 0) return false;
-    const sizeBytes = sizeRows(result.kvs);
-    if (sizeBytes <= UNBUDGETED_BYTES_MAX) return false;
-    return (
-      (sizeBytes > SMALL_RESPONSE_BYTES || this.#call.isCrowded === true) && !this.#call.hasBudget
-    );
+    const { reader, encoders } = this.#deps;
+    this.#result = fitted(reader, this.#call, encoders.range, result);
+    this.#call.respond(encoders.range, this.#result);
   }
 
   stats(): CallStats {
@@ -355,7 +311,7 @@ function txn(deps: KvServiceDeps, call: UnaryCall): void {
 }
 
 /** A read-only transaction, which waits like a range. */
-class ReadTxnCall implements ReadListener, BudgetWaiter, CallContent {
+class ReadTxnCall implements ReadListener, CallContent {
   readonly #deps: KvServiceDeps;
   readonly #call: UnaryCall;
   readonly #request: TxnRequest;
@@ -368,21 +324,12 @@ class ReadTxnCall implements ReadListener, BudgetWaiter, CallContent {
     call.content = this;
   }
 
-  get finished(): boolean {
-    return this.#call.finished;
-  }
-
   onReadable(error: EtcdError | undefined): void {
     if (error !== undefined) failCall(this.#call, error);
     else if (!this.#call.finished) this.read();
   }
 
   read(): void {
-    if (this.#call.hasBudget) this.onBudget();
-    else this.#call.awaitBudget(this);
-  }
-
-  onBudget(): void {
     const { access, reader, encoders } = this.#deps;
     const caller = access.rules.isEnabled
       ? txnReaderOf(access, this.#call, this.#request)
@@ -397,8 +344,8 @@ class ReadTxnCall implements ReadListener, BudgetWaiter, CallContent {
         failCall(this.#call, result);
         return;
       }
-      this.#result = result;
-      this.#call.respond(encoders.txn, result);
+      this.#result = fitted(reader, this.#call, encoders.txn, result);
+      this.#call.respond(encoders.txn, this.#result);
     };
     reader.txn(this.#request, done, this.#call);
   }

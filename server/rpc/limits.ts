@@ -7,15 +7,6 @@
  */
 export const SNAPSHOT_STALL_MS: number = 3 * 60 * 1000;
 
-/**
- * A single value up to this size is returned even if the response budget is full, since it costs
- * less than the read itself. It waits only if the budget is well exceeded.
- */
-export const SMALL_RESPONSE_BYTES: number = 64 * 1024;
-
-/** A response up to this size is never put off, and the connection never drops it. */
-export const UNBUDGETED_BYTES_MAX = 8000;
-
 /** The size of one piece of a large response, equal to the largest frame sent. */
 export const RESPONSE_PIECE_BYTES: number = 64 * 1024;
 

@@ -4,7 +4,7 @@
 
 import { copyBytes } from '../../lib/base/bytes.ts';
 import { type EtcdError, GrpcStatus, isEtcdError } from '../../lib/base/errors.ts';
-import type { BudgetWaiter } from '../../lib/base/response-budget.ts';
+import { STEP_BYTES } from '../../lib/base/limits.ts';
 import { decodeKeyValue } from '../../lib/proto/gen/kv.ts';
 import { decodeRangeRequest, type RangeRequest } from '../../lib/proto/gen/rpc.ts';
 import { hasRevisionFilters, isIndexOrder } from '../../lib/proto/range-request.ts';
@@ -22,7 +22,7 @@ import type {
 } from './grpc/types.ts';
 import { checkRange } from './kv-checks.ts';
 import { createRangeEncoder, type HeaderEncoder } from './kv-responses.ts';
-import { CHUNK_KEYS_MAX, RESPONSE_PIECE_BYTES } from './limits.ts';
+import { CHUNK_KEYS_MAX } from './limits.ts';
 import { fieldHead, hasLargeRows, rangePieces } from './response-pieces.ts';
 import { failCall, failWith } from './status.ts';
 
@@ -69,11 +69,10 @@ function chunkEncoder(header: HeaderEncoder): MessageEncoder<RangeResult> {
       return inner.write(result, out, writeUint32(inner.sizeBytes(result), out, offset + 1));
     },
     // Large rows go to the connection as they are, which saves a copy of the chunk.
-    stream: (result) => {
-      const heldBytes = inner.sizeBytes(result);
-      if (heldBytes < RESPONSE_PIECE_BYTES || !hasLargeRows(result, heldBytes)) return undefined;
-      const pieces = [fieldHead(0x0a, heldBytes), ...rangePieces(header, result)].values();
-      return { pieces, heldBytes, close: () => undefined };
+    pieces: (result) => {
+      const sizeBytes = inner.sizeBytes(result);
+      if (!hasLargeRows(result, sizeBytes)) return undefined;
+      return [fieldHead(0x0a, sizeBytes), ...rangePieces(header, result)].values();
     },
   };
 }
@@ -109,13 +108,15 @@ function start(deps: RangeStreamDeps, call: ServerStreamCall, request: RangeRequ
   });
 }
 
-class RangeStream implements ServerStreamListener, BudgetWaiter {
+class RangeStream implements ServerStreamListener {
   readonly #deps: RangeStreamDeps;
   readonly #call: ServerStreamCall;
   readonly #lastEncoder: MessageEncoder<RangeResult>;
   readonly #limit: number;
   #request: RangeRequest;
   #chunkKeys = FIRST_CHUNK_KEYS;
+  /** The keys that would have made the last chunk one step long. */
+  #stepKeys = FIRST_CHUNK_KEYS;
   #sentKeys = 0;
   #headerRevision = 0;
   /** Waiting for memory or for the read scheduler. */
@@ -132,18 +133,8 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
     call.listener = this;
   }
 
-  get finished(): boolean {
-    return this.#call.finished;
-  }
-
   onDrain(_call: SendingCall): void {
     if (!this.#isWaiting) this.next();
-  }
-
-  onBudget(): void {
-    this.#isWaiting = false;
-    // Sending may have triggered onDrain, which already scheduled the next chunk.
-    if (this.#sendChunk() && !this.#isWaiting) this.next();
   }
 
   onCancelled(): void {
@@ -170,20 +161,24 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
       return;
     }
     this.#isWaiting = true;
-    this.#deps.reader.inTurn(() => {
-      if (this.#call.finished) return;
-      if (this.#call.hasBudget) this.onBudget();
-      else this.#call.awaitBudget(this);
-    }, this.#call);
+    this.#deps.reader.inTurn(() => this.#sendChunk(), this.#call);
   }
 
-  /** False when nothing more is to be sent now. */
-  #sendChunk(): boolean {
+  readonly #onRoom = (): void => this.next();
+
+  /** The first chunk is read before it asks for room, since a short range needs none. */
+  #sendChunk(): void {
+    const call = this.#call;
+    if (call.finished || (this.#sentKeys > 0 && !call.reserve(STEP_BYTES, this.#onRoom))) return;
     // etcd checks this only at the end, after sending rows that the caller may no longer read.
     const result = refusalAfterRead(this.#deps.access, this.#identity) ?? this.#read();
-    if (!isEtcdError(result)) return this.#send(result);
-    failCall(this.#call, result);
-    return false;
+    if (isEtcdError(result)) {
+      failCall(call, result);
+    } else if (call.reserve(middleEncoder.sizeBytes(result), this.#onRoom)) {
+      this.#isWaiting = false;
+      // Sending may have triggered onDrain, which already scheduled the next chunk.
+      if (this.#send(result) && !this.#isWaiting) this.next();
+    }
   }
 
   #count(): void {
@@ -202,6 +197,8 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
   }
 
   #read(): LoadedRange | EtcdError {
+    if (this.#call.spareBytes < Infinity)
+      this.#chunkKeys = Math.min(this.#chunkKeys, this.#stepKeys);
     const limit = Math.min(this.#chunkKeys, this.#limit - this.#sentKeys);
     return this.#deps.reader.chunk({ ...this.#request, limit });
   }
@@ -252,6 +249,7 @@ class RangeStream implements ServerStreamListener, BudgetWaiter {
       revision: this.#request.revision > 0 ? this.#request.revision : this.#headerRevision,
     };
     const size = middleEncoder.sizeBytes(result);
+    this.#stepKeys = Math.ceil((result.kvs.length * STEP_BYTES) / size);
     if (size < this.#deps.chunkBytes / 2) this.#chunkKeys *= 2;
     else if (size > this.#deps.chunkBytes * 2) this.#chunkKeys = Math.floor(this.#chunkKeys / 2);
     this.#chunkKeys = Math.min(Math.max(this.#chunkKeys, 1), CHUNK_KEYS_MAX);

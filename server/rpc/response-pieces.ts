@@ -196,7 +196,7 @@ export const LEASES_ENCODER: MessageEncoder<LeaseList> = {
 };
 
 export function* leasesPieces(list: LeaseList): Pieces {
-  for (const part of leaseParts(list)) yield encodeLeaseLeasesResponse(part);
+  for (const part of leaseParts(list)) yield* [encodeLeaseLeasesResponse(part), PAUSE];
 }
 
 function* leaseParts({ header, ids }: LeaseList): Generator<LeaseLeasesResponse> {
@@ -238,7 +238,8 @@ function* operation(piece: Piece, result: OpResult): Pieces {
   const isSmall =
     sizeBytes < RESPONSE_PIECE_BYTES && streamedRowsOf(result, undefined) === undefined;
   if (result.kind === 'empty' || isSmall) {
-    yield* room(piece, sizeField(sizeBytes));
+    const filled = piece.full(sizeField(sizeBytes));
+    if (filled !== undefined) yield* [filled, PAUSE];
     piece.at = writeOp(result, sizeBytes, piece.out, piece.at);
     return;
   }
@@ -251,15 +252,20 @@ function* operation(piece: Piece, result: OpResult): Pieces {
 }
 
 function* rows(piece: Piece, tag: number, kvs: Rows): Pieces {
-  if (!('batches' in kvs)) {
-    yield* loadedRows(piece, tag, kvs);
-    return;
-  }
-  for (const batch of kvs.batches()) {
+  for (const batch of 'batches' in kvs ? kvs.batches() : batchesOf(kvs)) {
     yield* loadedRows(piece, tag, batch);
     const filled = piece.take();
     if (filled.length > 0) yield filled;
     yield PAUSE;
+  }
+}
+
+function* batchesOf(kvs: readonly Uint8Array[]): Generator<readonly Uint8Array[]> {
+  for (let from = 0, to = 0; from < kvs.length; from = to) {
+    for (let sizeBytes = 0; to < kvs.length && sizeBytes < RESPONSE_PIECE_BYTES; to++) {
+      sizeBytes += (kvs[to] as Uint8Array).length;
+    }
+    yield kvs.slice(from, to);
   }
 }
 

@@ -197,6 +197,7 @@ function* eventPieces(
   yield first;
   for (let from = message.from; from < message.to; from += EVENTS_PER_PIECE) {
     yield encodeEvents(message.events, from, Math.min(message.to, from + EVENTS_PER_PIECE));
+    yield PAUSE;
   }
 }
 

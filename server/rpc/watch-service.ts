@@ -17,7 +17,7 @@ import type { WatchStream } from '../mvcc/watch-stream.ts';
 import type { WatchEvent, WatchResponse, WatchSink } from '../mvcc/watch-types.ts';
 import { type CallAccess, rangeReaderOf } from './access.ts';
 import type { BidiCall, BidiListener, ServiceTable } from './grpc/types.ts';
-import { SHARED_EVENTS_BYTES_MAX, WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
+import { WATCH_RESPONSES_UNREAD_MAX } from './limits.ts';
 import type { Redirects } from './redirects.ts';
 import type { ResponseHeaderWriter } from './response-header.ts';
 import { failCall, failWith, goStatusText } from './status.ts';
@@ -69,7 +69,7 @@ class WatchCall implements BidiListener, WatchSink {
   readonly #stopProgress: () => void;
   #share: WatchShare | undefined = undefined;
   #isFull = false;
-  #awaitsBudget = false;
+  #awaitsRoom = false;
   /** Control responses sent since the call became full. */
   #unreadCount = 0;
   /** Keeps the events of a streamed response. The call is full until they are all sent. */
@@ -122,23 +122,22 @@ class WatchCall implements BidiListener, WatchSink {
 
   // ---- the hub's side
 
+  get isCrowded(): boolean {
+    return this.#call.spareBytes < Infinity;
+  }
+
   /** Each stream gets its own copy of large events, so many of them take turns. */
   isFull(events?: readonly WatchEvent[]): boolean {
-    if (this.#isFull || this.#awaitsBudget || this.#held !== undefined) return true;
-    if (events === undefined || !this.#call.isCrowded || !areLarge(events)) return false;
-    this.#awaitsBudget = true;
-    this.#call.awaitBudget(this);
-    return true;
+    if (this.#isFull || this.#awaitsRoom || this.#held !== undefined) return true;
+    if (events === undefined || !this.isCrowded) return false;
+    this.#awaitsRoom = !this.#call.reserve(sizeOf(events), this.#onRoom);
+    return this.#awaitsRoom;
   }
 
-  get finished(): boolean {
-    return this.#call.finished;
-  }
-
-  onBudget(): void {
-    this.#awaitsBudget = false;
+  readonly #onRoom = (): void => {
+    this.#awaitsRoom = false;
     this.#stream.drained();
-  }
+  };
 
   send(response: WatchResponse): void {
     this.#pin ??= response.streamed?.pin();
@@ -249,11 +248,8 @@ class WatchCall implements BidiListener, WatchSink {
   }
 }
 
-function areLarge(events: readonly WatchEvent[]): boolean {
+function sizeOf(events: readonly WatchEvent[]): number {
   let sizeBytes = 0;
-  for (const { kv, prevKv } of events) {
-    sizeBytes += kv.length + (prevKv?.length ?? 0);
-    if (sizeBytes > SHARED_EVENTS_BYTES_MAX) return true;
-  }
-  return false;
+  for (const { kv, prevKv } of events) sizeBytes += kv.length + (prevKv?.length ?? 0);
+  return sizeBytes;
 }

@@ -35,7 +35,7 @@ abstract class FakeCall implements GrpcCall {
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly startedMs = 0;
   cancelled = false;
-  readonly hasBudget = true;
+  readonly spareBytes: number = Number.POSITIVE_INFINITY;
   attachment: unknown = undefined;
   /** Undefined while the call goes on. */
   ended: FakeEnd | undefined = undefined;
@@ -56,8 +56,8 @@ abstract class FakeCall implements GrpcCall {
     return this.#metadata[name];
   }
 
-  awaitBudget(): void {
-    throw new Error('there is room');
+  reserve(): boolean {
+    return true;
   }
 
   binaryMetadata(): undefined {
@@ -99,10 +99,6 @@ export class FakeUnary extends FakeCall implements UnaryCall {
   constructor(path: string, message: Uint8Array, options: FakeCallOptions = {}) {
     super(path, options);
     this.message = message;
-  }
-
-  mayGrow(): boolean {
-    return true;
   }
 
   respond<T>(encoder: MessageEncoder<T>, value: T): void {

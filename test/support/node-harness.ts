@@ -16,7 +16,7 @@ import { AuthStore } from '../../server/auth/auth-store.ts';
 import { confChangeProblem } from '../../server/cluster/membership-store.ts';
 import { SimpleTokens } from '../../server/identity/simple-tokens.ts';
 import { Lessor } from '../../server/lease/lessor.ts';
-import type { MvccStore } from '../../server/mvcc/store.ts';
+import type { MvccOptions, MvccStore } from '../../server/mvcc/store.ts';
 import { readPosition } from '../../server/node/entry-applier.ts';
 import { createNodeMetrics, type NodeMetrics } from '../../server/node/metrics.ts';
 import { Node, type NodeDeps, type NodeOptions } from '../../server/node/node.ts';
@@ -75,6 +75,7 @@ export class HeldLog implements LogWriter {
 export interface NodeWorldOptions {
   readonly voters?: readonly bigint[];
   readonly node?: Partial<NodeOptions>;
+  readonly store?: MvccOptions;
   /** What a former life left. */
   readonly backend?: MemoryBackend;
   readonly log?: HeldLog;
@@ -112,7 +113,7 @@ export class NodeWorld {
       minTtlSeconds: 2,
       checkpoints: options.checkpoints ?? false,
     });
-    this.store = openStore(this.backend);
+    this.store = openStore(this.backend, options.store);
     this.alarms = new AlarmStore(this.backend);
     this.auth = new AuthStore(this.backend, this.tokens);
     const stored = readPosition(this.backend);

@@ -11,6 +11,7 @@ export const LOGIN_OWNER = 'login';
 export interface WaitingCall {
   readonly owner: Owner;
   begin(): void;
+  onQueued?(): void;
 }
 
 export class CallGate {
@@ -38,6 +39,7 @@ export class CallGate {
     }
     if (!this.#places.take(call.owner)) return false;
     this.#waiting.add(call);
+    call.onQueued?.();
     return true;
   }
 

@@ -6,12 +6,14 @@
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import type { Owner } from '../../../lib/base/fair-share.ts';
+import { clearTimeout, setTimeout } from '../../../lib/process/real-timers.ts';
 import { JsonError } from '../../../lib/proto/json/json-error.ts';
 import type { JsonReader } from '../../../lib/proto/json/json-reader.ts';
 import type { HttpRequest, HttpResponse } from '../types.ts';
 import type { CallGate, WaitingCall } from './call-gate.ts';
 import { metadataOf, peerOf, timeoutMsOf } from './call-request.ts';
 import { type ErrorForm, JSON_HEADERS } from './errors.ts';
+import { TIMER_MS_MAX } from './limits.ts';
 import type { GatewayRoute } from './routes.ts';
 import type { GatewayCall, GatewayCaller, GatewayPorts } from './types.ts';
 
@@ -42,6 +44,8 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   /** A handler may answer before this is set. */
   protected call: GatewayCall | undefined = undefined;
   #isOver = false;
+  /** Runs only while the call is queued. */
+  #queued: { readonly sinceMs: number; readonly timer: NodeJS.Timeout } | undefined = undefined;
 
   constructor(
     context: GatewayContext,
@@ -66,9 +70,22 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
   protected abstract fail(status: GrpcStatusCode, message: string): void;
   protected abstract succeed(): void;
 
+  /** Its time limit counts from its arrival. */
+  onQueued(): void {
+    const timeoutMs = timeoutMsOf(this.request.headers);
+    if (!(timeoutMs <= TIMER_MS_MAX)) return;
+    const expire = (): void => {
+      this.#isOver = this.context.gate.forget(this);
+      if (this.#isOver) this.fail(GrpcStatus.deadlineExceeded, 'context deadline exceeded');
+    };
+    this.#queued = { sinceMs: performance.now(), timer: setTimeout(expire, timeoutMs).unref() };
+  }
+
   begin(): void {
     const { headers } = this.request;
-    const timeoutMs = timeoutMsOf(headers);
+    clearTimeout(this.#queued?.timer);
+    const waitedMs = this.#queued === undefined ? 0 : performance.now() - this.#queued.sinceMs;
+    const timeoutMs = timeoutMsOf(headers) - waitedMs;
     if (Number.isNaN(timeoutMs)) {
       this.onEnd(GrpcStatus.invalidArgument, `invalid grpc-timeout: ${headers['grpc-timeout']}`);
       return;
@@ -96,6 +113,7 @@ export abstract class GatewayExchange implements WaitingCall, GatewayCaller {
 
   /** Called when the client disconnects. */
   cancel(): void {
+    clearTimeout(this.#queued?.timer);
     if (this.#isOver || this.context.gate.forget(this)) return;
     this.#leave();
     this.call?.cancel();

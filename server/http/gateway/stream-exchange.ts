@@ -110,7 +110,6 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
   }
 
   onDrain(): void {
-    this.call?.moved();
     this.#isWaiting = false;
     this.#send();
   }
@@ -134,7 +133,9 @@ export class StreamExchange extends GatewayExchange implements HttpStreamBody {
     const sink = this.#sink;
     if (sink === undefined || this.#isWaiting) return;
     while (this.#printer?.needsBytes === false || this.#queue.length > 0) {
-      const isFull = !sink.write(this.#nextPart());
+      const part = this.#nextPart();
+      this.call?.moved(part.length);
+      const isFull = !sink.write(part);
       if (this.#printer === undefined && !isFull) continue;
       this.#isWaiting = true;
       if (!isFull) setImmediate(() => this.onDrain());

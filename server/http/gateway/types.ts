@@ -43,8 +43,8 @@ export interface GatewayCall {
   end(): void;
   /** All messages given so far are on their way to the client. */
   taken(): void;
-  /** The client has read a part of them. */
-  moved(): void;
+  /** A part of them was written, which is possible only while the client reads. */
+  moved(sizeBytes: number): void;
   cancel(): void;
 }
 

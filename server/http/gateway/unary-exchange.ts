@@ -53,7 +53,7 @@ export class UnaryExchange extends GatewayExchange {
   readonly #taken = (): void => this.call?.taken();
 
   #eventsOf(onGone: () => void): LongBodyEvents {
-    return { onTaken: this.#taken, onMoved: () => this.call?.moved(), onGone };
+    return { onTaken: this.#taken, onMoved: (sizeBytes) => this.call?.moved(sizeBytes), onGone };
   }
 
   override onStalled(): void {
@@ -79,8 +79,7 @@ export class UnaryExchange extends GatewayExchange {
 interface LongBodyEvents {
   /** All bytes given so far are printed. It is never called from `append`. */
   readonly onTaken: () => void;
-  /** The client has taken the last part that was written. */
-  readonly onMoved: () => void;
+  readonly onMoved: (sizeBytes: number) => void;
   readonly onGone: () => void;
 }
 
@@ -120,7 +119,6 @@ class LongBody implements HttpStreamBody {
   }
 
   onDrain(): void {
-    this.#events.onMoved();
     this.#isWaiting = false;
     this.#send();
   }
@@ -143,7 +141,9 @@ class LongBody implements HttpStreamBody {
       this.#events.onTaken();
       return;
     }
-    const wantsMore = sink.write(this.#text || this.#printer.next());
+    const text = this.#text || this.#printer.next();
+    this.#events.onMoved(text.length);
+    const wantsMore = sink.write(text);
     this.#text = '';
     if (this.#printer.isDone) {
       this.#sink = undefined;

@@ -80,7 +80,8 @@ export async function openConsole(
     logger,
   });
   const http = auditConsole(member, services.auditor, handler);
-  const listeners = await listen(urlTexts(config.listenConsoleUrls), { http }, options);
+  const handlers = { http, calls: services.grpc };
+  const listeners = await listen(urlTexts(config.listenConsoleUrls), handlers, options);
   for (const url of listeners.urls) logger.info('serving the console', { url });
   monitor.sample();
   const stopSampling = PROCESS_SCHEDULER.every(SAMPLE_INTERVAL_MS, () => monitor.sample());

@@ -17,6 +17,7 @@ import type { Logging } from '../../log/logging.ts';
 import { KvReader } from '../../node/kv-reader.ts';
 import type { LeaseAccess } from '../../node/lease-access.ts';
 import { LeaseRights } from '../../node/lease-rights.ts';
+import { REQUEST_TIMEOUT_BASE_MS } from '../../node/limits.ts';
 import { registerCounters, registerGauges } from '../../node/metrics.ts';
 import { SlowRequests } from '../../node/slow-requests.ts';
 import type { Auditor } from '../../rpc/audit/auditor.ts';
@@ -32,7 +33,6 @@ import { createKvEncoders } from '../../rpc/kv-encoders.ts';
 import { createKvService } from '../../rpc/kv-service.ts';
 import { createLeaseService } from '../../rpc/lease-service.ts';
 import { createMaintenanceService } from '../../rpc/maintenance-service.ts';
-import { traitsOf } from '../../rpc/methods.ts';
 import { createElectionService } from '../../rpc/queue/election-service.ts';
 import { LocalStore } from '../../rpc/queue/local-store.ts';
 import { createLockService } from '../../rpc/queue/lock-service.ts';
@@ -48,11 +48,10 @@ import { createPasswords } from '../parts/call-access.ts';
 import { GRPC_OVERHEAD_BYTES } from '../parts/limits.ts';
 import { timeOf } from '../parts/member-host.ts';
 import type { MemberParts } from '../parts/member-parts.ts';
-import { findMemoryBudget } from '../parts/memory-limit.ts';
 import { createLazyTop, type LazyTop } from './lazy-top.ts';
 import { alarmName, createMaintenancePort } from './maintenance.ts';
 import { auditV2, createAuditor, type OpenAudit } from './open-audit.ts';
-import { createTenancy, type Tenancy } from './tenancy.ts';
+import { createTenancy, poolLimitsOf, type Tenancy } from './tenancy.ts';
 import { createV2Api } from './v2-api.ts';
 
 export interface Services {
@@ -98,7 +97,7 @@ export function createServices(
   const recent = config.log.level === 'debug' ? new RecentCalls(SYSTEM_CLOCK) : undefined;
   const tenancy = createTenancy(
     member,
-    () => grpc.budget,
+    () => grpc.memory,
     logging.logger('member/services/tenancy.ts'),
   );
   const auditor = audit && createAuditor(member, audit);
@@ -318,16 +317,10 @@ function createGrpcServer(
       intervalMs: config.grpcKeepaliveIntervalMs,
       timeoutMs: config.grpcKeepaliveTimeoutMs,
     },
-    unreadResponseBytes:
-      Math.min(config.maxPendingResponseBytes, findMemoryBudget(config).unreadResponseBytes) ||
-      Number.POSITIVE_INFINITY,
-    pacing: {
-      uploadBytes: findMemoryBudget(config).admittedRequestBytes,
-      writeBytes: findMemoryBudget(config).writeBytes,
-      isWrite: (path) => traitsOf(path).schedule === 'write',
-    },
+    memory: poolLimitsOf(config),
+    requestTimeoutMs: REQUEST_TIMEOUT_BASE_MS + 2 * config.electionTimeoutMs,
     connection: connectionOptions(config.maxConcurrentStreams),
-    openBody: (call, evict) => tenancy.admission.openBody(call, evict),
+    openUpload: (call, refuse) => tenancy.admission.openUpload(call, refuse),
     slowCallMs: config.warningUnaryRequestDurationMs,
     interceptor:
       recent === undefined

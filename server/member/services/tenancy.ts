@@ -1,9 +1,9 @@
 // Divides a member's budgets among its users, and warns of ways around them.
 
 import { getHeapStatistics } from 'node:v8';
+import type { ClientMemory, PoolLimits } from '../../../lib/base/client-memory.ts';
 import { FairShare, type Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import type { ResponseBudget } from '../../../lib/base/response-budget.ts';
 import { LOGIN_OWNER } from '../../http/gateway/call-gate.ts';
 import { metadataOf, peerOf } from '../../http/gateway/call-request.ts';
 import { fileDescriptorLimit } from '../../http/proc-files.ts';
@@ -35,25 +35,19 @@ export interface Tenancy {
   readonly ownerOf: (request: HttpRequest) => Owner;
 }
 
-export function createTenancy(
-  member: Member,
-  budget: () => ResponseBudget,
-  logger: Logger,
-): Tenancy {
+export function createTenancy(member: Member, memory: () => ClientMemory, logger: Logger): Tenancy {
   const { auth, access, config, registry } = member;
   const settings = member.node.applier.tenants;
   const filesMax = fileDescriptorLimit() ?? Number.POSITIVE_INFINITY;
   const connections = new ConnectionShare({ ...timeOf(member.host), auth, logger, filesMax });
-  const fewRequestsBytes = 4 * (config.maxRequestBytes + GRPC_OVERHEAD_BYTES);
   const admission = new Admission({
     onRootCall: connections.onRootCall,
     ...timeOf(member.host),
     auth,
     settings,
-    budget,
+    memory,
     nameOf: access.nameOf,
-    requestBytesMax: Math.max(findMemoryBudget(config).requestBytes, fewRequestsBytes),
-    queuedBytesMax: Math.max(findMemoryBudget(config).queuedRequestBytes, fewRequestsBytes),
+    queuedBytesMax: poolLimitsOf(config).requests,
     endsStreams: config.authEndRevokedStreams,
   });
   const reports = new TenantReports(auth, settings, admission.users);
@@ -74,6 +68,20 @@ export function createTenancy(
       const isLogin = request.path === '/v3/auth/authenticate';
       return isLogin ? LOGIN_OWNER : admission.tenantOf(asCall(request)).owner;
     },
+  };
+}
+
+export function poolLimitsOf(config: Member['config']): Required<PoolLimits> {
+  const budget = findMemoryBudget(config);
+  const fewRequestsBytes = 4 * (config.maxRequestBytes + GRPC_OVERHEAD_BYTES);
+  return {
+    requests: Math.max(budget.requestBytes, fewRequestsBytes),
+    uploads: budget.admittedRequestBytes,
+    writes: budget.writeBytes,
+    reads: budget.readBytes,
+    responses:
+      Math.min(config.maxPendingResponseBytes, budget.unreadResponseBytes) ||
+      Number.POSITIVE_INFINITY,
   };
 }
 

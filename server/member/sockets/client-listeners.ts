@@ -38,7 +38,7 @@ export async function openClientListeners(
   const { registry: _, onAccepted: __, ...others } = options;
   const wanted: [readonly EndpointUrl[], ListenHandlers, ListenOptions][] = [
     [config.listenClientUrls, { ...(grpc && { grpc }), ...(isSeparate ? {} : { http }) }, options],
-    [config.listenClientHttpUrls, { http }, options],
+    [config.listenClientHttpUrls, { http, calls: grpc }, options],
     [config.listenMetricsUrls, { http: metricsHttp }, others],
   ];
   const open: Listeners[] = [];

@@ -1,6 +1,7 @@
 // Limits concurrent range reads, whose responses may be large and are held entirely in memory.
 // Reads also wait while clients are not consuming earlier responses.
 import { EtcdError } from '../../../lib/base/errors.ts';
+import { STEP_BYTES } from '../../../lib/base/limits.ts';
 import type { UnaryCall } from '../../rpc/grpc/types.ts';
 import { RANGES_AT_ONCE_MAX } from '../limits.ts';
 
@@ -9,7 +10,8 @@ export class ReadTurns {
   #count = 0;
 
   async take<Answer>(call: UnaryCall, read: () => Promise<Answer>): Promise<Answer> {
-    if (!call.hasBudget) await budget(call);
+    // It never goes on if the call ends first, since its result is no longer needed.
+    await new Promise<void>((resolve) => call.reserve(STEP_BYTES, resolve) && resolve());
     if (this.#count < RANGES_AT_ONCE_MAX) this.#count++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
@@ -21,16 +23,4 @@ export class ReadTurns {
       else next();
     }
   }
-}
-
-/** Never resolves if the call ends first, since its result is no longer needed. */
-function budget(call: UnaryCall): Promise<void> {
-  return new Promise((resolve) => {
-    call.awaitBudget({
-      get finished(): boolean {
-        return call.finished;
-      },
-      onBudget: resolve,
-    });
-  });
 }

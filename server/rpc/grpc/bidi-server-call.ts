@@ -27,7 +27,7 @@ export class BidiServerCall extends ServerCall implements BidiCall {
     this.stream.growWindow(STREAM_WINDOW_BYTES);
     try {
       // The session creates this class only for bidi methods.
-      if (this.host.admit(this)) this.#listener = (this.entry.method as BidiMethod).open(this);
+      if (this.server.admit(this)) this.#listener = (this.entry.method as BidiMethod).open(this);
     } catch (error) {
       this.failFrom(error);
     }
@@ -84,7 +84,9 @@ export class BidiServerCall extends ServerCall implements BidiCall {
   }
 
   #countBody(): void {
-    this.holdBody(this.#held.sizeBytes + (this.reader?.heldBytes ?? 0));
+    const sizeBytes = this.#held.sizeBytes + (this.reader?.heldBytes ?? 0);
+    if (sizeBytes === 0) this.upload?.release();
+    else if (!this.finished) this.openUpload().hold(sizeBytes);
   }
 
   #halfClose(): void {

@@ -2,28 +2,29 @@
 // sockets and services; server/listen opens a session per connection and calls `tick`.
 
 import { assert } from '../../../lib/base/assert.ts';
-import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
+import { ClientMemory, type PoolLimits } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { addressOwner } from '../../../lib/base/fair-share.ts';
 import { type Logger, SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { MetricRegistry } from '../../../lib/base/metrics.ts';
-import { type ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
+import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
 import type { ConnectionOptions } from '../../http2/types.ts';
-import { UploadGate } from '../../http2/upload-gate.ts';
+import { Upload } from '../../http2/upload.ts';
 import { DeadlineWheel } from './deadline-wheel.ts';
 import { DecompressQueue } from './decompress-queue.ts';
+import { DelayedCalls } from './delayed-calls.ts';
 import { type ByteMetrics, buildByteMetrics, buildMethodMetrics } from './grpc-metrics.ts';
 import { GrpcSession } from './grpc-session.ts';
-import type { BodyOpener, SessionConnection, SessionServer } from './host.ts';
+import type { CallClient, SessionConnection, SessionServer, UploadOpener } from './host.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import {
   DEFAULT_KEEPALIVE_INTERVAL_MS,
   DEFAULT_KEEPALIVE_MIN_TIME_MS,
   DEFAULT_KEEPALIVE_TIMEOUT_MS,
   DEFAULT_MESSAGE_BYTES_MAX,
-  DEFAULT_RESPONSE_BYTES_MAX,
+  DEFAULT_POOL_BYTES,
   KEEPALIVE_TICK_MS,
 } from './limits.ts';
 import { LocalCalls } from './local-calls.ts';
@@ -38,16 +39,6 @@ import {
   UNKNOWN_STATS,
   type UnaryCall,
 } from './types.ts';
-import { WriteGate } from './write-gate.ts';
-
-export interface RequestPacing {
-  /** Large requests that are arriving. */
-  readonly uploadBytes: number;
-  /** Writes that have begun and not ended. */
-  readonly writeBytes: number;
-  /** Whether a method writes, and so ends soon whatever other clients do. */
-  readonly isWrite: (path: string) => boolean;
-}
 
 export interface GrpcServerOptions {
   readonly clock: Clock;
@@ -58,15 +49,15 @@ export interface GrpcServerOptions {
   readonly extensiveMetrics?: boolean;
   /** Largest request message: --max-request-bytes + GRPC_OVERHEAD_BYTES. */
   readonly messageBytesMax?: number;
-  /** The budget for unread responses across all connections. */
-  readonly unreadResponseBytes?: number;
-  /** Makes large requests wait through flow control (default: none waits). */
-  readonly pacing?: RequestPacing;
+  /** By default, only requests and responses have a limit. */
+  readonly memory?: PoolLimits;
+  /** The time limit of calls that are delayed while writes fail (default: none). */
+  readonly requestTimeoutMs?: number;
   readonly keepalive?: Partial<KeepaliveOptions>;
   /** Unary calls that take longer are logged. */
   readonly slowCallMs?: number;
-  /** By default unfinished requests share one budget by address. */
-  readonly openBody?: BodyOpener;
+  /** By default unfinished requests are charged to their address. */
+  readonly openUpload?: UploadOpener;
   readonly interceptor?: Interceptor;
   readonly onFinished?: FinishObserver;
   readonly connection?: ConnectionOptions;
@@ -79,11 +70,10 @@ export class GrpcServer implements SessionServer {
   readonly compressed: DecompressQueue = new DecompressQueue();
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly budget: ResponseBudget;
+  readonly memory: ClientMemory;
   readonly feeds: MessageFeeds;
-  readonly uploads: UploadGate;
-  readonly writes: WriteGate;
-  readonly openBody: BodyOpener;
+  readonly delayed: DelayedCalls;
+  readonly openUpload: UploadOpener;
   readonly keepalive: KeepaliveOptions;
   readonly connectionOptions: ConnectionOptions;
   readonly tables: MethodTables;
@@ -96,7 +86,6 @@ export class GrpcServer implements SessionServer {
   readonly #interceptor: Interceptor | undefined;
   readonly #onFinished: FinishObserver | undefined;
   readonly #sessions: Set<GrpcSession> = new Set();
-  readonly #pacing: RequestPacing | undefined;
   readonly #slowCallMs: number;
   #keepaliveMs: number;
 
@@ -107,15 +96,14 @@ export class GrpcServer implements SessionServer {
     this.#registry = options.registry ?? new MetricRegistry();
     this.bytes = buildByteMetrics(this.#registry);
     this.messageBytesMax = options.messageBytesMax ?? DEFAULT_MESSAGE_BYTES_MAX;
-    this.budget = new ResponseBudget(options.unreadResponseBytes ?? DEFAULT_RESPONSE_BYTES_MAX);
-    this.feeds = new MessageFeeds(options.clock, this.budget);
-    this.#pacing = options.pacing;
-    this.uploads = new UploadGate(options.pacing?.uploadBytes ?? Number.POSITIVE_INFINITY);
-    this.writes = new WriteGate(options.pacing?.writeBytes ?? Number.POSITIVE_INFINITY);
-    const bodies = new BodyBudget(Math.max(DEFAULT_RESPONSE_BYTES_MAX, this.messageBytesMax));
-    this.openBody =
-      options.openBody ??
-      (({ peer }, evict) => new HeldBody(bodies, addressOwner(peer.remoteAddress), evict));
+    const requests = Math.max(DEFAULT_POOL_BYTES, this.messageBytesMax);
+    const limits = { requests, responses: DEFAULT_POOL_BYTES, ...options.memory };
+    this.memory = new ClientMemory(limits, setImmediate);
+    this.feeds = new MessageFeeds(options.clock, this.memory);
+    this.delayed = new DelayedCalls(options.requestTimeoutMs ?? Number.POSITIVE_INFINITY);
+    this.openUpload =
+      options.openUpload ??
+      (({ peer }, refuse) => new Upload(this.memory, addressOwner(peer.remoteAddress), refuse));
     this.keepalive = {
       minTimeMs: DEFAULT_KEEPALIVE_MIN_TIME_MS,
       permitWithoutStream: false,
@@ -124,7 +112,7 @@ export class GrpcServer implements SessionServer {
       ...options.keepalive,
     };
     this.connectionOptions = {
-      ...(options.pacing && { streamWindowBytes: FIRST_WINDOW_BYTES }),
+      ...(limits.uploads !== undefined && { streamWindowBytes: FIRST_WINDOW_BYTES }),
       ...options.connection,
     };
     this.tables = { methods: this.#methods, services: this.#services };
@@ -150,7 +138,7 @@ export class GrpcServer implements SessionServer {
 
   /** While this is false, `tick` need only be called every SHARED_TICK_MS. */
   get isAwaitingTicks(): boolean {
-    return !this.wheel.isEmpty || this.budget.isWanted || this.uploads.isAwaitingTicks;
+    return !this.wheel.isEmpty;
   }
 
   /** Registers methods. Call before the first connection, once per path. */
@@ -162,23 +150,14 @@ export class GrpcServer implements SessionServer {
       const service = path.slice(1, slash);
       const name = { service, name: path.slice(slash + 1), kind: method.kind };
       const metrics = buildMethodMetrics(this.#registry, name, this.#extensiveMetrics);
-      this.#methods.set(path, {
-        path,
-        method,
-        metrics,
-        isWrite: this.#pacing?.isWrite(path) ?? false,
-      });
+      this.#methods.set(path, { path, method, metrics });
       this.#services.add(service);
     }
   }
 
-  /** Creates the session of a new connection. Its responses are charged to `room`. */
-  openSession(
-    peer: GrpcPeer,
-    connection: SessionConnection,
-    budget: ConnectionBudget,
-  ): GrpcSession {
-    const session = new GrpcSession(this, peer, connection, budget);
+  /** Creates the session of a new connection. */
+  openSession(peer: GrpcPeer, connection: SessionConnection, client: CallClient): GrpcSession {
+    const session = new GrpcSession(this, peer, connection, client);
     this.#sessions.add(session);
     return session;
   }
@@ -187,13 +166,11 @@ export class GrpcServer implements SessionServer {
   tick(): void {
     const nowMs = this.clock.monotonicMs();
     this.wheel.advance(nowMs);
-    this.feeds.retry();
-    this.uploads.tick();
-    this.budget.admit();
+    this.delayed.expire(nowMs);
+    this.memory.tick(nowMs);
     if (nowMs - this.#keepaliveMs < KEEPALIVE_TICK_MS) return;
     this.#keepaliveMs = nowMs;
     for (const session of this.#sessions) session.tickKeepalive(nowMs);
-    this.local.tick();
   }
 
   /** Ends the streaming calls for shutdown, since they would otherwise run forever. */
@@ -207,7 +184,9 @@ export class GrpcServer implements SessionServer {
   }
 
   onCallFinished(call: AnyCall, entry: MethodEntry, status: GrpcStatusCode): void {
-    const spanMs = this.clock.monotonicMs() - call.startedMs;
+    const nowMs = this.clock.monotonicMs();
+    const spanMs = nowMs - call.startedMs;
+    if (call.kind === 'unary' && call.isWrite) this.delayed.onWriteEnded(status, nowMs);
     entry.metrics.handlingSeconds?.observe(spanMs / 1000);
     if (this.#onFinished !== undefined) this.#onFinished(call, status);
     if (spanMs > this.#slowCallMs && call.kind === 'unary') this.#warnSlowCall(call, spanMs);

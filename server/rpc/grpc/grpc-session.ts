@@ -2,8 +2,6 @@
 // tracks calls in flight. The socket layer manages the connection and forwards its requests.
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
-import type { Logger } from '../../../lib/base/logger.ts';
-import type { ConnectionBudget } from '../../../lib/base/response-budget.ts';
 import {
   ErrorCode,
   type HeaderField,
@@ -11,20 +9,14 @@ import {
   type ServerStream,
   type StreamEvents,
 } from '../../http2/types.ts';
-import type { UploadGate } from '../../http2/upload-gate.ts';
 import { BidiServerCall } from './bidi-server-call.ts';
-import type { DeadlineWheel } from './deadline-wheel.ts';
-import type { DecompressQueue } from './decompress-queue.ts';
-import type { ByteMetrics } from './grpc-metrics.ts';
-import type { BodyOpener, CallHost, SessionConnection, SessionServer } from './host.ts';
+import type { CallClient, CallHost, SessionConnection, SessionServer } from './host.ts';
 import { Keepalive } from './keepalive.ts';
-import type { MessageFeeds } from './message-feed.ts';
 import { ServerStreamServerCall, UnaryServerCall } from './one-message-call.ts';
 import { type HeadRefusal, type JudgedHead, judgeHead, type MethodEntry } from './request-head.ts';
 import { CONTENT_TYPE_FIELD, type ServerCall } from './server-call.ts';
 import { encodeGrpcMessage } from './status-message.ts';
-import type { AnyCall, GrpcPeer } from './types.ts';
-import type { WriteGate } from './write-gate.ts';
+import type { GrpcPeer } from './types.ts';
 
 /** Discards the events of a refused or finished request. */
 const IGNORED: StreamEvents = {
@@ -36,14 +28,10 @@ const IGNORED: StreamEvents = {
 
 export class GrpcSession implements CallHost {
   readonly peer: GrpcPeer;
-  readonly logger: Logger;
-  readonly wheel: DeadlineWheel;
-  readonly compressed: DecompressQueue;
-  readonly bytes: ByteMetrics;
-  readonly messageBytesMax: number;
-  readonly budget: ConnectionBudget;
+  readonly server: SessionServer;
+  readonly client: CallClient;
+  readonly smallRequests: CallClient = { owner: undefined };
   nowMs: number;
-  readonly #server: SessionServer;
   readonly #connection: SessionConnection;
   readonly #keepalive: Keepalive;
   /** Open streaming calls, which shutdown must end. */
@@ -56,17 +44,12 @@ export class GrpcSession implements CallHost {
     server: SessionServer,
     peer: GrpcPeer,
     connection: SessionConnection,
-    budget: ConnectionBudget,
+    client: CallClient,
   ) {
     this.peer = peer;
-    this.logger = server.logger;
-    this.wheel = server.wheel;
-    this.compressed = server.compressed;
-    this.bytes = server.bytes;
-    this.messageBytesMax = server.messageBytesMax;
-    this.budget = budget;
+    this.client = client;
     this.nowMs = server.clock.monotonicMs();
-    this.#server = server;
+    this.server = server;
     this.#connection = connection;
     this.#keepalive = new Keepalive(server.keepalive, this.nowMs);
   }
@@ -82,18 +65,13 @@ export class GrpcSession implements CallHost {
 
   /** Called before received data is processed. */
   onReceived(): void {
-    this.nowMs = this.#server.clock.monotonicMs();
+    this.nowMs = this.server.clock.monotonicMs();
     this.#keepalive.onReceived(this.nowMs);
-  }
-
-  /** Called after data is sent, which may free memory for waiting reads. */
-  onSent(): void {
-    if (this.budget.isWanted) this.#server.budget.admit();
   }
 
   /** The connection is gone, and every call in flight was cancelled. */
   close(): void {
-    this.#server.onSessionClosed(this);
+    this.server.onSessionClosed(this);
   }
 
   /** Ends the calls that would never end by themselves. */
@@ -113,7 +91,7 @@ export class GrpcSession implements CallHost {
   onRequest(stream: ServerStream, head: RequestHead, endStream: boolean): StreamEvents {
     let judged = this.#lastJudged;
     if (judged === undefined || head !== this.#lastHead) {
-      judged = judgeHead(head, this.#server.tables);
+      judged = judgeHead(head, this.server.tables);
       this.#lastHead = head;
       this.#lastJudged = judged;
     }
@@ -128,30 +106,10 @@ export class GrpcSession implements CallHost {
     connection.goAwayNow(ErrorCode.enhanceYourCalm, 'too_many_pings');
   }
 
-  get feeds(): MessageFeeds {
-    return this.#server.feeds;
-  }
-
-  get uploads(): UploadGate {
-    return this.#server.uploads;
-  }
-
-  get writes(): WriteGate {
-    return this.#server.writes;
-  }
-
-  get openBody(): BodyOpener {
-    return this.#server.openBody;
-  }
-
-  admit(call: AnyCall): boolean {
-    return this.#server.admit(call);
-  }
-
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void {
     if (call.kind === 'unary') this.#unaryCount--;
     else this.#streams.delete(call);
-    this.#server.onCallFinished(call.asCall(), entry, status);
+    this.server.onCallFinished(call.asCall(), entry, status);
   }
 
   #startCall(

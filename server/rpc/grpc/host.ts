@@ -1,44 +1,46 @@
 // The internal interfaces between calls, sessions, the server and connections.
 
-import type { HeldBody } from '../../../lib/base/body-budget.ts';
+import type { ClientMemory } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
+import type { Owner } from '../../../lib/base/fair-share.ts';
 import type { Logger } from '../../../lib/base/logger.ts';
-import type { ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
+import type { Client } from '../../../lib/base/memory-pool.ts';
 import type { ServerConnection } from '../../http2/connection.ts';
-import type { UploadGate } from '../../http2/upload-gate.ts';
+import type { ServerStream } from '../../http2/types.ts';
+import type { Upload } from '../../http2/upload.ts';
 import type { DeadlineWheel } from './deadline-wheel.ts';
 import type { DecompressQueue } from './decompress-queue.ts';
+import type { DelayedCalls } from './delayed-calls.ts';
 import type { ByteMetrics } from './grpc-metrics.ts';
 import type { KeepaliveOptions } from './keepalive.ts';
 import type { MessageFeeds } from './message-feed.ts';
 import type { MethodEntry, MethodTables } from './request-head.ts';
 import type { ServerCall } from './server-call.ts';
 import type { AnyCall, GrpcCall, GrpcPeer } from './types.ts';
-import type { WriteGate } from './write-gate.ts';
 
-/** Puts a call's unfinished request into the budget of its caller. */
-export type BodyOpener = (call: GrpcCall, evict: () => void) => HeldBody;
+/** Charges a call's unfinished request to its caller. */
+export type UploadOpener = (call: GrpcCall, refuse: () => void) => Upload;
+
+/** A connection as the pools of memory see it. It belongs to the first user that calls on it. */
+export interface CallClient extends Client {
+  owner: Owner;
+}
+
+/** The part of a stream that a call uses. */
+export type CallStream = Omit<ServerStream, 'id' | 'sendData' | 'reset'>;
 
 /** A call's interface to its connection. */
 export interface CallHost {
+  readonly server: SessionServer;
   readonly peer: GrpcPeer;
-  readonly logger: Logger;
-  readonly wheel: DeadlineWheel;
-  readonly compressed: DecompressQueue;
-  readonly bytes: ByteMetrics;
-  readonly messageBytesMax: number;
-  readonly budget: ConnectionBudget;
-  readonly feeds: MessageFeeds;
-  readonly uploads: UploadGate;
-  readonly writes: WriteGate;
-  readonly openBody: BodyOpener;
+  readonly client: CallClient;
+  /** Requests up to the first window queue apart, so that the large ones do not hold them up. */
+  readonly smallRequests: CallClient;
   /** Monotonic time of the input being handled; read once per chunk. */
   readonly nowMs: number;
   /** True once the connection is lost, to distinguish that from a cancellation by the client. */
   readonly disconnected: boolean;
-  /** Runs the interceptor; false when it has ended the call. */
-  admit(call: AnyCall): boolean;
   onCallFinished(call: ServerCall, entry: MethodEntry, status: GrpcStatusCode): void;
 }
 
@@ -50,13 +52,13 @@ export interface SessionServer {
   readonly compressed: DecompressQueue;
   readonly bytes: ByteMetrics;
   readonly messageBytesMax: number;
-  readonly budget: ResponseBudget;
+  readonly memory: ClientMemory;
   readonly feeds: MessageFeeds;
-  readonly uploads: UploadGate;
-  readonly writes: WriteGate;
-  readonly openBody: BodyOpener;
+  readonly delayed: DelayedCalls;
+  readonly openUpload: UploadOpener;
   readonly keepalive: KeepaliveOptions;
   readonly tables: MethodTables;
+  /** Runs the interceptor; false when it has ended the call. */
   admit(call: AnyCall): boolean;
   onCallFinished(call: AnyCall, entry: MethodEntry, status: GrpcStatusCode): void;
   onSessionClosed(session: object): void;

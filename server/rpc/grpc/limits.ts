@@ -61,19 +61,19 @@ export const TIMEOUT_DIGITS_MAX: number = 8;
 export const DEADLINES_PER_TICK = 1000;
 
 /**
- * The budget for unread responses; one connection may use a quarter. It fits a few of the largest
+ * The default limit of unread responses, and of unfinished requests. It fits a few of the largest
  * common ranges within the 2 GiB of a small member.
  */
-export const DEFAULT_RESPONSE_BYTES_MAX: number = 256 * 1024 * 1024;
+export const DEFAULT_POOL_BYTES: number = 256 * 1024 * 1024;
 
 /** Smaller responses are encoded at once, whatever their row count: 2 ms. */
 export const PIECED_RESPONSE_BYTES_MIN: number = 256 * 1024;
 
-/**
- * For in-process calls, messages of this size or more count towards the response budget, because
- * they are held until fully written out.
- */
+/** For in-process calls, messages of this size or more count until they are written out. */
 export const LOCAL_HELD_BYTES_MIN: number = 64 * 1024;
+
+/** What the socket of such a call holds while it is full, in Node.js and in the kernel. */
+export const LOCAL_SOCKET_BYTES: number = 256 * 1024;
 
 /** For in-process streams, the unread request bytes allowed, like a receive window. */
 export const LOCAL_UNREAD_BYTES_MAX: number = 64 * 1024;
@@ -87,14 +87,8 @@ export const MESSAGES_PER_TURN = 16_384;
  */
 export const MESSAGE_BYTES_PER_TURN: number = 256 * 1024;
 
-/** A local call takes about this much of a large response in one turn. */
-export const LOCAL_TURN_BYTES: number = 48 * 1024;
-
 /** The time that all streamed responses get in one turn. A small request waits for it. */
 export const FEED_SLICE_MS = 0.5;
-
-/** What a streamed response produces at once: as much as its stream queues before it is full. */
-export const FEED_STEP_BYTES: number = 256 * 1024;
 
 /** Smaller writes never wait for memory. Their number is limited instead. */
 export const GATED_WRITE_BYTES_MIN = 2048;

@@ -10,7 +10,6 @@ import type { CallStart, ServerCall } from './server-call.ts';
 import type { LocalCaller, LocalRequest } from './types.ts';
 
 export class LocalCalls implements LocalCallKeeper {
-  readonly holders: Set<LocalCall> = new Set();
   readonly #server: SessionServer;
   /** Open streaming calls, which shutdown must end. */
   readonly #streams: Set<ServerCall> = new Set();
@@ -51,11 +50,6 @@ export class LocalCalls implements LocalCallKeeper {
       bidi.start();
     }
     return local;
-  }
-
-  /** Once a second. */
-  tick(): void {
-    for (const call of [...this.holders]) call.tick();
   }
 
   stopStreams(status: GrpcStatusCode, message: string): void {

@@ -1,39 +1,44 @@
-// Sends a message that is produced step by step, at the pace of its client. All feeds of a server
-// share one short slice of each turn. What a step produces goes into the stream's queue, so a slow
-// client holds about one step, and that is counted in the response budget.
+// Sends a large message step by step, at the pace of its client. All feeds of a server share one
+// short slice of each turn. What a step produces goes into the stream's queue, so a slow client
+// holds about one step.
 //
 //   queued --step--> the stream is full --onDrain--> queued
-//     |  +--no budget: until the next tick--> queued
+//     |  +--no room in the pool of responses: until its turn--> queued
 //     +--the last byte, an error, or the stream is gone--> closed
 
+import type { ClientMemory } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { readFailureOf } from '../../../lib/base/errors.ts';
 import { FairQueue } from '../../../lib/base/fair-queue.ts';
-import type { Owner } from '../../../lib/base/fair-share.ts';
-import type { ConnectionBudget, ResponseBudget } from '../../../lib/base/response-budget.ts';
+import { STEP_BYTES } from '../../../lib/base/limits.ts';
+import { type Client, Hold, type Holder } from '../../../lib/base/memory-pool.ts';
 import { setImmediate } from '../../../lib/process/real-timers.ts';
-import type { ServerStream } from '../../http2/types.ts';
-import { FEED_SLICE_MS, FEED_STEP_BYTES } from './limits.ts';
+import type { CallStream } from './host.ts';
+import { FEED_SLICE_MS } from './limits.ts';
 import type { StreamedMessage } from './types.ts';
 
 /** Why a message ends before its last byte. A client takes none of it then. */
-export type FeedFailure = 'lost' | 'wrongSize';
+export type FeedFailure = 'lost' | 'wrongSize' | 'stalled';
 
 export interface FeedTarget {
-  readonly stream: ServerStream;
-  readonly budget: ConnectionBudget;
-  readonly owner: Owner;
+  readonly stream: CallStream;
+  readonly client: Client;
+  /** The message answers a request, so its client was running a moment ago. */
+  readonly isAsked: boolean;
   /** Not called after `close`. */
   onEnd(failure: FeedFailure | undefined): void;
 }
 
-export class MessageFeed {
-  readonly owner: Owner;
+export class MessageFeed implements Holder {
+  readonly target: FeedTarget;
   readonly #feeds: MessageFeeds;
-  readonly #target: FeedTarget;
-  readonly #heldBytes: number;
+  /** Room for the next step, or the whole of a message that is in memory. */
+  readonly #room: Hold;
+  readonly #order: Hold;
   #message: StreamedMessage | undefined;
   #leftBytes: number;
+  /** What the client had yet to read when its pace was last looked at. */
+  #unreadBytes: number;
   #isQueued = false;
 
   /** The message's prefix was sent. It begins with `resume`. */
@@ -43,17 +48,16 @@ export class MessageFeed {
     message: StreamedMessage,
     sizeBytes: number,
   ) {
-    this.owner = target.owner;
+    this.target = target;
     this.#feeds = feeds;
-    this.#target = target;
     this.#message = message;
     this.#leftBytes = sizeBytes;
-    this.#heldBytes = message.heldBytes;
-    target.budget.holdOrder(this.#heldBytes);
-  }
-
-  get mayStep(): boolean {
-    return this.#message === undefined || this.#target.budget.mayFeed;
+    this.#unreadBytes = sizeBytes;
+    this.#room = new Hold(feeds.memory.responses, target.client);
+    this.#order = new Hold(feeds.memory.reads, target.client, this);
+    if (target.isAsked) this.#room.markFresh();
+    if (message.pin === undefined) this.#room.resize(sizeBytes);
+    this.#order.resize(message.heldBytes);
   }
 
   /** The stream takes more. */
@@ -64,27 +68,41 @@ export class MessageFeed {
   }
 
   close(): void {
-    if (this.#message === undefined) return;
-    this.#message.close();
+    this.#message?.close();
     this.#message = undefined;
-    this.#target.budget.holdOrder(-this.#heldBytes);
+    this.#room.resize(0);
+    this.#order.resize(0);
   }
 
   /** For MessageFeeds. */
   step(clock: Clock, endMs: number): void {
-    this.#isQueued = false;
     const message = this.#message;
     if (message === undefined) return;
+    if (this.#room.sizeBytes === 0 && !this.#room.take(STEP_BYTES, this.#onRoom)) return;
+    this.#isQueued = false;
     const parts: Uint8Array[] = [];
     const state = message.pin?.isLost ? 'lost' : this.#produce(message, parts, clock, endMs);
     if (state === 'lost' || state === 'wrongSize') {
       this.#end(state);
       return;
     }
-    const wantsMore = this.#target.stream.sendParts(parts, state === 'done');
+    if (message.pin !== undefined) this.#room.resize(0);
+    const wantsMore = this.target.stream.sendParts(parts);
     if (state === 'done') this.#end(undefined);
     else if (wantsMore) this.resume();
   }
+
+  takeMovedBytes(): number {
+    const before = this.#unreadBytes;
+    this.#unreadBytes = this.#leftBytes + this.target.stream.queuedBytes;
+    return this.#isQueued ? Number.POSITIVE_INFINITY : before - this.#unreadBytes;
+  }
+
+  onYield(): void {
+    this.#end('stalled');
+  }
+
+  readonly #onRoom = (): void => this.#feeds.push(this);
 
   /** The last bytes are sent only when it is known that no more follow. */
   #produce(
@@ -92,8 +110,8 @@ export class MessageFeed {
     parts: Uint8Array[],
     clock: Clock,
     endMs: number,
-  ): FeedFailure | 'more' | 'done' {
-    const untilBytes = this.#leftBytes - FEED_STEP_BYTES;
+  ): 'lost' | 'wrongSize' | 'more' | 'done' {
+    const untilBytes = this.#leftBytes - STEP_BYTES;
     try {
       for (let piece = pieces.next().value; piece !== undefined; piece = pieces.next().value) {
         this.#leftBytes -= piece.length;
@@ -114,38 +132,25 @@ export class MessageFeed {
     // Sending may have ended the call.
     if (this.#message === undefined) return;
     this.close();
-    this.#target.onEnd(failure);
+    this.target.onEnd(failure);
   }
 }
 
 /** The feeds that could go on. Users take turns. */
 export class MessageFeeds {
+  readonly memory: ClientMemory;
   readonly #clock: Clock;
-  readonly #budget: ResponseBudget;
   readonly #queue: FairQueue<MessageFeed> = new FairQueue();
-  #blocked: MessageFeed[] = [];
   #isScheduled = false;
 
-  constructor(clock: Clock, budget: ResponseBudget) {
+  constructor(clock: Clock, memory: ClientMemory) {
     this.#clock = clock;
-    this.#budget = budget;
+    this.memory = memory;
   }
 
   push(feed: MessageFeed): void {
-    this.#queue.push(feed.owner, feed);
+    this.#queue.push(feed.target.client.owner, feed);
     this.#schedule();
-  }
-
-  /** Queues the feeds that lacked budget and have it now. */
-  retry(): void {
-    if (this.#blocked.length === 0) return;
-    const blocked = this.#blocked;
-    this.#blocked = [];
-    for (const feed of blocked) {
-      if (feed.mayStep) this.push(feed);
-      else this.#blocked.push(feed);
-    }
-    this.#budget.blockedFeeds = this.#blocked.length;
   }
 
   #schedule(): void {
@@ -157,9 +162,7 @@ export class MessageFeeds {
   #slice(): void {
     const endMs = this.#clock.monotonicMs() + FEED_SLICE_MS;
     for (let left = this.#queue.size; left > 0; left--) {
-      const feed = this.#queue.shift() as MessageFeed;
-      if (feed.mayStep) feed.step(this.#clock, endMs);
-      else this.#budget.blockedFeeds = this.#blocked.push(feed);
+      this.#queue.shift()?.step(this.#clock, endMs);
       if (this.#clock.monotonicMs() >= endMs) break;
     }
     this.#isScheduled = false;

@@ -43,9 +43,9 @@ export class MessageReader {
     return this.#inBody;
   }
 
-  /** Memory of the message that is incomplete. */
+  /** Memory of the message that is incomplete. A large buffer takes none until it is written. */
   get heldBytes(): number {
-    return this.#gathered.length;
+    return Math.max(this.#gatheredBytes, Math.min(this.#gathered.length, ASSEMBLY_START_BYTES));
   }
 
   /** Reads from `bytes[from]` until one message is complete or the input ends. */

@@ -1,11 +1,15 @@
 // Unary and server-streaming calls, which read one request message and run the handler once. A
 // request in a single DATA frame is not copied.
+//
+//   arriving --whole--> handler --defer--> deferred --proceed--> handler --> handled
 
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
-import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { ERROR_TABLE, GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
+import { type Client, Hold } from '../../../lib/base/memory-pool.ts';
+import { copyToSlab } from '../../../lib/base/slab.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
 import { FIRST_WINDOW_BYTES } from '../../http2/limits.ts';
-import type { Upload } from '../../http2/upload-gate.ts';
+import type { DelayedCall } from './delayed-calls.ts';
 import { GATED_WRITE_BYTES_MIN, MESSAGE_PREFIX_BYTES } from './limits.ts';
 import type { MessageReader } from './message-reader.ts';
 import { OK_TRAILERS, prefixOf, ServerCall } from './server-call.ts';
@@ -21,24 +25,25 @@ import type {
   UnaryCall,
   UnaryMethod,
 } from './types.ts';
-import type { WaitingWrite } from './write-gate.ts';
 
-abstract class OneMessageCall extends ServerCall implements WaitingWrite {
+abstract class OneMessageCall extends ServerCall implements DelayedCall {
   message: Uint8Array = EMPTY_BYTES;
-  #handled = false;
-  /** The length of its request is known, and the rest has yet to arrive. */
-  #isArriving = false;
-  #upload: Upload | undefined = undefined;
-  /** What it holds of the write gate. */
-  #writeBytes = 0;
-  #isWaiting = false;
+  isWrite = false;
+  #request: 'awaited' | 'arriving' | 'whole' | 'deferred' = 'awaited';
+  /** The bytes of a request that was deferred, until a handler has run without deferring it. */
+  #kept: Uint8Array | undefined = undefined;
+  #writeHold: Hold | undefined = undefined;
 
   protected abstract runHandler(): void;
+
+  get #isWhole(): boolean {
+    return this.#request === 'whole' || this.#request === 'deferred';
+  }
 
   override onData(bytes: Uint8Array, endStream: boolean): void {
     if (bytes.length > 0) {
       this.stream.consumed(bytes.length);
-      if (!this.#handled && !this.finished) this.#take(bytes);
+      if (!this.#isWhole && !this.finished) this.#take(bytes);
     }
     if (endStream) this.#checkComplete();
   }
@@ -47,19 +52,60 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
     this.#checkComplete();
   }
 
-  onWriteTurn(): void {
+  defer(): void {
+    this.#request = 'deferred';
+    if (this.#kept !== undefined || this.finished) return;
+    const { length } = this.message;
+    // The bytes may be borrowed.
+    noteBuffers(length);
+    this.#kept = copyToSlab(this.message);
+    this.server.delayed.calls.add(this);
+    // Requests that wait make the connection's further ones ask before they arrive.
+    if (length >= GATED_WRITE_BYTES_MIN) this.stream.beginMessage(length);
+    this.openUpload().keep(this.#clientOf(length), length, length > FIRST_WINDOW_BYTES);
+  }
+
+  proceed(handle: (call: this) => void): void {
+    if (this.#kept === undefined) return;
+    this.#request = 'whole';
+    this.message = this.#kept;
+    try {
+      handle(this);
+    } catch (error) {
+      this.failFrom(error);
+    }
+    this.#onHandled();
+  }
+
+  write(handle: (call: this) => void): void {
     if (this.finished) return;
-    this.#isWaiting = false;
-    this.stream.consumed(withheldBytes(this.message));
-    this.#enter(this.message);
+    const { length } = this.message;
+    if (length >= GATED_WRITE_BYTES_MIN && this.#writeHold === undefined) {
+      this.#writeHold = new Hold(this.server.memory.writes, this.#clientOf(length));
+      if (!this.#writeHold.take(length, () => this.proceed(() => this.write(handle)))) {
+        this.defer();
+        return;
+      }
+    }
+    this.isWrite = true;
+    handle(this);
+  }
+
+  /** Clients repeat a write that has exceeded its deadline, so it must not have begun. */
+  onTimeout(): void {
+    if (this.isWrite) this.stop(GrpcStatus.unavailable, ERROR_TABLE.timeout[1]);
+    else this.onDeadline();
   }
 
   protected override finish(status: GrpcStatusCode): void {
-    if (this.#upload !== undefined) this.host.uploads.close(this.#upload);
-    if (this.#writeBytes > 0) this.host.writes.leave(this.#writeBytes);
-    // A call that ends while it waits stays in the gate's queue until its turn.
-    if (this.#isWaiting) this.message = EMPTY_BYTES;
+    this.#writeHold?.resize(0);
+    this.#kept = undefined;
+    if (this.upload !== undefined) this.server.delayed.calls.delete(this);
     super.finish(status);
+  }
+
+  #clientOf(sizeBytes: number): Client {
+    return sizeBytes > FIRST_WINDOW_BYTES ? this.host.client : this.host.smallRequests;
   }
 
   #take(bytes: Uint8Array): void {
@@ -69,7 +115,7 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
 
   #takeWhole(bytes: Uint8Array): void {
     const sizeBytes = bytes.length - MESSAGE_PREFIX_BYTES;
-    if (sizeBytes > this.host.messageBytesMax) {
+    if (sizeBytes > this.server.messageBytesMax) {
       this.failTooLarge(sizeBytes);
       return;
     }
@@ -82,12 +128,10 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
     const reader = this.reader;
     const step = reader.next(bytes, 0);
     if (step === 'incomplete') {
-      this.holdBody(reader.heldBytes);
+      this.openUpload().hold(reader.heldBytes, bytes.length);
       if (!this.finished && reader.isInBody) this.#pace(reader.lengthBytes);
       return;
     }
-    if (this.#isArriving) this.stream.endMessage();
-    if (this.#upload !== undefined) this.host.uploads.arrived(this.#upload);
     if (step === 'tooLarge') {
       this.failTooLarge(reader.lengthBytes);
       return;
@@ -96,91 +140,70 @@ abstract class OneMessageCall extends ServerCall implements WaitingWrite {
       this.#open(reader);
       return;
     }
-    this.#handled = true;
+    this.#request = 'whole';
     // The frame's bytes are borrowed.
     reader.message = new Uint8Array(reader.message);
-    this.holdBody(reader.message.length);
+    this.openUpload().keep(this.#clientOf(reader.lengthBytes), reader.lengthBytes, false);
     this.#openLater();
   }
 
   /** Holds back the rest of a large request until there is memory for it. */
   #pace(lengthBytes: number): void {
-    if (this.#upload !== undefined) this.#upload.idleTicks = 0;
-    if (this.#isArriving) return;
-    this.#isArriving = true;
-    const { host, stream } = this;
+    if (this.#request === 'arriving') return;
+    this.#request = 'arriving';
     const sizeBytes = MESSAGE_PREFIX_BYTES + lengthBytes;
-    if (!stream.beginMessage(sizeBytes)) return;
-    const open = (): void => stream.growWindow(sizeBytes);
-    this.#upload = host.uploads.open(host, this.body?.owner, sizeBytes, open);
+    if (!this.stream.beginMessage(sizeBytes)) return;
+    const open = (): void => this.stream.growWindow(sizeBytes);
+    if (this.openUpload().claim(this.#clientOf(sizeBytes), sizeBytes, open)) open();
+    else this.server.delayed.calls.add(this);
   }
 
   /** A call that ends meanwhile drops its reader, and the queue must not keep it. */
   #openLater(): void {
     const open = (): number => (this.reader === undefined ? 0 : this.#open(this.reader));
-    this.host.compressed.add(open, this.body?.owner);
+    this.server.compressed.add(open, this.upload?.owner);
   }
 
   /** Returns the uncompressed size. A refused message is charged the maximum. */
   #open(reader: MessageReader): number {
     const message = this.openRead(reader);
-    if (message === undefined) return this.host.messageBytesMax;
+    if (message === undefined) return this.server.messageBytesMax;
     this.#run(message);
     return message.length;
   }
 
   #run(message: Uint8Array): void {
-    this.#handled = true;
+    this.#request = 'whole';
     this.reader = undefined;
-    if (message.length < GATED_WRITE_BYTES_MIN || !this.entry.isWrite) this.#handle(message);
-    else if (this.host.writes.isOpen) this.#enter(message);
-    else this.#wait(message);
-  }
-
-  #wait(message: Uint8Array): void {
-    this.#isWaiting = true;
-    // The bytes may be borrowed.
-    noteBuffers(message.length);
-    this.message = new Uint8Array(message);
-    this.holdBody(message.length);
-    if (this.finished) return;
-    this.stream.withhold(withheldBytes(message));
-    this.host.writes.wait(this.body?.owner, this);
-  }
-
-  #enter(message: Uint8Array): void {
-    this.#writeBytes = message.length;
-    this.host.writes.enter(message.length);
-    this.#handle(message);
-  }
-
-  #handle(message: Uint8Array): void {
-    if (this.#upload !== undefined) this.host.uploads.close(this.#upload);
-    this.body?.resize(0);
     this.message = message;
     try {
-      if (this.host.admit(this.asCall())) this.runHandler();
+      if (this.server.admit(this.asCall())) this.runHandler();
     } catch (error) {
       this.failFrom(error);
     }
+    this.#onHandled();
+  }
+
+  #onHandled(): void {
     // Clear the view, so that a handler that kept the call cannot see another request's bytes.
     this.message = EMPTY_BYTES;
+    if (this.upload === undefined || this.#request === 'deferred') return;
+    this.#kept = undefined;
+    this.upload.release();
+    this.stream.endMessage();
+    // Other calls may take as long as they like once they run.
+    if (!this.isWrite) this.server.delayed.calls.delete(this);
   }
 
   // etcd: grpc-go ends a unary call without a message with these texts (server.go processUnaryRPC).
   #checkComplete(): void {
-    if (this.#handled || this.finished) return;
+    if (this.#isWhole || this.finished) return;
     const text =
       this.reader === undefined || this.reader.atBoundary
         ? 'cardinality violation: received no request message from non-client-streaming RPC'
         : 'unexpected EOF';
     this.fail(GrpcStatus.internal, text);
   }
-}
-
-/** The upload gate limits what a connection sends beyond the first window of each request. */
-function withheldBytes(message: Uint8Array): number {
-  return Math.min(message.length, FIRST_WINDOW_BYTES);
 }
 
 /** True when the frame is one uncompressed message and nothing else. */
@@ -194,12 +217,6 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
   override readonly kind = 'unary' as const;
   listener: CancelListener | undefined = undefined;
   content: CallContent | undefined = undefined;
-  /** Bytes read so far for the response, as charged to the connection's budget. */
-  gatheredBytes = 0;
-
-  mayGrow(gatheredBytes: number): boolean {
-    return this.host.budget.mayGrow(this, gatheredBytes);
-  }
 
   respond<T>(encoder: MessageEncoder<T>, value: T): void {
     if (this.finished) return;
@@ -214,17 +231,6 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
     this.countSent(bytes.length);
     const headers = this.responseHeaders();
     this.stream.sendUnary(headers, prefixOf(bytes.length), bytes, OK_TRAILERS);
-    this.#end();
-  }
-
-  /**
-   * Hands the response to the connection, which pulls the pieces and drops it if the client does
-   * not read.
-   */
-  protected override sendPieces(pieces: Iterator<Uint8Array, void>, sizeBytes: number): void {
-    this.countSent(sizeBytes);
-    const headers = this.responseHeaders();
-    this.stream.sendFrom(headers, prefixOf(sizeBytes), pieces, sizeBytes, OK_TRAILERS);
     this.#end();
   }
 
@@ -247,11 +253,6 @@ export class UnaryServerCall extends OneMessageCall implements UnaryCall {
     this.headersSent = true;
     // Sending may have exceeded a limit and already aborted the call.
     if (!this.finished) this.finish(GrpcStatus.ok);
-  }
-
-  protected override finish(status: GrpcStatusCode): void {
-    if (this.gatheredBytes > 0) this.host.budget.settle(this);
-    super.finish(status);
   }
 
   override onDrain(): void {

@@ -14,8 +14,6 @@ export interface MethodEntry {
   readonly path: string;
   readonly method: GrpcMethod;
   readonly metrics: MethodMetrics;
-  /** Its large requests pass the write gate. */
-  readonly isWrite: boolean;
 }
 
 /** A request that ends before any handler. */

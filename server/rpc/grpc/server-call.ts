@@ -5,19 +5,19 @@
 //   open --(RST_STREAM, deadline, connection lost)--> finished + cancelled, the listener is told once
 
 import { AssertionError } from '../../../lib/base/assert.ts';
-import { BODY_EVICTED, type HeldBody } from '../../../lib/base/body-budget.ts';
 import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { BODY_EVICTED } from '../../../lib/base/client-memory.ts';
 import { GrpcStatus, type GrpcStatusCode, isEtcdError } from '../../../lib/base/errors.ts';
+import { Hold } from '../../../lib/base/memory-pool.ts';
 import { messageOf } from '../../../lib/base/message-of.ts';
-import type { BudgetWaiter } from '../../../lib/base/response-budget.ts';
 import { noteBuffers } from '../../../lib/process/garbage.ts';
-import { setImmediate } from '../../../lib/process/real-timers.ts';
 import { constantFields } from '../../http2/hpack-field.ts';
 import { BORROWED_BODY_BYTES_MAX } from '../../http2/limits.ts';
-import type { HeaderField, RequestHead, ServerStream, StreamEvents } from '../../http2/types.ts';
+import type { HeaderField, RequestHead, StreamEvents } from '../../http2/types.ts';
+import type { Upload } from '../../http2/upload.ts';
 import { NOT_IN_WHEEL, type TimedCall } from './deadline-wheel.ts';
 import { isRefusal, openMessage } from './decompress.ts';
-import type { CallHost } from './host.ts';
+import type { CallHost, CallStream, SessionServer } from './host.ts';
 import {
   MESSAGE_PREFIX_BYTES,
   PIECED_RESPONSE_BYTES_MIN,
@@ -61,12 +61,13 @@ export interface CutStatus {
   readonly message: string;
 }
 
-/** Neither says that the request was refused: a write has been applied by then. */
+/** None says that the request was refused: a write has been applied by then. */
 const CUT_STATUSES: Readonly<Record<FeedFailure, CutStatus>> = {
   lost: {
     code: GrpcStatus.unavailable,
     message: 'etcdserver: the data of this response was compacted or replaced while it was sent',
   },
+  stalled: { code: GrpcStatus.unavailable, message: 'the client stopped reading' },
   wrongSize: {
     code: GrpcStatus.internal,
     message: 'etcdserver: the data of this response does not have the announced size',
@@ -89,34 +90,36 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   record: CallRecord | undefined = undefined;
   checkAccess: GrpcCall['checkAccess'] = undefined;
   #cost = 0;
-  protected body: HeldBody | undefined = undefined;
+  protected upload: Upload | undefined = undefined;
+  /** Room for the next message. */
+  #reserved: Hold | undefined = undefined;
   wheelSlot: number = NOT_IN_WHEEL;
   wheelNext: TimedCall | undefined = undefined;
   wheelPrevious: TimedCall | undefined = undefined;
   protected readonly host: CallHost;
-  protected readonly stream: ServerStream;
+  protected readonly server: SessionServer;
+  protected readonly stream: CallStream;
   protected readonly entry: MethodEntry;
   protected readonly encoding: string;
   protected reader: MessageReader | undefined = undefined;
   protected headersSent = false;
   protected extra: HeaderField[] | undefined = undefined;
-  /** The unsent pieces of a large message. */
-  #pieces: Iterator<Uint8Array, void> | undefined = undefined;
-  /** Sends a streamed message. That of a unary call outlives the call. */
+  /** Sends a large message. That of a unary call outlives the call. */
   protected feed: MessageFeed | undefined = undefined;
-  /** Operations queued after either. */
+  /** Operations queued after it. */
   #later: (() => unknown)[] | undefined = undefined;
 
-  constructor(host: CallHost, stream: ServerStream, head: RequestHead, start: CallStart) {
+  constructor(host: CallHost, stream: CallStream, head: RequestHead, start: CallStart) {
     this.head = head;
     this.startedMs = host.nowMs;
     this.deadlineMs = host.nowMs + start.timeoutMs;
     this.host = host;
+    this.server = host.server;
     this.stream = stream;
     this.entry = start.entry;
     this.encoding = start.encoding;
     start.entry.metrics.started.inc();
-    if (start.timeoutMs !== Number.POSITIVE_INFINITY) host.wheel.add(this);
+    if (start.timeoutMs !== Number.POSITIVE_INFINITY) host.server.wheel.add(this);
   }
 
   get path(): string {
@@ -127,31 +130,40 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
     return this.host.peer;
   }
 
-  get hasBudget(): boolean {
-    return this.host.budget.hasBudget;
+  get spareBytes(): number {
+    return this.server.memory.spareBytes(this.host.client);
   }
 
-  get isCrowded(): boolean {
-    return this.host.budget.isCrowded;
+  reserve(sizeBytes: number, onRoom: () => void): boolean {
+    if (this.finished || sizeBytes <= this.spareBytes) return true;
+    if (this.#reserved === undefined) {
+      // Room that is not used after all goes to those who wait.
+      const unused = { takeMovedBytes: () => 0, onYield: () => this.#reserved?.resize(0) };
+      this.#reserved = new Hold(this.server.memory.responses, this.host.client, unused);
+      if (this.kind !== 'bidi') this.#reserved.markFresh();
+    }
+    return this.#reserved.sizeBytes > 0 || this.#reserved.take(sizeBytes, onRoom);
+  }
+
+  openRows(): Hold {
+    return new Hold(this.server.memory.reads, this.host.client);
   }
 
   charge(account: CallAccount, cost: number): void {
     this.account = account;
     this.#cost = cost;
-    if (account.budget !== undefined) this.host.budget.assign(account.budget);
+    const { client, smallRequests } = this.host;
+    if (account.user === '' || client.owner !== undefined) return;
+    client.owner = account.owner;
+    smallRequests.owner = account.owner;
   }
 
-  /** Counts the bytes of requests that the handler has not seen yet. May end the call. */
-  protected holdBody(sizeBytes: number): void {
-    if (this.finished || (sizeBytes === 0 && this.body === undefined)) return;
-    this.body ??= this.host.openBody(this, () =>
+  /** The memory of requests that the handler has not seen yet. */
+  protected openUpload(): Upload {
+    this.upload ??= this.server.openUpload(this, () =>
       this.stop(GrpcStatus.resourceExhausted, `etcdserver: ${BODY_EVICTED}`),
     );
-    this.body.resize(sizeBytes);
-  }
-
-  awaitBudget(waiter: BudgetWaiter): void {
-    this.host.budget.await(waiter);
+    return this.upload;
   }
 
   metadata(name: string): string | undefined {
@@ -192,7 +204,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       return;
     }
     const text = messageOf(error);
-    this.host.logger.error('gRPC handler failed', { method: this.path, error: text });
+    this.server.logger.error('gRPC handler failed', { method: this.path, error: text });
     this.fail(GrpcStatus.unknown, text);
   }
 
@@ -234,12 +246,12 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected finish(status: GrpcStatusCode): void {
     this.finished = true;
     this.feed?.close();
-    this.#pieces = undefined;
+    this.#reserved?.resize(0);
     this.#later = undefined;
     this.reader = undefined;
-    if (this.wheelSlot !== NOT_IN_WHEEL) this.host.wheel.remove(this);
+    if (this.wheelSlot !== NOT_IN_WHEEL) this.server.wheel.remove(this);
     this.entry.metrics.handled[status]?.inc();
-    this.body?.resize(0);
+    this.upload?.release();
     this.account?.onFinished(this.#cost, status);
     this.record?.onEnd(status);
     this.host.onCallFinished(this, this.entry, status);
@@ -249,7 +261,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   protected openRead(reader: MessageReader): Uint8Array | undefined {
     let message = reader.message;
     if (reader.flag !== 0) {
-      const opened = openMessage(reader.flag, this.encoding, message, this.host.messageBytesMax);
+      const opened = openMessage(reader.flag, this.encoding, message, this.server.messageBytesMax);
       if (isRefusal(opened)) {
         this.fail(opened.status, opened.message);
         return undefined;
@@ -262,17 +274,19 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
 
   protected countReceived(sizeBytes: number): void {
     this.entry.metrics.received.inc();
-    this.host.bytes.received.add(sizeBytes);
+    this.server.bytes.received.add(sizeBytes);
   }
 
   protected countSent(sizeBytes: number): void {
+    // A message that did not ask for room must not end the wait for it.
+    if (this.#reserved !== undefined && this.#reserved.sizeBytes > 0) this.#reserved.resize(0);
     this.entry.metrics.sent.inc();
-    this.host.bytes.sent.add(sizeBytes);
+    this.server.bytes.sent.add(sizeBytes);
     this.account?.onSent(sizeBytes, this.kind !== 'bidi');
   }
 
   protected failTooLarge(lengthBytes: number): void {
-    const sizes = `(${lengthBytes} vs. ${this.host.messageBytesMax})`;
+    const sizes = `(${lengthBytes} vs. ${this.server.messageBytesMax})`;
     this.fail(GrpcStatus.resourceExhausted, `grpc: received message larger than max ${sizes}`);
   }
 
@@ -288,39 +302,24 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       if (this.kind === 'unary' && sizeBytes <= BORROWED_BODY_BYTES_MAX) {
         return encodeBorrowed(encoder, value, sizeBytes);
       }
-      const streamed = encoder.stream?.(value);
-      if (streamed !== undefined) {
-        this.sendStreamed(streamed, sizeBytes);
-        return undefined;
-      }
-      const pieces =
-        sizeBytes < PIECED_RESPONSE_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
-      if (pieces === undefined) return encodeMessage(encoder, value, sizeBytes);
-      this.sendPieces(pieces, sizeBytes);
+      const streamed = encoder.stream?.(value) ?? inPieces(encoder, value, sizeBytes);
+      if (streamed === undefined) return encodeMessage(encoder, value, sizeBytes);
+      this.sendStreamed(streamed, sizeBytes);
       return undefined;
     } catch (error) {
       if (error instanceof AssertionError) throw error;
       const text = messageOf(error);
-      this.host.logger.error('failed to encode a response', { method: this.path, error: text });
+      this.server.logger.error('failed to encode a response', { method: this.path, error: text });
       this.stop(GrpcStatus.internal, `grpc: error while marshaling: ${text}`);
       return undefined;
     }
   }
 
-  /**
-   * Starts sending a large message, one piece per turn. Messages sent in the meantime are queued.
-   */
-  protected sendPieces(pieces: Iterator<Uint8Array, void>, sizeBytes: number): void {
-    this.#pieces = pieces;
-    this.sendPrefix(sizeBytes);
-    this.sendPiece();
-  }
-
-  /** Starts sending a streamed message. Messages sent in the meantime are queued. */
+  /** Starts sending a large message. Messages sent in the meantime are queued. */
   protected sendStreamed(message: StreamedMessage, sizeBytes: number): void {
     const wantsMore = this.sendPrefix(sizeBytes);
     this.startFeed(message, sizeBytes, (status) => {
-      if (status === undefined) this.onPiecesSent();
+      if (status === undefined) this.#onFed();
       else this.stop(status.code, status.message);
     });
     if (wantsMore) this.feed?.resume();
@@ -349,45 +348,27 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
       const status = failure && CUT_STATUSES[failure];
       if (status !== undefined) {
         const fields = { 'remote-addr': this.peer.remoteAddress, method: this.path };
-        host.logger.warn('dropped a response', { ...fields, reason: status.message });
+        this.server.logger.warn('dropped a response', { ...fields, reason: status.message });
       }
       onEnd(status);
     };
-    const target = { stream, budget: host.budget, owner: this.account?.owner, onEnd: end };
-    this.feed = new MessageFeed(host.feeds, target, message, sizeBytes);
-  }
-
-  /** True while a large message is partly sent. */
-  get #isInMessage(): boolean {
-    return this.#pieces !== undefined || this.feed !== undefined;
-  }
-
-  /** For `sendPieceOf` only. */
-  sendPiece(): void {
-    if (this.finished || this.#pieces === undefined) return;
-    const { value } = this.#pieces.next();
-    if (value === undefined) {
-      this.#pieces = undefined;
-      this.onPiecesSent();
-    } else if (this.stream.sendData(value, false)) {
-      setImmediate(sendPieceOf, this);
-    }
+    const target = { stream, client: host.client, isAsked: this.kind !== 'bidi', onEnd: end };
+    this.feed = new MessageFeed(this.server.feeds, target, message, sizeBytes);
   }
 
   /** After a large message, runs the queued operations and then signals drain. */
-  protected onPiecesSent(): void {
+  #onFed(): void {
     const later = this.#later ?? [];
     this.#later = undefined;
     // If one of them is large too, the rest are queued again.
     for (let i = 0; i < later.length; i++) (later[i] as () => unknown)();
-    if (!this.#isInMessage) this.onDrain();
+    if (this.feed === undefined) this.onDrain();
   }
 
   /** Resumes a partly sent large message. Returns false if there is none. */
   protected goesOn(): boolean {
     this.feed?.resume();
-    if (this.#pieces !== undefined) setImmediate(sendPieceOf, this);
-    return this.#isInMessage;
+    return this.feed !== undefined;
   }
 
   /**
@@ -411,7 +392,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: encodes and sends a message. */
   send<T>(encoder: MessageEncoder<T>, value: T): boolean {
     if (this.finished) return false;
-    if (this.#isInMessage) return this.#sendLater(() => this.send(encoder, value));
+    if (this.feed !== undefined) return this.#sendLater(() => this.send(encoder, value));
     const bytes = this.encode(encoder, value);
     return bytes !== undefined && this.sendBytes(bytes);
   }
@@ -419,7 +400,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: sends an encoded message. */
   sendBytes(bytes: Uint8Array): boolean {
     if (this.finished || !this.isSendable(bytes.length)) return false;
-    if (this.#isInMessage) return this.#sendLater(() => this.sendBytes(bytes));
+    if (this.feed !== undefined) return this.#sendLater(() => this.sendBytes(bytes));
     this.countSent(bytes.length);
     if (!this.headersSent) {
       this.headersSent = true;
@@ -437,7 +418,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   /** Streams only: ends the call with OK. */
   end(): void {
     if (this.finished) return;
-    if (this.#isInMessage) {
+    if (this.feed !== undefined) {
       this.#sendLater(() => this.end());
       return;
     }
@@ -447,7 +428,7 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 
   protected newReader(): MessageReader {
-    return new MessageReader(this.host.messageBytesMax);
+    return new MessageReader(this.server.messageBytesMax);
   }
 
   /** Returns the response headers. Metadata added afterwards is sent in the trailers. */
@@ -465,9 +446,15 @@ export abstract class ServerCall implements StreamEvents, TimedCall, GrpcCall {
   }
 }
 
-/** A shared function avoids a closure per call, which few calls would use. */
-function sendPieceOf(call: ServerCall): void {
-  call.sendPiece();
+/** A message that is in memory, and too large to encode at once. */
+function inPieces<T>(
+  encoder: MessageEncoder<T>,
+  value: T,
+  sizeBytes: number,
+): StreamedMessage | undefined {
+  const pieces =
+    sizeBytes < PIECED_RESPONSE_BYTES_MIN ? undefined : encoder.pieces?.(value, sizeBytes);
+  return pieces && { pieces, heldBytes: 0, close: () => undefined };
 }
 
 /** The bytes of one message. */

@@ -3,7 +3,7 @@
 // call.
 
 import type { GrpcStatusCode } from '../../../lib/base/errors.ts';
-import type { BudgetWaiter, Holdings } from '../../../lib/base/response-budget.ts';
+import type { Hold } from '../../../lib/base/memory-pool.ts';
 
 /** The remote end of a connection. One object per connection. */
 export interface GrpcPeer {
@@ -30,8 +30,8 @@ export interface MessageEncoder<T> {
   /** Returns the offset after the last byte. */
   write(value: T, out: Uint8Array, offset: number): number;
   /**
-   * Yields the same bytes in pieces if the message is too large to encode at once. Otherwise
-   * returns undefined.
+   * Yields the same bytes like `StreamedMessage.pieces`, if the message is too large to encode at
+   * once. Otherwise returns undefined.
    */
   pieces?(value: T, sizeBytes: number): Iterator<Uint8Array, void> | undefined;
   /** Returns undefined unless the message is to be read from the store while it is sent. */
@@ -43,7 +43,7 @@ export interface StreamedMessage {
   readonly pieces: Iterator<Uint8Array, void>;
   /** Memory that it holds until it is closed. */
   readonly heldBytes: number;
-  /** Keeps what the remaining pieces need in the store, until it is lost. */
+  /** Keeps what the remaining pieces need in the store. Without one, they are in memory. */
   readonly pin?: { readonly isLost: boolean; sentBytes: number };
   close(): void;
 }
@@ -56,7 +56,6 @@ export interface CallAccount {
   readonly owner: string;
   /** Empty for an address. */
   readonly user: string;
-  readonly budget: Holdings | undefined;
   onSent(sizeBytes: number, isLimited: boolean): void;
   onFinished(cost: number, status: GrpcStatusCode): void;
 }
@@ -84,14 +83,15 @@ export interface GrpcCall {
   readonly finished: boolean;
   /** True when the peer, the deadline or the connection ended the call before the handler did. */
   readonly cancelled: boolean;
+  /** The largest response that may be built whole now: Infinity, unless much is unread. */
+  readonly spareBytes: number;
   /**
-   * True if a large response may be built now. Otherwise `awaitBudget` calls back once clients have
-   * read enough. Reads that have not started use no memory while they wait.
+   * True if a message of this size may be sent now. Otherwise calls `onRoom` once there is room,
+   * which is then kept for the next message.
    */
-  readonly hasBudget: boolean;
-  /** True if so much output is unread that large watch events must also wait. */
-  readonly isCrowded?: boolean;
-  awaitBudget(waiter: BudgetWaiter): void;
+  reserve(sizeBytes: number, onRoom: () => void): boolean;
+  /** Where a read for this call counts its rows. */
+  openRows(): Hold;
   /** A free slot of the interceptor and the handler (authentication result, waiter id, ...). */
   attachment: unknown;
   /** Undefined while authentication is off. */
@@ -126,24 +126,33 @@ export interface GrpcCall {
   stop(status: GrpcStatusCode, message: string): void;
 }
 
+/** A call with one request. */
+export interface RequestCall extends GrpcCall {
+  /**
+   * The request's bytes, as a view of the socket's buffer that is valid only until `handle`
+   * returns. Copy anything that must outlive it; decoders that copy key and value suffice.
+   */
+  message: Uint8Array;
+  /** True once `write` has let it run. */
+  readonly isWrite: boolean;
+  /** Keeps the request for `proceed`, and counts its memory. May end the call. */
+  defer(): void;
+  /** Runs the handler of a deferred call, unless that has ended. */
+  proceed(handle: (call: this) => void): void;
+  /** Runs the handler of a write, now or when there is memory for it. */
+  write(handle: (call: this) => void): void;
+}
+
 /**
  * A unary call. The handler ends it, now or later, with one of respond, respondBytes and fail. They
  * do nothing on a finished call, so a late response needs no check.
  */
-export interface UnaryCall extends GrpcCall {
+export interface UnaryCall extends RequestCall {
   readonly kind: 'unary';
-  /**
-   * The request's bytes, as a view of the socket's buffer that is valid only until `handle`
-   * returns. Copy anything that must outlive it; decoders that copy key and value suffice. Code
-   * that defers the handler must assign a copy here.
-   */
-  message: Uint8Array;
   /** Notified if the call is cancelled before its response. Set it during `handle` or later. */
   listener: CancelListener | undefined;
   /** Provides the details to log for a slow call. Set it during `handle`. */
   content: CallContent | undefined;
-  /** Accounts for the bytes read so far for the response. Returns false if the read must pause. */
-  mayGrow(gatheredBytes: number): boolean;
   /** Encodes `value` straight into the connection's output. Nothing is kept of it. */
   respond<T>(encoder: MessageEncoder<T>, value: T): void;
   /** Sends encoded bytes, which must not be modified afterwards. */
@@ -197,10 +206,8 @@ export interface SendingCall extends GrpcCall {
 }
 
 /** One request, many responses. */
-export interface ServerStreamCall extends SendingCall {
+export interface ServerStreamCall extends SendingCall, RequestCall {
   readonly kind: 'serverStream';
-  /** As UnaryCall.message: valid only until `handle` returns. */
-  message: Uint8Array;
   listener: ServerStreamListener | undefined;
 }
 

@@ -1,20 +1,21 @@
 // Finds the tenant of each call and puts its requests through the fair scheduler. While
 // authentication is off, a call pays one check for this.
 
-import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
+import type { ClientMemory } from '../../../lib/base/client-memory.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { addressOwner, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
-import type { ResponseBudget } from '../../../lib/base/response-budget.ts';
+import { MemoryPool } from '../../../lib/base/memory-pool.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
 import type { TenantStore } from '../../apply/tenant-store.ts';
 import type { AuthStore } from '../../auth/auth-store.ts';
-import type { BidiMethod, GrpcCall, GrpcMethod, ServiceTable } from '../grpc/types.ts';
+import { Upload } from '../../http2/upload.ts';
+import type { BidiMethod, GrpcCall, GrpcMethod, RequestCall, ServiceTable } from '../grpc/types.ts';
 import { traitsOf } from '../methods.ts';
 import { FairScheduler } from './fair-scheduler.ts';
 import { ANONYMOUS_BODY_BYTES_MAX, SWEEP_INTERVAL_MS } from './limits.ts';
 import type { MessageKind } from './message-turns.ts';
 import { StreamGuard } from './stream-guard.ts';
-import { type RequestCall, Tenant } from './tenant.ts';
+import { Tenant } from './tenant.ts';
 
 export type NamedCall = Pick<GrpcCall, 'metadata' | 'peer'>;
 
@@ -22,11 +23,10 @@ export interface AdmissionDeps {
   readonly auth: AuthStore;
   readonly settings: TenantStore;
   readonly nameOf: (call: NamedCall) => string;
-  readonly budget: () => ResponseBudget;
+  readonly memory: () => ClientMemory;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  /** The budgets of partly received requests, and of queued ones. */
-  readonly requestBytesMax: number;
+  /** What the users' queues share. */
   readonly queuedBytesMax: number;
   readonly endsStreams: boolean;
   readonly onRootCall: (remoteAddress: string) => void;
@@ -38,15 +38,16 @@ export class Admission {
   readonly #deps: AdmissionDeps;
   readonly #fair: FairScheduler;
   readonly #guard: StreamGuard | undefined;
-  readonly #bodies: BodyBudget;
-  readonly #anonymousBodies: BodyBudget = new BodyBudget(ANONYMOUS_BODY_BYTES_MAX);
+  readonly #anonymous: MemoryPool;
   #generation = 0;
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
     this.#fair = new FairScheduler(deps, deps.queuedBytesMax);
     this.#guard = deps.endsStreams ? new StreamGuard(deps.auth, deps.nameOf) : undefined;
-    this.#bodies = new BodyBudget(deps.requestBytesMax);
+    const soon = (task: () => void): void => deps.scheduler.soon(task);
+    const limitBytes = ANONYMOUS_BODY_BYTES_MAX;
+    this.#anonymous = new MemoryPool({ limitBytes, yields: 'overflow', soon });
     deps.settings.onAccountsChanged = () => {
       this.#generation++;
       this.#guard?.check();
@@ -69,12 +70,12 @@ export class Admission {
   ofUser(user: string): Tenant | undefined {
     let tenant = this.users.get(user);
     if (tenant?.generation === this.#generation) return tenant;
-    const { auth, settings, budget } = this.#deps;
+    const { auth, settings } = this.#deps;
     const isRoot = auth.rightsOf(user)?.isRoot;
     if (isRoot === undefined) return undefined;
     if (tenant?.isRoot !== isRoot) {
       const owner = isRoot ? ROOT_OWNER : `user ${user}`;
-      tenant = new Tenant({ owner, user, budget: budget().openUser(isRoot) }, this.#fair.release);
+      tenant = new Tenant({ owner, user }, this.#fair.release);
       this.users.set(user, tenant);
     }
     tenant.limits = settings.limitsOf(user);
@@ -82,12 +83,14 @@ export class Admission {
     return tenant;
   }
 
-  openBody(call: GrpcCall, evict: () => void): HeldBody {
+  openUpload(call: GrpcCall, refuse: () => void): Upload {
+    const memory = this.#deps.memory();
     if (!this.#deps.auth.isEnabled) {
-      return new HeldBody(this.#bodies, addressOwner(call.peer.remoteAddress), evict);
+      return new Upload(memory, addressOwner(call.peer.remoteAddress), refuse);
     }
-    const { user, owner } = this.tenantOf(call);
-    return new HeldBody(user === '' ? this.#anonymousBodies : this.#bodies, owner, evict);
+    const { user, owner } = call.account ?? this.tenantOf(call);
+    const requests = user === '' ? this.#anonymous : memory.requests;
+    return new Upload({ requests, uploads: memory.uploads }, owner, refuse);
   }
 
   #wrapMethod(path: string, method: GrpcMethod): GrpcMethod {
@@ -96,7 +99,9 @@ export class Admission {
       return this.#wrapBidi(method, schedule === 'renewal' ? 'renewal' : 'other');
     const { auth } = this.#deps;
     // A method is only given calls of its own kind.
-    const run = method.handle as (call: RequestCall) => void;
+    const serve = method.handle as (call: RequestCall) => void;
+    // After the user's limits, so that a write that is refused takes no memory from others.
+    const run = schedule === 'write' ? (call: RequestCall): void => call.write(serve) : serve;
     const guard = method.kind === 'serverStream' ? this.#guard : undefined;
     const isLogin = schedule === 'login';
     const kind = isLogin ? 'idle' : schedule === 'renewal' ? 'other' : schedule;
@@ -152,8 +157,7 @@ export class Admission {
   #ofAddress({ peer }: NamedCall, label = ''): Tenant {
     const owner = label + addressOwner(peer.remoteAddress);
     const tenant =
-      this.#addresses.get(owner) ??
-      new Tenant({ owner, user: '', budget: undefined }, this.#fair.release);
+      this.#addresses.get(owner) ?? new Tenant({ owner, user: '' }, this.#fair.release);
     this.#addresses.set(owner, tenant);
     return tenant;
   }

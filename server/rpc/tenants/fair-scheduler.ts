@@ -2,14 +2,12 @@
 // amount in a turn of the event loop and have little in progress. The rest waits in the user's own
 // queue, so a quiet user never waits behind another's backlog.
 
-import { AssertionError, assert, must } from '../../../lib/base/assert.ts';
-import { EMPTY_BYTES } from '../../../lib/base/bytes.ts';
+import { assert, must } from '../../../lib/base/assert.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { ERROR_TABLE, GrpcStatus } from '../../../lib/base/errors.ts';
 import { FairShare } from '../../../lib/base/fair-share.ts';
-import { copyToSlab } from '../../../lib/base/slab.ts';
 import type { Scheduler } from '../../../lib/process/scheduler.ts';
-import { failCall } from '../status.ts';
+import type { RequestCall } from '../grpc/types.ts';
 import {
   ACTIVE_MS,
   COST_UNIT_BYTES,
@@ -27,7 +25,7 @@ import {
   YIELDING_COST,
 } from './limits.ts';
 import { type MessageKind, MessageTurns } from './message-turns.ts';
-import type { QueuedRequest, RequestCall, RequestKind, Tenant } from './tenant.ts';
+import type { QueuedRequest, RequestKind, Tenant } from './tenant.ts';
 
 interface DelayedRefusal {
   readonly call: RequestCall;
@@ -86,10 +84,11 @@ export class FairScheduler {
       run(call);
     } else if (tenant.queue.length === 0 && this.#mayStart(tenant)) {
       if (tenant.runningCost === 0) this.#markQuiet(tenant);
-      this.#start(tenant, call, kind);
+      this.#start(tenant, call, sizeBytes, kind);
       run(call);
     } else if (this.#memory.take(tenant.owner, sizeBytes + QUEUED_CALL_BYTES)) {
-      tenant.queue.push({ call, message: copyToSlab(call.message), run, kind });
+      call.defer();
+      tenant.queue.push({ call, sizeBytes, run, kind });
       this.#backlogged.add(tenant);
       this.#planTurn();
     } else {
@@ -161,8 +160,8 @@ export class FairScheduler {
     return tenant.turnCost < TURN_COST;
   }
 
-  #start(tenant: Tenant, call: RequestCall, kind: RequestKind): void {
-    const cost = 1 + Math.floor(call.message.length / COST_UNIT_BYTES);
+  #start(tenant: Tenant, call: RequestCall, sizeBytes: number, kind: RequestKind): void {
+    const cost = 1 + Math.floor(sizeBytes / COST_UNIT_BYTES);
     tenant.turnCost += cost;
     // Turns are counted only when they matter, which saves a quiet member the callback.
     if (tenant.turnCost >= TURN_COST) this.#planTurn();
@@ -201,18 +200,11 @@ export class FairScheduler {
   };
 
   #startQueued(tenant: Tenant): void {
-    const { call, message, run, kind } = must(tenant.queue.shift(), 'a queued request');
-    this.#memory.release(tenant.owner, message.length + QUEUED_CALL_BYTES);
+    const { call, sizeBytes, run, kind } = must(tenant.queue.shift(), 'a queued request');
+    this.#memory.release(tenant.owner, sizeBytes + QUEUED_CALL_BYTES);
     if (call.finished) return;
-    call.message = message;
-    this.#start(tenant, call, kind);
-    try {
-      run(call);
-    } catch (error) {
-      if (error instanceof AssertionError) throw error;
-      failCall(call, error);
-    }
-    call.message = EMPTY_BYTES;
+    this.#start(tenant, call, sizeBytes, kind);
+    call.proceed(run);
   }
 
   /** Refusing a client that retries at once would take as much processor time as serving it. */

@@ -2,20 +2,17 @@
 
 import { GrpcStatus, type GrpcStatusCode } from '../../../lib/base/errors.ts';
 import { ROOT_OWNER } from '../../../lib/base/fair-share.ts';
-import type { Holdings } from '../../../lib/base/response-budget.ts';
 import { type AccountLimits, createAccountLimits } from '../../../lib/proto/gen/tenants.ts';
-import type { CallAccount, ServerStreamCall, UnaryCall } from '../grpc/types.ts';
+import type { CallAccount, RequestCall } from '../grpc/types.ts';
 import { PROMPT_REFUSALS_PER_SECOND, RESPONSE_UNIT_BYTES } from './limits.ts';
 import type { MessageKind, MessageTurns } from './message-turns.ts';
-
-export type RequestCall = UnaryCall | ServerStreamCall;
 
 /** An idle request may wait for long without doing work, so it does not count as in progress. */
 export type RequestKind = 'idle' | 'write' | 'other';
 
 export interface QueuedRequest {
   readonly call: RequestCall;
-  readonly message: Uint8Array;
+  readonly sizeBytes: number;
   readonly run: (call: RequestCall) => void;
   readonly kind: RequestKind;
 }
@@ -44,7 +41,6 @@ export class Tenant implements CallAccount {
   readonly owner: string;
   readonly user: string;
   readonly isRoot: boolean;
-  readonly budget: Holdings | undefined;
   limits: AccountLimits = createAccountLimits();
   /** The count of account changes when `limits` was read. */
   generation = -1;
@@ -67,13 +63,12 @@ export class Tenant implements CallAccount {
   readonly #release: (tenant: Tenant, cost: number) => void;
 
   constructor(
-    { owner, user, budget }: Pick<CallAccount, 'owner' | 'user' | 'budget'>,
+    { owner, user }: Pick<CallAccount, 'owner' | 'user'>,
     release: (tenant: Tenant, cost: number) => void,
   ) {
     this.owner = owner;
     this.user = user;
     this.isRoot = owner === ROOT_OWNER;
-    this.budget = budget;
     this.#release = release;
   }
 

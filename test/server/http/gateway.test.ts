@@ -244,6 +244,15 @@ describe('a call with one answer', () => {
     expect(cancelled).toEqual(['deadline']);
   });
 
+  it('ends at its deadline while it waits for the member to serve', async () => {
+    gateway = createGateway();
+    const answer = await post('/v3/kv/put', '{}', { 'Grpc-Timeout': '50m' });
+    expect(answer.status).toBe(504);
+    gateway.serve();
+    expect((await post('/v3/kv/put', '{}')).status).toBe(200);
+    expect(admitted).toHaveLength(1);
+  });
+
   it('ends when its client is gone', async () => {
     onPut = () => undefined;
     const lines = new Lines('/v3/kv/put', '{}');
@@ -272,7 +281,7 @@ describe('a call with one answer', () => {
     const { body } = await post('/v3/kv/put', '{}');
     const { prev_kv: found } = JSON.parse(body) as { prev_kv: Record<string, string> };
     expect(Buffer.from(found['value'] ?? '', 'base64').equals(value)).toBe(true);
-    expect(rig.server.budget.heldBytes).toBe(0);
+    expect(rig.server.memory.responses.heldBytes).toBe(0);
   });
 });
 
@@ -353,7 +362,7 @@ describe('a stream', () => {
     expect(answer.status).toBe(200);
     expect(drained).toBeGreaterThan(0);
     expect(answer.body.split('\n')).toHaveLength(65);
-    expect(rig.server.budget.heldBytes).toBe(0);
+    expect(rig.server.memory.responses.heldBytes).toBe(0);
   });
 
   it('without any message is an empty answer', async () => {

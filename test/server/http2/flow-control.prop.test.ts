@@ -268,7 +268,7 @@ it('keeps nothing of what has left a queue that never runs empty', () => {
     peer.takeAll();
   }
   expect(owned?.queuedBytes).toBeGreaterThan(100_000);
-  expect(owned instanceof Stream ? owned.queue?.length : -1).toBeLessThan(500);
+  expect(owned instanceof Stream ? owned.queue?.parts.length : -1).toBeLessThan(500);
 });
 
 it('goes on with the other streams when some are reset while they wait', () => {

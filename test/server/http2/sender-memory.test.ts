@@ -1,6 +1,6 @@
-// Goal: what was sent of a long answer does not stay in memory. Method: half of an answer of 100
-// MiB is taken, while the output never runs empty. A failure means: a long stream to a client that
-// reads steadily takes memory without bound, and without being counted.
+// Goal: what was sent of a long answer does not stay in memory. Method: 50 MiB of an endless
+// answer are taken, while the output never runs empty. A failure means: a long stream to a client
+// that reads steadily takes memory without bound, and without being counted.
 
 import { expect, it } from 'vitest';
 import { ServerConnection } from '../../../server/http2/connection.ts';
@@ -14,15 +14,13 @@ const MIB = 1 << 20;
 const REQUEST = Uint8Array.of(0x83, 0x86, 0x84);
 const nothing = (): void => undefined;
 
-function* pieces(): Generator<Uint8Array, void> {
-  for (let i = 0; i < 100; i++) yield new Uint8Array(MIB);
-}
-
 it('forgets the pieces that were taken', () => {
   const connection = new ServerConnection({
     onRequest: (stream) => {
-      stream.sendFrom([[':status', '200']], new Uint8Array(5), pieces(), 100 * MIB, []);
-      return { onData: nothing, onEnd: nothing, onAborted: nothing, onDrain: nothing };
+      const onDrain = () => void stream.sendParts([new Uint8Array(MIB)]);
+      stream.sendHeaders([[':status', '200']], false);
+      onDrain();
+      return { onData: nothing, onEnd: nothing, onAborted: nothing, onDrain };
     },
     onOutput: nothing,
     onClose: (_code, reason) => expect.unreachable(reason),

@@ -79,6 +79,7 @@ export class HostileClient {
       logger: SILENT_LOGGER,
       clock,
       pump: this.#pump,
+      pools: this.#server.memory,
       httpBodyBytesMax: 4 << 20,
     };
     const peer = { remoteAddress: '127.0.0.1:1', secure: false, commonName: '' };

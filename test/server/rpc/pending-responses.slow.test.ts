@@ -7,18 +7,19 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { afterEach, expect, it } from 'vitest';
 import type { Clock } from '../../../lib/base/clock.ts';
+import { RESPONSE_PACE } from '../../../lib/base/limits.ts';
+import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
 import { PROCESS_SCHEDULER } from '../../../lib/process/scheduler.ts';
 import { createRangeRequest, encodeRangeRequest } from '../../../lib/proto/gen/rpc.ts';
-import type { ReadRules } from '../../../server/apply/request-access.ts';
-import type { RangeResult } from '../../../server/apply/result.ts';
 import { listen } from '../../../server/listen/listen.ts';
-import type { MvccStore } from '../../../server/mvcc/store.ts';
-import { type ReadJob, SlicedReads } from '../../../server/node/sliced-reads.ts';
+import { KvReader } from '../../../server/node/kv-reader.ts';
+import { SlowRequests } from '../../../server/node/slow-requests.ts';
 import { GrpcServer } from '../../../server/rpc/grpc/grpc-server.ts';
 import type { BidiCall } from '../../../server/rpc/grpc/types.ts';
 import { createKvEncoders } from '../../../server/rpc/kv-encoders.ts';
 import { createKvService, type KvServiceDeps } from '../../../server/rpc/kv-service.ts';
-import { ResponseHeaderWriter } from '../../../server/rpc/response-header.ts';
+import { put } from '../../support/mvcc-harness.ts';
+import { RpcWorld } from '../../support/rpc-harness.ts';
 import { type LogLine, memoryLogger } from '../listen/listen-harness.ts';
 import { BYTES, SYSTEM_CLOCK } from './grpc/grpc-harness.ts';
 
@@ -39,13 +40,9 @@ interface Rig {
 }
 
 /** A range has `values` values of 1 MiB, a single key has one. */
-async function start(
-  unreadResponseBytes: number,
-  values: number,
-  clock = SYSTEM_CLOCK,
-): Promise<Rig> {
+async function start(responses: number, values: number, clock = SYSTEM_CLOCK): Promise<Rig> {
   const { logger, lines } = memoryLogger();
-  const server = new GrpcServer({ clock, logger, unreadResponseBytes });
+  const server = new GrpcServer({ clock, logger, memory: { responses } });
   const watches: BidiCall[] = [];
   server.register(createKvService(depsOf(values)));
   server.register({
@@ -65,45 +62,12 @@ async function start(
 
 /** The service uses nothing but these for serializable ranges. */
 function depsOf(values: number): KvServiceDeps {
-  const resultOf = (count: number): RangeResult => ({
-    kind: 'range',
-    kvs: Array.from({ length: count }, () => VALUE),
-    more: false,
-    count,
-    revision: 1,
-  });
-  // All of a read's rows come with its second step.
-  const jobOf = (make: () => RangeResult): ReadJob<RangeResult> => {
-    let steps = 0;
-    return {
-      heldBytes: 0,
-      step: () => (steps++ === 0 ? undefined : make()),
-      close: () => undefined,
-    };
-  };
-  const store = { isReady: true, epoch: 0 } as MvccStore;
-  const reads = new SlicedReads(store, { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER });
-  const rules = { isEnabled: false } as ReadRules;
-  const deps: Pick<KvServiceDeps, 'access' | 'reader' | 'encoders'> = {
-    access: { rules, identityOf: () => undefined },
-    encoders: createKvEncoders(new ResponseHeaderWriter(1n, 1n, () => 1)),
-    reader: {
-      range: (request, done, _askedMs, caller) => {
-        if (request.rangeEnd.length === 0) done(resultOf(1));
-        else
-          reads.begin(
-            jobOf(() => resultOf(values)),
-            done,
-            caller,
-          );
-      },
-      unreadable: () => undefined,
-      txn: () => undefined,
-      inTurn: (read) => read(),
-      chunk: () => resultOf(1),
-    },
-  };
-  return deps as KvServiceDeps;
+  const { store, metrics, access, header } = new RpcWorld({ store: { streamedBytesMin: 4 * MIB } });
+  for (let i = 0; i < values; i++) put(store, 'a'.repeat(i + 1), 'v'.repeat(MIB));
+  const slow = new SlowRequests(Infinity, SILENT_LOGGER, metrics.slowApplies);
+  const time = { clock: SYSTEM_CLOCK, scheduler: PROCESS_SCHEDULER };
+  const reader = new KvReader(store, time, metrics.requests, slow);
+  return { access, reader, encoders: createKvEncoders(header) };
 }
 
 async function dial(url: string): Promise<ClientHttp2Session> {
@@ -170,7 +134,7 @@ it.each([
     await expect.poll(() => watches.length).toBe(1);
     let heldBytes = 0;
     const look = (): void => {
-      heldBytes = Math.max(heldBytes, server.budget.heldBytes);
+      heldBytes = Math.max(heldBytes, server.memory.responses.heldBytes);
     };
     const answers = sessions.flatMap((session) =>
       Array.from({ length: asked }, () => read(range(session, 'b'), look)),
@@ -178,7 +142,7 @@ it.each([
     expect(new Set(await Promise.all(answers))).toEqual(new Set(['8 MiB, 0']));
     // One answer may be above the mark that the one before was below.
     expect(heldBytes).toBeLessThan((64 + 9) * MIB);
-    expect(server.budget.heldBytes).toBe(0);
+    expect(server.memory.responses.heldBytes).toBe(0);
     watches[0]?.send(BYTES, VALUE.subarray(0, 3));
     const [event] = (await once(watch, 'data')) as [Buffer];
     expect(event.length).toBe(8);
@@ -192,37 +156,36 @@ it('holds single values back too, when they are large and not read', async () =>
   const session = await dial(url);
   let heldBytes = 0;
   const look = (): void => {
-    heldBytes = Math.max(heldBytes, server.budget.heldBytes);
+    heldBytes = Math.max(heldBytes, server.memory.responses.heldBytes);
   };
   const answers = await Promise.all(Array.from({ length: 200 }, () => read(range(session), look)));
-  expect(heldBytes).toBeLessThan(6 * MIB);
+  // Five eighths of the limit, and one more value.
+  expect(heldBytes).toBeLessThan(12 * MIB);
   expect(new Set(answers)).toEqual(new Set(['1 MiB, 0']));
 });
 
-// The larger one is written piece by piece.
-it.each([8, 40])(
-  'drops an answer of %i MiB that nobody reads, alone, and says so',
-  async (values) => {
-    // Time passes fast: a look of the server at its connections every second takes place every 20
-    // ms.
-    const clock: Clock = { ...SYSTEM_CLOCK, monotonicMs: () => performance.now() * 50 };
-    const { server, url, lines, watches } = await start(64 * MIB, values, clock);
-    const session = await dial(url);
-    open(session, '/test.Watch/Watch', VALUE.subarray(0, 1));
-    const unread = range(session, 'b');
-    const ended = new Promise((resolve) => unread.on('close', resolve));
-    unread.on('error', () => undefined);
-    await expect.poll(() => server.budget.heldBytes).toBeGreaterThan(0);
-    await expect.poll(() => lines.length, { timeout: 20_000 }).toBe(1);
-    expect(lines[0]?.message).toBe('dropped a response');
-    expect(lines[0]?.fields['remote-addr']).toMatch(/^127\.0\.0\.1:\d+$/);
-    expect(lines[0]?.fields['reason']).toBe('the client stopped reading');
-    unread.resume();
-    await ended;
-    // gRPC clients take this code for Internal, which does not say that a write was refused.
-    expect(unread.rstCode).toBe(2);
-    expect(server.budget.heldBytes).toBe(0);
-    expect(await read(range(session, 'b'))).toBe(`${values} MiB, 0`);
-    expect(watches[0]?.finished).toBe(false);
-  },
-);
+// The larger one is read from the store while it is sent.
+it.each([3, 40])('drops an unread answer of %i MiB only when another waits', async (values) => {
+  // Time passes fast: every tick of 100 ms counts as five seconds.
+  const clock: Clock = { ...SYSTEM_CLOCK, monotonicMs: () => performance.now() * 50 };
+  const { server, url, lines, watches } = await start(MIB, values, clock);
+  const { responses } = server.memory;
+  const session = await dial(url);
+  open(session, '/test.Watch/Watch', VALUE.subarray(0, 1));
+  const unread = range(session, 'b');
+  const ended = new Promise((resolve) => unread.on('close', resolve));
+  unread.on('error', () => undefined);
+  await expect.poll(() => responses.heldBytes).toBeGreaterThan(0);
+  const { tickCount } = responses;
+  await expect.poll(() => responses.tickCount).toBeGreaterThan(tickCount + RESPONSE_PACE.ticks + 5);
+  expect(lines).toEqual([]);
+  expect(await read(range(session, 'b'))).toBe(`${values} MiB, 0`);
+  expect(lines.map(({ message }) => message)).toEqual(['dropped a response']);
+  expect(lines[0]?.fields['remote-addr']).toMatch(/^127\.0\.0\.1:\d+$/);
+  expect(lines[0]?.fields['reason']).toBe('the client stopped reading');
+  unread.resume();
+  await ended;
+  // gRPC clients take this code for Internal, which does not say that a write was refused.
+  expect(unread.rstCode).toBe(2);
+  expect([responses.heldBytes, watches[0]?.finished]).toEqual([0, false]);
+});

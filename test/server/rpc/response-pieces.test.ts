@@ -53,7 +53,7 @@ function check<T>(
     parts.push(next.value);
   }
   expect(Buffer.compare(concatBytes(parts), whole)).toBe(0);
-  return parts.length;
+  return parts.filter(({ length }) => length > 0).length;
 }
 
 describe('an answer in pieces', () => {
@@ -64,7 +64,7 @@ describe('an answer in pieces', () => {
       ...range(1, 1),
       kvs: [new Uint8Array(3 * RESPONSE_PIECE_BYTES), new Uint8Array(9)],
     };
-    expect(check(encoders.range, large, rangePieces)).toBe(4);
+    expect(check(encoders.range, large, rangePieces)).toBe(5);
   });
 
   it('has large rows as they are stored, and copies small ones', () => {
@@ -82,7 +82,7 @@ describe('an answer in pieces', () => {
     const expected = encodeLeaseLeasesResponse({ ...list, leases: ids.map((id) => ({ id })) });
     const whole = new Uint8Array(LEASES_ENCODER.sizeBytes(list));
     LEASES_ENCODER.write(list, whole, 0);
-    const pieces = [...leasesPieces(list)];
+    const pieces = [...leasesPieces(list)].filter(({ length }) => length > 0);
     expect(pieces).toHaveLength(4);
     expect([whole, concatBytes(pieces)]).toEqual([expected, expected]);
   });

@@ -2,10 +2,8 @@
 // still gets in. Those that need a running member are in faults.test.ts and limits.test.ts.
 
 import { expect, it } from 'vitest';
-import { BodyBudget, HeldBody } from '../../../lib/base/body-budget.ts';
 import { FairShare, ROOT_OWNER } from '../../../lib/base/fair-share.ts';
 import { SILENT_LOGGER } from '../../../lib/base/logger.ts';
-import { ResponseBudget } from '../../../lib/base/response-budget.ts';
 import { Scanner } from '../../../server/console/scanner.ts';
 import { CallGate } from '../../../server/http/gateway/call-gate.ts';
 import { KeysRoute } from '../../../server/http/v2/keys-route.ts';
@@ -208,28 +206,6 @@ it('checks the passwords of other addresses and users beside a flood of logins',
   expect(checked).toHaveLength(PASSWORDS_WAITING_MAX + 1);
 });
 
-it('evicts the oldest unfinished request of the largest holder', () => {
-  const budget = new BodyBudget(100);
-  const evicted = [];
-  for (const [name, size] of Object.entries({ q1: 10, n1: 40, n2: 40, q2: 20 }))
-    new HeldBody(budget, name[0], () => evicted.push(name)).resize(size);
-  expect(evicted).toEqual(['n1']);
-});
-
-it('has room for the responses of a modest user when others have filled it', () => {
-  const budget = new ResponseBudget(100e6);
-  const [a, b, quiet] = [0, 1, 2].map(() => budget.openUser(false));
-  const open = (user) => {
-    const connection = budget.open();
-    connection.assign(user);
-    return connection;
-  };
-  for (const user of [a, b]) open(user).hold(150e6);
-  expect([a, b, quiet].map((user) => open(user).hasBudget)).toEqual([false, false, true]);
-  expect(open(quiet).mayGrow({ gatheredBytes: 0 }, 1e6)).toBe(true);
-  expect([open(a).isOverfull, open(quiet).isOverfull]).toEqual([true, false]);
-});
-
 const ARRIVALS = [...Array(20).fill('noisy'), 'quiet'];
 
 it('takes turns at decompression', async () => {
@@ -260,7 +236,7 @@ function schedulerRig(queuedBytesMax = 1e9) {
     queuedBytesMax,
   );
   const tenantOf = (user) => {
-    const tenant = new Tenant({ owner: user, user, budget: undefined }, fair.release);
+    const tenant = new Tenant({ owner: user, user }, fair.release);
     const rig = {
       tenant,
       started: 0,
@@ -272,6 +248,8 @@ function schedulerRig(queuedBytesMax = 1e9) {
             startedMs,
             message: new Uint8Array(0),
             charge: nothing,
+            defer: nothing,
+            proceed: (run) => run(),
             fail: () => rig.refused++,
           };
           fair.submit(tenant, call, () => rig.started++, kind);

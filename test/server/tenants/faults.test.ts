@@ -4,11 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { MemoryPool } from '../../../lib/base/memory-pool.ts';
 import { b64, rawConnection, sharedEtcd } from './shared-etcd.ts';
 
 it('serves lists beside a tenant that does not read its own', async () => {
+  // Without ticks no unread response is dropped, so a list that waited for that would hang.
+  const tick = vi.spyOn(MemoryPool.prototype, 'tick').mockReturnValue();
+  onTestFinished(() => tick.mockRestore());
   const { etcd, root, noisy, quiet, login, log } = await sharedEtcd({
     'max-pending-response-bytes': 4e6,
   });
@@ -25,7 +29,6 @@ it('serves lists beside a tenant that does not read its own', async () => {
     .toSatisfy(({ requests, sentBytes }) => requests === 52 && sentBytes > 2e6);
   await quiet.kv.get('/quiet/', { prefix: true });
   expect((await root.kv.get('/noisy/', { prefix: true })).count).toBe(2);
-  // Neither had to wait until an unread response was dropped.
   expect(log.join()).not.toContain('dropped a response');
 });
 

@@ -4,7 +4,6 @@
 import type { ClientHttp2Session } from 'node:http2';
 import { afterEach, expect, it } from 'vitest';
 import { EtcdError } from '../../../../lib/base/errors.ts';
-import { STALLED_TICKS_WANTED_MAX } from '../../../../server/http2/limits.ts';
 import type { MessageEncoder, StreamedMessage } from '../../../../server/rpc/grpc/types.ts';
 import { openSession, PacedCall } from '../../../support/paced-call.ts';
 import { type Rig, startRig } from './grpc-harness.ts';
@@ -54,7 +53,7 @@ afterEach(async () => {
   await rig.close();
 });
 
-async function serve(messages: Message[], unreadResponseBytes = 64 * MIB): Promise<void> {
+async function serve(messages: Message[], responses = 64 * MIB): Promise<void> {
   const next = () => messages.shift() as Message;
   rig = await startRig(
     {
@@ -67,7 +66,7 @@ async function serve(messages: Message[], unreadResponseBytes = 64 * MIB): Promi
         },
       },
     },
-    { unreadResponseBytes },
+    { memory: { responses } },
   );
 }
 
@@ -90,7 +89,10 @@ it('keeps pace with a slow client, while a fast one gets all', async () => {
   expect(await countFields(open())).toBe(4096);
   expect(slow.producedBytes).toBeLessThan(MIB);
   expect([await countFields(call), await call.status(), slow.isClosed]).toEqual([4096, '0', true]);
-  expect([slow.pin.sentBytes, rig.server.budget.heldBytes]).toEqual([slow.producedBytes, 0]);
+  expect([slow.pin.sentBytes, rig.server.memory.responses.heldBytes]).toEqual([
+    slow.producedBytes,
+    0,
+  ]);
 });
 
 it('sends the messages of a stream one after the other', async () => {
@@ -132,16 +134,20 @@ it.each(['Unary', 'Stream'])('frees everything when the client of a %s leaves', 
   const call = open(method);
   await expect.poll(() => message.producedBytes).toBeGreaterThan(0);
   call.stream.close();
-  await expect.poll(() => [message.isClosed, rig.server.budget.heldBytes]).toEqual([true, 0]);
+  await expect
+    .poll(() => [message.isClosed, rig.server.memory.responses.heldBytes])
+    .toEqual([true, 0]);
 });
 
-it(`drops clients that stall for ${STALLED_TICKS_WANTED_MAX} s, if they hold all memory`, async () => {
+it('drops clients that stall, if they hold all memory', async () => {
   const stalled = Array.from({ length: 16 }, () => new Message(4096));
   const messages = [...stalled, new Message(4096)];
   await serve(messages, MIB);
   for (const _ of stalled) open();
-  await expect.poll(() => [messages.length, rig.server.budget.isWanted]).toEqual([1, true]);
-  expect(rig.server.budget.heldBytes).toBeLessThan(2 * MIB);
+  await expect
+    .poll(() => [messages.length, rig.server.memory.responses.isWanted])
+    .toEqual([1, true]);
+  expect(rig.server.memory.responses.heldBytes).toBeLessThan(2 * MIB);
   expect(await countFields(open())).toBe(4096);
   expect(stalled.some(({ isClosed }) => isClosed)).toBe(true);
 });

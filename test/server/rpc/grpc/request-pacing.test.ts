@@ -3,7 +3,6 @@
 // that are refused or stuck, or a server that takes more of them than it has memory for.
 import type { ClientHttp2Session } from 'node:http2';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { BodyBudget, HeldBody } from '../../../../lib/base/body-budget.ts';
 import type { UnaryCall } from '../../../../server/rpc/grpc/types.ts';
 import { framed, openSession, PacedCall } from '../../../support/paced-call.ts';
 import { type Rig, startRig } from './grpc-harness.ts';
@@ -17,19 +16,16 @@ const sessions: ClientHttp2Session[] = [];
 
 beforeEach(async () => {
   running = [];
-  const bodies = new BodyBudget(20 * MIB);
   rig = await startRig(
     {
       '/etcdserverpb.T/Write': {
         kind: 'unary',
-        handle: (call) => void running.push({ call, bytes: Buffer.from(call.message) }),
+        handle: (call) =>
+          call.write(() => running.push({ call, bytes: Buffer.from(call.message) })),
       },
       '/etcdserverpb.T/Read': { kind: 'unary', handle: (call) => call.respondBytes(NOTHING) },
     },
-    {
-      openBody: (_, evict) => new HeldBody(bodies, 'all', evict),
-      pacing: { uploadBytes: 4 * MIB, writeBytes: 2 * MIB, isWrite: (p) => p.endsWith('Write') },
-    },
+    { memory: { requests: 20 * MIB, uploads: 4 * MIB, writes: 2 * MIB } },
   );
 });
 
@@ -74,16 +70,18 @@ it.each([
   const seen = await answer(count);
   expect(seen.every((bytes) => bytes.equals(Buffer.alloc(sizeBytes, bytes[0])))).toBe(true);
   expect(new Set(await Promise.all(calls))).toEqual(new Set(['0']));
-  expect(rig.server.writes.isOpen).toBe(true);
+  expect(Object.values(rig.server.memory).map(({ heldBytes }) => heldBytes)).toEqual([
+    0, 0, 0, 0, 0,
+  ]);
 });
 
 it('lets small writes and large reads pass writes that wait', async () => {
   const session = connect();
-  for (let i = 0; i < 3; i++) new PacedCall(session, 'T/Write', Buffer.alloc(MIB));
-  await expect.poll(() => running.length).toBe(2);
-  new PacedCall(session, 'T/Write', Buffer.alloc(100));
+  for (let i = 0; i < 2; i++) new PacedCall(session, 'T/Write', Buffer.alloc(MIB));
+  await expect.poll(() => rig.server.memory.writes.isWanted).toBe(true);
+  for (const sizeBytes of [100, 4000]) new PacedCall(session, 'T/Write', Buffer.alloc(sizeBytes));
   expect(await new PacedCall(session, 'T/Read', Buffer.alloc(MIB)).status()).toBe('0');
-  expect(running.map(({ bytes }) => bytes.length)).toEqual([MIB, MIB, 100]);
+  expect(running.map(({ bytes }) => bytes.length)).toEqual([MIB, 100, 4000]);
 });
 
 it('does not wait for senders that stall or leave, and serves them when they go on', async () => {

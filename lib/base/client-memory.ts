@@ -1,0 +1,64 @@
+// The pools of a server's memory for its clients, in the order in which a call uses them. They are
+// apart so that a call never waits for memory that only its own progress could free.
+
+import {
+  MEDIUM_RESPONSE_BYTES,
+  POOL_TICK_MS,
+  RESERVE_RATIO,
+  RESPONSE_PACE,
+  SMALL_RESPONSE_BYTES,
+  UPLOAD_PACE,
+} from './limits.ts';
+import { type Client, MemoryPool, type PoolOptions } from './memory-pool.ts';
+
+export const BODY_EVICTED = 'too many unfinished requests';
+
+/** In bytes. A pool without a limit makes nobody wait. */
+export type PoolLimits = Partial<
+  Readonly<Record<'requests' | 'uploads' | 'writes' | 'reads' | 'responses', number>>
+>;
+
+export class ClientMemory {
+  /** Bytes of requests that have arrived and are not handled yet. Each hold has an owner. */
+  readonly requests: MemoryPool;
+  /** The whole size of large requests that may arrive. The others wait in their clients. */
+  readonly uploads: MemoryPool;
+  /** Writes that are proposed and not yet answered. */
+  readonly writes: MemoryPool;
+  /** The rows of reads in progress, and the order of sorted ones until they are sent. */
+  readonly reads: MemoryPool;
+  /** Bytes that clients have not read, in queues and in sockets. */
+  readonly responses: MemoryPool;
+  #tickedMs: number = Number.NEGATIVE_INFINITY;
+
+  constructor(limits: PoolLimits, soon: PoolOptions['soon']) {
+    const pool = (name: keyof PoolLimits, yields: PoolOptions['yields']): MemoryPool =>
+      new MemoryPool({ limitBytes: limits[name] ?? Number.POSITIVE_INFINITY, yields, soon });
+    this.requests = pool('requests', 'overflow');
+    this.uploads = pool('uploads', UPLOAD_PACE);
+    this.writes = pool('writes', 'never');
+    this.reads = pool('reads', RESPONSE_PACE);
+    this.responses = pool('responses', RESPONSE_PACE);
+  }
+
+  /** May be called more often than POOL_TICK_MS. */
+  tick(nowMs: number): void {
+    const tickMs = nowMs - (nowMs % POOL_TICK_MS);
+    if (tickMs === this.#tickedMs) return;
+    this.#tickedMs = tickMs;
+    for (const pool of [this.uploads, this.reads, this.responses]) pool.tick();
+  }
+
+  /**
+   * The largest response that may be built whole now. A larger one is read from the store while it
+   * is sent, and half of the pool is left for those.
+   */
+  spareBytes(client: Client): number {
+    const { responses } = this;
+    if (2 * responses.heldBytes < responses.limitBytes) return Number.POSITIVE_INFINITY;
+    const isFull =
+      responses.isOverdrawn ||
+      2 * responses.bytesOf(client) >= RESERVE_RATIO * responses.limitBytes;
+    return isFull ? SMALL_RESPONSE_BYTES : MEDIUM_RESPONSE_BYTES;
+  }
+}

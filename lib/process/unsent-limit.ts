@@ -1,0 +1,20 @@
+// Limits what the kernel keeps for a peer that does not read (TCP_NOTSENT_LOWAT), which Node cannot
+// set. Unlike a smaller send buffer, it leaves the bytes in flight to a distant peer alone.
+
+import type { Server } from 'node:net';
+import { cLibrary } from './c-library.ts';
+
+/** From Linux' headers. */
+const IPPROTO_TCP = 6;
+const TCP_NOTSENT_LOWAT = 25;
+
+/** Connections that `server` accepts inherit the limit. Does nothing without Linux or koffi. */
+export function limitUnsentBytes(server: Server, sizeBytes: number): void {
+  const { _handle: handle } = server as { _handle?: { readonly fd?: number } };
+  const value = new Uint8Array(Int32Array.of(sizeBytes).buffer);
+  try {
+    cLibrary().setsockopt(handle?.fd ?? -1, IPPROTO_TCP, TCP_NOTSENT_LOWAT, value, value.length);
+  } catch {
+    // The system's own limit applies.
+  }
+}
