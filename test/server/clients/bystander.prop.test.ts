@@ -1,0 +1,61 @@
+// Goal: no client holds up another. Method: seeded crowds pause, trickle, flood, vanish or exceed
+// their limits, with and without a quorum, and a bystander's requests are timed on a simulated
+// clock. A failure means a request that waits for somebody else's client, or memory that leaks.
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { CROWDS, type Crowd, play } from './scene.ts';
+import { SimServer } from './sim-server.ts';
+
+const crowds = fc.record({
+  kind: fc.constantFrom(...Object.keys(CROWDS)),
+  count: fc.constantFrom(1, 6, 15, 40),
+  manner: fc.constantFrom('pause', 'suspend', 'trickle'),
+  windowBytes: fc.constantFrom(65_535, 1 << 20),
+  vanishes: fc.boolean(),
+});
+
+const scenes = fc.record({
+  seed: fc.nat(),
+  crowds: fc.array(crowds, { minLength: 1, maxLength: 3 }),
+  hasUsers: fc.boolean(),
+  losesQuorum: fc.constantFrom(false, false, true),
+});
+
+it('serves a bystander in time, within its memory', () =>
+  fc.assert(
+    fc.asyncProperty(scenes, (scene) => play(new SimServer(), scene)),
+    { numRuns: Number(process.env['SCENES'] ?? 6), endOnFailure: true },
+  ));
+
+const USUAL = { manner: 'pause', windowBytes: 65_535, vanishes: false } as const;
+
+function sceneOf(kind: Crowd['kind'], count: number, hasUsers = false) {
+  return { seed: 1, crowds: [{ ...USUAL, kind, count }], hasUsers, losesQuorum: false };
+}
+
+function withoutTicks(pool: 'responses' | 'uploads'): SimServer {
+  const server = new SimServer();
+  server.grpc.memory[pool].tick = () => undefined;
+  return server;
+}
+
+/** Writes take their turn before the user's limit is checked, and all wait in one queue. */
+function withWritesFirst(): SimServer {
+  const server = new SimServer((table) => {
+    const { kind, handle } = table['/etcdserverpb.KV/Put'];
+    return { ...table, '/etcdserverpb.KV/Put': { kind, handle: (call) => call.write(handle) } };
+  });
+  const { writes } = server.grpc.memory;
+  const [take, client] = [writes.take.bind(writes), { owner: undefined }];
+  writes.take = (hold, ...rest) => take(Object.assign(hold, { client }), ...rest);
+  return server;
+}
+
+it.each([
+  ['paused clients keep their memory', sceneOf('values', 40), () => withoutTicks('responses')],
+  ['refusals hold the turn of writes', sceneOf('limited', 15, true), withWritesFirst],
+  ['slow uploads keep their claim', sceneOf('uploads', 40), () => withoutTicks('uploads')],
+])('notices when %s', async (_, scene, withFault) => {
+  await play(new SimServer(), scene);
+  await expect(play(withFault(), scene)).rejects.toThrow(/^a .* took over/);
+});
