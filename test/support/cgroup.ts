@@ -19,14 +19,23 @@ export class Cgroup {
     mkdirSync(join(this.#path, 'member'), { recursive: true });
     this.#isV1 = existsSync(join(this.#path, 'memory.limit_in_bytes'));
     writeFileSync(this.#file('memory.limit_in_bytes', 'memory.max'), String(limitBytes));
+    // Version 1 counts sockets only once they have a limit, and apart from the other memory.
+    const sockets = join(this.#path, 'memory.kmem.tcp.limit_in_bytes');
+    if (existsSync(sockets)) writeFileSync(sockets, String(limitBytes));
     const swap = this.#file('memory.swappiness', 'memory.swap.max');
     if (existsSync(swap)) writeFileSync(swap, '0');
     this.prefix = ['sh', '-c', 'echo $$ > "$0" && exec "$@"', `${this.#path}/member/cgroup.procs`];
   }
 
-  /** Without the page cache, which the kernel reclaims. */
+  /** With the buffers of sockets, but without the page cache, which the kernel reclaims. */
   get usedBytes(): number {
-    return countIn(join(this.#path, 'memory.stat'), this.#isV1 ? 'total_rss' : 'anon');
+    const stat = join(this.#path, 'memory.stat');
+    return countIn(stat, this.#isV1 ? 'total_rss' : 'anon') + this.socketBytes;
+  }
+
+  get socketBytes(): number {
+    if (!this.#isV1) return countIn(join(this.#path, 'memory.stat'), 'sock');
+    return Number(readFileSync(join(this.#path, 'memory.kmem.tcp.usage_in_bytes'), 'utf8'));
   }
 
   get oomKills(): number {

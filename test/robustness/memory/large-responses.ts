@@ -14,6 +14,7 @@ import {
 } from '../../../lib/proto/gen/rpc.ts';
 import { TLS_FILES } from '../../support/cluster-member.ts';
 import { openSession, PacedCall } from '../../support/paced-call.ts';
+import { SlowSession } from '../../support/slow-session.ts';
 import { connect, type LimitedMember } from './limited-member.ts';
 
 const ALL = { key: utf8Bytes('/data/'), rangeEnd: utf8Bytes('/data0') };
@@ -23,6 +24,9 @@ const SLOW_LISTS = 2;
 const KVS = 2;
 const EVENTS = 11;
 const LEASE_SECONDS = 10;
+const SUSPENDED_LISTS = 60;
+/** What the kernel may hold for one of them, with its own overhead. */
+const SOCKET_BYTES_MAX = 320 * 1024;
 
 export interface StoredKeys {
   readonly count: number;
@@ -77,6 +81,32 @@ export async function listBesideDeletion(member: LimitedMember, keys: StoredKeys
     for (const session of sessions) session.destroy();
   });
   await Promise.all([reading, writeUntil(member, () => isOver), holdLease(member, () => isOver)]);
+}
+
+/** Clients begin a list and are suspended, one after the other. Another client lists meanwhile. */
+export async function listBesideSuspended(member: LimitedMember): Promise<void> {
+  await using client = connect([member]);
+  const links: SlowSession[] = [];
+  const before = member.cgroup.socketBytes;
+  try {
+    while (links.length < SUSPENDED_LISTS) {
+      const link = new SlowSession(member.url, { ca: readFileSync(TLS_FILES.ca) });
+      links.push(link);
+      const call = new PacedCall(
+        link.session,
+        'KV/Range',
+        encodeRangeRequest(createRangeRequest(ALL)),
+      );
+      await call.fields().next();
+      link.readAt(0);
+    }
+    strictEqual((await client.kv.get('/data/', { prefix: true, limit: 8 })).kvs.length, 8);
+    const socketBytes = member.cgroup.socketBytes - before;
+    ok(socketBytes > 0, 'the cgroup counts sockets');
+    ok(socketBytes < SUSPENDED_LISTS * SOCKET_BYTES_MAX, `sockets hold ${socketBytes} bytes`);
+  } finally {
+    for (const link of links) link.close();
+  }
 }
 
 async function readDeletion(watch: PacedCall, keys: StoredKeys, expected: number): Promise<void> {

@@ -16,6 +16,7 @@ import { freePorts } from '../../support/free-ports.ts';
 import { Tally } from '../../support/tally.ts';
 import { startTestS3 } from '../../support/test-s3.ts';
 import { until } from '../../support/until.ts';
+import { listBesideSuspended } from './large-responses.ts';
 import { LimitedMember } from './limited-member.ts';
 import { runTools } from './tools.ts';
 import { Workload } from './workload.ts';
@@ -96,6 +97,7 @@ async function runRounds(voters: readonly LimitedMember[], learner: LimitedMembe
         Promise.all([load.replay(member), load.backUp(member), load.scrub(member), load.write(64)]),
       'reads while a learner joins': () => Promise.all([load.read(member), load.join(learner)]),
       'eight lists of everything, and a deletion of half': () => load.listAndDelete(member),
+      'sixty suspended readers': () => listBesideSuspended(member),
       'kill -9': () => load.restart(member),
       'compaction and defragmentation': () => load.shrink(member),
     };
@@ -125,6 +127,8 @@ function step(name: string, work: () => Promise<unknown>): Promise<boolean> {
     }, 20);
     await Promise.race([work(), aborted]).finally(() => clearInterval(sampler));
     for (const { cgroup } of members) strictEqual(cgroup.oomKills, 0, 'OOM kills');
+    // Under cgroup v1 the kernel would not have killed it for its sockets.
+    ok(Math.max(...peaks) <= limitBytes, `peaks of ${peaks} bytes with the sockets`);
     const seconds = Math.round((Date.now() - startMs) / 1000);
     return `${seconds} s, peaks of ${peaks.map((peak) => Math.round(peak / MIB)).join(', ')} MiB`;
   });
