@@ -181,7 +181,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     about: 'the same faults on this build, the previous release and Go etcd; needs root',
     run: 'faults/run.ts',
     page: 'faults/README.md',
-    steps: [{ parts: 'full', minutes: 20 }],
+    steps: [{ parts: 'full', minutes: 45 }],
   },
   manual: {
     about: "the manual's commands as printed, on machines made of namespaces; needs root",

@@ -5,6 +5,7 @@ import { printLine } from '../../lib/process/output.ts';
 import { expect } from '../support/failure.ts';
 import { builtRelease, debianEtcd, EARLIER_RELEASES } from '../support/releases.ts';
 import { runSuite } from '../support/suite.ts';
+import { CLIENT_PARTS, clientsTable } from './clients/parts.ts';
 import { measure } from './measure.ts';
 import { NETWORK_PARTS, networkTable } from './network/parts.ts';
 import { FAULTS, type Fault, TRADE_OFFS } from './table.ts';
@@ -35,12 +36,14 @@ await runSuite({
       run: (tally) => tally.runBeside(name, () => compare(name, fault, role)),
     })),
     ...NETWORK_PARTS,
+    ...CLIENT_PARTS,
   ],
   async around(_tally, runParts) {
     await runParts();
     const rows = ROWS.flatMap(({ name }) => results.get(name) ?? []);
     if (rows.length > 0) printLine(`\n${markdownOf(rows, TRADE_OFFS)}`);
     printLine(networkTable());
+    printLine(clientsTable());
   },
 });
 
