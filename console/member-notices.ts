@@ -1,7 +1,8 @@
-// The banners about members: who is down or has a bad disk, and what is wrong with the archive.
+// The banners about members: who is down, has a bad disk or no space, and how the archive fares.
 import type { Health, MemberRow } from '../server/console/api.ts';
 import { blockageOf, toleranceOf, troubleOf } from '../server/console/verdict.ts';
-import { showMoment } from './format.ts';
+import { showMoment, showQuota } from './format.ts';
+import { QUOTA_WARNING_RATIO } from './limits.ts';
 import { t } from './texts/language.ts';
 
 export interface Notice {
@@ -70,7 +71,7 @@ export function diskTrouble(member: MemberRow): string {
     case 'damaged':
       return advice === '' ? t.damageFound(damage) : t.repairWaits(damage, advice);
     case 'badDisk':
-      return t.stalledOrDamaged;
+      return member.status?.report?.isDiskNearlyFull ? t.steppedBack : t.stalledOrDamaged;
     default:
       return '';
   }
@@ -85,4 +86,66 @@ function troubleLine(member: MemberRow): string[] {
       : [t.memberDown(name, showMoment(outage.sinceMs), outage.reason)];
   }
   return [`${name}: ${diskTrouble(member) || t.noLeader}`];
+}
+
+type Holder = Pick<MemberRow, 'name' | 'status'>;
+
+export function storage({ members, alarms }: Health): Notice[] {
+  const alarmed = (alarm: string): Holder[] =>
+    alarms
+      .filter(({ name }) => name === alarm)
+      .map(
+        ({ memberId }) =>
+          members.find(({ id }) => id === memberId) ?? {
+            name: `ID ${memberId}`,
+            status: undefined,
+          },
+      );
+  const [corrupt, full] = [alarmed('CORRUPT'), alarmed('NOSPACE')];
+  const filling = members.filter(isNearlyFull);
+  const notices: Notice[] = [];
+  if (corrupt.length > 0) {
+    const cause = t.corruptCause(corrupt.map(({ name }) => name).join(', '));
+    notices.push({ tone: 'bad', title: t.corrupt, cause, step: t.corruptStep });
+  }
+  const cramped = members.filter(({ status }) => status?.report?.isDiskNearlyFull);
+  if (cramped.length > 0) {
+    const cause = t.diskFullCause(cramped.map(({ name }) => name).join(', '));
+    const [tone, title] =
+      full.length > 0 ? (['bad', t.noSpace] as const) : (['warn', t.diskFull] as const);
+    notices.push({ tone, title, cause, step: t.diskFullStep });
+  }
+  // An alarm of another member is for its quota.
+  const overQuota = full.filter(({ status }) => !status?.report?.isDiskNearlyFull);
+  if (overQuota.length > 0) {
+    notices.push({
+      tone: 'bad',
+      title: t.noSpace,
+      cause: t.noSpaceCause(sizesOf(overQuota)),
+      step: `${t.spaceStep} ${t.disarmStep}`,
+    });
+  } else if (filling.length > 0) {
+    notices.push({
+      tone: 'warn',
+      title: t.nearlyFull,
+      cause: t.nearlyFullCause(sizesOf(filling)),
+      step: t.spaceStep,
+    });
+  }
+  return notices;
+}
+
+function isNearlyFull({ status }: MemberRow): boolean {
+  const { sizeBytes = 0, quotaBytes = 0 } = status ?? {};
+  return quotaBytes > 0 && sizeBytes >= quotaBytes * QUOTA_WARNING_RATIO;
+}
+
+function sizesOf(members: readonly Holder[]): string {
+  return members
+    .map(({ name, status }) =>
+      status?.sizeBytes === undefined
+        ? name
+        : `${name} ${showQuota(status.sizeBytes, status.quotaBytes)}`,
+    )
+    .join(', ');
 }

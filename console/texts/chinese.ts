@@ -88,6 +88,11 @@ export const CHINESE: typeof ENGLISH = {
     '用 `etcdctl endpoint hashkv --cluster` 比较，替换不一致的成员，然后运行 `etcdctl alarm disarm`。',
   noSpace: 'NOSPACE 告警：只能读取和删除',
   noSpaceCause: (sizes) => `有成员空间耗尽。当前：${sizes}。`,
+  diskFull: '磁盘即将写满',
+  diskFullCause: (names) => `以下成员的磁盘即将写满：${names}。`,
+  diskFullStep:
+    '释放或扩大卷的空间，或删除键后运行 `etcdctl compact REVISION`。之后成员和告警会自行恢复。调高配额没有帮助。',
+  steppedBack: '磁盘即将写满，在有空间之前不参与集群。',
   nearlyFull: '数据库即将达到配额',
   nearlyFullCause: (sizes) => `${sizes}。达到配额后写入将被拒绝。`,
   spaceStep:

@@ -97,6 +97,11 @@ export const ENGLISH = {
     'Compare `etcdctl endpoint hashkv --cluster`, replace the member that differs, then run `etcdctl alarm disarm`.',
   noSpace: 'Alarm NOSPACE: only reads and deletes work',
   noSpaceCause: (sizes: string) => `A member ran out of space. Now: ${sizes}.`,
+  diskFull: 'A disk is nearly full',
+  diskFullCause: (names: string) => `The disk is nearly full on: ${names}.`,
+  diskFullStep:
+    'Free space on the volume or enlarge it, or delete keys and run `etcdctl compact REVISION`. The member and any alarm then recover by themselves. A larger quota does not help.',
+  steppedBack: 'Its disk is nearly full, so it takes no part until it has room.',
   nearlyFull: 'The database is close to its quota',
   nearlyFullCause: (sizes: string) => `${sizes}. At the quota, writes are refused.`,
   spaceStep:

@@ -68,6 +68,7 @@ function reportOf(sent: unknown): MemberReport | undefined {
     isRepairing: fields.isRepairing === true,
     lastRepairMs: Number(fields.lastRepairMs ?? 0),
     priority: Number(fields.priority ?? 0),
+    isDiskNearlyFull: fields.isDiskNearlyFull === true,
     // A later release may know more kinds.
     archiveProblem:
       fields.archiveProblem === undefined

@@ -13,6 +13,8 @@ export function troubleOf({ status }: MemberRow): Trouble | undefined {
   if (report.isRepairing) return 'repairing';
   if (report.damage !== '') return 'damaged';
   if (report.stalledMs > 0) return 'stalled';
+  // It has stepped back.
+  if (report.isDiskNearlyFull && isHealthy === false) return 'badDisk';
   return report.hasLeader ? undefined : 'noLeader';
 }
 
@@ -45,7 +47,10 @@ export function blockageOf({ members, leaderlessSinceMs }: Health): Blockage | u
   const reached = voters.filter(({ status }) => status !== undefined);
   // A stalled member still answers heartbeats, so its leader stays. One with damage still votes.
   const storing = reached.filter(
-    ({ status }) => !status?.report?.stalledMs && !status?.report?.isRepairing,
+    ({ status }) =>
+      !status?.report?.stalledMs &&
+      !status?.report?.isRepairing &&
+      !(status?.report?.isDiskNearlyFull && status.isHealthy === false),
   );
   // The list is empty until the members have been asked for the first time.
   const isShort = voters.length > 0 && storing.length < toleranceOf(members).needed;

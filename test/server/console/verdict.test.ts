@@ -12,6 +12,7 @@ const STATES = {
   stalled: { stalledMs: 4000 },
   damaged: { damage: 'checksum' },
   damagedAndStalled: { damage: 'checksum', stalledMs: 4000 },
+  steppedBack: { isDiskNearlyFull: true },
   repairing: { damage: 'checksum', isRepairing: true },
 };
 
