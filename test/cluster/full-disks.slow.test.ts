@@ -39,6 +39,21 @@ async function compact({ client }) {
 const alarms = async ({ client }) => (await client.maintenance.alarms()).alarms.length;
 const errorsOf = async (member) => (await member.status()).errors;
 
+it('names a volume that reports EDQUOT, and advises no salvage of intact data', () =>
+  TestCluster.run({ size: 1, hasFaultyDisk: true }, async (cluster) => {
+    const member = cluster.member('a');
+    await member.client.kv.put('key', 'value');
+    member.disk.fail('write', undefined, 'EDQUOT');
+    await expect(member.client.kv.put('lost', '', { timeoutMs: 2000 })).rejects.toThrow();
+    await until('the exit', () => member.exits.length === 1);
+    await expect(cluster.restart(member)).rejects.toThrow();
+    for (const log of member.log.split('--- restart')) expect(log).toMatch(/disk quota exceeded/i);
+    expect(member.log).not.toMatch(/"error":"UNKNOWN|salvage|damaged/);
+    member.disk.heal();
+    await cluster.restart(member);
+    expect((await member.client.kv.get('key')).kvs).toHaveLength(1);
+  }));
+
 describe.runIf(process.getuid?.() === 0)('full disks', () => {
   it('lets a full leader step back alone, through a restart, and return', () =>
     TestCluster.run(optionsOf(3), async (cluster) => {

@@ -17,7 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SYNC_DELAY_MS, HANG, READ_ERRORS, WRITE_ERRORS, SYNC_ERRORS, INJECTED, SETTINGS };
+enum { SYNC_DELAY_MS, HANG, READ_ERRORS, WRITE_ERRORS, SYNC_ERRORS, INJECTED, ERROR_NUMBER, SETTINGS };
 enum { HANG_SYNC = 1, HANG_POOL, HANG_WRITE, HANG_ALL };
 enum { HELD_MAX = 256, LOOK_MS = 5 };
 enum { WAIT_KILLABLE = 1 << 5 }; // Since Linux 5.19: a signal does not restart a call that is held.
@@ -63,7 +63,7 @@ static void finish(const struct seccomp_notif *call) {
   if (settings[errors] <= 0) return answer(call, 0);
   settings[errors]--;
   settings[INJECTED]++;
-  answer(call, EIO);
+  answer(call, settings[ERROR_NUMBER]);
 }
 
 // The filter applies to this process too, so it must make none of the filtered calls.

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
+import { constants } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { ROOT } from './paths.ts';
 import { TIED } from './tied.ts';
@@ -16,6 +17,7 @@ const SETTINGS = [
   'writeErrors',
   'syncErrors',
   'injected',
+  'errorNumber',
 ] as const;
 const HANGS = ['none', 'sync', 'pool', 'write', 'all'] as const;
 const FOR_EVER = 2 ** 31 - 1;
@@ -53,8 +55,13 @@ export class FaultyDisk {
     return () => this.#set('hang', 0);
   }
 
-  /** The next `count` calls fail with EIO, or all of them until `heal`. No file is changed. */
-  fail(call: 'read' | 'write' | 'sync', count: number = FOR_EVER): void {
+  /** The next `count` calls fail, or all of them until `heal`. No file is changed. */
+  fail(
+    call: 'read' | 'write' | 'sync',
+    count: number = FOR_EVER,
+    code: 'EIO' | 'EDQUOT' = 'EIO',
+  ): void {
+    this.#set('errorNumber', constants.errno[code]);
     this.#set(`${call}Errors`, count);
   }
 
